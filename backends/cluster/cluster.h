@@ -181,6 +181,8 @@ bool cluster_is_for_nodes(const struct change_set *changes);
 bool cluster_manager_runs(const struct cluster *cluster);
 /** If true, a configuration change must wait. */
 bool cluster_is_busy(const struct cluster *cluster);
+/** Return whether corosync or Heartbeat has a process. The state may not show it yet. */
+bool cluster_daemon_lives(void);
 
 /**
  * Determine how the work of a change that is being prepared is divided between this node and the

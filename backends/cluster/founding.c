@@ -250,9 +250,11 @@ static void on_transaction(void *arg, const struct change_set *changes)
 {
     struct cluster *cluster = arg;
     const struct agent *agent = cluster->backend->agent;
-    const bool given_up = changes && !(cluster->state && cluster->state->engine);
-    if (!cluster->founding.noted || cluster->drift.commits || agent->ending ||
-        (cluster->founding.unfinished && !given_up && !cluster_has_nodes(cluster, agent->running)))
+    if (!cluster->founding.noted || cluster->drift.commits || agent->ending)
+        return;
+    const bool given_up =
+        changes && !(cluster->state && cluster->state->engine) && !cluster_daemon_lives();
+    if (cluster->founding.unfinished && !given_up && !cluster_has_nodes(cluster, agent->running))
         return;
     set_note(cluster, false);
     cluster_observe(cluster);

@@ -31,13 +31,18 @@ static bool daemon_lives(const char *name)
     return state && state != 'Z';
 }
 
+bool cluster_daemon_lives(void)
+{
+    return daemon_lives("corosync") || daemon_lives("heartbeat");
+}
+
 /*
  * Return whether there is no cluster state yet, or the state does not show a cluster daemon that is
  * in fact running. The daemons are found by polling, so one that has just started can be missed.
  */
 static bool is_unseen(const struct cluster_state *state)
 {
-    return !state || (!state->engine && (daemon_lives("corosync") || daemon_lives("heartbeat")));
+    return !state || (!state->engine && cluster_daemon_lives());
 }
 
 /*

@@ -1,5 +1,6 @@
 """A machine made of namespaces: its own network, files and name, and the processes there."""
 
+import contextlib
 import os
 import pathlib
 import signal
@@ -61,3 +62,12 @@ class Machine:
         self.holder.wait(30)
         self.holder.stdout.close()
         subprocess.run(["ip", "netns", "delete", self.netns], check=True)
+
+
+@contextlib.contextmanager
+def hanging(node, program):
+    node.signal(signal.SIGSTOP, program)
+    try:
+        yield
+    finally:
+        node.signal(signal.SIGCONT, program)

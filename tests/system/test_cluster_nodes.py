@@ -9,6 +9,7 @@ import pytest
 
 from cli import advice_of, follow_advice, noria
 from cluster import CLUSTER, COROSYNC, NODE, Cluster, advised, look
+from machine import hanging
 from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
 from verdict import Verdict
@@ -242,11 +243,13 @@ def test_the_status_says_that_a_first_commit_of_a_cluster_has_to_be_repeated(tmp
         wait_for(lambda: cluster.nodes[0].pids("pacemakerd"), "the node to start")
         agent.kill()
         assert attempt.exception()
-        for _ in range(2):
-            agent.start()
+        for turn in range(2):
+            # The second agent has no answer from corosync yet, which does not mean that it is gone.
+            with hanging(cluster.nodes[0], "corosync") if turn else contextlib.nullcontext():
+                agent.start()
+                other = noria(agent, "configure", text=f"set snmp-agent location {turn}\ncommit\n")
+                assert not other.status, other
             wait_for(unfinished, "the condition")
-            other = noria(agent, "configure", text="set snmp-agent location here\ncommit\n")
-            assert not other.status, other
             done = noria(agent)
             assert done.status and "run 'noria commit'" in " ".join(done.out.split()), done
             agent.stop()

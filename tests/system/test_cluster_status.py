@@ -9,6 +9,7 @@ import pytest
 from cli import noria
 from cluster import Cluster, look, order
 from heartbeat import HeartbeatCluster
+from machine import hanging
 from netconf import wait_for
 from test_cluster_alarms import configure, resource
 from test_cluster_heartbeat_files import configuration
@@ -51,15 +52,6 @@ def alarms_so_far(agent):
         rows = zip(session.get("alarms/alarm-list/alarm/alarm-type-id"),
                    session.get("alarms/alarm-list/alarm/resource"))
     return [kind for kind, path in rows if "cluster" in path]
-
-
-@contextlib.contextmanager
-def hanging(node, program):
-    node.signal(signal.SIGSTOP, program)
-    try:
-        yield
-    finally:
-        node.signal(signal.SIGCONT, program)
 
 
 @contextlib.contextmanager

@@ -9,8 +9,8 @@ import pytest
 from cli import noria
 from compute import COMPUTE, SETTINGS, Pool, node
 from daemon import Daemon
+from machine import hanging
 from netconf import RpcError, item, items, wait_for
-from test_cluster_status import hanging
 from test_compute import order
 from test_compute_files import commit
 

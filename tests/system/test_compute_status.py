@@ -7,8 +7,9 @@ import pytest
 
 from compute import SETTINGS, Pool, node
 from daemon import SOURCE
+from machine import hanging
 from netconf import wait_for
-from test_cluster_status import hanging, removed
+from test_cluster_status import removed
 from test_compute import order
 from test_compute_files import commit
 from verdict import Verdict
