@@ -145,9 +145,9 @@ static enum outcome check(struct backend_call *call, const struct steering_key *
                       (unsigned)key->port);
     if (!kind && now.order.host)
         return refuse(&call->error, TAG_IN_USE, NULL,
-                      "All of the host %s drains: 'noria resume --host %s' ends that. For this "
-                      "real server alone, use 'noria call virtual-server %s real-server %s %u "
-                      "force-up'.",
+                      "All of the host %s drains: 'noria resume --host %s', the RPC resume-host, "
+                      "ends that. For this real server alone, use 'noria call virtual-server %s "
+                      "real-server %s %u force-up'.",
                       key->address, key->address, key->virtual_server, key->address,
                       (unsigned)key->port);
     if (!kind && now.order.configured)
