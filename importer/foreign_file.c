@@ -23,7 +23,7 @@ static const struct foreign_file foreign_files[] = {
      "a file of keepalived", CONVERT("keepalived")},
     {"^(ipvsadm +)?(-A|--add-service) +-", "a file of ipvsadm", CONVERT("ipvsadm")},
     {"^IP Virtual Server version", "a listing of ipvsadm",
-     "use 'ipvsadm -Sn | noria-import ipvsadm | noria load -'", NULL},
+     "use 'ipvsadm -Sn | noria-import ipvsadm | noria load -'", "ipvsadm"},
     {"^virtual6? *=", "a file of ldirectord", CONVERT("ldirectord")},
     {"^[ \t]*((resource [^{]*|common *|global *)\\{|include +\"drbd\\.d/)", "a file of drbd",
      CONVERT("drbd")},
