@@ -29,7 +29,7 @@ def keywords(done):
 
 @pytest.fixture(name="note")
 def fixture_note(tmp_path):
-    """A program that notes its arguments, and a function that waits for them."""
+    """Return a check script, and a function that waits for the arguments that the script gets."""
     program, noted = tmp_path / "note", tmp_path / "noted"
     program.write_text(f'#!/bin/sh\nprintf "%s\\0" "$@" >{noted}.$$\nmv {noted}.$$ {noted}\n')
     program.chmod(0o755)
