@@ -14,12 +14,17 @@ import tempfile
 from daemon import Daemon
 from netconf import AGENT, real, server, servers, wait_for
 from test_alarms import ALARMS, agentx, is_active, on_alarm
+from test_host_orders import drain
 from test_steering import act, judge, verdict
 from vrrp import VRRP, action, instance, vrrp
 
 NAME = "shop"
 ADDRESSES = [f"10.0.0.{number}" for number in range(1, 7)]
 REASON = 'two\nlines, a\ttab, "quotes" &amp; an umlaut: ä'
+
+# The file 'availability' names the boot in which it was written. The agent gets a made-up one.
+OTHER_BOOT = ["unshare", "--mount", "sh", "-c", 'echo recorded > "$0/boot" && '
+              'mount --bind "$0/boot" /proc/sys/kernel/random/boot_id && exec "$@"']
 
 
 def configure(session):
@@ -45,6 +50,19 @@ def order(session):
     session.rpc(action(f'<fail-over xmlns="{VRRP}"><hold-time>60</hold-time></fail-over>', "west"))
 
 
+def drain_and_check(session):
+    """An order for a host, and a check that passes anywhere: it makes the file 'availability'."""
+    check = ('<health xmlns="urn:noria:yang:noria-health"><warmup>0</warmup><check>'
+             "<name>flag</name><file><path>/nonexistent/flag</path><weight>0</weight>"
+             "<absent>true</absent></file></check></health>")
+    session.set(servers(server("checked", real("10.0.1.1", 80) + real("10.0.1.2", 80) + check,
+                               "192.0.2.2", 80)))
+    drain(session, "10.0.1.2", "<reason>new rack</reason>")
+    wait_for(lambda: "virtual-server-availability-day-ratio" in session.data(
+        "get", '<filter type="xpath" xmlns:m="urn:noria:yang:noria-metrics" '
+               'select="/m:metrics/m:metric[m:sample]/m:name"/>'), "the first check")
+
+
 def find(session):
     judge(session, verdict(ADDRESSES[4], "down", name=NAME) +
           verdict(ADDRESSES[5], "up", name=NAME, more="<weight>3</weight>") +
@@ -57,13 +75,17 @@ def find(session):
 def main():
     target = pathlib.Path(sys.argv[1])
     with tempfile.TemporaryDirectory() as folder:
-        daemon = Daemon(folder, null="all", configuration=f'<netconf-server xmlns="{AGENT}"/>')
+        daemon = Daemon(folder, null="all", configuration=f'<netconf-server xmlns="{AGENT}"/>',
+                        prefix=[*OTHER_BOOT, folder])
         daemon.start()
-        with daemon.session() as session:
-            configure(session)
-            order(session)
-            find(session)
-        daemon.stop()
+        try:
+            with daemon.session() as session:
+                configure(session)
+                order(session)
+                find(session)
+                drain_and_check(session)
+        finally:
+            daemon.stop()
         shutil.rmtree(target, ignore_errors=True)
         shutil.copytree(daemon.state, target,
                         ignore=shutil.ignore_patterns("ssh_host*", "host-keys"))

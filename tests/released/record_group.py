@@ -28,6 +28,7 @@ def work(alpha: Member, bravo: Member) -> None:
     alpha.do("set", "--member", "alpha", "virtual-server", "own")
     alpha.do("commit")
     alpha.do("drain", "--host", "198.51.100.11", "--reason", "new disk")
+    bravo.do("group", "maintenance", "--force", "--reason", "new fan")
     bravo.stop()
     commit(alpha, server("web", 1, weight=5) + no_server("old"))
     alpha.stop()
@@ -42,8 +43,9 @@ def main() -> None:
         members = network(2)
         work(*members)
         for member in members:
-            shutil.copytree(member.state, target / member.name,
-                            ignore=shutil.ignore_patterns("ssh_host*", "host-keys", "events"))
+            # The last two files tie a member to its machine: any other one would be a clone.
+            shutil.copytree(member.state, target / member.name, ignore=shutil.ignore_patterns(
+                "ssh_host*", "host-keys", "events", "group-machine", "group-interface"))
 
 
 if __name__ == "__main__":

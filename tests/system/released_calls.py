@@ -14,9 +14,10 @@ import sys
 import tempfile
 import xml.etree.ElementTree as ElementTree
 
+from cli import noria
 from daemon import AGENT, BUILD, NACM, SOURCE, YANG_DIRS, Daemon
 from netconf import BASE, NULL, SERVERS, RpcError, real, server, servers
-from schema_nodes import schema_nodes, to_outline
+from schema_nodes import identities, schema_nodes, to_outline
 
 HEALTH = "urn:noria:yang:noria-health"
 OPERATIONS = "urn:noria:yang:noria-operations"
@@ -25,6 +26,7 @@ ALARMS = "urn:ietf:params:xml:ns:yang:ietf-alarms"
 YANG = "urn:ietf:params:xml:ns:yang:1"
 NOTIFICATIONS = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 MONITORING = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
+METRICS = "urn:noria:yang:noria-metrics"
 NORIA = "1.3.6.1.4.1.32473"
 
 FILES = {
@@ -87,6 +89,20 @@ COMMANDS = [
         ["ldirectord", "ldirectord.cf"], ["ipvsadm", "table"],
         ["--format", "xml", "ipvsadm", "table"], ["--format", "json", "ipvsadm", "table"])),
 ]
+
+# Arguments of the command noria. They run in this order, on one agent.
+NORIA_LINES = [
+    "--version", "--bogus", "bogus", "--socket /nonexistent status", "drain",
+    "set virtual-server web address 192.0.2.1:80 real-server 10.0.0.1:80", "compare", "validate",
+    "commit --comment first", "config", "history", "--json servers", "servers none",
+    "drain web 10.0.0.1:80 --reason disk", "resume web 10.0.0.1:80",
+    "set virtual-server web scheduler none", "set virtual-server twin address 192.0.2.1:80",
+    "commit", "discard",
+]
+
+# The agent lists the metrics of IPVS only with its real backend. That one gets an empty network.
+WITHOUT_NULL = {"configuration": f'<netconf-server xmlns="{AGENT}"/>',
+                "prefix": ["unshare", "--net"]}
 
 
 def edit(content, target="running", more=""):
@@ -246,8 +262,33 @@ def run(command, folder):
         output = re.sub(r'(": ")[a-z-]+:', r"\1", output)  # it may be left out
         told = sorted(set(re.findall(r'"[^"\n]+": "?[^"\n{\[]*', output)))
     else:
+        output = re.sub(r"'\w+ -[^']*'", "", output)  # calls of other programs
         told = sorted(set(re.findall(r"(?<![\w-])--?[a-z][a-z-]*", output)))
     return {"status": done.returncode, "told": told, "complained": bool(done.stderr)}
+
+
+def offered(text):
+    """The commands and options that a help text of noria lists, without those in its prose."""
+    found = set(re.findall(r"^  ((?:noria \w+ )?[a-z][a-z-]*)", text, re.M)
+                if text.startswith(("Usage: noria [", "Usage: noria group")) else [])
+    for entry in re.findall(r"^(?:Usage: | +(?=-|noria ))(.*?)(?:  |$)", text, re.M):
+        found.update(re.findall(r"(?<![\w-])--?[A-Za-z][a-z-]*", entry))
+    return sorted(found)
+
+
+def run_noria(daemon, line):
+    """Exit status of the command noria, and what it offers if the line asks for help."""
+    done = noria(daemon, *line.split())
+    return {"status": done.status, "told": offered(done.out) if "--help" in line else []}
+
+
+def metrics(daemon):
+    """Name, kind and unit of each metric, also of those that have no value on this machine."""
+    with daemon.session() as session:
+        data = session.data("get", f'<filter><metrics xmlns="{METRICS}"/></filter>')
+    return sorted(" ".join(metric.findtext(f"{{{METRICS}}}{leaf}", "")
+                           for leaf in ("name", "kind", "unit")).strip()
+                  for metric in ElementTree.fromstring(data).findall(f"{{{METRICS}}}metric"))
 
 
 def objects(mib):
@@ -273,7 +314,9 @@ def walk(daemon):
     done = subprocess.run(["snmpbulkwalk", "-v", "2c", "-c", "public", "-On", "-m", "",
                            f"127.0.0.1:{daemon.snmp_port}", NORIA], capture_output=True, text=True,
                           timeout=120, check=True)
-    return sorted(set(re.findall(r"^\.([\d.]+) = ([\w-]+)", done.stdout, re.M)))
+    # The rows of the two tables of metrics depend on the machine: only their columns count.
+    output = re.sub(rf"^(\.{NORIA}\.1\.1\.13\.[12]\.1\.\d+)\S+", r"\1", done.stdout, flags=re.M)
+    return sorted(set(re.findall(r"^\.([\d.]+) = ([\w-]+)", output, re.M)))
 
 
 def prepared(folder):
@@ -292,6 +335,7 @@ def main():
 
     (target / "schema").write_text(to_outline(schema_nodes(SOURCE / "yang")))
     (target / "objects").write_text("\n".join(objects(SOURCE / "mibs" / "NORIA-MIB.txt")) + "\n")
+    (target / "identities").write_text("\n".join(identities(SOURCE / "yang")) + "\n")
     with tempfile.TemporaryDirectory() as name:
         folder = prepared(pathlib.Path(name))
         store("commands.json", [[command, run(command, folder)] for command in COMMANDS])
@@ -299,6 +343,16 @@ def main():
         with daemon.session() as session:
             store("requests.json", [[request, answer(session, request)] for request in REQUESTS])
             store("walk.json", walk(daemon))
+        daemon.stop()
+    with tempfile.TemporaryDirectory() as name:
+        daemon = Daemon(name, null="all").start()
+        helps = [f"{word} --help" for word in run_noria(daemon, "--help")["told"] if word[0] != "-"]
+        store("noria.json", [[line, run_noria(daemon, line)]
+                             for line in ("--help", *helps, *NORIA_LINES)])
+        daemon.stop()
+    with tempfile.TemporaryDirectory() as name:
+        daemon = Daemon(name, **WITHOUT_NULL).start()
+        (target / "metrics").write_text("\n".join(metrics(daemon)) + "\n")
         daemon.stop()
 
 

@@ -109,6 +109,15 @@ def schema_nodes(folder):
     return sorted(Schema(folder).nodes)
 
 
+def identities(folder):
+    """The identities of the modules in a folder, such as alarm types: 'module:name base'."""
+    modules = [parse(path.read_text()) for path in folder.glob("*.yang")]
+    return sorted(f"{module.argument}:{identity.argument} {base}".strip()
+                  for module in modules for identity in module.texts("identity")
+                  for base in [base.argument.rpartition(":")[2]
+                               for base in identity.texts("base")] or [""])
+
+
 def schema_secrets(folder):
     """The paths of data that access control keeps from all users who have no rule for it."""
     return sorted(Schema(folder).secrets)

@@ -264,7 +264,8 @@ def test_a_timed_stop_ends_though_a_trial_has_taken_it_from_the_cluster(agent):
     wait_for(lambda: look(agent, "resource", "web", "state") == "started", "the stop to end")
 
 
-@pytest.mark.parametrize("release", ["2026-12-25.cluster", "2026-12-26.cluster"])
+@pytest.mark.parametrize("release", ["2026-12-25.cluster", "2026-12-26.cluster",
+                                     "2026-12-29.cluster"])
 def test_what_a_release_has_stored_of_the_cluster_is_taken_over(cluster, daemon_factory, release):
     """The older one has no file for its trial, and its timed stops look like those of others."""
     node, older = cluster.nodes[0], release == "2026-12-25.cluster"

@@ -7,6 +7,7 @@ import pytest
 from daemon import SOURCE
 from netconf import wait_for
 from test_alarms import LIST, alarm
+from test_host_orders import hosts
 from test_notifications import Subscriber
 from test_steering import order_of, quorum_lost, sum_of
 
@@ -48,6 +49,8 @@ def check_all(session):
     assert alarm(session)["is-cleared"] == "false"
     assert session.get(f"{LIST}/operator-state-change/text") == ["a look at it: ä"]
     assert "<name>shop</name>" in session.data("startup")
+    if "checked" in session.get("virtual-servers/virtual-server/name"):  # since 2026-12-29
+        assert hosts(session)["10.0.1.2"]["reason"] == "new rack"
 
 
 def test_what_a_release_has_stored_is_taken_over(daemon):

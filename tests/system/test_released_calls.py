@@ -5,8 +5,8 @@ import json
 import pytest
 
 from daemon import SOURCE
-from released_calls import answer, objects, prepared, run, walk
-from schema_nodes import from_outline, schema_nodes
+from released_calls import WITHOUT_NULL, answer, metrics, objects, prepared, run, run_noria, walk
+from schema_nodes import from_outline, identities, schema_nodes
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 
@@ -15,6 +15,12 @@ RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 def fixture_release(request):
     """The folder with the calls of a release."""
     return request.param
+
+
+def releases_with(name):
+    """Run a test only for the releases whose recording has this file."""
+    return pytest.mark.parametrize("release", [each for each in RELEASES if (each / name).exists()],
+                                   ids=lambda folder: folder.stem)
 
 
 def recorded(release, name):
@@ -37,10 +43,32 @@ def test_all_objects_of_a_release_keep_number_and_syntax(release):
 
 def test_commands_of_a_release_take_their_options_and_end_with_the_same_status(release, tmp_path):
     prepared(tmp_path)
-    for command, then in recorded(release, "commands.json"):
+    earlier = [entry for each in RELEASES if each < release
+               for entry in recorded(each, "commands.json")]  # their own tests run these
+    for command, then in missing(recorded(release, "commands.json"), earlier):
         now = run(command, tmp_path)
         assert (now["status"], now["complained"]) == (then["status"], then["complained"]), command
         assert missing(then["told"], now["told"]) == [], command
+
+
+@releases_with("identities")
+def test_alarm_types_and_other_identities_of_a_release_keep_name_and_base(release):
+    then = (release / "identities").read_text().splitlines()
+    assert missing(then, identities(SOURCE / "yang")) == []
+
+
+@releases_with("metrics")
+def test_metrics_of_a_release_keep_name_kind_and_unit(daemon_factory, release):
+    then = (release / "metrics").read_text().splitlines()
+    assert missing(then, metrics(daemon_factory(**WITHOUT_NULL))) == []
+
+
+@releases_with("noria.json")
+def test_noria_keeps_the_commands_options_and_exit_statuses_of_a_release(daemon_factory, release):
+    daemon = daemon_factory(null="all")
+    for line, then in recorded(release, "noria.json"):
+        now = run_noria(daemon, line)
+        assert (now["status"], missing(then["told"], now["told"])) == (then["status"], []), line
 
 
 def test_requests_of_a_release_get_the_same_answers(daemon_factory, release):

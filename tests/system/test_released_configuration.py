@@ -36,6 +36,18 @@ def parsed(xml):
     return values(ElementTree.fromstring(f"<data>{xml}</data>"))
 
 
+def startup_of(release):
+    """What only a node with the engines can commit is recorded in startup alone."""
+    texts = [path.read_text() for path in sorted(release.glob("*.xml"))]
+    merged = ElementTree.Element("data")
+    for top in ElementTree.fromstring(f"<data>{''.join(texts)}</data>"):
+        if (same := merged.find(top.tag)) is None:
+            merged.append(top)
+        else:
+            same.extend(top)
+    return values(merged)
+
+
 @pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)
 def fixture_release(request):
     return request.param
@@ -56,7 +68,7 @@ def test_each_stored_value_of_a_release_is_read_and_stored_again(daemon, release
     recorded = parsed((release / "configuration.xml").read_text())
     with daemon.session() as session:
         assert parsed(session.data("running")) == recorded, "without the unconfirmed commit"
-        assert parsed(session.data("startup")) == recorded
+        assert parsed(session.data("startup")) == startup_of(release)
         session.set(servers(server("new", mark=998)))
         session.set(servers(server("new", operation="delete")))
     daemon.stop()

@@ -26,3 +26,6 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
         assert web.findtext("real-server/weight") == "5"
         assert web.findtext("real-server/order/reason") == "new disk"
         assert not list(member.state.glob("*.kept")), member.log()
+    if (release / "bravo" / "maintenance").exists():
+        assert bravo.status().findtext("duty") == "maintenance"
+        assert bravo.status().findtext("maintenance/reason") == "new fan"
