@@ -99,11 +99,16 @@ struct agent {
     uv_mutex_t running_lock;      /**< Protects 'running' and 'configured'. */
     struct snapshot *running;     /**< See agent_running(). */
     struct snapshot *configured;  /**< See agent_configured(). */
-    struct calls calls;           /**< Calls queued for the core thread. */
-    bool ending;                  /**< Shutdown has begun. Core thread. */
-    bool failed;                  /**< The shutdown was caused by a fatal error. Core thread. */
-    bool started_up;              /**< The loop, handles and mutexes are initialised. */
-    bool ready;                   /**< All parts have started. Core thread. */
+    /**
+     * Counts the commits, and the rpcs and actions that change something. The count rises before
+     * the client gets its reply, so a cache can tell that it is out of date. Any thread.
+     */
+    atomic_uint change_count;
+    struct calls calls; /**< Calls queued for the core thread. */
+    bool ending;        /**< Shutdown has begun. Core thread. */
+    bool failed;        /**< The shutdown was caused by a fatal error. Core thread. */
+    bool started_up;    /**< The loop, handles and mutexes are initialised. */
+    bool ready;         /**< All parts have started. Core thread. */
     uv_signal_t signals[AGENT_SIGNALS];
     uv_timer_t idle_timer; /**< During shutdown, waits for the last transaction to finish. */
     uv_poll_t root_end;    /**< Detects that noria-root has exited. */

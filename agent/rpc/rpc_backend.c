@@ -55,6 +55,8 @@ static void backend_done(struct backend_call *call, enum outcome outcome)
 {
     struct pending *pending = (struct pending *)call;
     pending->outcome = outcome;
+    if (!pending->operation->reads)
+        atomic_fetch_add(&call->backend->agent->change_count, 1);
     if (write(pending->bell, &(uint64_t){1}, sizeof(uint64_t)) < 0)
         log_error(AREA_NETCONF, "cannot wake a session: %s", strerror(errno));
     pending_unref(pending);

@@ -13,6 +13,7 @@
 struct source {
     const struct lysc_node *top;
     uint64_t expires; /* By uv_hrtime(). */
+    uint64_t rests;   /* The earliest time at which a change may cause the next read. */
     bool failed;      /* The last time; it is logged once. */
 };
 
@@ -27,6 +28,7 @@ struct snmp_cache {
     struct agent *agent;
     size_t count;
     uint64_t now;           /* When the request at hand came, by uv_hrtime(). */
+    unsigned change_count;  /* That of the agent, when the last request came. */
     size_t last;            /* The table that was asked for last. */
     struct source *sources; /* As many as tables suffice. */
     size_t source_count;
@@ -168,6 +170,7 @@ static void refresh(struct snmp_cache *cache, struct cached *table, uint64_t now
     now = uv_hrtime();
     uint64_t lifetime = LIFETIME_PER_COST * (now - began);
     source->expires = now + (lifetime > LIFETIME_MIN ? lifetime : LIFETIME_MIN);
+    source->rests = now + (now - began);
     if (outcome != DONE && !source->failed)
         log_error(AREA_SNMP, "the state of %s could not be read: %s", source->top->name,
                   error_message(&err));
@@ -204,9 +207,27 @@ static struct cached *find(struct snmp_cache *cache, const struct snmp_table *ta
     return NULL;
 }
 
+/*
+ * End the lifetime of all rows after a commit or an order. A source first rests for as long as its
+ * read took. Otherwise a stream of commits would make each step of a walk read a large table anew.
+ */
+static void expire_after_change(struct snmp_cache *cache)
+{
+    for (size_t i = 0; i < cache->source_count; i++)
+        if (cache->sources[i].expires > cache->sources[i].rests)
+            cache->sources[i].expires = cache->sources[i].rests;
+    for (size_t i = 0; i < cache->count; i++)
+        cache->tables[i].pages.expires = 0;
+}
+
 void snmp_cache_begin_request(struct snmp_cache *cache)
 {
+    const unsigned change_count = atomic_load(&cache->agent->change_count);
+
     cache->now = uv_hrtime();
+    if (change_count != cache->change_count)
+        expire_after_change(cache);
+    cache->change_count = change_count;
 }
 
 const struct snmp_rows *snmp_cache_rows(struct snmp_cache *cache, const struct snmp_table *table,

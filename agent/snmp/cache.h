@@ -4,8 +4,9 @@
  *
  * Tables whose rows come from the same top-level container are read together. The rows stay valid
  * for one second, or for twenty times as long as reading them took. A walk of a large table is
- * therefore cheap, and sees consistent rows. Tables with thousands of entries are read in pages
- * (pages.h), so that the first reply comes quickly. Call the functions on the SNMP thread.
+ * therefore cheap. A commit or an order ends that time early, so that SNMP shows what another
+ * protocol has acknowledged. Tables with thousands of entries are read in pages (pages.h), so that
+ * the first reply comes quickly. Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_CACHE_H
 #define NORIA_SNMP_CACHE_H
@@ -28,7 +29,8 @@ void snmp_cache_free(struct snmp_cache *cache);
 
 /**
  * Call this at the start of each SNMP request. It reads the clock once, and the cache uses that
- * time for all variables of the request to decide whether rows are too old.
+ * time for all variables of the request to decide whether rows are too old. It also notices the
+ * commits and orders since the last request.
  */
 void snmp_cache_begin_request(struct snmp_cache *cache);
 

@@ -171,6 +171,7 @@ static void publish(struct transaction *transaction)
     agent->running = snapshot_ref(transaction->effective);
     agent->configured = snapshot_ref(transaction->after);
     uv_mutex_unlock(&agent->running_lock);
+    atomic_fetch_add(&agent->change_count, 1);
     snapshot_unref(before);
     snapshot_unref(configured);
     if (gate && gate->membership != MEMBERSHIP_STAYS)

@@ -11,12 +11,14 @@ import pytest
 from daemon import AGENT, free_port
 from netconf import RpcError, real, server, servers, wait_for
 from snmp_packet import GET, NOTHING, message
+from vrrp import action, instance, vrrp
 
 NORIA = ".1.3.6.1.4.1.32473.1.1"
 AGENT_VERSION = f"{NORIA}.1.1.0"
 BACKEND = f"{NORIA}.1.6.1"
 VIRTUAL = f"{NORIA}.2.1.1"
 REAL = f"{NORIA}.2.2.1"
+ORDER_REASON = f"{NORIA}.4.1.1.18"  # of a VRRP instance
 NAME, CONNECTIONS = 2, 17
 
 SERVERS = servers(
@@ -398,3 +400,17 @@ def test_tcp_wrappers_keep_managers_out(daemon, tmp_path):
         assert [hears(f"127.0.0.{i}") for i in (2, 1, 2, 1)] == [True, False, True, False]
         assert [hears(f"127.0.0.{i}", socket.SOCK_STREAM) for i in (2, 1)] == [True, False]
     wait_for(lambda: hears("127.0.0.1"), "an answer again")
+
+
+def test_snmp_shows_a_commit_and_an_order_as_soon_as_they_are_acknowledged(daemon_factory):
+    daemon = daemon_factory(null="all")
+    wait_for_snmp(daemon)
+    with daemon.session() as session:
+        session.set(vrrp(instance("east", more="<enabled>false</enabled>")))
+        for number in range(1, 4):
+            assert len(walk(daemon.snmp_port, f"{VIRTUAL}.{NAME}")) == number - 1
+            session.set(servers(server(f"web{number}", mark=number)))
+        for reason in ("first", "second", "third"):
+            session.rpc(action("<override-priority><priority>90</priority>"
+                               f"<reason>{reason}</reason></override-priority>", "east"))
+            assert list(walk(daemon.snmp_port, ORDER_REASON).values()) == [reason]
