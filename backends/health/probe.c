@@ -298,6 +298,11 @@ static bool parse_again(struct health_probe *probe, char missing[CHECK_ERROR_SIZ
 
 static void time_out(struct health_probe *probe)
 {
+    const uint64_t later = probe->child.number ? 0 : check_extension(&probe->job, probe->started);
+    if (later) {
+        health_timer_set(probe->engine->timers, &probe->timer, later);
+        return;
+    }
     const char *file = tls_files_cancel(probe->files);
     if (file) /* the fault is this node's, and says nothing of the server */
         check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "timed out while reading %s", file);
@@ -338,7 +343,7 @@ static void run(struct health_timer *timer)
     probe->started = now;
     probe->job.phase = "connecting";
     probe->job.silence = CHECK_FAILED;
-    probe->job.unheard = probe->job.refused = false;
+    probe->job.unheard = probe->job.refused = probe->job.extended = false;
     if (lost) {
         check_end(&probe->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", virtual_way_lack(probe->way));
         return;

@@ -171,7 +171,9 @@ def with_agent(meter, tcp, http):
         with daemon.session() as session:
             session.set(agent_configuration(tcp, http, 1))
         figures = meter("noriad", daemon.process.pid)
-        assert in_table() == tcp + http, "all checks of the agent find a server that answers"
+        assert in_table() == tcp + http, (
+            "the agent has taken real servers out; does other work keep the web server from "
+            f"answering within a second?\n{daemon.log()[-2000:]}")
         if meter is measure:
             with daemon.session() as session:
                 print_lateness(session)

@@ -1,11 +1,16 @@
 """What health checks and orders mean for the node's verdict, without a kernel's IPVS."""
 
+import os
+import signal
+import time
+
 import pytest
 
 from cli import noria
-from health import HASTY, QUICK, Listener, check, checked, wait_state
+from health import HASTY, QUICK, Listener, check, checked, status, wait_state
 from netconf import wait_for
-from processes import hanging
+from processes import children, hanging
+from test_health_checkers import DIALOGUE
 from test_health_child import NAME, fine
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
@@ -64,3 +69,24 @@ def test_verdict_is_unknown_while_the_process_of_checks_is_stopped(daemon, sessi
         assert wait_until_not_well(session).kinds("unknown")[0] == "check-degraded"
         assert "real-server" in wait_for(lambda: Verdict(session).find("unknown"), "age").resource
     wait_until_well(session)
+
+
+def test_a_check_that_stood_still_does_not_blame_the_server(daemon, session):
+    """The process of checks stands still beyond the time-out, and sends its request only then."""
+    def stall_the_first_check(connection):
+        if listener.accepted == 1:
+            [process] = children(daemon.process.pid, NAME)
+            os.kill(process, signal.SIGSTOP)
+            connection.sendall(b"220 ready\r\n")
+            time.sleep(1.2)  # the stall; the time-out is 1 s
+            os.kill(process, signal.SIGCONT)
+        else:
+            connection.sendall(b"220 ready\r\n")
+        connection.recv(100)
+        time.sleep(0.01)  # a server's ordinary time for an answer
+        connection.sendall(b"+PONG\r\n")
+
+    listener = Listener(stall_the_first_check)
+    session.set(checked(HASTY + check("it", DIALOGUE), listener.real()))
+    found = wait_state(session, listener, "up")
+    assert found["checks"]["it"]["failures"] == "0", status(session)

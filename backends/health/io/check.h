@@ -153,8 +153,9 @@ struct check_job {
     enum check_ending silence; /**< How the run ends on a timeout. Initially CHECK_FAILED. */
     struct silences *silences; /**< The recent ICMP errors about closed UDP ports (silence.h). */
     /* The next two flags say why a run has failed, if that is known. Both are initially false. */
-    bool unheard; /**< Nothing has been received from the server yet. */
-    bool refused; /**< Nothing listens on the port. */
+    bool unheard;  /**< Nothing has been received from the server yet. */
+    bool refused;  /**< Nothing listens on the port. */
+    bool extended; /**< check_extension() has given the run more time. Initially false. */
     /*
      * The following fields hold the configured names and addresses. They are for checkers with the
      * flag `alone`, whose checks are never shared between real servers.
@@ -189,6 +190,15 @@ void check_again(struct check_job *job);
 
 /** Report that the descriptors have run out, so that fewer checks are run at once. */
 void check_crowded(struct check_job *job);
+
+/**
+ * Decide whether a run that has reached its time limit gets more time. If this process notices the
+ * limit late, it has stood still, and may have sent its request only just now. The server is not to
+ * blame for that. A run is extended once at most. The code that schedules checks calls this.
+ * @param started When the run began, in uv_hrtime() time.
+ * @return The new time limit, in uv_hrtime() time; or 0, and the caller calls check_time_out().
+ */
+uint64_t check_extension(struct check_job *job, uint64_t started);
 
 /**
  * Cancel a run that has timed out, and end it with a message that names job->phase. This is called

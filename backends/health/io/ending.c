@@ -6,6 +6,13 @@
 #include <string.h>
 
 #include "backends/health/io/check.h"
+#include "backends/health/io/timers.h"
+
+/* A time-out that is noticed later than this shows that the process has stood still. */
+#define STALL_MIN (50 * HEALTH_MS)
+
+/* The longest extension of a run. The agent waits twice as long for a result of noria-checks. */
+#define EXTENSION_MAX (500 * HEALTH_MS)
 
 /* Replace unprintable bytes. The text may quote a server, and XML cannot carry every byte. */
 static void make_printable(char *text)
@@ -51,6 +58,15 @@ void check_again(struct check_job *job)
 void check_crowded(struct check_job *job)
 {
     job->runner->crowded(job);
+}
+
+uint64_t check_extension(struct check_job *job, uint64_t started)
+{
+    const uint64_t now = uv_hrtime(), timeout = job->timeout * HEALTH_MS;
+    if (job->extended || now < started + timeout + STALL_MIN)
+        return 0;
+    job->extended = true;
+    return now + (timeout < EXTENSION_MAX ? timeout : EXTENSION_MAX);
 }
 
 void check_time_out(struct check_job *job)

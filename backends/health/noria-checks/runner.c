@@ -127,7 +127,11 @@ static const struct check_runner callbacks = {on_ended, on_again, on_crowded};
 static void on_time_out(struct health_timer *timer)
 {
     struct check *check = (struct check *)((char *)timer - offsetof(struct check, timer));
-    check_time_out(&check->job);
+    const uint64_t later = check_extension(&check->job, check->started);
+    if (later)
+        health_timer_set(check->runner->timers, timer, later);
+    else
+        check_time_out(&check->job);
 }
 
 static void cancel(struct check *check)
@@ -265,7 +269,7 @@ static void run(struct runner *runner, const char *text)
     check->started = uv_hrtime();
     job->phase = "connecting";
     job->silence = CHECK_FAILED;
-    job->unheard = job->refused = false;
+    job->unheard = job->refused = job->extended = false;
     memset(check->state, 0, job->checker->state);
     if (job->checker->library && !library_open(job->checker->library, missing, sizeof(missing))) {
         check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", missing);
