@@ -28,6 +28,12 @@
 #define AGAIN_MS 250
 #define TRIES (LIMIT_MS / AGAIN_MS)
 
+/*
+ * The wait before the first stop command. pacemakerd signals its controller only once, and a
+ * controller that has only just been forked loses that signal. Pacemaker would then never exit.
+ */
+#define SETTLE_MS 2000
+
 struct undoing {
     struct nodes_undo *undo;
     uv_loop_t *loop;
@@ -162,8 +168,8 @@ void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **m
     }
     *undoing =
         (struct undoing){.undo = undo, .loop = loop, .manager = manager, .done = done, .arg = arg};
-    if (put_all_back(undo, &err) == DONE)
-        run(undoing);
-    else
+    if (put_all_back(undo, &err) != DONE)
         finish(undoing, FAILED, &err);
+    else if (!undo->started || !call_later(loop, SETTLE_MS, run_again, undoing))
+        run(undoing);
 }
