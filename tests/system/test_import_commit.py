@@ -8,6 +8,7 @@ import contextlib
 import difflib
 import grp
 import os
+import pathlib
 import pwd
 import re
 import signal
@@ -165,6 +166,9 @@ def commit(agent, xml):
     """Commits, and takes it back. Returns the file that keepalived got, without the FIFO."""
     with committed(agent, xml):
         text = (agent.run / "vrrp" / "keepalived.conf").read_text()
+    # keepalived deletes its interfaces a moment later, and the next case may want the same name.
+    interfaces = pathlib.Path(f"/proc/{agent.process.pid}/net/dev")
+    wait_for(lambda: "vrrp." not in interfaces.read_text(), "keepalived to delete its interfaces")
     return re.sub(r".*vrrp_notify_fifo.*", "", text)
 
 
