@@ -105,6 +105,10 @@ set_source_files_properties(agent/snmp/access.c agent/snmp/notifier.c agent/snmp
   agent/snmp/table.c agent/snmp/engine_id.c PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_BINARY_DIR}/arc)
 add_library(noria STATIC ${sources})
 target_include_directories(noria PUBLIC ${CMAKE_SOURCE_DIR} PRIVATE ${OPENED_INCLUDE_DIRS})
+# This saves a quarter of a build for tests. The other builds find a file that lacks an #include.
+if(NORIA_SANITIZE OR NORIA_SANITIZE_THREADS)
+  target_precompile_headers(noria PRIVATE <stdio.h> <stdlib.h> <string.h> <libyang/libyang.h> <uv.h>)
+endif()
 target_link_libraries(noria PUBLIC noria_privilege noria_view PkgConfig::ENGINES PkgConfig::SECCOMP
   Threads::Threads crypt m)
 target_compile_definitions(noria PUBLIC

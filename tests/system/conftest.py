@@ -11,7 +11,8 @@ from daemon import Daemon, make_certificate
 
 
 def pytest_addoption(parser, pluginmanager):
-    pluginmanager.import_plugin("selection")
+    for plugin in ("results", "work_queue", "selection"):
+        pluginmanager.import_plugin(plugin)
     parser.addoption("--patience", type=int, default=0,
                      help="a test that hangs fails after so many seconds")
 
@@ -22,8 +23,12 @@ def pytest_configure(config):
                             "runs it with the release alone")
     config.addinivalue_line("markers", "guests: boots guests of its own for minutes, so "
                             "tools/check begins it early")
-    config.addinivalue_line("markers", "named(word): needs more packages than others, so "
-                            "runs by its word alone: tools/check WORD")
+    config.addinivalue_line("markers", "short: the scene of an engine that the short tier runs, "
+                            "though it is slow")
+    config.addinivalue_line("markers", "needs(what): needs a package or another thing that the "
+                            "short tier lacks")
+    config.addinivalue_line("markers", "named(word): too slow for each run of the long tier; "
+                            "tools/check WORD runs it")
     config.addinivalue_line("markers", "packet_filter: needs iptables, which the lab's quicker "
                             "kernel lacks, so runs with LAB_KERNEL=packaged")
     config.addinivalue_line("markers", "nftables: needs nftables for IP, which User-Mode Linux "

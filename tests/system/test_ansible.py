@@ -11,7 +11,8 @@ from netconf import AGENT, BASE, real, server, servers, wait_for
 from playbooks import play_of, player
 
 # Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.
-pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
+pytestmark = [pytest.mark.needs("ansible"),
+              pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
                                                    reason="ansible is not installed")]
 
 WEB = {"name": "web", "address": "192.0.2.10", "port": 80, "scheduler": "wrr",

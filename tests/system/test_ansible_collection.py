@@ -17,7 +17,8 @@ from playbooks import PLAYBOOKS, ansible, fleet_player, host, play_of
 from test_readiness import ADDRESS, Director
 from vrrp import Node
 
-pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
+pytestmark = [pytest.mark.needs("ansible"),
+              pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
                                                    reason="ansible is not installed")]
 
 # In this order their examples run. Those of the last need IPVS: see test_ansible_traffic.py.
@@ -185,6 +186,7 @@ def test_the_collection_with_debians_ansible(machines, tmp_path):
 
 
 @pytest.mark.named("other_ansible")
+@pytest.mark.needs("another ansible-core")
 @pytest.mark.skipif(not OTHER, reason="NORIA_ANSIBLE does not name a folder of programs")
 def test_the_collection_with_some_other_ansible(machines, tmp_path):
     try_collection(machines, tmp_path, OTHER)

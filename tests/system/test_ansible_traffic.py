@@ -20,7 +20,8 @@ from test_readiness import directors, instance
 from test_readiness_directors import set_forwarding
 from test_traffic import CLEANUP, set_up_network
 
-pytestmark = [pytest.mark.kernel, pytest.mark.once,
+pytestmark = [pytest.mark.needs("ansible"),
+              pytest.mark.kernel, pytest.mark.once,
               pytest.mark.skipif(not shutil.which("ansible-playbook"),
                                  reason="ansible is not installed")]
 

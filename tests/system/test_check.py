@@ -1,11 +1,14 @@
-"""What tools/check records of failed tests, through its plug-in of pytest."""
+"""The plug-ins of pytest for tools/check: the tiers, the queues, and what is recorded."""
 
 import os
+import re
 import subprocess
 import sys
 
 import pytest
 
+import selection
+import slow_tests
 from daemon import SOURCE
 
 TEST = """
@@ -29,17 +32,54 @@ def test_it(shared, word, left):
     shared.append(word)
     assert shared == left
 """
+SLOW_FILE, SLOW_FUNCTION = next(iter(slow_tests.listed())).split("::")
+TIERS = f"""
+import pytest
+
+pytestmark = pytest.mark.once
+
+def test_new(): pass
+def {SLOW_FUNCTION}(): pass
+
+@pytest.mark.kernel
+def test_in_a_guest(): pass
+
+@pytest.mark.needs("postfix")
+def test_with_a_server(): pass
+
+@pytest.mark.named("rare")
+@pytest.mark.parametrize("number", range(20))
+def test_rare(number): pass
+
+@pytest.mark.named("rare")
+@pytest.mark.needs("libvirt")
+def test_rare_with_more(): pass
+"""
+
+
+def pytest_in(folder, *arguments):
+    """Run pytest with the plug-ins, and return the recorded lines as lists."""
+    results = folder / "results"
+    results.write_text("")
+    subprocess.run([sys.executable, "-m", "pytest", "-p", "results", "-p", "work_queue", "-p",
+                    "selection", *arguments], cwd=folder, check=False, capture_output=True,
+                   env={**os.environ, "NORIA_RESULTS": str(results),
+                        "PYTHONPATH": str(SOURCE / "tests" / "system")})
+    return [line.split("\t") for line in results.read_text().splitlines()]
 
 
 def run(folder, tests):
-    """Run a file of tests, and return the first word of each line that the plug-in records."""
+    """Run a file of tests, and return the word of each line that tells of a result."""
     (folder / "test_one.py").write_text(tests)
-    results = folder / "results"
-    subprocess.run([sys.executable, "-m", "pytest", "-p", "selection", "test_one.py"],
-                   cwd=folder, check=False, capture_output=True,
-                   env={**os.environ, "NORIA_RESULTS": str(results),
-                        "PYTHONPATH": str(SOURCE / "tests" / "system")})
-    return [line.split()[0] for line in results.read_text().splitlines()]
+    return [word for word, *_ in pytest_in(folder, "test_one.py") if word != "took"]
+
+
+def planned(folder, name, *options):
+    """The tests of TIERS in each queue of the release build. None of them is for a sanitizer."""
+    (folder / SLOW_FILE).write_text(TIERS)
+    pytest_in(folder, "--collect-only", f"--plan={name}", *options)
+    return {queue.name: re.findall(r"::(\S+)", (queue / "batches").read_text())
+            for queue in (folder / name).glob("release-*")}
 
 
 @pytest.mark.parametrize("log, passes, recorded", [
@@ -54,3 +94,41 @@ def test_a_report_of_a_sanitizer_fails_a_test_and_is_recorded(tmp_path, log, pas
 
 def test_a_failed_test_does_not_fail_the_next_by_a_shared_fixture(tmp_path):
     assert run(tmp_path, SHARING) == ["begin", "FAIL", "begin", "ok", "begin", "ok"]
+
+
+def test_each_test_belongs_to_one_tier_and_the_seed_chooses_named_ones(tmp_path):
+    assert planned(tmp_path, "short", "--tier=short") == {
+        "release-host": ["test_new"], "release-lab": ["test_in_a_guest"]}
+    first, second = (planned(tmp_path, seed, "--tier=long", f"--seed={seed}")["release-host"]
+                     for seed in ("a32e45e", "c9ba85a4"))
+    assert first[:2] == second[:2] == [SLOW_FUNCTION, "test_with_a_server"] and first != second
+    assert [name.partition("[")[0] for name in first[2:]] == ["test_rare"] * selection.NAMED_SHARE
+    assert sum(map(len, planned(tmp_path, "all", "--tier=all").values())) == 25
+
+
+def test_runs_of_one_queue_take_each_test_once_and_miss_none(tmp_path):
+    (tmp_path / "test_one.py").write_text("def test_a(): pass\ndef test_b(): pass\n")
+    (tmp_path / "queue").mkdir()
+    (tmp_path / "queue" / "batches").write_text("test_one.py::test_b\ttest_one.py::test_gone\n")
+    assert {(word, name) for word, name, *_ in pytest_in(tmp_path, "--queue=queue")
+            if word in ("ok", "FAIL")} == {("ok", "queue/test_one.py::test_b"),
+                                           ("FAIL", "queue/test_one.py::test_gone")}
+    assert pytest_in(tmp_path, "--queue=queue") == []
+
+
+def test_the_list_of_slow_tests_follows_a_run_and_keeps_what_did_not_pass():
+    kept = f"{SLOW_FILE}::{SLOW_FUNCTION}"
+    assert slow_tests.slow_functions(
+        "took\trelease-host/tests/system/a.py::quick[x/y]\t0.5\n"
+        "took\trelease-host/tests/system/a.py::slow[1]\t1\n"
+        "took\trelease-host/tests/system/a.py::slow[2]\t19\n"
+        f"skip\trelease-host/tests/system/{kept}\tno FUSE\n"
+        f"took\trelease-host/tests/system/{kept}\t0\n") == {
+            "a.py::slow": 10, kept: slow_tests.listed()[kept]}
+
+
+def test_each_listed_slow_test_exists():
+    """A renamed test would go back to the short tier."""
+    names = [name.split("::") for name in slow_tests.listed()]
+    sources = {file: slow_tests.LIST.with_name(file).read_text() for file, _ in names}
+    assert [name for name in names if f"def {name[1]}(" not in sources[name[0]]] == []

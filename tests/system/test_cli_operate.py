@@ -21,6 +21,7 @@ def fixture_daemon(daemon_factory):
     return daemon
 
 
+@pytest.mark.short
 def test_cli_drains_a_real_server_and_gives_it_back(daemon, session):
     for words in ((f"{ONE}:80",), (ONE,), ("[2001:db8::1]:80",)):
         address = words[0].strip("[").split("]")[0] if "[" in words[0] else ONE

@@ -35,6 +35,7 @@ def holder(daemon):
     return list(look(daemon, "resource", "Demo::web", "on-node") or {})
 
 
+@pytest.mark.short
 def test_a_heartbeat_that_runs_is_watched(watcher):
     found = status(watcher)
     assert found["engine"] == "heartbeat"

@@ -30,6 +30,12 @@ def fixture_installation(tmp_path_factory):
     return folder
 
 
+def marks_of(scene):
+    if "virtual_machine" in scene.name:
+        return [pytest.mark.named("virtual_machine"), pytest.mark.needs("libvirt")]
+    return [pytest.mark.named("manual")] if scene.slow else []
+
+
 def play(scene, installation, folder):
     """The guests share an empty disk, /dev/ubda."""
     starter = folder / "starter"
@@ -49,9 +55,7 @@ def play(scene, installation, folder):
 @pytest.mark.once
 @pytest.mark.guests
 @pytest.mark.parametrize("name", [
-    pytest.param(name, marks=[pytest.mark.named(
-        "virtual_machine" if "virtual_machine" in name else "manual")] if scene.slow else [])
-    for name, scene in SCENES.items()])
+    pytest.param(name, marks=marks_of(scene)) for name, scene in SCENES.items()])
 def test_the_manual_runs_as_it_stands(name, installation, tmp_path):
     play(SCENES[name], installation, tmp_path)
 
@@ -62,7 +66,7 @@ def test_each_block_of_the_manual_is_run_or_listed():
         headings = re.findall(r"^#+ (.*)", manual.PAGES[scene.page].read_text(), re.M)
         assert set(scene.sections) <= set(headings), scene.name
         assert not scene.slow or [str(cue.block) for cue in cues if not cue.named] == [], (
-            f"CI does not play scenes/{scene.name}.scene: name these blocks there, and run it")
+            f"CI seldom plays scenes/{scene.name}.scene: name these blocks there, and run it")
     for page, text, test in manual.NOT_RUN:
         assert any(block.text.startswith(text.removeprefix("> ")) or
                    any(command.text.startswith(text) for command in block.commands)
@@ -145,6 +149,7 @@ def page_block(page, text):
 
 
 @pytest.mark.once
+@pytest.mark.needs("prometheus")
 def test_promtool_accepts_the_configuration_of_the_page(installation, tmp_path):
     text = page_block("docs/metrics.md", "scrape_configs")
     (tmp_path / "prometheus.yml").write_text(text.replace("/usr/", f"{installation}/usr/"))

@@ -172,6 +172,7 @@ def test_failover_advice_fits_the_instance(nodes):
         assert not diagnose(node, "synchronisation")
 
 
+@pytest.mark.short
 def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
     daemons, waiting = read_recipes()
     with host(bridge, "real", REAL) as name, serving(name):

@@ -20,7 +20,8 @@ from group import wait_until_whole
 from netconf import servers, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 
-pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firewalls"),
+pytestmark = [pytest.mark.needs("ufw and firewalld"),
+              pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firewalls"),
               pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q")]
 
 ADDRESSES = {"nat": V4.virtual, "direct": V4.direct}

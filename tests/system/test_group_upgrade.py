@@ -20,21 +20,23 @@ from test_group_orders import agree
 from test_readiness import ADDRESS, Director, instance
 from vrrp import Node
 
-RELEASE = "42a7c5a9"
+LAST, OLDER = "last", "42a7c5a9"
 
-pytestmark = [pytest.mark.named("group_upgrade"), pytest.mark.once]
+pytestmark = [pytest.mark.once, pytest.mark.needs("the build of a release")]
 
 
-@pytest.fixture(scope="module", name="earlier")
-def fixture_earlier():
-    tree = pathlib.Path(os.environ.get("NORIA_EARLIER", SOURCE / "build" / RELEASE))
-    if "NORIA_EARLIER" not in os.environ:
-        tree.mkdir(parents=True, exist_ok=True)
-        archive = subprocess.check_output(["git", "archive", RELEASE], cwd=SOURCE)
-        subprocess.run(["tar", "-x"], input=archive, cwd=tree, check=True)
-        subprocess.run(["cmake", "--preset", "release", "-DNORIA_TESTS=OFF"], cwd=tree, check=True)
-        subprocess.run(["cmake", "--build", "build/release"], cwd=tree, check=True)
-    return tree
+@pytest.fixture(name="release", params=[
+    LAST, pytest.param(OLDER, marks=pytest.mark.named("group_upgrade"))])
+def fixture_release(request):
+    return request.param
+
+
+@pytest.fixture(name="earlier")
+def fixture_earlier(release):
+    """The tree of the release, with its build."""
+    build = [SOURCE / "tests" / "released" / "build", *([] if release == LAST else [release])]
+    return pathlib.Path(os.environ.get("NORIA_EARLIER") or
+                        subprocess.check_output(build, text=True).strip())
 
 
 @pytest.fixture(name="pair")
@@ -109,7 +111,7 @@ def quarrel(new, old, name):
 
 
 def refuse_a_merge(new, old):
-    """The earlier release reviews no merge, so it is held if its engine refuses one."""
+    """The older release reviews no merge, so it is held if its engine refuses one."""
     old.stop()
     new.commit("set null item sour", f"set --member {old.name} null item sour prepare refuse")
     new.stop()
@@ -122,7 +124,7 @@ def refuse_a_merge(new, old):
 
 
 def refuse_a_catch_up(new, old):
-    """The earlier release has no sync, so the advice is to undo the change there."""
+    """The older release has no sync, so the advice is to undo the change there."""
     old.do("set", "null", "item", "bitter")
     old.do("set", "--member", new.name, "null", "item", "bitter", "prepare", "refuse")
     old.do("commit", "--without", new.name)
@@ -150,14 +152,15 @@ def work_together(new, old):
 
 
 @pytest.mark.parametrize("first", ["standby", "master"])
-def test_group_upgrade_loses_no_commit_and_no_request(pair, first):
+def test_group_upgrade_loses_no_commit_and_no_request(pair, release, first):
     one, other = pair if first == "master" else reversed(pair)
 
     def roll():
         upgrade(one, other)
         work_together(one, other)
-        refuse_a_merge(one, other)
-        refuse_a_catch_up(one, other)
+        if release == OLDER:
+            refuse_a_merge(one, other)
+            refuse_a_catch_up(one, other)
         upgrade(other, one)
     answers = meanwhile(request_until, one, roll)
     assert len(answers) > 10 and all(answers)

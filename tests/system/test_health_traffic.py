@@ -119,6 +119,7 @@ def test_who_waits_for_a_first_check_is_never_in_the_kernel(webs, daemon, sessio
     assert "steering: " not in daemon.log()
 
 
+@pytest.mark.short
 def test_requests_go_around_what_fails(webs, session, ipvs):
     session.set(web_servers(TIMES + HTTP))
     until(ipvs, BOTH, MARGIN)

@@ -87,6 +87,7 @@ def test_cluster_import_lists_what_it_has_never_heard_of():
 
 @pytest.mark.skipif(not (BUILD / "tests" / "unit" / "unit_cluster_plan").exists(),
                     reason="this build has no unit tests, of which one plans the commits")
+@pytest.mark.needs("the unit programs")
 def test_cluster_of_many_parts_is_imported_whole(tmp_path):
     """A commit of it changes nothing, and gives an empty cluster all that this one has."""
     roles = "".join(f'<op id="db-{role}" name="monitor" interval="5" role="{role}"/>'

@@ -11,7 +11,8 @@ from netconf import real, server, servers, wait_for
 from test_metrics import settings
 from test_metrics_page import EVIL, TOKEN
 
-pytestmark = [pytest.mark.once, pytest.mark.skipif(not shutil.which("chromedriver"),
+pytestmark = [pytest.mark.needs("chromium"),
+              pytest.mark.once, pytest.mark.skipif(not shutil.which("chromedriver"),
                                                    reason="needs the package chromium-driver")]
 
 # The least contrast of texts with what is behind them, and which text that is (WCAG 2.1, 1.4.3).

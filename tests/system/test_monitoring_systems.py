@@ -17,7 +17,8 @@ from test_snmp_notify import self_test, target
 from vrrp import instance, vrrp
 from zabbix import running, zabbix
 
-pytestmark = [pytest.mark.once, pytest.mark.named("monitoring_systems")]
+pytestmark = [pytest.mark.needs("Zabbix, Nagios and Icinga"),
+              pytest.mark.once, pytest.mark.named("monitoring_systems")]
 
 CHECK_NOW = 6
 DISABLED = "<enabled>false</enabled>"

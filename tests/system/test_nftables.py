@@ -22,7 +22,8 @@ from netconf import SERVERS, RpcError, item, items, real, server, servers, wait_
 from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, inside, ip, nft, open_socket, reset,
                       settings, state, sysctl, virtual)
 
-pytestmark = [pytest.mark.kernel, pytest.mark.nftables,
+pytestmark = [pytest.mark.needs("qemu"),
+              pytest.mark.kernel, pytest.mark.nftables,
               pytest.mark.skipif(os.environ.get("LAB_KIND") == "uml", reason="needs tools/lab -q")]
 
 CONNTRACK = "ipv4/vs/conntrack"

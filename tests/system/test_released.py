@@ -11,6 +11,8 @@ from test_host_orders import hosts
 from test_notifications import Subscriber
 from test_steering import order_of, quorum_lost, sum_of
 
+pytestmark = pytest.mark.short
+
 RELEASES = sorted(folder.name for folder in (SOURCE / "tests" / "released").iterdir()
                   if (folder / "acknowledged").exists())
 REASON = 'two\nlines, a\ttab, "quotes" & an umlaut: ä'

@@ -8,6 +8,8 @@ from cli import noria
 from daemon import SOURCE
 from test_released_configuration import parsed
 
+pytestmark = pytest.mark.short
+
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.backup"))
 
 

@@ -8,6 +8,8 @@ from daemon import SOURCE
 from released_calls import WITHOUT_NULL, answer, metrics, objects, prepared, run, run_noria, walk
 from schema_nodes import from_outline, identities, schema_nodes
 
+pytestmark = pytest.mark.short
+
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 
 

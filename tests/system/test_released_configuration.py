@@ -9,6 +9,8 @@ import pytest
 from daemon import SOURCE
 from netconf import server, servers
 
+pytestmark = pytest.mark.short
+
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.configuration"))
 # The configuration names ports, and files in /dev/shm.
 ISOLATED = ["unshare", "--net", "--mount", "sh", "-c",

@@ -8,6 +8,8 @@ from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, servers
 
+pytestmark = pytest.mark.short
+
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.group"))
 
 

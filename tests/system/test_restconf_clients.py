@@ -86,6 +86,7 @@ def test_debians_ansible(agent, tmp_path):
 
 @pytest.mark.once
 @pytest.mark.named("other_ansible")
+@pytest.mark.needs("another ansible-core")
 @pytest.mark.skipif(not OTHER, reason="NORIA_ANSIBLE does not name a folder of programs")
 def test_some_other_ansible(agent, tmp_path):
     """It needs the collection ansible.netcommon, for example by ANSIBLE_COLLECTIONS_PATH."""

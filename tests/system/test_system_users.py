@@ -49,6 +49,8 @@ COMMAND = ["/run/command", "--socket", "/run/noria/netconf.sock"]
 NCCLIENT = """
 import sys
 from ncclient import manager
+
+pytestmark = pytest.mark.needs("openssh-server")
 host, password, config = sys.argv[1:]
 with manager.connect(host=host, port=22, username="anna", password=password, hostkey_verify=False,
                      allow_agent=False, look_for_keys=False, timeout=120) as session:

@@ -1,7 +1,7 @@
 """ocf:noria:volume and DRBD's handler.
 
-The quick tests call them as pacemaker would, with a CIB in a file. Whole clusters run by the words
-'volume_pacemaker' and 'virtual_machine'.
+The quick tests call them as pacemaker would, with a CIB in a file. The last test runs a whole
+cluster, and so does 'tools/check virtual_machine'.
 """
 
 import os
@@ -132,7 +132,7 @@ def test_a_promotable_resource_has_the_score_of_its_data(host, tmp_path):
     assert agent("stop") == 0 and agent("monitor") == STOPPED
 
 
-@pytest.mark.named("volume_pacemaker")
+@pytest.mark.guests
 @pytest.mark.once
 @pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=pytest.mark.skipif(
     "NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules"))])

@@ -9,6 +9,8 @@ from test_metrics import scrape, settings
 from test_snmp import NAME, VIRTUAL, wait_for_snmp, walk
 from users import Users
 
+pytestmark = pytest.mark.short
+
 
 @pytest.fixture(name="users")
 def fixture_users(daemon_factory, tmp_path):
