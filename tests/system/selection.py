@@ -50,7 +50,7 @@ def tier_of(item):
 def place_of(item):
     """Where a test runs: 'host', or in guests that it boots itself, or in one of three kernels."""
     if has(item, "kernel"):
-        return next((kernel for kernel in ("nftables", "packet_filter") if has(item, kernel)), "lab")
+        return next((other for other in ("nftables", "packet_filter") if has(item, other)), "lab")
     return "guests" if has(item, "guests") else "host"
 
 

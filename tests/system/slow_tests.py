@@ -18,7 +18,9 @@ HEADER = """\
 """
 # The highest cost of a quick case, on the machine and in a guest. A busy guest overstates its
 # processor time.
-QUICK_ON_HOST, QUICK_IN_GUEST = 0.6, 2
+QUICK_ON_HOST, QUICK_IN_GUEST = 0.5, 2
+# A function with more cases than this may still cost only as much as this many.
+CASES_MOST = 6
 
 
 def function_of(test):
@@ -48,7 +50,7 @@ def slow_functions(results):
         costs.setdefault((function_of(test), limit), []).append(float(figure))
     slow = {function: old for function, old in listed().items() if function in unsure}
     for (function, limit), cases in costs.items():
-        if function not in slow and statistics.mean(cases) > limit:
+        if function not in slow and sum(cases) > limit * min(len(cases), CASES_MOST):
             slow[function] = math.ceil(statistics.mean(cases))
     return slow
 

@@ -26,7 +26,6 @@ def test_without_the_module_nothing_is_committed(daemon_factory, monkeypatch):
 
 @pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.short
 def test_volume_between_two_guests(tmp_path):
     for name, status in (("first", rig.LOST_POWER), ("second", 0)):
         run = rig.boot("volume_guests.py", name, tmp_path, memory="512M", options=["-s", tmp_path])

@@ -34,7 +34,7 @@ def expected_cost(batch):
 
 
 def write(queue, items):
-    """Make a queue. The costliest batch comes first, so that all runs end at about the same time."""
+    """Make a queue. The costliest batch comes first, so that all runs end at about one time."""
     batches = {}
     for item in items:
         batches.setdefault(batch_of(item), []).append(item)

@@ -146,7 +146,7 @@ const struct cib_shape cib_inner_group = {
 };
 
 /* A clone's members are not listed in .parts, because they may be wrapped in a group. */
-static const struct cib_shape clone = {
+static const struct cib_shape clone_shape = {
     .node = "clone",
     .element = "clone",
     .within = "resources",
@@ -286,8 +286,8 @@ static const struct cib_shape level = {
 };
 
 const struct cib_shape *const cib_entries[] = {
-    &template,           &resource, &group, &clone, &bundle, &location,   &order,
-    &colocation,         &ticket,   &tag,   &alert, &level,  &option_set, &resource_defaults,
+    &template,           &resource, &group, &clone_shape, &bundle, &location,   &order,
+    &colocation,         &ticket,   &tag,   &alert,       &level,  &option_set, &resource_defaults,
     &operation_defaults, NULL};
 
 const struct cib_pair_shape cib_pair_lists[] = {
