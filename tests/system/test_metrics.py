@@ -64,6 +64,7 @@ def fixture_port(session):
     return port
 
 
+@pytest.mark.needs("prometheus")
 def test_metrics_are_what_prometheus_wants(session, port):
     status, kind, text = fetch(port)
     assert status == 200 and kind.startswith("text/plain; version=0.0.4")

@@ -18,6 +18,8 @@ from munin import Master
 from netconf import real, server, servers, wait_for
 from test_metrics import METRICS, settings
 
+pytestmark = pytest.mark.needs("prometheus and munin")
+
 RULES = SOURCE / "integrations" / "prometheus" / "rules.yml"
 DASHBOARD = SOURCE / "integrations" / "prometheus" / "dashboard.json"
 PLUGIN = SOURCE / "integrations" / "munin" / "noria_"

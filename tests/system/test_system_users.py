@@ -19,6 +19,8 @@ from netconf import BASE, SERVERS, real, server, servers, wait_for
 from playbooks import fleet_player, play_of
 from test_ssh import hash_of, keygen
 
+pytestmark = pytest.mark.needs("openssh-server")
+
 PASSWORD = "correct horse"
 SET_WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight"
 GROUPS = {"people": 4000, "lb-admins": 4001, "lb-operators": 4002}
@@ -49,8 +51,6 @@ COMMAND = ["/run/command", "--socket", "/run/noria/netconf.sock"]
 NCCLIENT = """
 import sys
 from ncclient import manager
-
-pytestmark = pytest.mark.needs("openssh-server")
 host, password, config = sys.argv[1:]
 with manager.connect(host=host, port=22, username="anna", password=password, hostkey_verify=False,
                      allow_agent=False, look_for_keys=False, timeout=120) as session:
