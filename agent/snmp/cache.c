@@ -5,6 +5,7 @@
 #include "agent/snmp/pages.h"
 #include "base/log.h"
 #include "base/memory.h"
+#include "base/processor_time.h"
 
 #define LIFETIME_MIN UINT64_C(1000000000)
 #define LIFETIME_PER_COST 20
@@ -166,11 +167,12 @@ static void refresh(struct snmp_cache *cache, struct cached *table, uint64_t now
         forget_unasked(cache, source);
     rows->asked = true;
     uint64_t began = uv_hrtime();
+    const int64_t used = processor_ms();
     enum outcome outcome = read_source(cache, source, &err);
     now = uv_hrtime();
     uint64_t lifetime = LIFETIME_PER_COST * (now - began);
     source->expires = now + (lifetime > LIFETIME_MIN ? lifetime : LIFETIME_MIN);
-    source->rests = now + (now - began);
+    source->rests = now + (uint64_t)(processor_ms() - used) * 1000000;
     if (outcome != DONE && !source->failed)
         log_error(AREA_SNMP, "the state of %s could not be read: %s", source->top->name,
                   error_message(&err));
@@ -208,8 +210,9 @@ static struct cached *find(struct snmp_cache *cache, const struct snmp_table *ta
 }
 
 /*
- * End the lifetime of all rows after a commit or an order. A source first rests for as long as its
- * read took. Otherwise a stream of commits would make each step of a walk read a large table anew.
+ * End the lifetime of all rows after a commit or an order. A source first rests for as much time as
+ * its read took of the processor. Otherwise a stream of commits would make each step of a walk read
+ * a large table anew.
  */
 static void expire_after_change(struct snmp_cache *cache)
 {

@@ -5,8 +5,9 @@
  * Tables whose rows come from the same top-level container are read together. The rows stay valid
  * for one second, or for twenty times as long as reading them took. A walk of a large table is
  * therefore cheap. A commit or an order ends that time early, so that SNMP shows what another
- * protocol has acknowledged. Tables with thousands of entries are read in pages (pages.h), so that
- * the first reply comes quickly. Call the functions on the SNMP thread.
+ * protocol has acknowledged; the rows then last only as long as reading them took. Tables with
+ * thousands of entries are read in pages (pages.h), so that the first reply comes quickly. Call the
+ * functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_CACHE_H
 #define NORIA_SNMP_CACHE_H

@@ -11,7 +11,7 @@ import zlib
 import slow_tests
 import work_queue
 
-# So many named cases join the long tier. The seed chooses them.
+# So many named cases join the long tier; a file with a guest of its own counts as one.
 NAMED_SHARE = 4
 # One in so many test functions of each file runs under AddressSanitizer. A sanitized program takes
 # several times as long in a guest.
@@ -54,14 +54,28 @@ def place_of(item):
     return "guests" if has(item, "guests") else "host"
 
 
+def has_own_guest(item):
+    """The named tests of such a file build on each other, and may leave their guest unusable."""
+    return has(item, "named") and has(item, "kernel")
+
+
+def queue_of(item):
+    """The name of a test's queue, without the build."""
+    return f"{place_of(item)}_{item.path.stem}" if has_own_guest(item) else place_of(item)
+
+
 def dice(seed, text):
     return zlib.crc32(f"{seed} {text}".encode())
 
 
 def named_share(items, seed):
     """Some of the named cases that need nothing beyond the packages of the long tier."""
-    named = [item for item in items if has(item, "named") and not has(item, "needs")]
-    return sorted(named, key=lambda item: dice(seed, item.nodeid))[:NAMED_SHARE]
+    lots = {}
+    for item in items:
+        if has(item, "named") and not has(item, "needs"):
+            lots.setdefault(item.path.name if has_own_guest(item) else item.nodeid, []).append(item)
+    drawn = sorted(lots, key=lambda name: dice(seed, name))[:NAMED_SHARE]
+    return [item for name in drawn for item in lots[name]]
 
 
 def is_meant(item, word):
@@ -116,7 +130,7 @@ def write_plan(items, option):
     queues = {}
     for build, tests in builds.items():
         for item in tests:
-            queues.setdefault(f"{build}-{place_of(item)}", []).append(item)
+            queues.setdefault(f"{build}-{queue_of(item)}", []).append(item)
     for name, tests in queues.items():
         work_queue.write(option.plan / name, tests)
 

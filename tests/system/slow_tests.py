@@ -40,6 +40,11 @@ def cost(item):
     return listed().get(function_of(item.nodeid), 0)
 
 
+def exists(function):
+    file, _, name = function.partition("::")
+    return LIST.with_name(file).exists() and f"def {name}(" in LIST.with_name(file).read_text()
+
+
 def slow_functions(results):
     """What listed() is to be after a run. A function that has not passed there keeps its line."""
     rows = [line.split("\t") for line in results.splitlines()]
@@ -48,7 +53,9 @@ def slow_functions(results):
     for _, test, figure in (row for row in rows if row[0] == "took"):
         limit = QUICK_ON_HOST if test.startswith("release-host/") else QUICK_IN_GUEST
         costs.setdefault((function_of(test), limit), []).append(float(figure))
-    slow = {function: old for function, old in listed().items() if function in unsure}
+    measured = {function for function, _ in costs} - unsure
+    slow = {function: old for function, old in listed().items()
+            if function not in measured and exists(function)}
     for (function, limit), cases in costs.items():
         if function not in slow and sum(cases) > limit * min(len(cases), CASES_MOST):
             slow[function] = math.ceil(statistics.mean(cases))

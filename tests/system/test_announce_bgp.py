@@ -14,7 +14,8 @@ from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, manual
 from group import wait_until_whole
 from netconf import wait_for
 
-pytestmark = [pytest.mark.kernel, pytest.mark.once]
+pytestmark = [pytest.mark.needs("bird and FRR"),
+              pytest.mark.kernel, pytest.mark.once]
 
 SIX, MOVING = "2001:db8:1::80", "203.0.113.90"
 

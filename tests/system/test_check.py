@@ -117,18 +117,17 @@ def test_runs_of_one_queue_take_each_test_once_and_miss_none(tmp_path):
 
 
 def test_the_list_of_slow_tests_follows_a_run_and_keeps_what_did_not_pass():
-    kept = f"{SLOW_FILE}::{SLOW_FUNCTION}"
-    assert slow_tests.slow_functions(
-        "took\trelease-host/tests/system/a.py::quick[x/y]\t0.5\n"
-        "took\trelease-host/tests/system/a.py::slow[1]\t1\n"
-        "took\trelease-host/tests/system/a.py::slow[2]\t19\n"
-        f"skip\trelease-host/tests/system/{kept}\tno FUSE\n"
-        f"took\trelease-host/tests/system/{kept}\t0\n") == {
-            "a.py::slow": 10, kept: slow_tests.listed()[kept]}
+    skipped, quickened, *others = slow_tests.listed()
+    found = slow_tests.slow_functions("".join(f"{line}\n" for line in (
+        "took\trelease-host/tests/system/a.py::quick[x/y]\t0.1",
+        "took\trelease-host/tests/system/a.py::slow[1]\t1",
+        "took\trelease-host/tests/system/a.py::slow[2]\t19",
+        f"took\trelease-host/tests/system/{quickened}\t0.1",
+        f"skip\trelease-host/tests/system/{skipped}\tno FUSE",
+        f"took\trelease-host/tests/system/{skipped}\t0")))
+    assert found["a.py::slow"] == 10 and set(found) == {"a.py::slow", skipped, *others}
 
 
 def test_each_listed_slow_test_exists():
     """A renamed test would go back to the short tier."""
-    names = [name.split("::") for name in slow_tests.listed()]
-    sources = {file: slow_tests.LIST.with_name(file).read_text() for file, _ in names}
-    assert [name for name in names if f"def {name[1]}(" not in sources[name[0]]] == []
+    assert [name for name in slow_tests.listed() if not slow_tests.exists(name)] == []

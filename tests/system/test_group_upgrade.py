@@ -34,7 +34,7 @@ def fixture_release(request):
 @pytest.fixture(name="earlier")
 def fixture_earlier(release):
     """The tree of the release, with its build."""
-    build = [SOURCE / "tests" / "released" / "build", *([] if release == LAST else [release])]
+    build = [SOURCE / "tests" / "released" / "build", release]
     return pathlib.Path(os.environ.get("NORIA_EARLIER") or
                         subprocess.check_output(build, text=True).strip())
 

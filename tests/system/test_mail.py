@@ -293,12 +293,14 @@ def test_what_happens_right_after_a_commit_is_told(session, sendmail):
 
 def test_a_program_that_hangs_holds_nobody_up(daemon, tmp_path):
     program = tmp_path / "sendmail"
-    program.write_text("#!/bin/sh\nsleep 1000 & sleep 1000\n")
+    started = tmp_path / "started"
+    program.write_text(f"#!/bin/sh\n: >{started}\nsleep 1000 & sleep 1000\n")
     program.chmod(0o755)
     with daemon.session() as session:
         session.set(mail(f"<delay>0</delay><sendmail><program>{program}</program></sendmail>"
                          + recipient("ops", "ops@example.org")))
         session.rpc('<emit-self-test xmlns="urn:noria:yang:noria-agent"/>')
+        wait_for(started.exists, "the start of the program")
         session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.1", 80)))
     daemon.stop()
 

@@ -13,7 +13,7 @@ from test_metrics_page import EVIL, TOKEN
 
 pytestmark = [pytest.mark.needs("chromium"),
               pytest.mark.once, pytest.mark.skipif(not shutil.which("chromedriver"),
-                                                   reason="needs the package chromium-driver")]
+                                                   reason="chromium-driver is not installed")]
 
 # The least contrast of texts with what is behind them, and which text that is (WCAG 2.1, 1.4.3).
 CONTRAST = """

@@ -15,6 +15,8 @@ from munin import PLUGINS, Master, Node
 from netconf import real, server, servers, wait_for
 from test_snmp import VIRTUAL, wait_for_snmp, walk
 
+pytestmark = pytest.mark.needs("munin")
+
 # For the picture in docs/: more rounds, and where to put what is drawn.
 ROUNDS = int(os.environ.get("MUNIN_ROUNDS", "2"))
 KEEP = os.environ.get("MUNIN_PICTURES")

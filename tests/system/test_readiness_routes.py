@@ -11,7 +11,8 @@ from ecmp import (ADDRESS, REALS, Site, carried, count_lost, recipe_of, set_reac
 from group import wait_until_whole
 from netconf import stays, wait_for
 
-pytestmark = [pytest.mark.kernel, pytest.mark.once]
+pytestmark = [pytest.mark.needs("bird"),
+              pytest.mark.kernel, pytest.mark.once]
 
 TRACK = "set virtual-server web announce track-readiness {}\ncommit\n"
 

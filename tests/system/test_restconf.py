@@ -402,6 +402,7 @@ def test_access_rules_hold(agent, admin):
 
 
 @pytest.mark.once
+@pytest.mark.needs("libjson-validator-perl")
 def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tmp_path):
     text = admin.ask("GET", "/restconf/openapi.json").text
     state = admin.get(OPERATIONAL)  # the validator may take longer than an idle connection lasts

@@ -80,6 +80,7 @@ def try_ansible(agent, folder, programs):
 
 @pytest.mark.once
 @pytest.mark.skipif(not shutil.which("ansible-playbook"), reason="Ansible is not installed")
+@pytest.mark.needs("ansible")
 def test_debians_ansible(agent, tmp_path):
     try_ansible(agent, tmp_path, None)
 

@@ -8,7 +8,8 @@ from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import run
 
-pytestmark = [pytest.mark.kernel, pytest.mark.once]
+pytestmark = [pytest.mark.needs("sanlock"),
+              pytest.mark.kernel, pytest.mark.once]
 
 SANLOCK = "<lock-type>sanlock</lock-type><when-removed>destroy-data</when-removed>"
 HOSTS = ("<lock-manager><host><name>node-1</name><id>1</id></host><host><name>node-2</name>"
