@@ -85,9 +85,10 @@ def test_the_verdict_compares_the_addresses_with_the_states(nodes):
     first, second = nodes(1), nodes(2)
     static = ("<static-address><address>10.9.1.1</address><interface>eth0</interface>"
               "</static-address>")
-    first.set(instance(priority=150).replace("</prefix-length>",
-                                             "</prefix-length><no-track>true</no-track>"))
-    second.set(instance() + static)
+    # With a short interval, a busy backup is master for a moment, and then deletes the address.
+    first.set(instance(priority=150, interval=100).replace(
+        "</prefix-length>", "</prefix-length><no-track>true</no-track>"))
+    second.set(instance(interval=100) + static)
     wait_for(lambda: first.holds() and second.state() == "backup", "the election")
     with first.daemon.session() as master, second.daemon.session() as backup:
         wait_until_well(backup)
