@@ -5,14 +5,17 @@ With --plan, no test runs. The chosen tests are sorted into a queue for each bui
 and tools/check starts runs that work through these queues (work_queue.py).
 """
 
+import hashlib
 import pathlib
-import zlib
 
 import slow_tests
 import work_queue
 
 # So many named cases join the long tier; a file with a guest of its own counts as one.
-NAMED_SHARE = 4
+NAMED_SHARE = 2
+# A function whose cases cost this much runs in the long tier of every second commit. With all of
+# them, CI came too near its limit of 90 minutes.
+COSTLY = 20
 # One in so many test functions of each file runs under AddressSanitizer. A sanitized program takes
 # several times as long in a guest.
 SAMPLE = {"host": 5, "guests": 5, "lab": 12}
@@ -65,7 +68,8 @@ def queue_of(item):
 
 
 def dice(seed, text):
-    return zlib.crc32(f"{seed} {text}".encode())
+    """Not a CRC: it is linear, so tests with names of one length would always be drawn together."""
+    return int(hashlib.sha256(f"{seed} {text}".encode()).hexdigest(), 16)
 
 
 def named_share(items, seed):
@@ -76,6 +80,12 @@ def named_share(items, seed):
             lots.setdefault(item.path.name if has_own_guest(item) else item.nodeid, []).append(item)
     drawn = sorted(lots, key=lambda name: dice(seed, name))[:NAMED_SHARE]
     return [item for name in drawn for item in lots[name]]
+
+
+def sits_out(item, seed):
+    """Whether the long tier leaves a costly test to other commits."""
+    return (slow_tests.cost(item) >= COSTLY and not has(item, "promise") and
+            dice(seed, slow_tests.function_of(item.nodeid)) % 2 == 1)
 
 
 def is_meant(item, word):
@@ -92,9 +102,12 @@ def chosen(items, option):
     """The tests that run with the release build."""
     if option.tier == "all":
         return items
-    if option.tier:
-        share = named_share(items, option.seed) if option.tier == "long" else []
-        return [item for item in items if tier_of(item) == option.tier or item in share]
+    if option.tier == "short":
+        return [item for item in items if tier_of(item) == "short"]
+    if option.tier == "long":
+        share = named_share(items, option.seed)
+        return [item for item in items if item in share or
+                (tier_of(item) == "long" and not sits_out(item, option.seed))]
     return [item for item in items
             if is_meant(item, option.word) and (not option.alone or shares_fixtures(item))]
 
