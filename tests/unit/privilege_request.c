@@ -85,7 +85,11 @@ static void test_arrival(void **state)
 static void test_user(void **state)
 {
     struct program_user *user = calloc(1, sizeof(*user) + 2 * sizeof(gid_t));
-    *user = (struct program_user){.has_uid = true, .uid = 7, .gid = 8, .group_count = 2};
+    /* One field at a time: a whole struct would bring undefined padding into the comparison. */
+    user->has_uid = true;
+    user->uid = 7;
+    user->gid = 8;
+    user->group_count = 2;
     user->groups[1] = 9;
     struct request given = cases[3], request;
     given.program.user = user;
