@@ -82,7 +82,8 @@ def test_metrics_of_the_first_scrape_have_what_nobody_had_sampled(session):
     session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.1", 80)))
     for _ in range(3):
         session.set(settings(port))
-        status, _, text = fetch(port)
+        # A busy agent answers 503 until it has read the metrics once.
+        status, _, text = wait_for(lambda: (got := fetch(port))[0] != 503 and got, "the metrics")
         assert status == 200 and 'noria_real_server_weight{virtual_server="web"' in text, text
         session.set(settings(port, enabled="false"))
 
