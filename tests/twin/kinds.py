@@ -1,0 +1,73 @@
+"""The kinds of pair, and their addresses.
+
+    client ── outside ── eth0 [ alpha, bravo ] eth1 ── inside ── real servers
+
+With direct routing, the real servers are on the outside link.
+"""
+
+import dataclasses
+
+LINKS = ("outside", "inside")  # at eth0 and eth1
+WEB, MINOR, SHOP, JOB = 80, 8443, 8080, 8444  # the ports of the virtual servers
+WEIGHTS = {"a": 1, "b": 2}  # of the real servers of WEB and SHOP; c serves the other ports
+GREEDY_CHECK = "/etc/scripts/greedy"
+
+
+@dataclasses.dataclass(frozen=True)
+class Kind:
+    name: str
+    method: str  # nat, dr or proxy
+    ipv6: bool = False
+    priorities: tuple = (150, 100)
+    script_weight: int = 0
+    script_interval: int = 1
+
+    @property
+    def is_director(self):
+        return self.method != "proxy"
+
+    @property
+    def prefix(self):
+        return 64 if self.ipv6 else 24
+
+    @property
+    def servers_link(self):
+        return "outside" if self.method == "dr" else "inside"
+
+    @property
+    def virtual(self):
+        return self.address("outside", 80)
+
+    @property
+    def gateway(self):
+        """The real servers' gateway, which moves with the virtual address in a nat pair."""
+        return self.address("inside", 1)
+
+    @property
+    def client(self):
+        return self.address("outside", 201)
+
+    @property
+    def other_client(self):
+        return self.address("outside", 202)
+
+    def address(self, link, host):
+        networks = ("2001:db8::", "2001:db8:1::") if self.ipv6 else ("192.0.2.", "198.51.100.")
+        return f"{networks[LINKS.index(link)]}{host}"
+
+    def node(self, number, link):
+        return self.address(link, 10 + number if link == "outside" else 1 + number)
+
+    def real(self, name):
+        return self.address(self.servers_link, 101 + "abc".index(name))
+
+    def endpoint(self, address, port):
+        return f"[{address}]:{port}" if self.ipv6 else f"{address}:{port}"
+
+
+KINDS = {kind.name: kind for kind in (
+    Kind("nat", "nat"),
+    Kind("dr", "dr"),
+    Kind("nat-ipv6", "nat", ipv6=True),
+    Kind("proxy", "proxy", priorities=(101, 100), script_weight=2, script_interval=2),
+    Kind("proxy-unweighted", "proxy"))}

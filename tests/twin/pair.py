@@ -1,0 +1,117 @@
+"""One rig: two nodes, their real servers and a client, and the measurement of an event."""
+
+import concurrent.futures
+import contextlib
+import time
+
+from client import LATE, Client, outages
+from machines import Rack
+from nodes import Node
+from real_servers import PORTS, RealServer
+from sides import SIDES
+from switch import Switch
+from waiting import wait
+
+AGE = 5  # seconds; the sync daemons have copied a connection by then
+QUIET = 6  # seconds without a move or a failure that end an event
+
+
+class Pair:
+    """At rest, alpha is the master, and bravo is ready."""
+
+    def __init__(self, folder, kind, side):
+        self.kind = kind
+        self.rack = Rack(folder, [], 2, Node)
+        self.nodes = self.alpha, self.bravo = self.rack.machines
+        self.side = SIDES[side](self)
+        self.switch = self.client = self.reals = self.result = None
+        self.stopped, self.excused_until = set(), 0
+
+    def set_up(self, installation):
+        for node in self.nodes:
+            node.install(self.kind, installation)
+            node.wait_for_boot()
+        self.switch = Switch(self.rack)
+        self.reals = {name: RealServer(self.switch, self.kind, name) for name in PORTS}
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            list(threads.map(Node.boot, self.nodes))
+        self.side.set_up()
+        self.client = Client(self.switch, self.kind)
+        self.rest()
+
+    def running(self):
+        return [node for node in self.nodes if node.on]
+
+    def holders(self):
+        return [node for node in self.nodes if node.follow_address()[0]]
+
+    def moves(self):
+        """How often a node has gained the address, as its kernel reports."""
+        return sum(node.follow_address()[1] for node in self.nodes)
+
+    def await_master(self, node):
+        wait(lambda: node in self.holders(), f"{node.name} to get the address")
+
+    def await_service(self):
+        wait(self.client.is_served, "the client to be served")
+
+    def rest(self):
+        """Wait until the pair has been at rest for some seconds."""
+        moves, since = self.moves(), time.monotonic()
+
+        def is_at_rest():
+            nonlocal moves, since
+            if self.moves() != moves or self.holders() != [self.alpha]:
+                moves, since = self.moves(), time.monotonic()
+            return (time.monotonic() > since + QUIET and self.client.is_served(QUIET) and
+                    self.side.is_ready())
+        wait(is_at_rest, "a pair at rest, with alpha as its master", pause=1)
+
+    def master(self):
+        return wait(lambda: len(found := self.holders()) == 1 and found[0], "one master")
+
+    def before_fault(self):
+        """Wait for the moment of a fault, and open the young connections.
+
+        The time until a backup takes over depends on the master's last advertisement, by a whole
+        second. So all sides get their fault just after one.
+        """
+        self.switch.await_advertisement(self.master())
+        self.client.open("young")
+
+    def before_move(self):
+        """The same for an orderly move. No side may save the young connections by lucky timing."""
+        if self.kind.is_director:
+            self.switch.await_sync(self.master())
+        self.client.open("young")
+
+    def stop_real(self, name):
+        """No director can save the connections of this real server, so they do not count."""
+        self.stopped.add(name)
+        self.reals[name].stop()
+
+    def excuse(self):
+        """No director could have served the new connections until now, so they do not count."""
+        self.excused_until = time.monotonic()
+
+    @contextlib.contextmanager
+    def watched(self, planned=False):
+        """Measure an event, until the pair is at rest again."""
+        self.stopped, self.excused_until = set(), 0
+        self.client.open("busy")
+        self.client.open("idle")
+        if planned and self.side.promises_planned_moves(self.kind):
+            self.client.keep_renewing()
+        time.sleep(AGE)
+        began, moves = time.monotonic(), self.moves()
+        yield
+        time.sleep(LATE)
+        self.rest()
+        lost = self.client.close_all(self.stopped)
+        found = outages(moment for moment in list(self.client.failures)
+                        if moment > max(began, self.excused_until))
+        self.result = {
+            "unserved": round(sum(end - start for start, end in found), 1),
+            "lost": sum(lost.values()), "moves": self.moves() - moves, "lost_by_sort": lost,
+            "outages": [[round(start - began, 1), round(end - start, 1)] for start, end in found],
+            "began": time.strftime("%T", time.localtime(time.time() - time.monotonic() + began))}

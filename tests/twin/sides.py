@@ -1,0 +1,193 @@
+"""The three ways to build and to run a pair. Events use the same methods on each."""
+
+import re
+
+import files
+import recipes
+from kinds import GREEDY_CHECK, JOB, MINOR, SHOP, WEB, WEIGHTS
+from waiting import wait
+
+
+class Side:
+    """What is common to all sides."""
+
+    def __init__(self, pair):
+        self.pair, self.kind = pair, pair.kind
+
+    @staticmethod
+    def promises_planned_moves(_kind):
+        """Whether a planned move has to keep each connection."""
+        return False
+
+
+class Keepalived(Side):
+    """Plain keepalived, in Debian's unit."""
+
+    scripts_unit = "keepalived"
+    pid_file = "/run/keepalived.pid"
+    has_group = False
+
+    def __init__(self, pair):
+        super().__init__(pair)
+        self.ports, self.weights = [WEB, MINOR], dict(WEIGHTS)
+
+    def write_files(self):
+        """A node that is off gets its file, too, as from a configuration manager at its boot."""
+        for node in self.pair.nodes:
+            node.write("/etc/keepalived/keepalived.conf",
+                       files.keepalived_conf(self.kind, node.number, self.ports, self.weights))
+
+    def reload(self):
+        self.write_files()
+        for node in self.pair.running():
+            node.sh("systemctl reload keepalived")
+
+    def set_up(self):
+        self.write_files()
+        for node in self.pair.nodes:
+            node.sh("systemctl enable --now keepalived")
+            self.pair.await_master(self.pair.alpha)
+
+    def is_ready(self):
+        return True
+
+    def add_service(self, port):
+        self.ports.append(port)
+        self.reload()
+
+    def delete_service(self, port):
+        self.ports.remove(port)
+        self.reload()
+
+    def set_weight(self, real, weight):
+        self.weights[real] = weight
+        self.reload()
+
+    def hand_over(self, node):
+        node.sh("systemctl stop keepalived")
+
+    begin_maintenance = hand_over
+
+    def take_back(self, node):
+        node.sh("systemctl start keepalived")
+
+    repair = take_back  # Debian's unit does not restart keepalived
+
+
+class Noria(Side):
+    """Noria in a device group."""
+
+    scripts_unit = "noria-commands"
+    pid_file = "/run/noria/vrrp/keepalived.pid"
+    has_group = True
+    web = "web"
+
+    def invite(self):
+        """The command that joins alpha's new group."""
+        printed = self.pair.alpha.sh("noria group invite")
+        return re.search(r"noria group join noria1-\S+", printed)[0]
+
+    def commit(self, lines):
+        self.pair.running()[0].commit(lines)
+
+    def is_in_sync(self, node):
+        return node.noria("group").text.count("in sync") == 2
+
+    def is_ready(self):
+        text = self.pair.alpha.noria("group").text
+        return text.count("in sync") == 2 and re.search(r"^web .* redundant ", text, re.M)
+
+    def service_lines(self, port):
+        reals = WEIGHTS if port == SHOP else {"c": 1}
+        health = {SHOP: "delay-loop 2s check page http url /", MINOR: "check port tcp",
+                  JOB: f"delay-loop 2s check script command path {GREEDY_CHECK}"}[port]
+        return [f"set virtual-server port-{port} {words}" for words in (
+            f"address {self.kind.endpoint(self.kind.virtual, port)}",
+            f"forwarding-method {self.kind.method}",
+            *(f"real-server {self.kind.endpoint(self.kind.real(name), port)} weight {weight}"
+              for name, weight in reals.items()),
+            f"health {health}")]
+
+    def add_service(self, port):
+        self.commit(self.service_lines(port))
+
+    def delete_service(self, port):
+        self.commit([f"delete virtual-server port-{port}"])
+
+    def set_weight(self, real, weight):
+        endpoint = self.kind.endpoint(self.kind.real(real), WEB)
+        self.commit([f"set virtual-server {self.web} real-server {endpoint} weight {weight}"])
+
+    def hand_over(self, node):
+        node.configure(["group hand-over"])
+
+    def begin_maintenance(self, node):
+        node.configure(["group maintenance"])
+
+    def take_back(self, node):
+        """After a boot, the operator first waits until the node is in the group and well."""
+        wait(lambda: self.is_in_sync(node) and node.noria().ok,
+             f"{node.name} to be well", pause=2)
+        node.configure(["group take-back"])
+
+    def repair(self, node):
+        """The agent restarts what has ended."""
+
+
+class Recipe(Noria):
+    """Built by the manual's recipe."""
+
+    @staticmethod
+    def promises_planned_moves(kind):
+        return kind.is_director
+
+    def set_up(self):
+        alpha, bravo = self.pair.nodes
+        for node in self.pair.nodes:
+            node.sh("systemctl enable --now noriad")
+        if self.kind.is_director:
+            self.set_up_director(alpha)
+            join = self.invite()
+            alpha.commit(recipes.preferred_master(self.kind))
+            bravo.sh(join)
+        else:
+            bravo.sh(self.invite())
+            alpha.commit(recipes.proxy_address(self.kind))
+
+    def set_up_director(self, node):
+        def await_master():
+            wait(lambda: re.search(r"^web +master ", node.noria("vrrp").text, re.M), "a master",
+                 pause=1)
+        node.commit([*recipes.one_director(self.kind), *self.service_lines(MINOR)])
+        node.configure(recipes.moving_gateway(self.kind))
+        if self.kind.method == "nat":
+            node.configure(["commit"])
+            await_master()
+        node.commit(recipes.moving_address(self.kind))
+        await_master()
+        self.pair.await_master(node)
+
+
+class Moved(Noria):
+    """Built as keepalived's side, moved by "Coming from keepalived", and then made a group."""
+
+    @property
+    def web(self):
+        return f"tcp-{self.kind.virtual}-{WEB}"
+
+    def set_up(self):
+        alpha, bravo = self.pair.nodes
+        Keepalived(self.pair).set_up()
+        for node in (bravo, alpha):
+            node.sh(recipes.IMPORT)
+            node.sh(recipes.VALIDATE)
+            if node is alpha:
+                node.sh(recipes.LOWER_PRIORITY)
+                self.pair.await_master(bravo)
+            node.sh(recipes.SWITCH)
+            wait(lambda: "All is well" in node.noria().text, f"{node.name} to be well", pause=1)
+        self.pair.await_master(alpha)
+        bravo.sh(f"{self.invite()} --yes")
+
+
+SIDES = {"keepalived": Keepalived, "recipe": Recipe, "moved": Moved}
