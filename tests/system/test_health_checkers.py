@@ -215,6 +215,12 @@ def test_replies_without_end_are_a_failure(session, kind):
     wait_error(session, "the server sends replies without end")
 
 
+def test_a_postgresql_message_without_end_is_a_failure(session):
+    listener = Listener(endless(b"E\x7f\xff\xff\xff"))
+    set_check(session, listener, "<postgresql><username>a</username></postgresql>")
+    wait_error(session, "longer than 16 MiB")
+
+
 @pytest.mark.parametrize("octets", [b"\x00", b"\xff\x01\n", b"220 ", b"E\x7f\xff\xff\xff",
                                     b"\x01\x00\x00\x00"], ids=repr)
 def test_endless_and_binary_answers_fail(session, octets):

@@ -12,6 +12,7 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/checkers/sql_login.h"
 #include "backends/health/io/poller.h"
+#include "backends/health/io/received.h"
 #include "base/library.h"
 #include "distribution.h"
 
@@ -46,6 +47,9 @@ static struct library library = {
 /* A file that libpq would look for in the home folder is looked for here, where none can be. */
 #define NO_FILE "/dev/null/none"
 #define SETTINGS 20
+
+/* libpq keeps a message in memory until it is whole, however long the server says it is. */
+#define RECEIVED_MAX_MIB 16
 
 struct postgresql {
     struct sql_login login;
@@ -170,6 +174,12 @@ static void go_on(struct check_job *job)
     struct postgresql_run *run = job->state;
     health_watch_stop(job->poller, &run->watch);
     run->watch.fd = -1;
+    if (health_bytes_received(libpq.PQsocket(run->connection)) > RECEIVED_MAX_MIB << 20) {
+        close_run(job);
+        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the server's answer is longer than %d MiB",
+                  RECEIVED_MAX_MIB);
+        return;
+    }
     if (run->connected) {
         query(job);
         return;
