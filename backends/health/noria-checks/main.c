@@ -27,8 +27,8 @@ static struct ly_ctx *load_models(char *folders)
     if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD | LY_CTX_NO_YANGLIBRARY, &models))
         return NULL;
     for (char *one = strtok_r(folders, ":", &rest); one; one = strtok_r(NULL, ":", &rest))
-        /* Ignore errors: the agent has already reported missing folders. */
-        ly_ctx_set_searchdir(models, one);
+        if (!access(one, X_OK)) /* libyang would log an error for a missing folder */
+            ly_ctx_set_searchdir(models, one);
     if (ly_ctx_load_module(models, "noria-health", NULL, NULL))
         return models;
     ly_ctx_destroy(models);
