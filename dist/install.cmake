@@ -18,8 +18,10 @@ endforeach()
 configure_file(dist/noriad.service.in ${CMAKE_BINARY_DIR}/noriad.service @ONLY)
 configure_file(dist/noria-commands.service.in ${CMAKE_BINARY_DIR}/noria-commands.service @ONLY)
 configure_file(dist/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-commands.socket COPYONLY)
+configure_file(dist/noria-shutdown.service ${CMAKE_BINARY_DIR}/noria-shutdown.service COPYONLY)
 install(FILES ${CMAKE_BINARY_DIR}/noriad.service ${CMAKE_BINARY_DIR}/noria-commands.service
-  ${CMAKE_BINARY_DIR}/noria-commands.socket DESTINATION lib/systemd/system)
+  ${CMAKE_BINARY_DIR}/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-shutdown.service
+  DESTINATION lib/systemd/system)
 
 # It may hold a user's keys, and an operator's own must stay.
 install(CODE "
