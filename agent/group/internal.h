@@ -458,6 +458,12 @@ struct error *group_task_error(struct group *group);
 void group_task_check(struct group *group, void (*then)(struct group *group));
 
 /**
+ * Refuse the membership in task.next if one of this node's addresses in it moves between nodes. The
+ * member would drop out of the ring at the first fail-over.
+ */
+enum outcome group_task_check_addresses(struct group *group);
+
+/**
  * Pass task.step to the handler that processes the configuration (group_on_step()), and call
  * `stepped` when the handler has finished. The caller must first set the other fields of task.step.
  * An error from the handler becomes the error of the whole membership operation.
@@ -513,14 +519,21 @@ void group_finish_leaving(struct group *group);
 /**
  * Find the node's main address: the first address of the interface with the default route, or else
  * of any interface.
+ * @param moving The result of group_moving_addresses(). These addresses are passed over.
  */
-bool group_own_address(char address[GROUP_ADDRESS_SIZE]);
+bool group_own_address(const json_t *moving, char address[GROUP_ADDRESS_SIZE]);
 
 /**
  * Add each address at which neighbours can reach this node to a JSON object, as a key whose value
  * is `name`.
  */
 void group_add_own_addresses(json_t *owners, const char *name);
+
+/**
+ * Return a new JSON object whose keys are the addresses that a configuration moves between nodes.
+ * Return NULL if out of memory. Defined in own_settings.c.
+ */
+json_t *group_moving_addresses(const struct snapshot *snapshot);
 
 /* The following function is defined in state.c. */
 

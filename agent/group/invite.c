@@ -210,7 +210,10 @@ static enum outcome plan_group(struct group *group, struct roster_member *self, 
                       "and '_'.",
                       node.nodename);
     memcpy(self->name, node.nodename, strlen(node.nodename));
-    if (!links && !group_own_address(self->addresses[0]))
+    json_t *moving = group_moving_addresses(group->agent->running);
+    const bool has_address = links || group_own_address(moving, self->addresses[0]);
+    json_decref(moving);
+    if (!has_address)
         return refuse(err, TAG_MISSING_ELEMENT, NULL,
                       "This node has no address that others can reach: name one by --address.");
     if (group_choose_id(&next->roster, self, err) != DONE)
@@ -221,7 +224,7 @@ static enum outcome plan_group(struct group *group, struct roster_member *self, 
     next->port = (uint16_t)(port ? port : DEFAULT_PORT);
     next->roster.links = links ? links : 1;
     roster_add(&next->roster, self);
-    return find_door(group, &door);
+    return group_task_check_addresses(group) == DONE ? find_door(group, &door) : REFUSED;
 }
 
 static enum outcome check_unchanged(struct group *group, const struct roster_member *given,

@@ -241,6 +241,8 @@ static enum outcome read_entry(struct group *group, struct backend_call *call)
     if (strcmp(name, node.nodename) != 0)
         return refuse(&call->error, TAG_INVALID_VALUE, NULL,
                       "The membership is for %s, and this node is %s.", name, node.nodename);
+    if (group_task_check_addresses(group) != DONE)
+        return REFUSED;
     return configuration ? read_configuration(configuration, step, &call->error) : DONE;
 }
 

@@ -17,10 +17,10 @@
 #define CLOCK_LIMIT (2 * GROUP_SECOND)
 
 /*
- * A member's clock offset must last this long before it is reported. A status message that was
- * delayed in transit also looks like a wrong clock, but only once.
+ * A member's clock offset must last this long before it is reported. The late status messages of an
+ * overloaded machine also look like a wrong clock.
  */
-#define CLOCK_MS 4000
+#define CLOCK_MS 60000
 
 /*
  * The maximum number of bound addresses in a status message, to keep the message small. All members

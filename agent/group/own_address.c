@@ -43,14 +43,10 @@ static int rank_of(const struct ifaddrs *entry, const char *preferred, const voi
     return IN6_IS_ADDR_LINKLOCAL(ipv6) ? 0 : bonus + 1;
 }
 
-/*
- * Among equally good addresses, the first that getifaddrs() lists is chosen. This prefers the
- * node's permanent addresses, because virtual addresses are added later and are listed after them.
- */
-bool group_own_address(char address[GROUP_ADDRESS_SIZE])
+bool group_own_address(const json_t *moving, char address[GROUP_ADDRESS_SIZE])
 {
     struct ifaddrs *all;
-    char preferred[IF_NAMESIZE];
+    char preferred[IF_NAMESIZE], text[GROUP_ADDRESS_SIZE];
     int best = 0;
     find_default_interface(preferred);
     if (getifaddrs(&all))
@@ -58,9 +54,11 @@ bool group_own_address(char address[GROUP_ADDRESS_SIZE])
     for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next) {
         const void *octets = NULL;
         const int rank = rank_of(entry, preferred, &octets);
-        if (rank > best &&
-            inet_ntop(entry->ifa_addr->sa_family, octets, address, GROUP_ADDRESS_SIZE))
-            best = rank;
+        if (rank <= best || !inet_ntop(entry->ifa_addr->sa_family, octets, text, sizeof(text)) ||
+            json_object_get(moving, text))
+            continue;
+        memcpy(address, text, sizeof(text));
+        best = rank;
     }
     freeifaddrs(all);
     return best;

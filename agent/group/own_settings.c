@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/group/internal.h"
 
@@ -64,6 +65,36 @@ static void drop_moving(json_t *owners, const struct snapshot *snapshot)
             LYD_TREE_DFS_END(snapshot->entries[i]->node, node);
         }
     }
+}
+
+/*
+ * Whether a leaf of moving_leaves really moves its address. A virtual server may also listen on a
+ * node's permanent address, and the VRRP owner's address is its own.
+ */
+static bool is_moved_by(const struct lyd_node *leaf, const struct lyd_node *entry)
+{
+    const char *module = leaf->schema->module->name;
+    if (!strcmp(module, "noria-vrrp"))
+        return !leaf_is(entry, "priority", "255");
+    if (!strcmp(module, "noria-cluster"))
+        return leaf_is(lyd_parent(leaf), "name", "ip");
+    return child_node(entry, "bind-address") || leaf_flag(entry, "floating-address");
+}
+
+json_t *group_moving_addresses(const struct snapshot *snapshot)
+{
+    json_t *moving = json_object();
+    const struct lyd_node *node;
+    for (size_t i = 0; i < snapshot->count; i++) {
+        const struct lyd_node *entry = snapshot->entries[i]->node;
+        LYD_TREE_DFS_BEGIN(entry, node)
+        {
+            if (is_among(node, moving_leaves) && is_moved_by(node, entry))
+                json_object_set_new(moving, lyd_get_value(node), json_true());
+            LYD_TREE_DFS_END(entry, node);
+        }
+    }
+    return moving;
 }
 
 /*

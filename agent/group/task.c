@@ -77,6 +77,22 @@ static void on_checked(void *arg, const struct program_result *result)
         group_task_end(group, outcome);
 }
 
+enum outcome group_task_check_addresses(struct group *group)
+{
+    const struct membership *next = &group->task.next;
+    const struct roster_member *self = roster_find(&next->roster, next->self);
+    json_t *moving = group_moving_addresses(group->agent->running);
+    enum outcome outcome = DONE;
+    for (size_t link = 0; link < next->roster.links && outcome == DONE; link++)
+        if (json_object_get(moving, self->addresses[link]))
+            outcome = refuse(group_task_error(group), TAG_INVALID_VALUE, NULL,
+                             "%s is a virtual address, which moves between nodes. Name this "
+                             "node's own address by --address.",
+                             self->addresses[link]);
+    json_decref(moving);
+    return outcome;
+}
+
 void group_task_check(struct group *group, void (*then)(struct group *group))
 {
     const struct membership *next = &group->task.next;

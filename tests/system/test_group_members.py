@@ -118,6 +118,24 @@ def test_group_refuses_a_taken_port_and_a_foreign_address(strangers):
     assert "can join" in bravo.do("group", "join", token, "--dry-run"), "the token is not used up"
 
 
+def test_group_takes_no_address_that_moves_for_a_member(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    alpha.node.ip("address flush dev eth0", "address add 2001:db8::1/64 dev eth0 nodad")
+    alpha.do("configure", text="set netconf-server listen six address 2001:db8::1 port 830\ncommit\n")
+    alpha.node.ip("address add 2001:db8::80/64 dev eth0 nodad")  # Linux lists the newest first
+    bravo.node.ip("address add 192.0.2.80/24 dev eth0")
+    for member, address in ((alpha, "[2001:db8::80]"), (bravo, "192.0.2.80")):
+        member.do("configure", text=f"set virtual-server web address {address}:80 "
+                  "floating-address true\ncommit\n")
+    assert "--address" in refusal(alpha, "group", "invite", "--address", "2001:db8::80")
+    assert "in the group at 2001:db8::1," in alpha.do("group", "invite")
+    alpha.do("group", "leave")
+    alpha.node.ip(f"address add {alpha.address}/24 dev eth0")
+    token = alpha.invite()
+    assert "virtual address" in refusal(bravo, "group", "join", token, "--address", "192.0.2.80")
+    assert list(alpha.states()) == ["alpha"]
+
+
 def password_of(token):
     text = token.partition("-")[2].upper()
     return base64.b32decode(text + "=" * (-len(text) % 8))[27:43].hex()

@@ -214,8 +214,9 @@ static void late_summaries_are_no_clock_that_is_off(void **state)
         group_note_clock(&peer, -late * GROUP_SECOND, 1000);
     assert_int_equal(peer.clock_offset, 0);
     group_note_clock(&peer, 3 * GROUP_SECOND, 6000);
+    group_note_clock(&peer, 3 * GROUP_SECOND, 61000);
     assert_int_equal(peer.clock_offset, 0);
-    group_note_clock(&peer, 3 * GROUP_SECOND, 11000);
+    group_note_clock(&peer, 3 * GROUP_SECOND, 66000);
     assert_int_equal(peer.clock_offset, 3 * GROUP_SECOND);
 }
 
