@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "importer/keepalived/keepalived_correct.h"
+#include "importer/keepalived/keepalived_service.h"
 #include "importer/keepalived/keepalived_tokens.h"
 #include "importer/program.h"
 
@@ -114,6 +115,8 @@ static bool correct_program(const struct correction *correction, const struct st
             *fault = program_find_denial(words.list[0], uid, gid);
         if (!*fault && (!uid || !gid))
             stays = correct_security(correction, statement, words.list[0], fault);
+        if (!*fault && stays)
+            service_note_use(correction->import, statement, &words);
     }
     words_clear(&words);
     return stays;

@@ -190,3 +190,18 @@ def test_hidden_files_of_ssl_are_left_out_until_they_are_copied(agent, linked):
         done = convert(follow(done, text, f"{seen}/copies"))
         assert (done.returncode, done.stderr) == (0, "") and done.stdout.count(".pem") == 2
         commit(agent, done.stdout)
+
+
+@pytest.mark.parametrize("line, listed", [
+    ("systemctl stop keepalived", True), ("  sudo /bin/systemctl stop keepalived.service", True),
+    ("pgrep -x nginx || service keepalived stop", True), ("/etc/init.d/keepalived stop", True),
+    ("killall keepalived", True), ("kill $(cat /run/keepalived.pid)", True),
+    ("ps ax | grep keepalived | awk '{print $1}' | xargs kill", True),
+    ("# systemctl stop keepalived", False), ("killall -0 keepalived", False),
+    ("systemctl restart nginx >>/etc/keepalived/log", False),
+    ("systemctl start nginx; logger -t keepalived started", False)])
+def test_a_script_that_stops_keepalived_is_listed(tell, line, listed):
+    tell.write_text(f"#!/bin/sh\n{line}\n")
+    done = convert(f'vrrp_script s {{;script "/bin/sh {tell}";}};' + router("track_script {;s;}"))
+    assert done.returncode == (3 if listed else 0), done.stderr
+    assert (f"line 2 of {tell}" in done.stderr) == listed
