@@ -148,13 +148,18 @@ struct condition_table {
 
 /**
  * One abnormal fact about an object, such as a fault. After adding a condition, the caller may
- * change the fields `severity`, `delay`, `readiness` and `outage`.
+ * change the fields `severity`, `delay`, `readiness`, `advisory` and `outage`.
  */
 struct condition {
     const struct condition_kind *kind;
     enum alarm_severity severity;
     unsigned delay;
     enum readiness readiness;
+    /**
+     * True if `readiness` only counts against moves to this node. The node then neither gives a
+     * service up for this condition, nor stands back in an election.
+     */
+    bool advisory;
     /**
      * True if the object is out of service. The node's status is then critical, whatever the
      * alarm's severity.

@@ -26,6 +26,7 @@
  */
 struct obstacles {
     enum readiness readiness;
+    enum readiness binding; /* the same without the advisory conditions */
     const struct condition *worst, *order;
     unsigned faulty; /* how many objects are not ready */
     /*
@@ -84,6 +85,8 @@ static void merge(struct obstacles *into, struct obstacles other)
         into->readiness = other.readiness;
         into->worst = other.worst;
     }
+    if (other.binding > into->binding)
+        into->binding = other.binding;
     into->order = into->order ? into->order : other.order;
     into->faulty += other.faulty;
     into->has_server |= other.has_server;
@@ -116,6 +119,7 @@ static void add_condition(struct assessment *assessment, const struct condition 
             ? (struct obstacles){.order = condition}
             : (struct obstacles){.readiness = waits ? READINESS_NOT_YET : condition->readiness,
                                  .worst = condition};
+    own.binding = condition->advisory ? READINESS_READY : own.readiness;
     own.down.others = own.readiness == READINESS_NOT;
     own.unready.others = own.readiness != READINESS_READY;
     for (enum service_kind kind = 0; object && kind < SERVICE_KINDS; kind++)
@@ -206,6 +210,9 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
     }
     if (json_object_set_new(report_part(assessment->report, REPORT_FITNESS, kind), name, entry))
         assessment->failed = true;
+    if (obstacles.binding != obstacles.readiness)
+        json_object_set_new(report_part(assessment->report, REPORT_BINDING, kind), name,
+                            json_integer(obstacles.binding));
     if (obstacles.order)
         json_object_set_new(report_part(assessment->report, REPORT_ORDERS, kind), name,
                             json_string(obstacles.order->text));
@@ -280,16 +287,10 @@ static bool follows(const struct lyd_node *server, const struct lyd_node *instan
     return is_reached_by(server, instance);
 }
 
-/*
- * Record the virtual server `name` as the only faulty object in `obstacles`. The hash of the name
- * sets three of 63 bits, as in a Bloom filter.
- */
+/* Record the virtual server `name` as the only faulty object in `obstacles`. */
 static void name_faults(struct obstacles *obstacles, const char *name)
 {
-    uint64_t hash = service_hash(SERVICE_INSTANCE, name);
-    obstacles->unready = (struct service_faults){.count = 1};
-    for (int i = 0; i < 3; i++, hash /= 63)
-        obstacles->unready.bits |= (json_int_t)1 << hash % 63;
+    obstacles->unready = (struct service_faults){.count = 1, .bits = service_fault_bits(name)};
     if (obstacles->readiness == READINESS_NOT)
         obstacles->down = obstacles->unready;
 }
@@ -304,7 +305,10 @@ static struct obstacles find_bound_obstacles(const struct assessment *assessment
 {
     struct obstacles found = find_server_obstacles(assessment, server, SERVICE_ADDRESS);
     if (found.order)
-        return (struct obstacles){.readiness = READINESS_NOT, .worst = found.order, .faulty = 1};
+        return (struct obstacles){.readiness = READINESS_NOT,
+                                  .binding = READINESS_NOT,
+                                  .worst = found.order,
+                                  .faulty = 1};
     return found;
 }
 
@@ -454,8 +458,8 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             calloc(lookup_list(schema, running, INSTANCES).count + 1, sizeof(struct instance)),
-        .report = json_pack("{so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_ORDERS,
-                            report_new_part(), REPORT_GATEWAYS),
+        .report = json_pack("{so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
+                            report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
     assessment.failed = !assessment.instances;
     if (findings)

@@ -4,7 +4,7 @@
  *
  *     "question": 7, "answers": {"bravo": 3}
  *
- * A new number in "question" asks the other members to assess their readiness again. "answers"
+ * A new number in "question" asks the other members to observe and assess again. "answers"
  * gives, for each other member, the number of its last question that the sender has answered. The
  * channel also carries heartbeats (beacon.c). Earlier versions of the agent drop this channel's
  * messages.
@@ -97,8 +97,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     if (question == peer->asked)
         return;
     peer->asked = question;
-    services->assessor.urgent = true;
-    services_schedule(services);
+    services_take_question(services);
 }
 
 void services_exchange_open(struct services *services)
@@ -156,5 +155,5 @@ bool services_have_answered(const struct services *services, json_int_t question
             json_integer_value(json_object_get(answers, reports->members->name)) < question)
             return false;
     }
-    return true;
+    return services->assessor.answered >= question;
 }

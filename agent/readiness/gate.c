@@ -3,7 +3,6 @@
 #include <sys/param.h>
 
 #define DOUBLINGS_MAX 6U
-#define FUTILE_MAX 3U
 
 /* Return whether wait * 2^doublings milliseconds have passed. The first call starts the wait. */
 static bool has_waited(struct gate *gate, int64_t now, int64_t wait, unsigned doublings)
@@ -17,7 +16,8 @@ static bool answer(struct gate *gate, bool allows)
 {
     gate->closed = !allows;
     gate->yielded = gate->yielded && !allows;
-    gate->due = 0;
+    gate->doubts = false;
+    gate->due = gate->question = 0;
     return allows;
 }
 
@@ -38,12 +38,9 @@ static bool may_go_on(struct gate *gate, const struct gate_facts *facts)
     gate->closed = false;
     if (facts->now - gate->last_yield > GATE_MEMORY_MS)
         gate->yields = 0;
-    if (!gate->due) {
-        const bool relapse = gate->recalled && facts->now - gate->recalled < GATE_RELAPSE_MS;
-        gate->futile = relapse ? gate->futile + 1 : 0;
-        gate->recalled = 0;
-    }
-    if (!has_waited(gate, facts->now, GATE_PATIENCE_MS, 3 * MIN(gate->futile, FUTILE_MAX)))
+    /* The taker may share the fault and not know it yet, or this node's fault may be over. */
+    gate->doubts = true;
+    if (!has_waited(gate, facts->now, GATE_PATIENCE_MS, 0) || !facts->answered)
         return true;
     gate->yielded = true;
     gate->yields++;
@@ -66,8 +63,6 @@ static bool may_begin(struct gate *gate, const struct gate_facts *facts)
 {
     const struct service_peers *peers = &facts->peers;
     if (facts->own.readiness == READINESS_READY) {
-        if (gate->yielded && !peers->ready && !peers->settling)
-            gate->recalled = facts->now;
         if (gate->yielded && is_relieved(gate, facts) &&
             !has_waited(gate, facts->now, GATE_CALM_MS, MIN(gate->yields - 1, DOUBLINGS_MAX)))
             return false;

@@ -13,12 +13,6 @@
 #define GATE_PATIENCE_MS 3000
 
 /**
- * A handover of a service counts as futile if the service came back because the other member failed
- * too, and this node's fault then returns within this time.
- */
-#define GATE_RELAPSE_MS 30000
-
-/**
  * After handing a service over, a node resumes it once it has been ready for this long. Each
  * further handover doubles the wait.
  */
@@ -37,14 +31,12 @@ struct gate {
     /** readiness_override() has allowed the node to serve although it is not ready. */
     bool forced;
     unsigned yields; /**< The number of recent handovers. */
-    /**
-     * The number of handovers in a row that did not help (see GATE_RELAPSE_MS). Each multiplies the
-     * wait before the next handover by eight.
-     */
-    unsigned futile;
     int64_t last_yield;
-    /** When the node resumed the service because no other member was ready, or 0. */
-    int64_t recalled;
+    /** The node waits for the members' fresh results, and then hands the service over. */
+    bool doubts;
+    /** The caller's number for its request for those results, or 0. The end of `doubts` clears it.
+     */
+    int64_t question;
     int64_t due; /**< When the decision will change if the inputs stay the same, or 0. */
 };
 
@@ -56,6 +48,7 @@ struct gate_facts {
     /** The setting track-readiness: the node hands the service over when it is not ready. */
     bool yields;
     int64_t now;
+    bool answered; /**< All members have answered gate.question. */
 };
 
 /** Whether the node may serve. */

@@ -39,6 +39,8 @@ struct services_assessor {
     bool wanted; /**< A caller has queried readiness, so assess it even outside a device group. */
     bool review; /**< The last assessment may be outdated. */
     bool urgent; /**< Somebody is waiting for the next assessment. */
+    /** When the last open question came, by uv_hrtime(), or 0 if the observations are fresh. */
+    uint64_t questioned;
     /** When the last assessment ended, by milliseconds_now(), or 0 if there was none. */
     int64_t ended;
     /**
@@ -123,8 +125,14 @@ void services_wake_at(struct services *services, int64_t due);
  */
 void services_changed(struct services *services);
 
-/** Ask all members to reassess their readiness. */
-void services_ask(struct services *services);
+/**
+ * Ask all members to observe anew, and then to reassess their readiness.
+ * @return The number of the question, for services_have_answered().
+ */
+json_int_t services_ask(struct services *services);
+
+/** Begin to answer a new question of this node or of another member. */
+void services_take_question(struct services *services);
 
 /* Functions of exchange.c. */
 
@@ -141,8 +149,8 @@ void services_check_peers(struct services *services);
 void services_send(struct services *services);
 
 /**
- * Whether all members that send readiness reports have answered this node's request to assess
- * readiness again. `question` is the number of that request.
+ * Whether this node, and all members that send readiness reports, have answered this node's request
+ * to assess readiness again. `question` is the number of that request.
  */
 bool services_have_answered(const struct services *services, json_int_t question);
 

@@ -47,7 +47,7 @@ static struct named_gate *find_renamed(const struct services *services, enum ser
 static struct service_state or_not_yet(struct service_state state)
 {
     if (state.readiness == READINESS_UNKNOWN) {
-        state.readiness = READINESS_NOT_YET;
+        state.readiness = state.binding = READINESS_NOT_YET;
         state.reason = "The agent has not assessed it yet.";
     }
     return state;
@@ -192,18 +192,25 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
         services_wake_at(services, renamed->renamed_until);
     if (renamed && !renamed->gate.forced)
         return !renamed->gate.closed;
-    const struct service_state own = or_not_yet(report_fitness(services->own, kind, name));
+    struct service_state own = or_not_yet(report_fitness(services->own, kind, name));
+    own.readiness = own.binding;
     struct gate *gate = find_gate(&services->gates[kind], name, own.readiness != READINESS_READY);
     if (!gate)
         return true;
-    struct gate_facts facts = {kind, own, readiness_peers(agent, kind, name), yields,
-                               milliseconds_now()};
+    struct gate_facts facts = {kind,
+                               own,
+                               readiness_peers(agent, kind, name),
+                               yields,
+                               milliseconds_now(),
+                               gate->question && services_have_answered(services, gate->question)};
     if (kind == SERVICE_INSTANCE && !own.serves)
         count_earlier_masters(services, name, &facts.peers);
     if (kind == SERVICE_INSTANCE)
         reports_excuse_shared_faults(&services->reports, name, &facts.own, &facts.peers);
     const bool allows = gate_allows(gate, &facts);
-    if (gate->due)
+    if (gate->doubts && !gate->question)
+        gate->question = services_ask(services);
+    if (gate->due > facts.now)
         services_wake_at(services, gate->due);
     return allows;
 }
@@ -280,6 +287,17 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
 }
 
 /* What backends report. */
+
+bool readiness_doubts_server(const struct readiness_question *question, const char *server)
+{
+    for (size_t i = 0; i < question->reports->count; i++) {
+        const json_t *report = question->reports->members[i].report;
+        if (report_fitness(report, SERVICE_ROUTE, server).readiness == READINESS_NOT ||
+            report_fitness(report, SERVICE_ADDRESS, server).readiness == READINESS_NOT)
+            return true;
+    }
+    return !(service_fault_bits(server) & ~question->down_bits);
+}
 
 /*
  * Set a key in a JSON object of this node's readiness report. If the value has changed, notify the

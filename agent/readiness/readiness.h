@@ -20,6 +20,7 @@
 
 struct agent;
 struct order;
+struct reports;
 
 /** One node's state for one service. */
 struct service_state {
@@ -31,6 +32,7 @@ struct service_state {
     bool serves;
     /** The node is not ready because of maintenance or an operator's override, such as a drain. */
     bool ordered;
+    enum readiness binding; /**< The readiness without advisory conditions (condition.advisory). */
 };
 
 /** The states of the other present members for one service, as counts of members. */
@@ -46,7 +48,8 @@ struct service_peers {
      * ready.
      */
     unsigned gateways;
-    unsigned away; /**< Members that are not present. */
+    unsigned present; /**< Members that are present, with or without the service. */
+    unsigned away;    /**< Members that are not present. */
     /**
      * Members that send no readiness report, because they run an earlier release or their agent
      * hangs.
@@ -84,7 +87,8 @@ bool readiness_has_gateway(const struct agent *agent, const char *server);
  * other operator overrides, such as drains. Subscribers (readiness_follow()) are notified when the
  * answer may have changed.
  * @param yields The setting track-readiness: a node that has been unready for some seconds stops
- *     serving. It must then stay ready for a while, longer each time, before it serves again.
+ *     serving, once all members have observed anew (readiness_follower.refresh). It must then stay
+ *     ready for a while, longer each time, before it serves again.
  */
 bool readiness_allows(struct agent *agent, enum service_kind kind, const char *name, bool yields);
 
@@ -163,12 +167,29 @@ bool readiness_member_has_told(struct agent *agent, const char *member);
  */
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what);
 
-/**
- * A subscriber that is notified when any member's readiness or maintenance state changes, or when a
- * member starts or stops serving.
- */
+/** A request for fresh observations, on which a move of a service depends. */
+struct readiness_question {
+    uint64_t since; /**< Observations must be newer than this time of uv_hrtime(). */
+    /* The next two fields are private to agent/readiness. */
+    const struct reports *reports;
+    int64_t down_bits;
+};
+
+/** Whether some member may have reported that a virtual server is down. */
+bool readiness_doubts_server(const struct readiness_question *question, const char *server);
+
+/** A backend that follows readiness, or on whose observations readiness rests. */
 struct readiness_follower {
-    void (*changed)(void *arg); /**< Called from the event loop. One call may cover many changes. */
+    /**
+     * Called from the event loop when any member's readiness or maintenance state changes, or when
+     * a member starts or stops serving. One call may cover many changes. May be NULL.
+     */
+    void (*changed)(void *arg);
+    /**
+     * Begin to repeat old observations. It is called again and again until it returns true, which
+     * says that the backend's conditions are fresh. May be NULL.
+     */
+    bool (*refresh)(void *arg, const struct readiness_question *question);
     void *arg;
     struct readiness_follower *next; /**< Private to agent/readiness. */
 };

@@ -19,6 +19,15 @@ uint64_t service_hash(enum service_kind kind, const char *name)
     return hash;
 }
 
+json_int_t service_fault_bits(const char *server)
+{
+    uint64_t hash = service_hash(SERVICE_INSTANCE, server);
+    json_int_t bits = 0;
+    for (int i = 0; i < 3; i++, hash /= 63)
+        bits |= (json_int_t)1 << hash % 63;
+    return bits;
+}
+
 json_t *report_new_part(void)
 {
     json_t *part = json_object();
@@ -53,9 +62,12 @@ struct service_state report_fitness(const json_t *report, enum service_kind kind
     const json_t *number = json_array_get(entry, 0);
     const json_int_t value = json_is_integer(number) ? json_integer_value(number) : -1;
     const char *reason = json_string_value(json_array_get(entry, 1));
+    const json_t *binding = json_object_get(report_part(report, REPORT_BINDING, kind), name);
+    const enum readiness readiness =
+        value >= 0 && value <= READINESS_NOT ? (enum readiness)value : READINESS_UNKNOWN;
     return (struct service_state){
-        .readiness =
-            value >= 0 && value <= READINESS_NOT ? (enum readiness)value : READINESS_UNKNOWN,
+        .readiness = readiness,
+        .binding = binding ? (enum readiness)json_integer_value(binding) : readiness,
         .reason = reason ? reason : "",
         .serves = json_object_get(report_part(report, REPORT_SERVING, kind), name)};
 }
@@ -70,7 +82,8 @@ struct service_state report_state(const json_t *report, enum service_kind kind, 
         order = duty == DUTY_MAINTENANCE ? "It is in maintenance." : "It has handed over.";
     if (!order || state.readiness == READINESS_UNKNOWN)
         return state;
-    return (struct service_state){READINESS_NOT, order, state.serves, .ordered = true};
+    return (struct service_state){READINESS_NOT, order, state.serves, .ordered = true,
+                                  .binding = READINESS_NOT};
 }
 
 static const json_t *gateways_of(const json_t *report, const char *server)
@@ -97,7 +110,7 @@ bool report_has_gateway(const json_t *report, const char *server)
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
                                          const char *name)
 {
-    struct service_peers peers = {.away = reports->away};
+    struct service_peers peers = {.present = reports->count - 1, .away = reports->away};
     for (size_t i = 1; i < reports->count; i++) {
         const struct reporter *member = &reports->members[i];
         const struct service_state state = report_state(member->report, kind, name);
@@ -162,6 +175,21 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
     if (equals && equals == peers->ready)
         own->readiness = READINESS_READY;
     return faults.count && !faults.others;
+}
+
+json_int_t reports_down_bits(const struct reports *reports)
+{
+    json_int_t bits = 0;
+    for (size_t i = 0; i < reports->count; i++) {
+        const json_t *report = reports->members[i].report;
+        json_t *entry, *instances = report_part(report, REPORT_FITNESS, SERVICE_INSTANCE);
+        const char *name;
+        json_object_foreach(instances, name, entry)
+        {
+            bits |= read_faults(report, name, true).bits;
+        }
+    }
+    return bits;
 }
 
 static bool is_named_before(const struct reports *reports, size_t member, enum service_kind kind,

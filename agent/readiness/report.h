@@ -3,6 +3,7 @@
  * messages and in memory.
  *
  *     {"fitness": {"vrrp-instance": {"web": [0], "mail": [2, "No real server is up."]}},
+ *      "binding": {"vrrp-instance": {"mail": 0}},
  *      "orders": {"route": {"dns": "Drained by root."}},
  *      "serving": {"vrrp-instance": {"web": true}},
  *      "gateways": {"shop": ["web"]},
@@ -12,6 +13,7 @@
  * "fitness" lists all services of the member, each with an enum readiness that ignores operator
  * overrides ("orders"). A VRRP instance's array may continue with two struct service_faults. The
  * first covers what is not ready; the second also covers what is not ready yet.
+ * "binding" has a service's readiness without its advisory conditions, where that differs.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  *
@@ -27,6 +29,7 @@
 #include "agent/readiness/readiness.h"
 
 #define REPORT_FITNESS "fitness"
+#define REPORT_BINDING "binding"
 #define REPORT_ORDERS "orders"
 #define REPORT_SERVING "serving"
 #define REPORT_GATEWAYS "gateways"
@@ -73,6 +76,9 @@ extern const char *const service_keys[], *const service_nouns[];
 
 /** A hash of a service that is the same on all members and in all versions (FNV-1a). */
 uint64_t service_hash(enum service_kind kind, const char *name);
+
+/** Return the three of 63 bits that stand for a virtual server in service_faults.bits. */
+json_int_t service_fault_bits(const char *server);
 
 /**
  * Create a section of a readiness report, such as "fitness", with an empty JSON object for each
@@ -134,6 +140,12 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
  */
 bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
                                   struct service_state *own, struct service_peers *peers);
+
+/**
+ * Return the union of service_faults.bits over all members and VRRP instances, for the virtual
+ * servers that are down.
+ */
+json_int_t reports_down_bits(const struct reports *reports);
 
 /** Call a function once for each service of a kind that any member has. */
 void reports_each_service(const struct reports *reports, enum service_kind kind,

@@ -33,6 +33,13 @@
 /* The timeout of readiness_refresh(). */
 #define REFRESH_MS 3000
 
+/*
+ * How often the backends are asked whether their observations are fresh, and for how long. Health
+ * checks with the default times need a quarter of that limit to find a silent real server down.
+ */
+#define QUESTION_MS 50
+#define QUESTION_LIMIT_NS (UINT64_C(45) * 1000000000)
+
 /* A pending call of readiness_refresh(). */
 struct services_waiter {
     void (*done)(void *arg);
@@ -54,8 +61,7 @@ static void start_timer(uv_timer_t *timer, uv_timer_cb callback, int64_t due)
 static void end_waits(struct services *services)
 {
     for (struct services_waiter *waiter; (waiter = services->waiters);) {
-        const bool answered = services->assessor.answered >= waiter->question &&
-                              services_have_answered(services, waiter->question);
+        const bool answered = services_have_answered(services, waiter->question);
         if (!answered && !services->assessor.stopped && milliseconds_now() < waiter->deadline) {
             services_wake_at(services, waiter->deadline);
             return;
@@ -74,7 +80,8 @@ static void on_news(uv_timer_t *timer)
     services->news_due = 0;
     for (struct readiness_follower *next, *at = services->followers; at; at = next) {
         next = at->next; /* the callback may unsubscribe `at` */
-        at->changed(at->arg);
+        if (at->changed)
+            at->changed(at->arg);
     }
     if (services->unsent)
         services_send(services);
@@ -156,14 +163,30 @@ static void on_assessed(uv_work_t *work, int status)
     services_release(services);
 }
 
+/* Have the backends repeat their old observations. Return whether all of them are fresh now. */
+static bool refresh_observations(const struct services *services)
+{
+    const struct readiness_question question = {services->assessor.questioned, &services->reports,
+                                                reports_down_bits(&services->reports)};
+    bool fresh = true;
+    for (const struct readiness_follower *at = services->followers; at; at = at->next)
+        if (at->refresh && !at->refresh(at->arg, &question))
+            fresh = false;
+    return fresh || uv_hrtime() - question.since > QUESTION_LIMIT_NS;
+}
+
 static void on_assessment_due(uv_timer_t *timer)
 {
     struct services *services = timer->data;
     struct services_assessor *assessor = &services->assessor;
+    if (assessor->questioned && refresh_observations(services)) {
+        assessor->questioned = 0;
+        assessor->answering = services->asked;
+        for (size_t i = 0; i < services->peer_count; i++)
+            services->peers[i].answering = services->peers[i].asked;
+    }
     assessor->review = assessor->urgent = false;
-    assessor->answering = services->asked;
-    for (size_t i = 0; i < services->peer_count; i++)
-        services->peers[i].answering = services->peers[i].asked;
+    uv_timer_stop(timer); /* a backend may have called readiness_review() */
     assessor->work.data = services;
     assessor->working = !uv_queue_work(timer->loop, &assessor->work, assess, on_assessed);
     services->holders += assessor->working;
@@ -176,6 +199,8 @@ static int64_t find_pause(const struct services_assessor *assessor)
         return 0;
     if (assessor->review)
         return MAX(REVIEW_MS, busy);
+    if (assessor->questioned)
+        return MAX(QUESTION_MS, busy);
     return assessor->settling ? MAX(SETTLING_MS, 2 * busy)
                               : MAX(PERIOD_MS, assessor->cost_ms * IDLE_SHARE);
 }
@@ -184,16 +209,22 @@ void services_schedule(struct services *services)
 {
     struct services_assessor *assessor = &services->assessor;
     if (!assessor->working && !assessor->stopped &&
-        (services->self || assessor->wanted || assessor->urgent))
+        (services->self || assessor->wanted || assessor->questioned))
         start_timer(&assessor->timer, on_assessment_due, assessor->ended + find_pause(assessor));
 }
 
-void services_ask(struct services *services)
+void services_take_question(struct services *services)
 {
-    services->asked++;
+    services->assessor.questioned = uv_hrtime();
     services->assessor.urgent = true;
     services_schedule(services);
+}
+
+json_int_t services_ask(struct services *services)
+{
+    services_take_question(services);
     services_changed(services);
+    return ++services->asked;
 }
 
 void readiness_review(struct agent *agent)
@@ -213,9 +244,8 @@ void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg)
         done(arg);
         return;
     }
-    services_ask(services);
-    *waiter =
-        (struct services_waiter){done, arg, services->asked, milliseconds_now() + REFRESH_MS, NULL};
+    *waiter = (struct services_waiter){done, arg, services_ask(services),
+                                       milliseconds_now() + REFRESH_MS, NULL};
     struct services_waiter **last = &services->waiters;
     while (*last)
         last = &(*last)->next;

@@ -35,6 +35,18 @@ static bool check_now(void *arg, const char *name, uint64_t since)
     return !service || service_check_now(service, since);
 }
 
+static bool confirm_doubted(void *arg, const struct readiness_question *question)
+{
+    struct health_engine *engine = arg;
+    bool fresh = true;
+    for (struct health_service *service = NULL;
+         (service = hash_table_next(&engine->services, service));)
+        if (readiness_doubts_server(question, service->name) &&
+            !service_confirm(service, question->since))
+            fresh = false;
+    return fresh;
+}
+
 static enum outcome check_serving(void *arg, const struct entry *const *entries, size_t count,
                                   struct error *err)
 {
@@ -104,6 +116,8 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
         .changed = orders_changed, .check_now = check_now, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
+    engine->readiness = (struct readiness_follower){.refresh = confirm_doubted, .arg = engine};
+    readiness_follow(backend->agent, &engine->readiness);
     if (backend->agent->steering) {
         steering_follow(backend->agent, &engine->follower);
         serving_follow(backend->agent, &engine->serving);
@@ -120,8 +134,10 @@ static void health_stop(struct backend *backend)
         steering_unfollow(backend->agent, &engine->follower);
         serving_unfollow(backend->agent, &engine->serving);
     }
-    if (engine)
+    if (engine) {
+        readiness_unfollow(backend->agent, &engine->readiness);
         availability_file_close(engine->availability_file);
+    }
     while (engine && (service = hash_table_next(&engine->services, NULL))) {
         service_rest(service);
         service_free(service);

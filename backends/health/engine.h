@@ -22,6 +22,7 @@
 #define NORIA_HEALTH_ENGINE_H
 
 #include "agent/core/backend.h"
+#include "agent/readiness/readiness.h"
 #include "agent/steering/serving.h"
 #include "agent/steering/steering.h"
 #include "backends/health/addresses.h"
@@ -106,6 +107,7 @@ struct health_engine {
     bool addresses_unknown; /**< Watching the addresses has failed, which is reported once. */
     /** Subscribes to operators' overrides of real servers, such as a drain. */
     struct steering_follower follower;
+    struct readiness_follower readiness;
     /** Subscribes to operators' overrides of whole virtual servers. */
     struct serving_follower serving;
 };

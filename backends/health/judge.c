@@ -112,8 +112,9 @@ static void judge_quorum(const struct health_observation *observation, struct ju
                  quorum->hysteresis);
     snprintf(text, sizeof(text), "%s; the quorum is %" PRIu32 "%s.", cause, quorum->quorum,
              hysteresis);
-    add(observation, judgement, HEALTH_KIND_QUORUM_LOST, text)->delay =
-        quorum->untried ? FIRST_CHECKS : 0;
+    struct condition *lost = add(observation, judgement, HEALTH_KIND_QUORUM_LOST, text);
+    lost->delay = quorum->untried ? FIRST_CHECKS : 0;
+    lost->advisory = quorum->ha_suspend; /* no standby can show that it lacks this fault */
 }
 
 static void judge_engine(const struct health_observation *observation, struct judgement *judgement)

@@ -49,6 +49,7 @@ struct health_quorum_observation {
     size_t up; /**< The number of real servers that are not down. */
     uint64_t weight_up;
     uint32_t quorum, hysteresis;
+    bool ha_suspend; /**< Only the node that has the address runs the checks. */
 };
 
 /**

@@ -216,6 +216,21 @@ bool service_check_now(struct health_service *service, uint64_t since)
     return complete;
 }
 
+bool service_confirm(struct health_service *service, uint64_t since)
+{
+    bool confirmed = true;
+    for (size_t i = 0; i < service->server_count && !service->suspended; i++) {
+        const struct health_server *server = &service->servers[i];
+        for (size_t c = 0; c < server->check_count; c++) {
+            const bool fresh = probe_refresh(server->checks[c].subscriber.probe, since);
+            if ((!fresh && server->health != STEERING_DOWN) ||
+                verdict_is_changing(&server->checks[c].verdict))
+                confirmed = false;
+        }
+    }
+    return confirmed;
+}
+
 /* Omega: what was told to be up is told to be down when the agent ends. */
 static void say_good_bye(struct health_service *service)
 {

@@ -188,6 +188,13 @@ void service_settle(struct health_engine *engine, struct health_service *from,
 bool service_check_now(struct health_service *service, uint64_t since);
 
 /**
+ * Run a service's checks at once unless their results are newer than `since`. In service.c.
+ * @return Whether each real server that is not down has such a result, and no result is about to
+ *     change. A server that is down is not awaited, since its check may take its whole timeout.
+ */
+bool service_confirm(struct health_service *service, uint64_t since);
+
+/**
  * Stop a service's checks at shutdown. Their last results stay in effect in agent/steering. In
  * service.c.
  */

@@ -110,7 +110,8 @@ void watch_quorum(struct health_service *service)
                                            .up = service->server_count - service->down,
                                            .weight_up = service->weight_up,
                                            .quorum = service->quorum,
-                                           .hysteresis = service->hysteresis};
+                                           .hysteresis = service->hysteresis,
+                                           .ha_suspend = service->ha_suspend};
     publish(service->engine, &observation);
 }
 

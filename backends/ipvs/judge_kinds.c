@@ -23,8 +23,9 @@ static const struct condition_kind kinds[] = {
                         .readiness = READINESS_NOT},
     [NO_ROUTE] = {"no-route", "no route", .severity = ALARM_WARNING},
     [NOT_ON_LINK] = {"not-on-link", "not on link", .severity = ALARM_WARNING},
+    /* This is a guess from clients' traffic, which a standby cannot make. So it moves nothing. */
     [NO_REPLIES] = {"no-replies", "no replies", .severity = ALARM_CRITICAL,
-                    .advice = "'noria alarms' says what to do.", .readiness = READINESS_NOT},
+                    .advice = "'noria alarms' says what to do."},
     [LACKS_RULES] = {"rules-missing", "rules missing", .severity = ALARM_CRITICAL,
                      .readiness = READINESS_NOT},
     [NOT_OFFERED] = {"not-offered", "not offered", .severity = ALARM_WARNING},
