@@ -56,9 +56,7 @@ static void on_changed(struct vrrp_process *process, const char *reason)
 static bool waits_with_start(void *arg)
 {
     struct vrrp *vrrp = arg;
-    for (size_t i = 0; i < vrrp->states.count; i++)
-        vrrp_hold_begin_learning(&vrrp->states.items[i]);
-    vrrp_holds_write(vrrp);
+    vrrp_holds_begin(vrrp);
     return replica_may_be_stale(vrrp->backend->agent);
 }
 

@@ -74,6 +74,8 @@ static void take_line(const char *line, void *arg)
         vrrp_tell(vrrp, item, before);
     if (item && !item->group)
         vrrp_masters_changed(vrrp, item);
+    if (notice.new_priority) /* only the dump says which tracked object has changed */
+        vrrp_process_account(&vrrp->process);
     if (notice.other_master)
         take_rival(vrrp, notice.name);
 }

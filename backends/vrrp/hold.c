@@ -65,6 +65,20 @@ static bool waits_for_agent(const struct vrrp_item *item, const struct vrrp_hold
            (facts->tracks && item->hold.grace_until && facts->readiness == READINESS_NOT);
 }
 
+/*
+ * End the hold of a node that has met no member. That hold only keeps the node from displacing a
+ * working master. A master that lowers its priority wants another node to take over.
+ */
+static void update_stranger(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    struct vrrp_hold *hold = &item->hold;
+    if (facts->peers.present || !facts->peers.away || item->state == VRRP_MASTER ||
+        item->heard_priority < hold->stranger_heard)
+        hold->stranger = false;
+    if (item->state == VRRP_BACKUP && facts->now - item->heard_at <= facts->interval_ms)
+        hold->stranger_heard = item->heard_priority;
+}
+
 bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
     struct vrrp_hold *hold = &item->hold;
@@ -74,6 +88,7 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     if (hold->inherited)
         return false;
     update_learning(item, facts);
+    update_stranger(item, facts);
     const bool only_learns = hold->learning && facts->readiness == READINESS_NOT_YET;
     const bool barred = !facts->allowed && !only_learns;
     /*
@@ -88,6 +103,7 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     const bool waits = waits_for_agent(item, facts);
     if (!waits)
         hold->grace_until = 0;
-    hold->held = barred || waits || (hold->learning && would_preempt_too_soon(hold, facts));
-    return waits || (hold->learning && hold->learning_since);
+    hold->held = barred || waits || hold->stranger ||
+                 (hold->learning && would_preempt_too_soon(hold, facts));
+    return waits || hold->stranger || (hold->learning && hold->learning_since);
 }

@@ -1,7 +1,7 @@
 /*
  * Decides whether to hold a VRRP instance, which means to give it the lowest priority while this
- * node is not ready to serve. A held instance preempts no master, but still takes over from a
- * master that fails.
+ * node is not ready to serve, or has met no member of its group. A held instance preempts no
+ * master, but still takes over from a master that fails.
  *
  * Pure functions. Any thread. Times are on the event loop's clock.
  */

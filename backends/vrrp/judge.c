@@ -24,6 +24,10 @@ enum {
     STATIC_MISSING,
     LEARNING,
     LATE,
+    STRANGER,
+    TRACKED_FAILED,
+    TRACKED_FAILED_OFF_DUTY,
+    FOREIGN,
 };
 
 /*
@@ -78,6 +82,19 @@ static const struct condition_kind kinds[] = {
     [LATE] = {"vrrp-late", "late", CONDITION_PENDING, .delay = 60, .wait = WAIT_HIDDEN,
               .topic = VRRP_TOPIC_ENGINE, .readiness = READINESS_NOT_YET},
     [LEARNING] = {"vrrp-learning", "learning", CONDITION_PENDING, .readiness = READINESS_NOT_YET},
+    [STRANGER] = {"vrrp-no-member-met", "does not preempt", CONDITION_PENDING,
+                  .readiness = READINESS_NOT_YET},
+    [TRACKED_FAILED] = {"noria-vrrp:vrrp-tracked-failed", "tracked failed",
+                        .severity = ALARM_WARNING, .alarm = true, .delay = 5,
+                        .readiness = READINESS_NOT},
+    /* An operator who has moved the addresses away may stop the service without an alarm. */
+    [TRACKED_FAILED_OFF_DUTY] = {"vrrp-tracked-failed-off-duty", "tracked failed",
+                                 .severity = ALARM_WARNING, .readiness = READINESS_NOT},
+    /* The delay passes over short runs such as 'keepalived -t'. */
+    [FOREIGN] = {"noria-vrrp:vrrp-foreign-keepalived", "second keepalived", .severity = ALARM_MAJOR,
+                 .alarm = true, .delay = 2, .wait = WAIT_HIDDEN, .topic = VRRP_TOPIC_ENGINE,
+                 .advice = "Its end may interrupt the service, so move the addresses away first. "
+                           "Then run 'systemctl mask --now keepalived'."},
 };
 
 const struct condition_table vrrp_conditions = CONDITION_TABLE(kinds);
@@ -245,6 +262,16 @@ static void hold_unknown(const struct vrrp_observation *seen, struct judgement *
     free(path);
 }
 
+/* The election by weights is keepalived's, so a failed object only counts against planned moves. */
+static void judge_tracked(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    const bool is_fault = seen->item->state == VRRP_FAULT && !seen->fail_over;
+    if (*seen->failures.text && !is_fault)
+        judgement_add_for(judgement, seen->fail_over ? TRACKED_FAILED_OFF_DUTY : TRACKED_FAILED,
+                          seen->node, "A tracked object has failed: %s.", seen->failures.text)
+            ->advisory = true;
+}
+
 static void judge_item(const struct vrrp_observation *seen, struct judgement *judgement)
 {
     judgement_saw(judgement, seen->node);
@@ -252,6 +279,11 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
         if (*seen->item->rival)
             judgement_add_for(judgement, SPLIT_BRAIN, seen->node, "%s", seen->item->rival);
         judge_state(seen, judgement);
+        judge_tracked(seen, judgement);
+        if (seen->item->hold.stranger && seen->item->state == VRRP_BACKUP)
+            judgement_add_for(
+                judgement, STRANGER, seen->node,
+                "It does not preempt, as this node has met no member since its start.");
         if (seen->item->hold.learning && seen->item->state != VRRP_INITIALIZE)
             judgement_add_for(judgement, LEARNING, seen->node,
                               "It is learning the master's connections.");
@@ -293,6 +325,10 @@ static void judge_engine(const struct vrrp_observation *seen, struct judgement *
                       "keepalived does not answer, so the states of the instances are unknown.");
     else if (seen->engine == VRRP_ENGINE_RUNNING && seen->late)
         judgement_add(judgement, LATE, VRRP_TOP, "keepalived has not answered the agent yet.");
+    if (seen->foreign)
+        judgement_add(judgement, FOREIGN, VRRP_TOP,
+                      "Another keepalived (process %d) runs beside the agent's own.",
+                      (int)seen->foreign);
     for (size_t i = 0; i < seen->statics.count; i++)
         judge_static(seen, seen->statics.entries[i]->node, judgement);
 }

@@ -12,7 +12,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/judgement.h"
-#include "backends/vrrp/keepalived/states.h"
+#include "backends/vrrp/tracked.h"
 
 /** What one call of vrrp_judge() evaluates. */
 enum vrrp_topic {
@@ -43,6 +43,7 @@ struct vrrp_observation {
     /* These fields are for VRRP_TOPIC_ENGINE. */
     struct entry_list statics; /**< The configured static addresses. */
     bool late;                 /**< keepalived's state dump or heartbeat is overdue. */
+    pid_t foreign;             /**< A keepalived that runs beside the agent's own, or 0. */
 
     /* These fields are for VRRP_TOPIC_ITEM. */
     const struct lyd_node *node; /**< The configuration of the instance or group. */
@@ -53,6 +54,7 @@ struct vrrp_observation {
      * group. NULL if there is none.
      */
     const struct order *fail_over;
+    struct vrrp_failures failures; /**< The instance's tracked objects that have failed. */
     bool successor_silent; /**< The node that took the addresses over has stopped advertising. */
     /**
      * The agent has not yet listened to advertisements for long enough to rule out a second master.

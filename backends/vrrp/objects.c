@@ -12,8 +12,8 @@
 /* Results, as yang/noria-vrrp.yang numbers them. */
 enum { NOT_RUN = 1, FAILED_RUN, SUCCEEDED };
 
-static struct vrrp_object *find(const struct vrrp_states *states, enum vrrp_kind kind,
-                                const char *name)
+struct vrrp_object *vrrp_object_find(const struct vrrp_states *states, enum vrrp_kind kind,
+                                     const char *name)
 {
     for (size_t i = 0; i < states->object_count; i++)
         if (states->objects[i].kind == kind && !strcmp(states->objects[i].name, name))
@@ -23,7 +23,7 @@ static struct vrrp_object *find(const struct vrrp_states *states, enum vrrp_kind
 
 static struct vrrp_object *make(struct vrrp_states *states, enum vrrp_kind kind, const char *name)
 {
-    struct vrrp_object *object = find(states, kind, name);
+    struct vrrp_object *object = vrrp_object_find(states, kind, name);
     if (object || !array_grow(&states->objects, states->object_count, &states->object_room,
                               sizeof(*states->objects)))
         return object;
@@ -60,7 +60,9 @@ static void take(enum vrrp_kind kind, const char *name, const char *field, const
     struct vrrp_object *object = make(states, kind, name);
     if (!object)
         return;
-    if (kind == VRRP_KIND_SCRIPT && !strcmp(field, "Status"))
+    if (kind == VRRP_KIND_SCRIPT && !strcmp(field, "Init state"))
+        object->untried = !strncmp(value, "INIT", strlen("INIT"));
+    else if (kind == VRRP_KIND_SCRIPT && !strcmp(field, "Status"))
         object->number = !strcmp(value, "GOOD")  ? SUCCEEDED
                          : !strcmp(value, "BAD") ? FAILED_RUN
                                                  : NOT_RUN;
@@ -79,6 +81,13 @@ void vrrp_states_take_record(struct vrrp_states *states, const char *text, size_
     states->object_count = 0;
     vrrp_record_read(text, length, take, states);
     uv_mutex_unlock(&states->lock);
+}
+
+bool vrrp_object_works(const struct vrrp_object *object)
+{
+    return object->kind == VRRP_KIND_SCRIPT    ? object->number == SUCCEEDED
+           : object->kind == VRRP_KIND_PROCESS ? object->met
+                                               : object->number;
 }
 
 /* For readers. */
@@ -127,7 +136,8 @@ enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct ent
     for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
         if (strcmp(entry->unit->path, lists[i].path) != 0)
             continue;
-        const struct vrrp_object *object = find(states, lists[i].kind, leaf_value(node, "name"));
+        const struct vrrp_object *object =
+            vrrp_object_find(states, lists[i].kind, leaf_value(node, "name"));
         return object ? lists[i].add(node, object, err) : DONE;
     }
     return DONE;

@@ -14,4 +14,14 @@
 enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,
                               struct lyd_node *node, struct error *err);
 
+/**
+ * Return a tracked object as keepalived last reported it, or NULL. Call it with the lock held, or
+ * on the core thread.
+ */
+struct vrrp_object *vrrp_object_find(const struct vrrp_states *states, enum vrrp_kind kind,
+                                     const char *name);
+
+/** Return whether a script succeeds, a process has its quorum, or a BFD session is up. */
+bool vrrp_object_works(const struct vrrp_object *object);
+
 #endif

@@ -19,12 +19,6 @@
 
 #define AGAIN_MS 1000
 
-/*
- * keepalived counts as late if a requested state dump has not arrived within this time. A standby
- * must not take over while its keepalived is late.
- */
-#define LATE_MS 2000
-
 /* The states count as current for this long after keepalived's last answer. */
 #define FRESH_MS 30000
 
@@ -102,6 +96,12 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
         succeeded && now - item->heard_at > SUCCESSOR_MS + 4 * vrrp_interval_ms(seen.node);
     if (item->group || *item->member_of)
         observe_group(item, &seen);
+    if (!item->group) {
+        const struct lyd_node *group =
+            lookup_node(vrrp->backend->schema, vrrp->running, VRRP_GROUP, item->member_of);
+        vrrp_tracked_add_failures(&vrrp->states, seen.links, seen.node, &seen.failures);
+        vrrp_tracked_add_failures(&vrrp->states, seen.links, group, &seen.failures);
+    }
     if (*item->rival && now - item->rival_heard >= RIVAL_MS) {
         *item->rival = '\0';
         item->rival_since = 0;
@@ -129,7 +129,9 @@ void vrrp_observe(struct vrrp *vrrp)
     const struct lyd_node *top = lookup_container(schema, vrrp->running, VRRP_TOP);
     struct vrrp_observation seen = {
         .engine = find_engine(vrrp),
-        .late = vrrp_hangs(vrrp) || (vrrp->awaited && milliseconds_now() - vrrp->awaited > LATE_MS),
+        .late = vrrp_hangs(vrrp) ||
+                (vrrp->awaited && milliseconds_now() - vrrp->awaited > VRRP_LATE_MS),
+        .foreign = vrrp_process_foreign(&vrrp->process),
         .startup_delay = leaf_number(top, "startup-delay"),
         .statics = lookup_list(schema, vrrp->running, VRRP_STATIC)};
     struct ifaddrs *links = NULL;

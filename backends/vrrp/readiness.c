@@ -42,7 +42,7 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
     if (!replica_in_group(agent))
         return facts;
     facts.allowed = readiness_allows(agent, SERVICE_INSTANCE, item->name, facts.tracks);
-    facts.readiness = readiness_get(agent, SERVICE_INSTANCE, item->name).readiness;
+    facts.readiness = readiness_get(agent, SERVICE_INSTANCE, item->name).binding;
     facts.peers = readiness_peers(agent, SERVICE_INSTANCE, item->name);
     return facts;
 }
@@ -63,7 +63,7 @@ static bool update(struct vrrp *vrrp, struct vrrp_item *item)
     const struct vrrp_hold before = item->hold;
     const struct vrrp_hold_facts facts = gather(vrrp, item);
     const bool unsettled = vrrp_hold_update(item, &facts);
-    item->due |= before.learning != item->hold.learning;
+    item->due |= before.learning != item->hold.learning || before.stranger != item->hold.stranger;
     if (item->hold.barred && !before.barred && facts.readiness == READINESS_NOT &&
         item->order.kind != VRRP_ORDER_FAIL_OVER)
         tell_hold(vrrp, item);
@@ -112,6 +112,17 @@ void vrrp_hold_begin_learning(struct vrrp_item *item)
     item->hold.master_priority = 0;
 }
 
+void vrrp_holds_begin(struct vrrp *vrrp)
+{
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        vrrp_hold_begin_learning(item);
+        item->hold.stranger = !item->group;
+        item->hold.stranger_heard = 0;
+    }
+    vrrp_holds_write(vrrp);
+}
+
 void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause)
 {
     const struct schema *schema = vrrp->backend->schema;
@@ -126,11 +137,18 @@ void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char 
         uv_timer_start(&vrrp->holds, on_again, 0, 0);
 }
 
+/* Only a state dump shows a failed script of an instance whose priority cannot change. */
+static bool refresh(void *arg, const struct readiness_question *question)
+{
+    return vrrp_account_since(arg, question->since);
+}
+
 void vrrp_holds_open(struct vrrp *vrrp)
 {
     uv_timer_init(vrrp->backend->loop, &vrrp->holds);
     vrrp->holds.data = vrrp;
-    vrrp->readiness = (struct readiness_follower){.changed = on_changed, .arg = vrrp};
+    vrrp->readiness =
+        (struct readiness_follower){.changed = on_changed, .refresh = refresh, .arg = vrrp};
     readiness_follow(vrrp->backend->agent, &vrrp->readiness);
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
@@ -138,7 +156,10 @@ void vrrp_holds_open(struct vrrp *vrrp)
             !item->group &&
             vrrp_file_has(vrrp->folder, *item->member_of ? VRRP_GROUP_ORDER : VRRP_ORDER,
                           *item->member_of ? item->member_of : item->name, VRRP_ORDER_HELD);
-        item->hold = (struct vrrp_hold){
-            .inherited = !item->group, .held = held, .barred = held, .learning = held};
+        item->hold = (struct vrrp_hold){.inherited = !item->group,
+                                        .held = held,
+                                        .barred = held,
+                                        .learning = held,
+                                        .stranger = held};
     }
 }

@@ -26,6 +26,12 @@
 /** keepalived counts as hung after this many unanswered requests for a state dump in a row. */
 #define VRRP_UNANSWERED_MAX 3
 
+/**
+ * keepalived counts as late if a requested state dump has not arrived within this time. A standby
+ * must not take over while its keepalived is late.
+ */
+#define VRRP_LATE_MS 2000
+
 /** Two masters that hear each other agree within this time on which one stays master. */
 #define VRRP_SETTLED_MS 2000
 
@@ -183,6 +189,12 @@ void vrrp_account_open(struct vrrp *vrrp);
  * thread.
  */
 void vrrp_account_wanted(struct vrrp *vrrp);
+
+/**
+ * Request a state dump, unless one was requested after `since`, a time of uv_hrtime().
+ * @return Whether the wait for it is over: the dump has come, is late, or cannot come.
+ */
+bool vrrp_account_since(struct vrrp *vrrp, uint64_t since);
 
 /* heartbeat.c */
 
@@ -342,6 +354,9 @@ void vrrp_holds_write(struct vrrp *vrrp);
  * instance is about to join the election.
  */
 void vrrp_hold_begin_learning(struct vrrp_item *item);
+
+/** Give all instances the holds with which keepalived is to start. */
+void vrrp_holds_begin(struct vrrp *vrrp);
 
 /**
  * After an item has changed its state, decide again whether it is held at the lowest priority.

@@ -168,6 +168,7 @@ static void on_due(uv_timer_t *timer)
             (int)vrrp->process.pid, VRRP_UNANSWERED_MAX * DUE_MS / 1000, vrrp->folder);
     if (vrrp->process.pid)
         vrrp_account_wanted(vrrp);
+    vrrp_process_look_for_foreign(&vrrp->process);
     vrrp_observe(vrrp);
 }
 
@@ -202,4 +203,16 @@ void vrrp_account_wanted(struct vrrp *vrrp)
     uv_mutex_unlock(&vrrp->states.lock);
     if (old)
         agent_post(vrrp->backend->agent, ask, vrrp);
+}
+
+bool vrrp_account_since(struct vrrp *vrrp, uint64_t since)
+{
+    uv_mutex_lock(&vrrp->states.lock);
+    const bool old = vrrp->states.asked < since;
+    if (old)
+        vrrp->states.asked = uv_hrtime();
+    uv_mutex_unlock(&vrrp->states.lock);
+    if (old)
+        ask(vrrp);
+    return !vrrp->awaited || milliseconds_now() - vrrp->awaited > VRRP_LATE_MS;
 }

@@ -39,7 +39,8 @@ ISOLATED = ["unshare", "-n", "sh", "-c", LINKS, "sh"]
 
 # Where the agent's file differs on purpose, and what is state rather than a setting.
 IGNORED = re.compile(r"noria\.|Notify priority changes|smtp|Tracked files|Using src_ip = [^(]*$|"
-                     r"Num member|Flags| Weight = |Use VMAC for VIPs|but using multicast")
+                     r"Num member|Flags| Weight = |Use VMAC for VIPs|but using multicast|"
+                     r"receive higher priority advert")
 # Words that make no difference, and what only decides on the source of own traffic.
 NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(?=.* no_track)|"
                    r"(?<=Sync Group = G), \w+| set$|'/usr/bin/env' '-u' 'TMPDIR' |"

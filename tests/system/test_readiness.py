@@ -310,3 +310,102 @@ def test_readiness_ends_when_keepalived_hangs(pair):
     wait_for(lambda: "keepalived has not answered" in alpha.noria("group").out, "it", pause=1)
     assert "bravo is not ready" in refusal(alpha, "call", "begin-maintenance")
     assert alpha.answerer() == "alpha"
+
+
+def moves(*members):
+    return sum(member.log().count("instance web: from backup to master") for member in members)
+
+
+def test_readiness_moves_nothing_for_a_fault_that_the_standby_has_not_noticed_yet(pair):
+    alpha, bravo = pair
+    minor = ["/usr/bin/python3", "-Sc", SERVICE.replace("80", "81")]
+    alpha.commit("set vrrp instance web track-readiness true",
+                 f"set virtual-server minor address {ADDRESS}:81 real-server 192.0.2.200:81",
+                 "set virtual-server minor health delay-loop 300ms warmup 0 check port tcp",
+                 "set --member bravo virtual-server minor health delay-loop 1h")
+
+    with subprocess.Popen([*alpha.switch.prefix, *minor]) as server:
+        try:
+            bravo.restart()
+            bravo.wait_until("ready", alpha)
+            before = moves(*pair)
+        finally:
+            server.kill()
+    bravo.wait_until("not-ready", alpha)
+    stays(alpha.holds, "the master", 5, 0.3)
+    alpha.commit("set --member bravo virtual-server minor health delay-loop 300ms",
+                 "set --member alpha virtual-server minor health delay-loop 1h")
+    alpha.wait_until("not-ready")
+    with subprocess.Popen([*alpha.switch.prefix, *minor]) as server:
+        try:
+            alpha.wait_until("ready")
+            stays(alpha.holds, "the master", 5, 0.3)
+        finally:
+            server.kill()
+    assert moves(*pair) == before
+
+
+def test_readiness_moves_nothing_for_a_fault_that_only_a_master_can_see(pair):
+    alpha, _ = pair
+    alpha.commit("set vrrp instance web track-readiness true",
+                 "set virtual-server web health ha-suspend true")
+    alpha.stop_service()
+    alpha.wait_until("not-ready")
+    stays(alpha.holds, "the master", 6, 0.3)
+
+
+def test_readiness_refuses_a_planned_move_to_a_failed_script_with_a_weight(pair, tmp_path):
+    alpha, bravo = pair
+    flags = {member: tmp_path / f"up-{member.name}" for member in pair}
+    for flag in flags.values():
+        flag.touch()
+    alpha.commit("set vrrp script proxy command /usr/bin/true",
+                 *(f"set --member {member.name} vrrp script proxy command '/usr/bin/test -e {flag}'"
+                   for member, flag in flags.items()),
+                 "set vrrp instance web track-readiness true track-script proxy weight 2")
+    flags[bravo].unlink()
+    assert "script proxy" in wait_for(lambda: bravo.alarms().get("vrrp-tracked-failed"), "it")
+    assert bravo.noria("status").status == 1
+    for words in ("group maintenance", "group hand-over", "fail-over"):
+        assert "script proxy" in refusal(alpha, *words.split())
+    flags[bravo].touch()
+    bravo.wait_until("ready", alpha)
+
+    flags[alpha].unlink()  # 150 still wins against 102
+    alpha.wait_until("not-ready")
+    stays(alpha.holds, "the master", 6, 0.3)
+    alpha.do("group", "maintenance")
+    assert alpha.answerer() == "bravo" and "vrrp-tracked-failed" not in alpha.alarms()
+    assert "script proxy" in refusal(alpha, "group", "take-back")
+    flags[alpha].touch()
+    wait_for(lambda: not alpha.noria("group", "take-back").status, "the take-back", pause=1)
+    alpha.comes_to_serve()
+
+
+def test_readiness_keeps_a_member_that_has_met_nobody_from_preempting(pair):
+    alpha, bravo = pair
+    alpha.power_off()
+    bravo.comes_to_serve()
+    rule = "rule {} ipproto udp dport 5415 blackhole"
+    alpha.node.ip(rule.format("add"))
+    alpha.start()
+    wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
+    bravo.keeps_serving()
+    assert "has met no member" in alpha.noria("group", COLUMNS="400").out
+    alpha.restart()
+    bravo.keeps_serving()
+    alpha.node.ip(rule.format("del"))
+    alpha.comes_to_serve()
+
+
+def test_readiness_has_the_remaining_master_announce_after_a_cut(pair):
+    alpha, bravo = pair
+    alpha.switch.ip("ntable change name arp_cache dev switch0 base_reachable 3600000 "
+                    "delay_probe 3600000")
+    alpha.commit("set vrrp instance web gratuitous-arp delay 0",
+                 "set --member bravo vrrp instance web advertise-interval 4000")
+    alpha.cut()
+    bravo.comes_to_serve()
+    alpha.mend()  # bravo hears alpha long before its own next advertisement
+    wait_for(lambda: not bravo.holds(), "one master", pause=0.2)
+    wait_for(lambda: alpha.answerer() == "alpha", "the announcement", 10, pause=0.2)

@@ -16,6 +16,7 @@ from netconf import RpcError, wait_for
 from processes import children
 from test_notifications import Subscriber
 from test_operations import HASH
+from verdict import Verdict
 from vrrp import ADDRESS, VRRP, Node, action, instance, run, vrrp
 
 
@@ -374,6 +375,22 @@ def test_an_operators_own_keepalived_is_not_disturbed(nodes, tmp_path):
         other.terminate()
         other.wait(20)
     wait_for(lambda: node.state() == "master", "our own keepalived")
+
+
+def test_a_keepalived_that_starts_later_is_an_alarm_while_it_runs(nodes, tmp_path):
+    node, own = nodes(1), tmp_path / "own.conf"
+    node.set(instance())
+    wait_for(lambda: node.state() == "master", "our own keepalived")
+    own.write_text("vrrp_instance A {\n interface eth0\n virtual_router_id 9\n}\n")
+    with node.daemon.session() as session:
+        other = subprocess.Popen(["ip", "netns", "exec", node.name, "keepalived", "-nPf", own,
+                                  "-p", tmp_path / "pid", "-r", tmp_path / "child"])
+        try:
+            wait_for(lambda: Verdict(session).find("vrrp-foreign-keepalived"), "it", pause=0.5)
+        finally:
+            other.terminate()
+            other.wait(20)
+        wait_for(lambda: not Verdict(session).find("vrrp-foreign-keepalived"), "its end", pause=0.5)
 
 
 def test_another_master_that_is_heard_is_an_alarm(pair):

@@ -127,3 +127,36 @@ def test_the_verdict_on_a_fail_over_is_ordered_while_the_successor_lives(nodes):
         assert "10.9.0.12" in lasting(session, "vrrp-successor-lost").text
         assert noria(first.daemon, "resume").status == 0
         wait_until_well(session)
+
+
+TRACKED = {
+    "script": ("<script><name>it</name><command>/usr/bin/false</command></script>",
+               "<track-script><script>it</script><weight>-5</weight></track-script>"),
+    "reverse": ("<script><name>it</name><command>/usr/bin/true</command></script>",
+                "<track-script><script>it</script><weight>5</weight><reverse>true</reverse>"
+                "</track-script>"),
+    "file": ("<file><name>it</name><file>FOLDER/number</file><initial>1</initial></file>",
+             "<track-file><file>it</file><weight>-5</weight></track-file>"),
+    "process": ("<process><name>it</name><command>no-such-name</command></process>",
+                "<track-process><process>it</process><weight>5</weight></track-process>"),
+    "bfd": ("<bfd-session><name>it</name><neighbor>10.9.0.99</neighbor></bfd-session>",
+            "<track-bfd><session>it</session><weight>5</weight></track-bfd>"),
+    "interface": ("", "<track-interface><interface>it</interface><weight>5</weight>"
+                      "</track-interface>"),
+}
+
+
+@pytest.mark.parametrize("kind", TRACKED)
+def test_a_failed_object_with_a_weight_is_a_warning(nodes, tmp_path, kind):
+    node = nodes(1)
+    definition, tracking = TRACKED[kind]
+    run("ip", "-n", node.name, "link", "add", "it", "type", "bridge")
+    node.set(definition.replace("FOLDER", str(tmp_path)) + instance(more=tracking))
+    with node.daemon.session() as session:
+        assert lasting(session, "vrrp-tracked-failed").text.endswith(" it.")
+        assert noria(node.daemon, "status").status == 1
+        wait_for(node.holds, "the address")
+        name = tracking[1:tracking.index(">")]
+        assert not noria(node.daemon, "configure",
+                         text=f"delete vrrp instance web {name} it\ncommit\n").status
+        wait_until_well(session)

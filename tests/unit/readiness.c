@@ -167,20 +167,33 @@ static int seconds_until_change(struct gate *gate, struct gate_facts *facts, enu
 static void a_node_that_yields_again_waits_longer(void **state)
 {
     struct gate gate = {0};
-    struct gate_facts facts = {
-        .own.serves = true, .peers = {.ready = 1, .ready_serving = 1}, .yields = true, .now = 1};
+    struct gate_facts facts = {.own.serves = true,
+                               .peers = {.ready = 1, .ready_serving = 1},
+                               .yields = true,
+                               .now = 1,
+                               .answered = true};
     for (int factor = 1; factor <= 4; factor *= 2) {
         assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3);
         assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 10 * factor);
     }
     facts.now += GATE_MEMORY_MS;
     assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3);
-    for (int patience = 24; patience <= 192; patience *= 8) { /* the taker fails, too */
-        facts.peers = (struct service_peers){.serving = 1, .unready = 1, .not_ready = 1};
-        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_READY), 0);
-        facts.peers = (struct service_peers){.ready = 1};
-        assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), patience);
-    }
+}
+
+static void a_node_yields_only_on_fresh_results(void **state)
+{
+    struct gate gate = {0};
+    struct gate_facts facts = {
+        .own = {READINESS_NOT, .serves = true}, .peers.ready = 1, .yields = true, .now = 1};
+    assert_true(gate_allows(&gate, &facts) && gate.doubts);
+    gate.question = 7;
+    facts.now += 10 * GATE_PATIENCE_MS;
+    assert_true(gate_allows(&gate, &facts));
+    facts.peers = (struct service_peers){.unready = 1, .not_ready = 1};
+    assert_true(gate_allows(&gate, &facts) && !gate.doubts && !gate.question);
+    facts.peers = (struct service_peers){.ready = 1};
+    facts.answered = true;
+    assert_int_equal(seconds_until_change(&gate, &facts, READINESS_NOT), 3);
 }
 
 #define FIT(READINESS) "{\"fitness\":{\"volume\":{\"web\":[" #READINESS "]}}"
@@ -240,6 +253,19 @@ static void a_backup_is_held_no_longer_than_needed(void **state)
     assert_int_equal(seconds_held(barred, facts, 100), 100);
 }
 
+static void a_node_that_has_met_nobody_displaces_no_working_master(void **state)
+{
+    const struct vrrp_hold stranger = {.stranger = true};
+    struct vrrp_hold_facts facts = {.allowed = true, .interval_ms = 1000, .peers.away = 1};
+    assert_int_equal(seconds_held(stranger, facts, 100), 100);
+    assert_int_equal(
+        seconds_held((struct vrrp_hold){.stranger = true, .stranger_heard = 102}, facts, 100), 0);
+    facts.peers.present = 1;
+    assert_int_equal(seconds_held(stranger, facts, 100), 0);
+    facts.peers = (struct service_peers){0}; /* it is in no group */
+    assert_int_equal(seconds_held(stranger, facts, 100), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -247,8 +273,10 @@ int main(void)
         cmocka_unit_test(a_virtual_server_that_is_down_for_both_does_not_count),
         cmocka_unit_test(a_node_stands_back_only_for_a_better_one),
         cmocka_unit_test(a_node_that_yields_again_waits_longer),
+        cmocka_unit_test(a_node_yields_only_on_fresh_results),
         cmocka_unit_test(only_a_fault_of_the_standby_is_a_warning),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
+        cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }

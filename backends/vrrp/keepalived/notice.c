@@ -54,6 +54,7 @@ bool vrrp_notice_read(const char *line, struct vrrp_notice *notice)
     int count = sscanf(line, "%15s \"%64[^\"]\" %31s %d", kind, notice->name, state, &priority);
     if (count < 3 || !read_state(state, notice))
         return false;
+    notice->new_priority = strstr(state, "_PRIORITY");
     notice->group = !strcmp(kind, "GROUP");
     notice->priority = priority >= 0 && priority <= 255 ? priority : -1;
     return notice->group || !strcmp(kind, "INSTANCE");

@@ -22,6 +22,7 @@ struct vrrp_notice {
     int priority;          /**< The effective priority, or -1 if the line has none. */
     bool gone;             /**< The instance or group was deleted. */
     bool other_master; /**< The instance is master, and hears another master of lower priority. */
+    bool new_priority; /**< The line reports a change of the priority. */
 };
 
 /** Parse a line, given without its newline. Return false if it is not understood. */

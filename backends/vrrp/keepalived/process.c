@@ -260,7 +260,7 @@ static void attempt(struct vrrp_process *process)
     if (other) {
         snprintf(reason, sizeof(reason),
                  "another keepalived (process %d) runs on this node: stop it, for example by "
-                 "'systemctl disable --now keepalived', and let noriad run it",
+                 "'systemctl mask --now keepalived', and let noriad run it",
                  (int)other);
         later(process, reason);
         return;
@@ -369,6 +369,18 @@ bool vrrp_process_is_stopped(const struct vrrp_process *process)
 {
     return process->pid && (process_read(process->pid).state == 'T' ||
                             process_read(read_pid(process, VRRP_CHILD_PID)).state == 'T');
+}
+
+void vrrp_process_look_for_foreign(struct vrrp_process *process)
+{
+    process->foreign = process->pid ? find(process, false) : 0;
+}
+
+pid_t vrrp_process_foreign(const struct vrrp_process *process)
+{
+    bool ours;
+    return process->foreign && is_keepalived(process, process->foreign, &ours) ? process->foreign
+                                                                               : 0;
 }
 
 void vrrp_process_end(struct vrrp_process *process)

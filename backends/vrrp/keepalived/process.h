@@ -35,8 +35,9 @@ struct vrrp_process {
     bool wanted; /**< keepalived should be running. */
     bool looked; /**< The search for a keepalived left by an earlier agent process has been done. */
     pid_t pid;   /**< 0 if keepalived is not running. */
-    bool waited; /**< waits() has returned true at least once. */
-    bool ending; /**< keepalived was sent SIGTERM. */
+    pid_t foreign; /**< Another keepalived that was last found beside the agent's own, or 0. */
+    bool waited;   /**< waits() has returned true at least once. */
+    bool ending;   /**< keepalived was sent SIGTERM. */
     int64_t since; /**< When keepalived was started or adopted, in nanoseconds since 1970 UTC. */
     uint32_t restarts; /**< How often keepalived was restarted. */
     unsigned failures; /**< The number of consecutive failed starts and early exits. */
@@ -80,6 +81,12 @@ void vrrp_process_account(struct vrrp_process *process);
 
 /** Return whether a signal has stopped keepalived's parent process or its VRRP child. */
 bool vrrp_process_is_stopped(const struct vrrp_process *process);
+
+/** Search all processes for another keepalived beside the agent's own, and set `foreign`. */
+void vrrp_process_look_for_foreign(struct vrrp_process *process);
+
+/** Return `foreign` if that keepalived still runs, and otherwise 0. The call is cheap. */
+pid_t vrrp_process_foreign(const struct vrrp_process *process);
 
 /** Terminate keepalived, which then gives up its virtual addresses. */
 void vrrp_process_end(struct vrrp_process *process);

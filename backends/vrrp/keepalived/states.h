@@ -37,6 +37,9 @@ struct vrrp_hold {
     uint64_t learning_since;
     /** The highest priority advertised by a master since `learning_since`, or 0. */
     int master_priority;
+    /** The node has met no other member since keepalived's start, and may lack their commits. */
+    bool stranger;
+    int stranger_heard; /**< The highest priority that a master has advertised meanwhile, or 0. */
     /** Until this time, the hold continues in case the agent on the master is only restarting. */
     uint64_t grace_until;
 };
@@ -127,7 +130,8 @@ struct vrrp_object {
      * 1 for a BFD session that is up.
      */
     int number;
-    bool met; /**< The quorum of tracked processes is met. */
+    bool met;     /**< The quorum of tracked processes is met. */
+    bool untried; /**< The first run of a script has not ended yet. */
 };
 
 /** The states of all instances, groups and tracked objects. */

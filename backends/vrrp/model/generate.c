@@ -169,7 +169,8 @@ static void write_election(const struct generation *generation, const struct lyd
                         strcmp(strict, "true") ? "off" : "on");
     if (!leaf_flag(node, "lower-priority-advertise"))
         vrrp_write_line(generation, node, "lower-priority-advertise", "lower_prio_no_advert true");
-    vrrp_write_flag(generation, "higher_prio_send_advert true", node, "higher-priority-advertise");
+    if (!(child_node(node, "higher-priority-advertise")->flags & LYD_DEFAULT))
+        vrrp_write_word(generation, "higher_prio_send_advert", node, "higher-priority-advertise");
     vrrp_write_flag(generation, "skip_check_adv_addr on", node, "skip-address-check");
     vrrp_write_flag(generation, "promote_secondaries", node, "promote-secondaries");
     if (!leaf_value(node, "notify-removal"))

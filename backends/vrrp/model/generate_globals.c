@@ -202,6 +202,7 @@ void vrrp_write_globals(const struct generation *generation)
     fprintf(generation->out,
             "    enable_script_security\n    dynamic_interfaces allow_if_changes\n"
             "    vrrp_notify_priority_changes true\n"
+            "    vrrp_higher_prio_send_advert true\n" /* keepalived spares strict instances */
             "    vrrp_notify_fifo \"%s/" VRRP_FIFO "\" root root\n}\n",
             generation->folder);
     if (top && child_node(top, "announcements"))
