@@ -105,6 +105,23 @@ def test_readiness_has_somebody_hold_the_address_in_a_partition_and_one_afterwar
     wait_until_served_by(site, holder)
 
 
+@pytest.mark.parametrize("carrier", [False, True])
+def test_readiness_leaves_a_bound_address_with_the_member_that_took_it_over(site, pair, carrier):
+    holder, other = pair
+    if carrier:
+        holder.cut()
+    else:
+        holder.switch.ip(f"link set {holder.port(0)} down")
+    with not_forwarding(holder):
+        wait_for(lambda: other in holders(site), "the other member to take it", pause=0.2)
+        with talking(site.connect(3, BOUND)) as losses:
+            holder.switch.ip(f"link set {holder.port(0)} up")
+            holder.mend()
+            wait_until_whole(*pair)
+            wait_until_served_by(site, other)
+        assert max(losses) == 0
+
+
 def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder, other = pair
     holder.do("configure", text=TRACK.format("true"))

@@ -53,7 +53,10 @@ struct seat {
     bool yields;
     enum ipvs_title title;
     bool contested; /* Another member has also held the address. */
-    bool doubled;   /* This node holds the address, and a neighbour also answers for it. */
+    bool parted;    /* Some member was out of reach, and may have held the address meanwhile. */
+    /* The holder is not ready while a member is out of reach. It then defends only a claim. */
+    bool weak;
+    bool doubled; /* This node holds the address, and a neighbour also answers for it. */
     /*
      * The member that is the real servers' gateway has not taken the address, so this node keeps
      * it.
@@ -235,7 +238,7 @@ static bool has_to_yield(const struct ipvs_election *election, const struct seat
 static int64_t wait_of(const struct ipvs_election *election, const struct seat *seat)
 {
     int64_t wait = 0;
-    if (!(seat->facts.flags & IFF_RUNNING) || is_drawn_away(election, seat))
+    if (is_drawn_away(election, seat))
         return WAIT_LAST_MS + PAUSE_MS;
     for (const struct binder *one = seat->binders; one; one = one->next) {
         const enum readiness own = readiness_get(election->agent, one->kind, one->name).readiness;
@@ -256,16 +259,28 @@ static int64_t wait_of(const struct ipvs_election *election, const struct seat *
  * ipvs_title), such as none, claimed or held.
  */
 
-static enum ipvs_title defend(struct seat *seat, const struct ipvs_titles *titles)
+static bool is_unready(const struct ipvs_election *election, const struct seat *seat)
+{
+    for (const struct binder *one = seat->binders; one; one = one->next)
+        if (readiness_get(election->agent, one->kind, one->name).readiness == READINESS_NOT)
+            return true;
+    return false;
+}
+
+static enum ipvs_title defend(const struct ipvs_election *election, struct seat *seat,
+                              const struct ipvs_titles *titles)
 {
     const enum ipvs_title own = seat->title == IPVS_TITLE_FOREIGN ? IPVS_TITLE_HELD : seat->title;
-    if (titles->rival > own || (titles->rival == own && titles->rival_is_senior)) {
+    if (titles->rival > own || (titles->rival == own && titles->rival_is_senior) ||
+        (seat->weak && titles->rival > IPVS_TITLE_CLAIMED)) {
         log_notice(AREA_IPVS, "%s is left to another member, which has it, too", seat->text);
         return IPVS_TITLE_NONE;
     }
-    if (seat->contested && titles->rival <= IPVS_TITLE_CLAIMED)
+    if ((seat->contested && titles->rival <= IPVS_TITLE_CLAIMED) ||
+        (seat->parted && !titles->unheard))
         begin_announcing(seat);
     seat->contested = titles->rival > IPVS_TITLE_CLAIMED;
+    seat->parted = titles->unheard;
     return titles->unheard || titles->rival ? own : IPVS_TITLE_HELD;
 }
 
@@ -310,6 +325,10 @@ static enum ipvs_title choose_title(struct ipvs_election *election, struct seat 
         return IPVS_TITLE_HELD;
     if (!is_shared(seat->facts))
         return has_to_yield(election, seat) ? IPVS_TITLE_NONE : IPVS_TITLE_HELD;
+    if (!(seat->facts.flags & IFF_RUNNING)) { /* the node returns as any other member does */
+        seat->free_since = seat->probes = 0;
+        return IPVS_TITLE_NONE;
+    }
     if (!holds(seat))
         return seat->facts.placed ? IPVS_TITLE_NONE : contend(election, seat, titles);
     const bool drawn = is_drawn_away(election, seat);
@@ -320,7 +339,7 @@ static enum ipvs_title choose_title(struct ipvs_election *election, struct seat 
         return IPVS_TITLE_NONE;
     }
     if (!seat->facts.placed || !has_to_yield(election, seat))
-        return defend(seat, titles);
+        return defend(election, seat, titles);
     log_notice(AREA_IPVS, "%s is left to another member, as this one is not ready", seat->text);
     return IPVS_TITLE_NONE;
 }
@@ -343,6 +362,10 @@ static bool choose_titles(struct ipvs_election *election)
             seat->free_since = seat->probes = 0;
         }
         seat->title = title;
+        const bool weak = holds(seat) && title != IPVS_TITLE_FOREIGN && titles.unheard &&
+                          is_unready(election, seat);
+        changed |= weak != seat->weak;
+        seat->weak = weak;
         look_for_double(election, seat, titles.mute);
         announce(election, seat);
     }
@@ -376,8 +399,9 @@ static void tell_members(const struct ipvs_election *election)
     json_t *titles = json_object();
     EACH_SEAT(election, seat)
         if (is_shared(seat->facts) && (seat->title || seat->facts.placed))
-            json_object_set_new(titles, seat->text,
-                                json_integer(seat->title ? seat->title : IPVS_TITLE_CLAIMED));
+            json_object_set_new(
+                titles, seat->text,
+                json_integer(seat->title && !seat->weak ? seat->title : IPVS_TITLE_CLAIMED));
     ipvs_holders_tell(election->owner.holders, election->owner.director, titles);
 }
 

@@ -23,7 +23,10 @@ struct json_t;
  */
 enum ipvs_title {
     IPVS_TITLE_NONE,
-    /** The member has applied for the address, but has not yet added it to its interface. */
+    /**
+     * The member has applied for the address, but has not yet added it to its interface. Or it has
+     * the address, but leaves it to any other holder.
+     */
     IPVS_TITLE_CLAIMED,
     IPVS_TITLE_UNCONFIRMED, /**< The member took the address while some members were unreachable. */
     IPVS_TITLE_HELD,
