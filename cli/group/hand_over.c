@@ -18,6 +18,7 @@
 #include "cli/operate/drain_director.h"
 #include "cli/operate/fail_over.h"
 #include "cli/operate/gateway.h"
+#include "cli/operate/losses.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -431,10 +432,15 @@ static enum status check_returns(const struct survey *survey, const char *member
     const int64_t deadline = milliseconds_now() + RETURN_SECONDS * INT64_C(1000);
     const struct duty_request again = {
         .verb = DUTY_HAND_OVER, .member = member, .reason = "not ready after a take-back"};
-    DATA_FOR(survey->vrrp[0], "instance", instance)
-        if (will_return(survey, instance) &&
-            !duty_check_return(survey->sessions[0], member, data_text(instance, "name"), deadline))
+    DATA_FOR(survey->vrrp[0], "instance", instance) {
+        const char *name = data_text(instance, "name");
+        if (!will_return(survey, instance))
+            continue;
+        for (size_t i = 1; i < survey->count; i++)
+            losses_tell(survey->sessions[i], name);
+        if (!duty_check_return(survey->sessions[0], member, name, deadline))
             return look_worse(STATUS_WARNING, give_away(survey, &again));
+    }
     return STATUS_WELL;
 }
 

@@ -493,9 +493,9 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
     static const char filter[] =
         "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/><network-namespace/>"
         "<parameters/><effective-parameters/><sync-daemon/></director></directors>"
-        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><strict/><multicast-group/>"
-        "<multicast-group-ipv6/><instance><name/><enabled/><interface/><address-family/><strict/>"
-        "<initial-state/><preempt/><track-readiness/>"
+        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><multicast-group/>"
+        "<multicast-group-ipv6/><instance><name/><enabled/><interface/><address-family/>"
+        "<preempt/>"
         "<state/><master-address/><virtual-address/><excluded-address/>"
         "<unicast-peer/><multicast-destination/><virtual-mac/><authentication><type/>"
         "</authentication></instance></vrrp>";

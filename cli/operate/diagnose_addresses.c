@@ -11,6 +11,35 @@
 #include "cli/operate/gateway.h"
 #include "view/data.h"
 
+/*
+ * Advise a place for an address that no interface has. That is the interface with the address's
+ * subnet, or the VRRP instance that runs there. An address outside the node's subnets reaches the
+ * node by routing, so it belongs on "lo".
+ */
+static void advise_place(struct diagnosis *diagnosis, const char *address)
+{
+    char interface[NODE_INTERFACE_SIZE];
+    const bool on_link = node_subnet_interface(address, interface);
+    const bool ipv6 = strchr(address, ':');
+    const struct lyd_node *found = NULL;
+    const bool bound = data_find(diagnosis->server, "bind-address");
+    DATA_FOR(on_link && !bound ? diagnosis->vrrp : NULL, "instance", instance)
+        if (data_is(instance, "interface", interface) && !data_is(instance, "enabled", "false") &&
+            (!found || data_is(instance, "address-family", "ipv6") == ipv6))
+            found = instance;
+    if (!found) {
+        table_cell(diagnosis->table, PLAIN,
+                   "noria set virtual-server %s bind-address interface %s; noria commit",
+                   diagnosis->name, on_link ? interface : "lo");
+        return;
+    }
+    /* An instance advertises addresses of one family only. */
+    const bool advertised = data_is(found, "address-family", "ipv6") == ipv6;
+    table_cell(diagnosis->table, PLAIN, "noria set vrrp instance %s %s %s; noria commit",
+               data_text(found, "name"), advertised ? "virtual-address" : "excluded-address",
+               address);
+}
+
 static void say_address(struct diagnosis *diagnosis, const char *address,
                         const struct lyd_node *instance)
 {
@@ -56,13 +85,7 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
         diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
                    missing ? ": there is no interface " : "", missing ? wanted : "");
-        /*
-         * Advise the interface that has the address's subnet. An address outside the node's subnets
-         * reaches the node by routing, so it belongs on "lo".
-         */
-        table_cell(diagnosis->table, PLAIN,
-                   "noria set virtual-server %s bind-address interface %s; noria commit",
-                   diagnosis->name, node_subnet_interface(address, interface) ? interface : "lo");
+        advise_place(diagnosis, address);
     }
 }
 

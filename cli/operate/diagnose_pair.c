@@ -2,21 +2,22 @@
  * noria diagnose: check the settings that a VRRP pair of directors needs. vrrp.md gives the same
  * advice.
  */
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
+#include "cli/progress.h"
 #include "view/data.h"
 
-/*
- * The advised values, in seconds. The master synchronises each busy connection again every
- * REFRESH_PERIOD. A node that comes back waits for HOLD_TIME before it preempts, so that it has
- * received all busy connections by then.
- */
+/* The advised number of seconds after which the master synchronises a busy connection again. */
 #define REFRESH_PERIOD 4
-#define HOLD_TIME 12
+
+/* The kernel sends a new connection within three seconds. A standby is read so often meanwhile. */
+#define READINGS 9
+#define READING_PAUSE_US 500000
 
 static const char *parameter_of(const struct lyd_node *director, const char *name)
 {
@@ -62,74 +63,98 @@ static void check_backup_only(struct diagnosis *diagnosis, const struct lyd_node
 }
 
 /*
- * Write the commands that delete the per-member overrides of a VRRP leaf, because they would take
- * precedence over the value that the group shares.
- */
-static void advise_members(FILE *out, const struct lyd_node *rows, const char *name,
-                           const char *leaf, const char *words)
-{
-    char path[256];
-    snprintf(path, sizeof(path), "/noria-vrrp:vrrp/instance[name='%s']/%s", name, leaf);
-    DATA_FOR(rows, "member-value", row)
-        if (data_is(row, "path", path))
-            fprintf(out, "noria delete --member %s vrrp instance %s %s; ", data_text(row, "member"),
-                    name, words);
-}
-
-/*
- * Write the commands that give a VRRP instance a hold time, which delays preemption. The commands
- * also set initial-state to backup, because keepalived ignores the hold time of an instance that
- * starts as master. They remove the overrides of every group member, because a commit applies to
- * the whole group.
- */
-static void advise_hold(FILE *out, struct session *session, const char *name)
-{
-    struct lyd_node *rows = NULL;
-    session_get_config(
-        session, NC_DATASTORE_RUNNING,
-        "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><member-value/></group-sync>", &rows, NULL);
-    advise_members(out, rows, name, "initial-state", "initial-state");
-    advise_members(out, rows, name, "preempt/hold-time", "preempt hold-time");
-    lyd_free_all(rows);
-    fprintf(out, "noria set vrrp instance %s initial-state backup preempt hold-time %ds; ", name,
-            HOLD_TIME);
-}
-
-/*
- * Warn if a director that comes back would take the virtual address before it has received the open
- * connections. The kernel synchronises connections at fixed intervals only if synchronisation by
- * packet count is off (sync-threshold and sync-period are 0).
+ * Warn if a director that comes back would not receive the open connections. The kernel
+ * synchronises connections at fixed intervals only if synchronisation by packet count is off
+ * (sync-threshold and sync-period are 0).
  */
 static void check_return(struct diagnosis *diagnosis, const struct lyd_node *instance,
                          const struct lyd_node *director)
 {
-    const bool strict =
-        data_is(data_find(instance, "strict") ? instance : diagnosis->vrrp, "strict", "true");
-    const unsigned long refresh = strtoul(parameter_of(director, "sync-refresh-period"), NULL, 10);
-    const bool waits = data_is(instance, "track-readiness", "true") ||
-                       data_number(instance, "preempt/hold-time") > refresh;
-    if (!data_find(director, "sync-daemon/master") || !data_find(director, "sync-daemon/backup") ||
-        data_is(instance, "preempt/enabled", "false") ||
-        (refresh && (strict || waits) && !strcmp(parameter_of(director, "sync-threshold"), "0") &&
+    if (data_is(instance, "preempt/enabled", "false") ||
+        (strtoul(parameter_of(director, "sync-refresh-period"), NULL, 10) &&
+         !strcmp(parameter_of(director, "sync-threshold"), "0") &&
          !strcmp(parameter_of(director, "sync-period"), "0")))
         return;
-    char *hold = NULL;
-    size_t size;
-    /* Strict mode does not allow a hold time. */
-    FILE *out = strict ? NULL : open_memstream(&hold, &size);
-    if (out) {
-        advise_hold(out, diagnosis->session, data_text(instance, "name"));
-        fclose(out);
-    }
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "synchronisation");
     table_cell(diagnosis->table, PLAIN,
                "a director that comes back after a boot takes the address before it knows the open "
                "connections");
     table_cell(diagnosis->table, PLAIN,
-               "%snoria set director main "
+               "noria set director main "
                "parameters sync-refresh-period %ds sync-threshold 0 sync-period 0; noria commit",
-               hold ? hold : "", REFRESH_PERIOD);
-    free(hold);
+               REFRESH_PERIOD);
+}
+
+/* How many connections of a virtual server a member's kernel has. */
+struct connections {
+    bool read;
+    uint64_t open, all;
+};
+
+static struct connections count_connections(const struct diagnosis *diagnosis, const char *member)
+{
+    struct connections count = {0};
+    struct session *session = NULL;
+    struct lyd_node *data = NULL;
+    struct error err = {0};
+    char filter[512];
+    snprintf(filter, sizeof(filter),
+             FILTER_SERVERS_BEGIN "<virtual-server><name>%s</name><real-server><statistics/>"
+                                  "</real-server></virtual-server>" FILTER_SERVERS_END,
+             diagnosis->name);
+    count.read = session_open_member(diagnosis->session, member, &session, &err) == DONE &&
+                 session_get(session, filter, &data, &err) == DONE &&
+                 data_find(data, "virtual-server");
+    DATA_FOR(data_find(data, "virtual-server"), "real-server", real) {
+        count.open += data_number(real, "statistics/active-connections");
+        count.all += data_number(real, "statistics/inactive-connections");
+    }
+    count.all += count.open;
+    lyd_free_all(data);
+    error_clear(&err);
+    session_close(session);
+    return count;
+}
+
+static void compare_standby(struct diagnosis *diagnosis, const char *master, const char *standby)
+{
+    for (int readings = 1;; readings++) {
+        const uint64_t open = count_connections(diagnosis, master).open;
+        const struct connections known = count_connections(diagnosis, standby);
+        if (!known.read || 2 * known.all >= open)
+            return;
+        if (readings == READINGS) {
+            SAY(diagnosis, STATUS_WARNING, "synchronisation",
+                "let the sync daemons' multicast (UDP port 8848) pass between the members; idle "
+                "connections from before a boot are never sent",
+                "%s knows %" PRIu64 " connections, and %s has %" PRIu64 " open", standby, known.all,
+                master, open);
+            return;
+        }
+        progress_pause(READING_PAUSE_US);
+    }
+}
+
+/* Warn if a standby knows fewer than half of the master's open connections. */
+static void check_connections(struct diagnosis *diagnosis)
+{
+    struct lyd_node *data = NULL;
+    session_get(diagnosis->session,
+                "<device-group xmlns=\"" GROUP_NAMESPACE "\"><status><service/></status>"
+                "</device-group>",
+                &data, NULL);
+    DATA_FOR(data_find(data, "status"), "service", service) {
+        if (!data_is(service, "kind", "vrrp-instance") ||
+            !data_is(service, "name", data_text(diagnosis->moving, "name")))
+            continue;
+        DATA_FOR(service, "member", master)
+            DATA_FOR(service, "member", standby)
+                if (data_is(master, "serves", "true") && data_is(standby, "serves", "false") &&
+                    data_is(standby, "readiness", "ready"))
+                    compare_standby(diagnosis, data_text(master, "name"),
+                                    data_text(standby, "name"));
+    }
+    lyd_free_all(data);
 }
 
 void diagnosis_check_pair(struct diagnosis *diagnosis)
@@ -137,5 +162,9 @@ void diagnosis_check_pair(struct diagnosis *diagnosis)
     if (!diagnosis->moving)
         return;
     check_backup_only(diagnosis, diagnosis->director);
+    if (!data_find(diagnosis->director, "sync-daemon/master") ||
+        !data_find(diagnosis->director, "sync-daemon/backup"))
+        return;
     check_return(diagnosis, diagnosis->moving, diagnosis->director);
+    check_connections(diagnosis);
 }

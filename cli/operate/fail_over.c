@@ -16,6 +16,7 @@
 #include "base/milliseconds.h"
 #include "cli/look/display.h"
 #include "cli/operate/giver.h"
+#include "cli/operate/losses.h"
 #include "cli/operate/operate.h"
 #include "cli/progress.h"
 #include "view/data.h"
@@ -266,6 +267,8 @@ enum status fail_over_begin(struct session *session, const struct fail_over *req
         found = true;
         status = check_takers(session, data);
     }
+    if (status == STATUS_WELL)
+        losses_tell(session, request->name);
     DATA_FOR(data, "instance", instance) {
         if (status != STATUS_WELL || (request->name && !data_is(instance, "name", request->name)))
             continue;

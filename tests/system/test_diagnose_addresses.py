@@ -83,8 +83,21 @@ def test_each_address_of_source_nat_has_to_move_with_the_service(pair):
         assert not any(address in diagnose(member) for member in pair)
 
 
-def test_a_hold_time_is_advised_for_all_members(pair):
-    """After the join of an imported pair, the master's initial state is a member value."""
+def test_a_new_address_is_advised_into_the_vrrp_instance_of_its_link(pair):
+    alpha, bravo = pair
+    alpha.do("configure", text="set virtual-server shop address 192.0.2.81:80\ncommit\n")
+    lines = json.loads(alpha.noria("diagnose", "shop", "--json").out)
+    follow(alpha, next(line for line in lines if line["looked-at"] == "192.0.2.81"))
+
+    def holds(member):
+        return subprocess.check_output([*member.node.prefix, "ip", "addr", "show", "to",
+                                        "192.0.2.81"])
+    wait_for(lambda: holds(alpha) and not holds(bravo), "the master to have it")
+    assert "virtual-address 192.0.2.81" in bravo.do("config", "vrrp")
+    alpha.do("configure", text="delete virtual-server shop\ncommit\n")
+
+
+def test_the_advice_on_sync_daemons_serves_all_members(pair):
     pair[0].do("configure", text="set director main sync-daemon master interface eth0\n"
                "set director main sync-daemon backup interface eth0\ncommit\n")
     follow(pair[1], diagnose(pair[1])["synchronisation"])

@@ -109,10 +109,11 @@ def fixture_ask(bridge):
 
 
 def read_recipes():
-    """The commands in the section of vrrp.md, for a node with only eth0."""
+    """The manual's commands for the sync daemons and for their parameters, with only eth0."""
     section = (SOURCE / "docs" / "vrrp.md").read_text().split("## Connections that go on")[1]
-    return re.findall(r"(?:^    noria set .*\n)+",
-                      section.split("\n## ")[0].replace("eth1", "eth0"), re.M)
+    section = section.split("\n## ")[0].replace("eth1", "eth0")
+    return ["".join(re.findall(rf"^    noria set director main {words}.*\n", section, re.M))
+            for words in ("sync-daemon", "parameters sync-")]
 
 
 def commit(node, *blocks):

@@ -21,6 +21,14 @@ set director main sync-daemon vrrp-instance web
 set director main sync-daemon master interface eth0
 set director main sync-daemon backup interface eth0
 """
+# The connections to port 81 stay open.
+SERVICES = 'import socket; silent = socket.create_server(("", 81))' + SERVICE
+IDLE = f"""
+import socket, sys
+connections = [socket.create_connection(("{ADDRESS}", 81)) for _ in range(40)]
+print(flush=True)
+sys.stdin.read()
+"""
 
 
 def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge, ask):
@@ -50,7 +58,7 @@ def fixture_gateways(tmp_path):
                         "link set real master switch1 up")
         real.ip("address add 198.51.100.21/24 dev eth0", "link set eth0 up",
                 "route add default via 198.51.100.100")
-        with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", SERVICE]) as service:
+        with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", SERVICES]) as service:
             yield alpha, bravo
             service.kill()
         real.end()
@@ -71,3 +79,26 @@ def test_readiness_refuses_a_take_back_without_forwarding(gateways):
     set_forwarding(alpha, 1)
     assert "alpha is master" in alpha.do("group", "take-back")
     assert alpha.answerer() == "real"
+
+
+def test_readiness_says_which_connections_a_move_would_lose(gateways):
+    alpha, bravo = gateways
+    set_forwarding(alpha, 1)
+    set_forwarding(bravo, 1)
+    alpha.commit(f"set virtual-server web address {ADDRESS}:81 real-server 198.51.100.21:81",
+                 *instance("web", 51, ADDRESS),
+                 "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1",
+                 "set director main sync-daemon vrrp-instance web",
+                 "set director main sync-daemon master interface eth1",
+                 "set director main sync-daemon backup interface eth1",
+                 "set director main parameters sync-refresh-period 4s sync-threshold 0 "
+                 "sync-period 0")
+    wait_for(alpha.holds, "the master", pause=0.5)
+    bravo.wait_until("ready", alpha)
+    alpha.switch.ip(f"link set {bravo.port(1)} type bridge_slave mcast_flood off mcast_router 0",
+                    "link set switch1 type bridge mcast_snooping 0")
+    with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc", IDLE],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
+        client.stdout.readline()
+        assert "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out
+        assert "idle and the newest connections of web" in alpha.do("group", "hand-over")
