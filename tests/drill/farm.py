@@ -30,9 +30,6 @@ SETTINGS = {
     "ipv6/conf/default/disable_ipv6": 1, "ipv4/conf/all/rp_filter": 0,
     "ipv4/conf/default/rp_filter": 0, "ipv4/conf/all/arp_ignore": 1,
     "ipv4/conf/all/arp_announce": 2}
-# A neighbour that has lost an address is forgotten in seconds, as after a split brain.
-NEIGHBOUR_SETTINGS = {"base_reachable_time_ms": 2000, "delay_first_probe_time": 1,
-                      "retrans_time_ms": 300, "ucast_solicit": 1, "locktime": 0}
 
 
 def reset(connection: socket.socket) -> None:
@@ -60,8 +57,6 @@ class Host:
             "link set lo up", "link set eth0 up", *lines, ""]))
         subprocess.run(["nsenter", "-t", switch, "-n", "ip", "link", "set", f"to-{self.name}",
                         "master", "br0", "mtu", "9000", "up"], check=True)
-        for name, value in NEIGHBOUR_SETTINGS.items():
-            Path("/proc/sys/net/ipv4/neigh/eth0", name).write_text(str(value))
 
     def make_sockets(self, count: int) -> list[socket.socket]:
         return self.inside.submit(lambda: [socket.socket() for _ in range(count)]).result()
