@@ -16,7 +16,8 @@ from waiting import need
 
 PAUSE = 0.1  # seconds between new connections
 LATE = 0.95  # seconds; TCP repeats a SYN after one
-RECOVERED = 0.6  # seconds without a failure that end an outage
+SLOW = 0.1  # seconds
+RECOVERED = 0.55  # seconds without a failure that end an outage
 EACH = 8  # connections of each sort
 LAST_ANSWER = 20  # seconds for the last request of a kept connection; TCP may have backed off
 
@@ -30,22 +31,12 @@ class Kept:
     task: asyncio.Task
 
 
-def outages(failures):
-    """The beginnings and ends of the times in which requests failed, all of them or a share."""
-    found = []
-    for moment in sorted(failures):
-        if found and moment - found[-1][1] < RECOVERED - PAUSE:
-            found[-1][1] = moment + PAUSE
-        else:
-            found.append([moment, moment + PAUSE])
-    return found
-
-
 class Client(Host):
     def __init__(self, switch, kind):
         super().__init__(switch, "client", "outside", [kind.client, kind.other_client], kind)
         self.port = WEB
         self.failures = []  # when the failed new connections began
+        self.slow = []  # when the slow ones began and ended
         self.last_served = 0
         self.kept, self.ending, self.tasks = [], asyncio.Event(), set()
         self.loop.call_soon_threadsafe(self.launch, self.keep_trying())
@@ -81,6 +72,8 @@ class Client(Host):
         if opened := await self.connect(self.kind.client, self.port, LATE):
             reset(opened[0])
             self.last_served = max(self.last_served, began)
+            if time.monotonic() > began + SLOW:
+                self.slow.append((began, time.monotonic()))
         else:
             self.failures.append(began)
 
@@ -160,3 +153,19 @@ class Client(Host):
         """Whether all new connections of the last seconds were answered."""
         return self.last_served > max([time.monotonic() - LATE,
                                        *(one + LATE + seconds for one in self.failures[-20:])])
+
+    def find_outages(self, since, moves):
+        """The beginnings and ends of the times in which new connections failed, all or a share.
+
+        While nobody has the address, the former master may queue a SYN, and pass it on after the
+        move. Whether the answer then arrives is chance, so such a wait counts as a failure, too.
+        """
+        waited = [began for began, ended in list(self.slow)
+                  if any(began < move < ended + SLOW for move in moves)]
+        found = []
+        for moment in sorted(one for one in [*self.failures, *waited] if one > since):
+            if found and moment - found[-1][1] < RECOVERED:
+                found[-1][1] = moment + PAUSE
+            else:
+                found.append([moment, moment + PAUSE])
+        return found

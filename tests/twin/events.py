@@ -72,7 +72,11 @@ def cable(pair):
 
 @event("nat dr nat-ipv6 proxy")
 def cut(pair):
-    """The cut ends in the worse order: bravo hears alpha first, and gives way in silence."""
+    """The cut ends in the worse order: bravo hears alpha first, and gives way in silence.
+
+    Open connections can keep a neighbour's wrong entry alive for ever. So the operator clears the
+    neighbours' caches if the client is still unserved after half a minute.
+    """
     with pair.watched():
         pair.before_fault()
         pair.switch.separate_nodes(True)
@@ -81,6 +85,15 @@ def cut(pair):
         sleep_until(end)
         pair.switch.await_advertisement(pair.bravo)
         pair.switch.separate_nodes(False)
+        end = time.monotonic() + 30
+        wait(lambda: pair.bravo not in pair.holders(), "bravo to give way")
+        time.sleep(3)
+        while not pair.client.is_served(2):
+            if time.monotonic() > end:
+                for host in (pair.client, *pair.reals.values()):
+                    host.forget_neighbours()
+                break
+            time.sleep(0.1)
 
 
 @event("nat proxy")
@@ -94,14 +107,13 @@ def pause(pair):
 @event("nat proxy")
 def keepalived_killed(pair):
     """All its processes are killed. After ten seconds, the operator starts what has not started."""
-    parent = f"$(cat {pair.side.pid_file})"
-    processes = pair.alpha.sh(f"echo {parent} $(pgrep -P {parent})").strip()
+    processes = pair.alpha.find_processes("keepalived")
     with pair.watched():
         pair.before_fault()
-        pair.alpha.sh(f"kill -STOP {processes}; kill -KILL {processes} || :")
+        pair.alpha.kill_processes(reversed(processes))  # an orphan would end in order
         time.sleep(10)
         pair.side.repair(pair.alpha)
-        need(pair.alpha.sh(f"echo {parent}").strip() not in processes.split(), "keepalived lives")
+        need(not set(processes) & set(pair.alpha.find_processes("keepalived")), "keepalived lives")
 
 
 def end_agents(pair, end):
@@ -135,13 +147,14 @@ def upgrade(pair):
 
 @event("proxy proxy-unweighted")
 def script_fails(pair):
-    """HAProxy stops just after a run of the script. With a weight, advertisements count, too."""
+    """HAProxy dies just after a run of the script. With a weight, advertisements count, too."""
+    processes = pair.alpha.find_processes("haproxy")
     with pair.watched():
         pair.client.open("young")
         pair.alpha.await_run(PROXY_SCRIPT.split()[0])
         if pair.kind.script_weight:
             pair.switch.await_advertisement(pair.alpha)
-        pair.alpha.sh("systemctl stop haproxy")
+        pair.alpha.kill_processes(processes)
         let_bravo_serve(pair)
         pair.alpha.sh("systemctl start haproxy")
 
@@ -165,10 +178,13 @@ def out_of_memory(pair):
     """A check of another service outgrows its unit's memory on alpha. Then a real server dies."""
     def count_kills():
         return int(re.search(r"oom_kill (\d+)", pair.alpha.must("cat", "/proc/vmstat"))[1])
-    limit = f"systemctl set-property --runtime {pair.side.scripts_unit} MemoryMax="
+    unit = pair.side.scripts_unit
+    limit = f"systemctl set-property --runtime {unit} MemoryMax="
     pair.side.add_service(JOB)
     pair.rest()
-    pair.alpha.sh(limit + "60M")
+    # In a guest, the kernel often kills a second process before the script's memory is free.
+    pair.alpha.sh(f"for pid in $(cat /sys/fs/cgroup/system.slice/{unit}.service/cgroup.procs); "
+                  f"do choom -n -1000 -p $pid || :; done; {limit}60M")
     kills = count_kills()
     with pair.watched():
         pair.before_fault()
@@ -304,7 +320,7 @@ def ring_closed(pair):
         pair.client.port = SHOP
         with pair.switch.ring_closed(pair.alpha):
             pair.alpha.switch_on()
-            time.sleep(30)
+            time.sleep(55)  # a member first waits half a minute for its group
             need(not pair.side.has_group or not pair.side.is_in_sync(pair.bravo),
                  "the ring is open")
     pair.client.port = WEB

@@ -16,7 +16,9 @@ RemainAfterExit=yes
 ExecStart=/bin/sh -e /etc/scripts/network
 ExecStop=/bin/sh -c 'ip link set eth0 down; ip link set eth1 down'
 """
-GREEDY = "#!/bin/sh\n[ ! -e /run/greedy ] || exec tail /dev/zero\n"
+GREEDY = """#!/bin/sh
+[ ! -e /run/greedy ] || exec choom -n 1000 dd if=/dev/zero of=/dev/null bs=200M count=1
+"""
 
 
 def network_script(kind, number):

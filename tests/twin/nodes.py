@@ -4,6 +4,7 @@ import contextlib
 import os
 import shlex
 import signal
+from datetime import datetime
 from pathlib import Path
 
 import files
@@ -56,6 +57,7 @@ class Node(Machine):
             (units / needless).symlink_to("/dev/null")
         if not kind.is_director:
             self.write("/etc/haproxy/haproxy.cfg", files.haproxy_cfg(kind))
+            self.write(f"{UNITS}/haproxy.service.d/stay-dead.conf", "[Service]\nRestart=no\n")
             (wanted / "haproxy.service").symlink_to("/lib/systemd/system/haproxy.service")
 
     def must(self, *command, text=""):
@@ -96,8 +98,8 @@ class Node(Machine):
                    str(SOURCE))
         self.systemd = self.must("sh", "-c", FIND_SYSTEMD).strip()
         self.sh(f"sh {HERE}/start.sh {self.system}")
-        self.spawn("journal", "nsenter", "--target", self.systemd, "--mount", "journalctl",
-                   "--follow", "--lines=all", "--output=short-precise")
+        self.spawn("journal", "journalctl", "--directory=/run/log/journal", "--follow",
+                   "--lines=all", "--output=short-precise")
 
     def switch_on(self):
         super().switch_on()
@@ -135,17 +137,29 @@ class Node(Machine):
         finally:
             os.killpg(group, signal.SIGCONT)
 
+    def find_processes(self, name):
+        return self.must("pgrep", "-x", name).split()
+
+    def kill_processes(self, pids):
+        """This starts a single program, so it is on time also on a busy machine."""
+        self.run("kill", "-KILL", *pids)
+
     def await_run(self, program):
         self.must("nsenter", "--target", self.systemd, "--mount", "/usr/bin/python3", "-S",
                   HERE / "next_run.py", program)
 
+    def count_agent_starts(self):
+        journal = self.folder / "logs" / f"programs.{self.number}"
+        return journal.read_bytes().count(b"Started noriad.service")
+
     def follow_address(self):
-        """Whether the node has the virtual address, and how often it has gained it."""
-        has, gains = False, 0
+        """Whether the node has the virtual address, and when it has gained it, by time.time()."""
+        has, gains = False, []
         for log in self.address_logs:
             has = False
-            for line in log.read_text().splitlines():
+            for line in log.read_text().split("\n")[:-1]:
                 if f" {self.kind.virtual}/" in line:
                     had, has = has, "Deleted" not in line
-                    gains += has and not had
+                    if has and not had:
+                        gains.append(datetime.fromisoformat(line[1:line.index("]")]).timestamp())
         return has and self.on, gains

@@ -4,13 +4,13 @@ import concurrent.futures
 import contextlib
 import time
 
-from client import LATE, Client, outages
+from client import LATE, Client
 from machines import Rack
 from nodes import Node
 from real_servers import PORTS, RealServer
 from sides import SIDES
 from switch import Switch
-from waiting import wait
+from waiting import NoEffect, wait
 
 AGE = 5  # seconds; the sync daemons have copied a connection by then
 QUIET = 6  # seconds without a move or a failure that end an event
@@ -46,8 +46,8 @@ class Pair:
         return [node for node in self.nodes if node.follow_address()[0]]
 
     def moves(self):
-        """How often a node has gained the address, as its kernel reports."""
-        return sum(node.follow_address()[1] for node in self.nodes)
+        """When a node has gained the address, as its kernel reports."""
+        return sorted(moment for node in self.nodes for moment in node.follow_address()[1])
 
     def await_master(self, node):
         wait(lambda: node in self.holders(), f"{node.name} to get the address")
@@ -70,20 +70,19 @@ class Pair:
     def master(self):
         return wait(lambda: len(found := self.holders()) == 1 and found[0], "one master")
 
-    def before_fault(self):
-        """Wait for the moment of a fault, and open the young connections.
-
-        The time until a backup takes over depends on the master's last advertisement, by a whole
-        second. So all sides get their fault just after one.
-        """
-        self.switch.await_advertisement(self.master())
-        self.client.open("young")
-
-    def before_move(self):
-        """The same for an orderly move. No side may save the young connections by lucky timing."""
+    def before_move(self, after_advertisement=False):
+        """Open the young connections, when no side can save them by a lucky synchronisation."""
+        master = self.master()
         if self.kind.is_director:
-            self.switch.await_sync(self.master())
+            self.switch.await_sync(master)
+        if after_advertisement:
+            self.switch.await_advertisement(master)
         self.client.open("young")
+
+    def before_fault(self):
+        """The time until a backup takes over depends on the master's last advertisement, by a
+        whole second. So all sides get their fault just after one."""
+        self.before_move(after_advertisement=True)
 
     def stop_real(self, name):
         """No director can save the connections of this real server, so they do not count."""
@@ -103,15 +102,22 @@ class Pair:
         if planned and self.side.promises_planned_moves(self.kind):
             self.client.keep_renewing()
         time.sleep(AGE)
-        began, moves = time.monotonic(), self.moves()
+        began, earlier = time.monotonic(), len(self.moves())
+        starts = sum(map(Node.count_agent_starts, self.nodes))
+        epoch = time.time() - began  # what turns a monotonic time into the clock's
         yield
         time.sleep(LATE)
-        self.rest()
+        try:
+            self.rest()
+        except NoEffect as error:
+            raise NoEffect(f"{error}, after {len(self.moves()) - earlier} moves") from error
         lost = self.client.close_all(self.stopped)
-        found = outages(moment for moment in list(self.client.failures)
-                        if moment > max(began, self.excused_until))
+        moves = [moment - epoch for moment in self.moves()[earlier:]]
+        outages = self.client.find_outages(max(began, self.excused_until), moves)
         self.result = {
-            "unserved": round(sum(end - start for start, end in found), 1),
-            "lost": sum(lost.values()), "moves": self.moves() - moves, "lost_by_sort": lost,
-            "outages": [[round(start - began, 1), round(end - start, 1)] for start, end in found],
-            "began": time.strftime("%T", time.localtime(time.time() - time.monotonic() + began))}
+            "unserved": round(sum(end - start for start, end in outages), 1),
+            "lost": sum(lost.values()), "moves": len(moves), "lost_by_sort": lost,
+            "began": time.strftime("%T", time.localtime(epoch + began)),
+            "outages": [[round(start - began, 1), round(end - began, 1)] for start, end in outages],
+            "moved_at": [round(moment - began, 1) for moment in moves],
+            "agent_starts": sum(map(Node.count_agent_starts, self.nodes)) - starts}

@@ -10,6 +10,7 @@ def one_director(kind):
     web = "set virtual-server web"
     return [f"{web} address {kind.endpoint(kind.virtual, WEB)} "
             f"bind-address interface eth0 prefix-length {kind.prefix}",
+            f"{web} scheduler mh scheduler-flags 'fallback port'",
             *([f"{web} forwarding-method dr"] if kind.method == "dr" else []),
             *(f"{web} real-server {kind.endpoint(kind.real(name), WEB)} weight {weight}"
               for name, weight in WEIGHTS.items()),
@@ -20,6 +21,7 @@ def moving_gateway(kind):
     """getting-started.md, "Give the real servers a gateway that can move". Only nat has one."""
     gateway = f"set vrrp instance web virtual-address {kind.gateway}/{kind.prefix} interface eth1"
     return ["set vrrp instance web interface eth0 vrid 51 track-readiness true",
+            *(["set vrrp instance web address-family ipv6"] if kind.ipv6 else []),
             *([gateway] if kind.method == "nat" else [])]
 
 
@@ -27,7 +29,6 @@ def moving_address(kind):
     """getting-started.md, "Let VRRP move the virtual address, too"."""
     return ["delete virtual-server web bind-address",
             f"set vrrp instance web virtual-address {kind.virtual}/{kind.prefix}",
-            "set virtual-server web scheduler mh scheduler-flags 'fallback port'",
             "set director main parameters sloppy-tcp true",
             "set director main sync-daemon vrrp-instance web",
             "set director main sync-daemon master interface eth1",
@@ -61,6 +62,11 @@ VALIDATE = """noria compare
 noria validate"""
 LOWER_PRIORITY = r"""sed -i.before -E 's/^(\s*priority) .*/\1 1/' /etc/keepalived/keepalived.conf
 systemctl reload keepalived"""
-SWITCH = """ipvsadm -Sn >table; systemctl disable --now keepalived; ipvsadm -R <table
-systemctl mask keepalived
-noria commit"""
+
+
+def switch_to_noria(kind):
+    """Step 4 of that page."""
+    stop = "systemctl disable --now keepalived"
+    if kind.is_director:
+        stop = f"ipvsadm -Sn >table; {stop}; ipvsadm -R <table"
+    return f"{stop}\nsystemctl mask keepalived\nnoria commit"

@@ -24,7 +24,6 @@ class Keepalived(Side):
     """Plain keepalived, in Debian's unit."""
 
     scripts_unit = "keepalived"
-    pid_file = "/run/keepalived.pid"
     has_group = False
 
     def __init__(self, pair):
@@ -78,7 +77,6 @@ class Noria(Side):
     """Noria in a device group."""
 
     scripts_unit = "noria-commands"
-    pid_file = "/run/noria/vrrp/keepalived.pid"
     has_group = True
     web = "web"
 
@@ -125,10 +123,9 @@ class Noria(Side):
         node.configure(["group maintenance"])
 
     def take_back(self, node):
-        """After a boot, the operator first waits until the node is in the group and well."""
-        wait(lambda: self.is_in_sync(node) and node.noria().ok,
-             f"{node.name} to be well", pause=2)
-        node.configure(["group take-back"])
+        """Just after a boot, the command may be refused. The operator then repeats it."""
+        wait(lambda: self.is_in_sync(node) and node.noria("group", "take-back").ok,
+             f"{node.name} to take its work back", pause=2)
 
     def repair(self, node):
         """The agent restarts what has ended."""
@@ -184,7 +181,7 @@ class Moved(Noria):
             if node is alpha:
                 node.sh(recipes.LOWER_PRIORITY)
                 self.pair.await_master(bravo)
-            node.sh(recipes.SWITCH)
+            node.sh(recipes.switch_to_noria(self.kind))
             wait(lambda: "All is well" in node.noria().text, f"{node.name} to be well", pause=1)
         self.pair.await_master(alpha)
         bravo.sh(f"{self.invite()} --yes")

@@ -113,5 +113,8 @@ class Host:
     def ip(self, *lines):
         run(self.inside, "ip -batch -", lines)
 
+    def forget_neighbours(self):
+        self.ip("neighbour flush dev eth0")
+
     def call(self, coroutine):
         return asyncio.run_coroutine_threadsafe(coroutine, self.loop).result(PATIENCE)
