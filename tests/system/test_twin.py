@@ -15,15 +15,14 @@ from daemon import BUILD, SOURCE
 # The highest figures, by kind and side, and by event. 'outage' is the longest one, in seconds.
 LIMITS = {
     "nat recipe": {
-        "reboot": {"outage": 2, "moves": 2},  # 0.6 s; without priority 0, about 3 s
         "cut": {"outage": 15, "moves": 1},  # none; without an announcement, over 30 s
         "out-of-memory": {"outage": 15, "agent_starts": 0},
         "minor-server": {"moves": 0, "lost": 0},
-        "unanswered-client": {"moves": 0, "lost": 0},
+        "unanswered-client": {"moves": 0, "lost": 0}},
+    "nat-ipv6 recipe": {
+        "reboot": {"outage": 2, "moves": 2},  # 0.6 s; without priority 0, about 3 s
         "patch": {"lost": 0, "moves": 2},
         "ring-closed": {"outage": 9, "moves": 2}},  # 3.6 s, for the loss of power
-    "nat-ipv6 recipe": {
-        "hand-over": {"lost": 0, "moves": 2}},
     "proxy moved": {
         "script-fails": {"outage": 10, "moves": 2},  # 4.5 s; with a hold time, 16 s
         "dead-standby": {"moves": 0, "lost": 0}}}
@@ -45,7 +44,7 @@ def find_excesses(result, limits):
 def test_a_pair_serves_its_clients_through_everyday_events(tmp_path, monkeypatch):
     """This is one test, because the pairs mostly wait, and so run side by side."""
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))
-    runs = [subprocess.Popen([sys.executable, SOURCE / "tests/twin/main.py", "--events=4", "--logs",
+    runs = [subprocess.Popen([sys.executable, SOURCE / "tests/twin/main.py", "--logs",
                               tmp_path / pair.split()[0], *pair.split(), *events])
             for pair, events in LIMITS.items()]
     try:

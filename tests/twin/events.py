@@ -293,7 +293,7 @@ def hand_over(pair):
         pair.side.take_back(pair.alpha)
 
 
-@event("nat dr proxy", planned=True)
+@event("nat dr nat-ipv6 proxy", planned=True)
 def patch(pair):
     """Both nodes in turn: maintenance, a reboot, and the return."""
     with pair.watched(planned=True):
@@ -308,7 +308,7 @@ def patch(pair):
             pair.rest()
 
 
-@event("nat")
+@event("nat nat-ipv6")
 def ring_closed(pair):
     """While alpha is off, the clients change to a new service. alpha boots with the port closed."""
     with pair.watched():

@@ -40,6 +40,12 @@ def parse_arguments():
     return arguments
 
 
+def guess_length(rig):
+    """A moved director learns connections for half a minute before each of its returns."""
+    kind, side, names = rig
+    return (1 + len(names)) * (2 if side == "moved" and KINDS[kind].is_director else 1)
+
+
 def plan_rigs(words, most):
     """The kind, the side and the events of each rig, the longest first."""
     def chosen(names):
@@ -54,7 +60,7 @@ def plan_rigs(words, most):
             count = -(-len(shared) // most)
             rigs += [(kind, side, shared[first::count]) for first in range(count)]
             rigs += [(kind, side, [name]) for name in alone]
-    return sorted(rigs, key=lambda rig: -len(rig[2]))
+    return sorted(rigs, key=guess_length, reverse=True)
 
 
 def install(build, folder):

@@ -5,7 +5,7 @@ import re
 import files
 import recipes
 from kinds import GREEDY_CHECK, JOB, MINOR, SHOP, WEB, WEIGHTS
-from waiting import wait
+from waiting import need, wait
 
 
 class Side:
@@ -85,6 +85,13 @@ class Noria(Side):
         printed = self.pair.alpha.sh("noria group invite")
         return re.search(r"noria group join noria1-\S+", printed)[0]
 
+    def join(self, command):
+        """On a busy machine, the command ends with 1 before the ring has formed."""
+        bravo = self.pair.bravo
+        printed = bravo.run(*bravo.beside_systemd(command)).text
+        need("has joined the group" in printed, f"bravo does not join: {printed}")
+        wait(lambda: self.is_in_sync(bravo), "both members to be in sync", pause=2)
+
     def commit(self, lines):
         self.pair.running()[0].commit(lines)
 
@@ -139,16 +146,16 @@ class Recipe(Noria):
         return kind.is_director
 
     def set_up(self):
-        alpha, bravo = self.pair.nodes
+        alpha = self.pair.alpha
         for node in self.pair.nodes:
             node.sh("systemctl enable --now noriad")
         if self.kind.is_director:
             self.set_up_director(alpha)
             join = self.invite()
             alpha.commit(recipes.preferred_master(self.kind))
-            bravo.sh(join)
+            self.join(join)
         else:
-            bravo.sh(self.invite())
+            self.join(self.invite())
             alpha.commit(recipes.proxy_address(self.kind))
 
     def set_up_director(self, node):
@@ -184,7 +191,7 @@ class Moved(Noria):
             node.sh(recipes.switch_to_noria(self.kind))
             wait(lambda: "All is well" in node.noria().text, f"{node.name} to be well", pause=1)
         self.pair.await_master(alpha)
-        bravo.sh(f"{self.invite()} --yes")
+        self.join(f"{self.invite()} --yes")
 
 
 SIDES = {"keepalived": Keepalived, "recipe": Recipe, "moved": Moved}
