@@ -13,8 +13,8 @@ import work_queue
 
 # So many named cases join the long tier; a file with a guest of its own counts as one.
 NAMED_SHARE = 2
-# A function whose cases cost this much runs in the long tier of half of all commits. With all of
-# them, CI came too near its limit of 90 minutes.
+# A function whose cases cost this much runs in the long tier with half of all seeds. That keeps CI
+# well within its 90 minutes.
 COSTLY = 20
 # One in so many test functions of each file runs under AddressSanitizer. A sanitized program takes
 # several times as long in a guest.

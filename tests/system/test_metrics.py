@@ -80,12 +80,16 @@ def test_metrics_are_what_prometheus_wants(session, port):
 def test_metrics_of_the_first_scrape_have_what_nobody_had_sampled(session):
     port = free_port()
     session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.1", 80)))
-    for _ in range(3):
+
+    def first_scrape():
+        """On a busy machine, the first reading may take too long. The agent then answers 503."""
         session.set(settings(port))
-        # A busy agent answers 503 until it has read the metrics once.
-        status, _, text = wait_for(lambda: (got := fetch(port))[0] != 503 and got, "the metrics")
-        assert status == 200 and 'noria_real_server_weight{virtual_server="web"' in text, text
+        status, _, text = fetch(port)
         session.set(settings(port, enabled="false"))
+        return status != 503 and (status, text)
+    for _ in range(3):
+        status, text = wait_for(first_scrape, "a first scrape with metrics")
+        assert status == 200 and 'noria_real_server_weight{virtual_server="web"' in text, text
 
 
 def test_metrics_are_served_as_openmetrics(port):
