@@ -17,9 +17,16 @@ from cli import noria
 from daemon import BUILD, SOURCE, Daemon
 from netconf import BASE, real, server, servers
 
+
+def settings_of(page):
+    """The lines of a page that set something on each member."""
+    return [line for _, text in manual.command_lines(page) for line in text.splitlines()
+            if line.startswith("set ") and "--member" not in line]
+
+
 SCENES = manual.scenes()
 SLOW_PAGES = sorted({scene.page for scene in SCENES.values()
-                     if scene.slow and any(manual.command_lines(scene.page))})
+                     if scene.slow and settings_of(scene.page)})
 
 
 @pytest.fixture(name="installation", scope="module")
@@ -117,9 +124,7 @@ def fixture_shown(tmp_path_factory):
 @pytest.mark.parametrize("page", SLOW_PAGES)
 def test_cli_knows_the_settings_of_slow_scenes(shown, page):
     """What CI can afford of them."""
-    lines = [line for _, text in manual.command_lines(page) for line in text.splitlines()
-             if line.startswith("set ") and "--member" not in line]
-    done = noria(shown, "load", "-", text=manual.fill_in("\n".join([*lines, ""])))
+    done = noria(shown, "load", "-", text=manual.fill_in("\n".join([*settings_of(page), ""])))
     assert noria(shown, "discard").status == 0
     assert done.status == 0, done.err
 

@@ -11,6 +11,8 @@ from schema_nodes import from_outline, identities, schema_nodes
 pytestmark = pytest.mark.short
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
+# The wrong results of releases that NEWS.md names as corrected.
+CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false"]
 
 
 @pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)
@@ -78,5 +80,5 @@ def test_requests_of_a_release_get_the_same_answers(daemon_factory, release):
     with daemon.session() as session:
         for request, then in recorded(release, "requests.json"):
             now = answer(session, request)
-            assert missing(then, now) == [], (request, now)
+            assert missing(then, now + CORRECTED) == [], (request, now)
         assert missing(recorded(release, "walk.json"), [list(row) for row in walk(daemon)]) == []
