@@ -382,6 +382,24 @@ def test_readiness_refuses_a_planned_move_to_a_failed_script_with_a_weight(pair,
     alpha.comes_to_serve()
 
 
+def test_readiness_leaves_a_member_in_its_fault_while_a_script_fails(pair, tmp_path):
+    """keepalived calls a new priority BACKUP_PRIORITY also in the fault state."""
+    alpha, bravo = pair
+    flag = tmp_path / "up"
+    flag.touch()
+    alpha.commit("set vrrp script proxy command /usr/bin/true",
+                 f"set --member alpha vrrp script proxy command '/usr/bin/test -e {flag}'",
+                 "set vrrp instance web track-script proxy")
+    wait_for(lambda: "succeeded" in alpha.do("show", "vrrp", "script"), "its run", pause=0.5)
+    alpha.comes_to_serve()
+    alpha.wait_until("ready")
+    before = len(alpha.log())
+    flag.unlink()
+    bravo.comes_to_serve()
+    bravo.keeps_serving()
+    assert "from fault to" not in alpha.log()[before:] and "vrrp-fault" in alpha.alarms()
+
+
 def test_readiness_keeps_a_member_that_has_met_nobody_from_preempting(pair):
     alpha, bravo = pair
     alpha.power_off()

@@ -22,7 +22,8 @@ struct vrrp_notice {
     int priority;          /**< The effective priority, or -1 if the line has none. */
     bool gone;             /**< The instance or group was deleted. */
     bool other_master; /**< The instance is master, and hears another master of lower priority. */
-    bool new_priority; /**< The line reports a change of the priority. */
+    /** The line reports only a new priority. `state` is then "backup" also in the fault state. */
+    bool new_priority;
 };
 
 /** Parse a line, given without its newline. Return false if it is not understood. */

@@ -60,10 +60,10 @@ struct vrrp_item *vrrp_states_take(struct vrrp_states *states, const struct vrrp
     struct vrrp_item *item = vrrp_states_find(states, notice->group, notice->name, false);
     if (item && item->disabled) /* it has been said before */
         item = NULL;
-    bool changed = item && item->state != notice->state;
+    bool changed = item && !notice->new_priority && item->state != notice->state;
     if (item) {
         *before = item->state;
-        item->state = notice->state;
+        item->state = changed ? notice->state : item->state;
         if (notice->priority >= 0 && notice->priority != item->priority && item->priority >= 0)
             item->priority_changed = clock_now();
         item->priority = notice->priority >= 0 ? notice->priority : item->priority;
