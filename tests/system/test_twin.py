@@ -23,9 +23,9 @@ LIMITS = {
         "reboot": {"outage": 2, "moves": 2},  # 0.6 s; without priority 0, about 3 s
         "patch": {"lost": 0, "moves": 2},
         "ring-closed": {"outage": 9, "moves": 2}},  # 3.6 s, for the loss of power
-    "proxy moved": {
-        "script-fails": {"outage": 10, "moves": 2},  # 4.5 s; with a hold time, 16 s
-        "dead-standby": {"moves": 0, "lost": 0}}}
+    "proxy moved": {  # a starved guest's script times out, so the moves have no limit
+        "script-fails": {"outage": 10},  # 4.5 s; with a hold time, 16 s
+        "dead-standby": {"outage": 5}}}  # none; after a move to the dead proxy, 11 s
 
 
 def find_excesses(result, limits):

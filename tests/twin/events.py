@@ -110,7 +110,9 @@ def keepalived_killed(pair):
     processes = pair.alpha.find_processes("keepalived")
     with pair.watched():
         pair.before_fault()
-        pair.alpha.kill_processes(reversed(processes))  # an orphan would end in order
+        # The parent would replace a child, and an orphan would end in order.
+        pair.alpha.must("kill", "-STOP", processes[0])
+        pair.alpha.kill_processes(reversed(processes))
         time.sleep(10)
         pair.side.repair(pair.alpha)
         need(not set(processes) & set(pair.alpha.find_processes("keepalived")), "keepalived lives")

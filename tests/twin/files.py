@@ -80,7 +80,7 @@ def keepalived_conf(kind, number, ports, weights):
     else:
         weight = f"  weight {kind.script_weight}\n" if kind.script_weight else ""
         head = (f'vrrp_script proxy {{\n  script "{PROXY_SCRIPT}"\n'
-                f"  interval {kind.script_interval}\n{weight}}}\n")
+                f"  interval {kind.script_interval}\n  timeout 5\n{weight}}}\n")
         tracked, tail = "  track_script {\n    proxy\n  }\n", ""
     return f"""{head}vrrp_instance web {{
   state {"MASTER" if number == 1 else "BACKUP"}
