@@ -1,5 +1,7 @@
 #include "cli/operate/losses.h"
 
+#include <string.h>
+
 #include "cli/look/display.h"
 #include "cli/operate/gateway.h"
 #include "cli/terminal.h"
@@ -32,8 +34,9 @@ static bool has_connections(const struct lyd_node *server)
 /* With sloppy-tcp, a director schedules an unknown connection, and a hash finds its real server. */
 static bool keeps_connections(const struct lyd_node *server, const struct lyd_node *director)
 {
+    const char *scheduler = data_identity(server, "scheduler");
     return data_is(director, "effective-parameters/sloppy-tcp", "true") &&
-           (data_is(server, "scheduler", "mh") || data_is(server, "scheduler", "sh"));
+           (!strcmp(scheduler, "mh") || !strcmp(scheduler, "sh"));
 }
 
 void losses_tell(struct session *session, const char *instance)

@@ -102,3 +102,7 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
         client.stdout.readline()
         assert "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out
         assert "idle and the newest connections of web" in alpha.do("group", "hand-over")
+        alpha.commit("set virtual-server web scheduler mh",
+                     "set director main parameters sloppy-tcp true")
+        alpha.do("group", "take-back")
+        assert "may reset" not in alpha.do("group", "hand-over")
