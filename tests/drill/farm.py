@@ -150,6 +150,11 @@ class Farm:
                 reset(connection)
         return answers
 
+    def forget_neighbours(self) -> None:
+        """Empty the ARP caches of the clients and the real servers."""
+        for host in (self.clients, *(real.host for real in self.reals.values())):
+            host.inside.submit(subprocess.run, ["ip", "neigh", "flush", "all"], check=True).result()
+
     def find_broken(self, seconds: float) -> list[str]:
         """The real servers of open connections that do not echo."""
         for connection in self.staying:

@@ -87,6 +87,7 @@ class Directors(Engine):
         super().__init__(world)
         self.balancers = []
         self.boots = 0
+        self.two_masters = ""  # why there were two at the last look: 'separated' or 'mismatched'
         self.agreed: set[tuple[str, str]] = set()  # the orders when the members were last in sync
         self.answers: Optional[dict[str, list[Optional[str]]]] = None  # of this look
 
@@ -164,9 +165,20 @@ class Directors(Engine):
         holders = self.holders
         return len(holders) == 1 and holders[0].has_to_serve(server)
 
+    def excuse_neighbours(self) -> None:
+        """A master that never hears the other one cannot know that it has to announce again."""
+        if len(self.holders) == 2:
+            self.two_masters = "separated" if self.world.separated else self.two_masters or (
+                "" if self.form_a_pair() else "mismatched")
+            return
+        if self.two_masters == "mismatched" or (self.two_masters and not self.form_a_pair()):
+            self.farm.forget_neighbours()
+        self.two_masters = ""
+
     def request(self) -> dict[str, list[Optional[str]]]:
         """The clients' requests of this look. Those that may fail are not waited for long."""
         if self.answers is None:
+            self.excuse_neighbours()
             self.answers = {}
             for promised, seconds in ((True, 2.0), (False, 0.6)):
                 self.answers |= self.farm.request(
