@@ -53,11 +53,14 @@ static void on_changed(struct vrrp_process *process, const char *reason)
 }
 
 /* After a boot, a node must not take the addresses with an old configuration or no connections. */
-static bool waits_with_start(void *arg)
+static const char *waits_with_start(void *arg)
 {
     struct vrrp *vrrp = arg;
     vrrp_holds_begin(vrrp);
-    return replica_may_be_stale(vrrp->backend->agent);
+    if (vrrp_leftovers_serve(vrrp))
+        return "a backup has had the time to take over";
+    return replica_may_be_stale(vrrp->backend->agent) ? "the node has caught up with its group"
+                                                      : NULL;
 }
 
 static enum outcome vrrp_operational(struct backend *backend, const struct state_request *request,

@@ -9,7 +9,9 @@
 #include <errno.h>
 #include <linux/netlink.h>
 #include <net/if.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "agent/node/vrrp_addresses.h"
@@ -18,8 +20,12 @@
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/address_link.h"
+#include "base/clock.h"
 #include "privilege/address.h"
 #include "privilege/privilege.h"
+
+/* The longest time for which leftover addresses delay keepalived's restart. */
+#define SERVING_MAX_MS 10000
 
 /* Delete an address from its interface. Return 0 or an errno value. */
 static int delete_address(const struct lyd_node *address, const struct ifaddrs *link)
@@ -138,4 +144,33 @@ void vrrp_leftovers_remove(struct vrrp *vrrp)
         return;
     freeifaddrs(links);
     vrrp_observe(vrrp);
+}
+
+/* Whether a backup may still be waiting for the end of the master's advertisements. */
+static bool awaits_successor(const struct vrrp_item *item, const struct lyd_node *node)
+{
+    const uint64_t intervals = leaf_number(node, "down-timer-advertisements") + 1;
+    const uint64_t limit_ms = MIN(intervals * vrrp_interval_ms(node), SERVING_MAX_MS);
+    return leaf_number(node, "priority") != VRRP_PRIORITY_OWNER &&
+           (uint64_t)llabs(clock_since(item->last_change)) / 1000000 < limit_ms;
+}
+
+bool vrrp_leftovers_serve(const struct vrrp *vrrp)
+{
+    struct ifaddrs *links = NULL;
+    bool serves = false;
+    for (size_t i = 0; i < vrrp->states.count && !serves; i++) {
+        const struct vrrp_item *item = &vrrp->states.items[i];
+        const struct lyd_node *node =
+            item->abandoned && !item->group
+                ? lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name)
+                : NULL;
+        if (!node || !awaits_successor(item, node) || (!links && getifaddrs(&links)))
+            continue;
+        EACH_VRRP_ADDRESS(node, address)
+            serves = serves || vrrp_find_on_shared_link(links, address);
+    }
+    if (links)
+        freeifaddrs(links);
+    return serves;
 }

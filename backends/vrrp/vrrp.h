@@ -221,6 +221,12 @@ bool vrrp_hangs(const struct vrrp *vrrp);
  */
 void vrrp_leftovers_remove(struct vrrp *vrrp);
 
+/**
+ * Whether the addresses of a killed keepalived still serve, and no backup has had the time to take
+ * them over. A new keepalived would remove them at its start.
+ */
+bool vrrp_leftovers_serve(const struct vrrp *vrrp);
+
 /* guard.c */
 
 /**

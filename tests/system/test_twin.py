@@ -17,6 +17,7 @@ LIMITS = {
     "nat recipe": {
         "cut": {"outage": 15, "moves": 1},  # none; without an announcement, over 30 s
         "out-of-memory": {"outage": 15, "agent_starts": 0},
+        "keepalived-killed": {"outage": 1.5},  # none; after a restart at once, 2.7 s
         "minor-server": {"moves": 0, "lost": 0},
         "unanswered-client": {"moves": 0, "lost": 0}},
     "nat-ipv6 recipe": {

@@ -244,10 +244,11 @@ static void attempt(struct vrrp_process *process)
         vrrp_process_reload(process);
         return;
     }
-    if (process->waits(process->arg)) {
-        if (!process->waited)
-            log_notice(AREA_VRRP, "keepalived starts when the node has caught up with its group");
-        process->waited = true;
+    const char *awaited = process->waits(process->arg);
+    if (awaited && !process->waited)
+        log_notice(AREA_VRRP, "keepalived starts when %s", awaited);
+    process->waited = awaited;
+    if (awaited) {
         uv_timer_start(&process->again, on_again, WAITING_MS, 0);
         return;
     }

@@ -26,17 +26,17 @@ struct vrrp_process {
      */
     void (*changed)(struct vrrp_process *process, const char *reason);
     /**
-     * Return whether keepalived's start must wait. Polled until it returns false. A keepalived that
-     * already runs is adopted without waiting.
+     * Return what keepalived's start must wait for, as a static clause for the log. Polled until it
+     * returns NULL. A keepalived that already runs is adopted without waiting.
      */
-    bool (*waits)(void *arg);
+    const char *(*waits)(void *arg);
     void *arg;
 
     bool wanted; /**< keepalived should be running. */
     bool looked; /**< The search for a keepalived left by an earlier agent process has been done. */
     pid_t pid;   /**< 0 if keepalived is not running. */
     pid_t foreign; /**< Another keepalived that was last found beside the agent's own, or 0. */
-    bool waited;   /**< waits() has returned true at least once. */
+    bool waited;   /**< The present start has had to wait. */
     bool ending;   /**< keepalived was sent SIGTERM. */
     int64_t since; /**< When keepalived was started or adopted, in nanoseconds since 1970 UTC. */
     uint32_t restarts; /**< How often keepalived was restarted. */
