@@ -31,7 +31,8 @@ def parse_arguments():
     parser.add_argument("words", nargs="*", metavar="WORD", default=os.getenv("ONLY", "").split(),
                         help="play only these: " + ", ".join([*SIDES, *KINDS, *EVENTS]))
     parser.add_argument("--rigs", type=int, default=3 * len(os.sched_getaffinity(0)),
-                        help="how many pairs run side by side (three for each processor)")
+                        help="how many pairs run side by side (three for each processor); "
+                             "half as many with a proxy")
     parser.add_argument("--events", type=int, default=9, help="the most events on one pair (9)")
     parser.add_argument("--logs", type=Path, help="keep the logs and results.json in this folder")
     arguments = parser.parse_args()
@@ -119,8 +120,11 @@ def main():
         tree = subprocess.check_output([TESTS / "released" / "build", "last"], text=True).strip()
         install(Path(tree, "build", "release"), folder / "last")
     run = Run(folder)
-    with concurrent.futures.ThreadPoolExecutor(arguments.rigs) as threads:
-        list(threads.map(run.play, rigs))
+    # A proxy answers in the guest itself, so its clients notice each moment without a processor.
+    for of_directors, at_once in ((True, arguments.rigs), (False, max(1, arguments.rigs // 2))):
+        with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
+            list(threads.map(run.play, [rig for rig in rigs
+                                        if KINDS[rig[0]].is_director == of_directors]))
     (folder / "results.json").write_text(json.dumps(
         {" ".join(key): result for key, result in run.results.items()}, indent=1))
     holds = rule.report(run.results)
