@@ -108,8 +108,9 @@ target_include_directories(noria PUBLIC ${CMAKE_SOURCE_DIR} PRIVATE ${OPENED_INC
 # This saves a quarter of a build for tests. The other builds find a file that lacks an #include.
 if(NORIA_SANITIZE OR NORIA_SANITIZE_THREADS)
   target_precompile_headers(noria PRIVATE <stdio.h> <stdlib.h> <string.h> <libyang/libyang.h> <uv.h>)
-  # The kernel's struct sched_param clashes with the C library's.
-  set_source_files_properties(base/background.c PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  # The kernel's struct sched_param and struct tcp_info clash with the C library's.
+  set_source_files_properties(base/background.c backends/health/io/received.c
+    PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 endif()
 target_link_libraries(noria PUBLIC noria_privilege noria_view PkgConfig::ENGINES PkgConfig::SECCOMP
   Threads::Threads crypt m)
