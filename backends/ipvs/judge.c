@@ -20,6 +20,7 @@
  * return bool return true if no client is served.
  */
 
+/* Return whether the fault makes the node unready, so that it may hide those on the path. */
 static bool judge_capacity(const struct ipvs_server_observation *server,
                            struct judgement *judgement)
 {
@@ -43,7 +44,7 @@ static bool judge_capacity(const struct ipvs_server_observation *server,
     const bool known = at < sizeof faults / sizeof *faults;
     return judgement_add_for(judgement, (int)(known ? faults[at].kind : UNKNOWN), server->node,
                              "%s", known ? faults[at].text : "Its service has an unknown state.")
-               ->severity == ALARM_CRITICAL;
+               ->readiness == READINESS_NOT;
 }
 
 static bool judge_table(const struct ipvs_observation *observation, struct judgement *judgement)

@@ -74,6 +74,9 @@ static void only_a_service_with_room_is_well(void **state)
         server.capacity = (enum ipvs_capacity)(i < COUNT(kinds) ? i : NOBODY_KNOWS);
         assert_string_equal(judge_server(), i < COUNT(kinds) ? kinds[i] : "unknown+");
     }
+    server.capacity = IPVS_CAPACITY_FULL;
+    real.route.forwards = false;
+    assert_string_equal(judge_server(), "full forwarding-off+");
     server.changing = true;
     assert_string_equal(judge_server(), "changing?");
     server.table_error = EIO;
