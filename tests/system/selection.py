@@ -64,6 +64,8 @@ def has_own_guest(item):
 
 def queue_of(item):
     """The name of a test's queue, without the build."""
+    if has(item, "quiet"):
+        return "quiet"
     return f"{place_of(item)}_{item.path.stem}" if has_own_guest(item) else place_of(item)
 
 

@@ -5,8 +5,10 @@ figure and the faulty one.
 """
 
 import json
+import pathlib
 import subprocess
 import sys
+import tempfile
 
 import pytest
 
@@ -38,15 +40,23 @@ def find_excesses(result, limits):
             if figures[name] > most]
 
 
+@pytest.fixture(name="folder")
+def fixture_folder():
+    """pytest's own folder has too long a path for the sockets of the guests."""
+    with tempfile.TemporaryDirectory(prefix="twin.", dir="/tmp") as name:
+        yield pathlib.Path(name)
+
+
 @pytest.mark.once
 @pytest.mark.guests
+@pytest.mark.quiet
 @pytest.mark.promise
 @pytest.mark.needs("haproxy")
-def test_a_pair_serves_its_clients_through_everyday_events(tmp_path, monkeypatch):
+def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
     """This is one test, because the pairs mostly wait, and so run side by side."""
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))
-    runs = [subprocess.Popen([sys.executable, SOURCE / "tests/twin/main.py", "--logs",
-                              tmp_path / pair.split()[0], *pair.split(), *events])
+    runs = [subprocess.Popen([sys.executable, SOURCE / "tests/twin/main.py", "--events", "3",
+                              "--logs", folder / pair.split()[0], *pair.split(), *events])
             for pair, events in LIMITS.items()]
     try:
         for run in runs:
@@ -57,7 +67,7 @@ def test_a_pair_serves_its_clients_through_everyday_events(tmp_path, monkeypatch
     excesses = {}
     for pair, events in LIMITS.items():
         kind, side = pair.split()
-        results = json.loads((tmp_path / kind / "results.json").read_text())
+        results = json.loads((folder / kind / "results.json").read_text())
         for event, limits in events.items():
             if found := find_excesses(results[f"{kind} {event} {side}"], limits):
                 excesses[f"{pair} {event}"] = found
