@@ -187,7 +187,7 @@ static void a_node_yields_only_on_fresh_results(void **state)
         .own = {READINESS_NOT, .serves = true}, .peers.ready = 1, .yields = true, .now = 1};
     assert_true(gate_allows(&gate, &facts) && gate.doubts);
     gate.question = 7;
-    facts.now += 10 * GATE_PATIENCE_MS;
+    facts.now += INT64_C(10) * GATE_PATIENCE_MS;
     assert_true(gate_allows(&gate, &facts));
     facts.peers = (struct service_peers){.unready = 1, .not_ready = 1};
     assert_true(gate_allows(&gate, &facts) && !gate.doubts && !gate.question);
