@@ -40,6 +40,8 @@ def fixture_installation(tmp_path_factory):
 def marks_of(scene):
     if "virtual_machine" in scene.name:
         return [pytest.mark.named("virtual_machine"), pytest.mark.needs("libvirt")]
+    if scene.qemu and scene.slow:  # without KVM, it runs out of time beside the long tier
+        return [pytest.mark.named("manual"), pytest.mark.needs("a quiet machine")]
     return [pytest.mark.named("manual")] if scene.slow else []
 
 
