@@ -121,7 +121,8 @@ def test_group_refuses_a_taken_port_and_a_foreign_address(strangers):
 def test_group_takes_no_address_that_moves_for_a_member(group_factory):
     alpha, bravo = group_factory(2, joined=False)
     alpha.node.ip("address flush dev eth0", "address add 2001:db8::1/64 dev eth0 nodad")
-    alpha.do("configure", text="set netconf-server listen six address 2001:db8::1 port 830\ncommit\n")
+    alpha.do("configure",
+             text="set netconf-server listen six address 2001:db8::1 port 830\ncommit\n")
     alpha.node.ip("address add 2001:db8::80/64 dev eth0 nodad")  # Linux lists the newest first
     bravo.node.ip("address add 192.0.2.80/24 dev eth0")
     for member, address in ((alpha, "[2001:db8::80]"), (bravo, "192.0.2.80")):

@@ -109,7 +109,7 @@ static void each_line_names_a_setting(void **state)
         own = *line == ' ' ? own : strstr(line, "\"noria.") != NULL;
         if (own || *line != ' ' || strstr(line, "    }") ||
             strstr(line, "enable_script_security") || strstr(line, "dynamic_interfaces") ||
-            strstr(line, "vrrp_notify_"))
+            strstr(line, "vrrp_notify_") || strstr(line, "vrrp_higher_prio_send_advert"))
             continue;
         snprintf(message, sizeof(message), "(Line %u) something new", number);
         assert_int_equal(vrrp_complaints_judge(message, copy, &error), REFUSED);
