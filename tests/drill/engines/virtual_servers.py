@@ -166,7 +166,7 @@ class Directors(Engine):
         return len(holders) == 1 and holders[0].has_to_serve(server)
 
     def excuse_neighbours(self) -> None:
-        """A master that never hears the other one cannot know that it has to announce again."""
+        """Empty the ARP caches if one of two masters has given up before the masters met."""
         if len(self.holders) == 2:
             self.two_masters = "separated" if self.world.separated else self.two_masters or (
                 "" if self.form_a_pair() else "mismatched")
