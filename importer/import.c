@@ -79,14 +79,12 @@ static bool is_left(const struct import *import, struct place place, const char 
     return false;
 }
 
-void import_left(struct import *import, struct place place, const char *format, ...)
+__attribute__((format(printf, 4, 0))) static void
+report(struct import *import, struct place place, bool same, const char *format, va_list args)
 {
-    va_list args;
     char *text = NULL;
-    va_start(args, format);
     if (vasprintf(&text, format, args) < 0)
         text = NULL;
-    va_end(args);
     for (char *c = import_need(text); *c; c++)
         if (iscntrl((unsigned char)*c))
             *c = '?'; /* what a file holds is not to steer a terminal */
@@ -96,9 +94,25 @@ void import_left(struct import *import, struct place place, const char *format, 
     }
     grow(&import->leftovers, import->leftover_count, &import->leftover_room,
          sizeof(*import->leftovers));
-    import->leftovers[import->leftover_count] =
-        (struct leftover){.place = place, .order = import->leftover_count, .text = text};
+    import->leftovers[import->leftover_count] = (struct leftover){
+        .place = place, .order = import->leftover_count, .text = text, .same = same};
     import->leftover_count++;
+}
+
+void import_left(struct import *import, struct place place, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    report(import, place, false, format, args);
+    va_end(args);
+}
+
+void import_same(struct import *import, struct place place, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    report(import, place, true, format, args);
+    va_end(args);
 }
 
 #define NAME_MOST 64

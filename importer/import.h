@@ -1,6 +1,6 @@
 /*
  * An import converts other programs' configuration files into a data tree of Noria's YANG modules,
- * and lists everything that could not be converted.
+ * and reports each line that it could not convert, or that the other program ignores or corrects.
  *
  * The tree is built piece by piece. A value that the modules do not allow is left out, and is
  * reported with its file and line. import_finish() removes whatever violates the modules'
@@ -23,12 +23,13 @@ struct place {
     unsigned line;    /**< Counted from 1. */
 };
 
-/** The report of one thing that could not be imported. */
+/** The report of one thing that was not imported as it is written. */
 struct leftover {
     struct place place;
     size_t order; /**< A sequence number, in the order of reporting. */
     size_t file;  /**< The index of the file in import->files. Only import_finish() uses it. */
     char *text;   /**< What was left out, and why. Owned by this struct. */
+    bool same;    /**< The node behaves as before: see import_same(). */
 };
 
 /** The state of one import. Initialise it with import_begin(), and free it with import_end(). */
@@ -71,10 +72,17 @@ void import_end(struct import *import);
 const char *import_file(struct import *import, const char *name);
 
 /**
- * Report something that could not be imported, in the form "KEYWORD: why". The message must not
- * contain a secret.
+ * Report that the node will behave differently under Noria, or that the operator has to act. The
+ * message has the form "KEYWORD: why", and must not contain a secret.
  */
 void import_left(struct import *import, struct place place, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/**
+ * Like import_left(), for a line that changes nothing: the other program ignores or corrects it,
+ * and the import does the same. If in doubt, use import_left().
+ */
+void import_same(struct import *import, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /**

@@ -89,9 +89,9 @@ static void print_help(void)
         "  -h, --help             this text\n"
         "  -V, --version          name and version\n"
         "\n"
-        "What is corrected or cannot be carried over is listed on standard error.\n"
-        "The exit status is 0 if all was carried over, 3 if something is listed, 1 if a file\n"
-        "cannot be read, 2 if the command line is wrong. See noria-import(8).\n");
+        "Standard error gets two lists: 'Same as before' and 'Behaves differently'.\n"
+        "The exit status is 3 if something behaves differently, 1 if a file cannot be read,\n"
+        "2 if the command line is wrong, and otherwise 0. See noria-import(8).\n");
 }
 
 static int wrong(const char *what, const char *which)
@@ -188,6 +188,36 @@ static struct schema *load(const char *dirs, struct error *err)
     return schema;
 }
 
+static bool has_list(const struct import *import, bool same)
+{
+    for (size_t i = 0; i < import->leftover_count; i++)
+        if (import->leftovers[i].same == same)
+            return true;
+    return false;
+}
+
+/* Validation marks a container without content as a default. */
+static bool is_empty(const struct lyd_node *tree)
+{
+    while (tree && tree->flags & LYD_DEFAULT)
+        tree = tree->next;
+    return !tree;
+}
+
+static void print_leftover(const struct leftover *one)
+{
+    fprintf(stderr, "%s:%u: %s\n", one->place.file, one->place.line, one->text);
+}
+
+static void print_list(const struct import *import, bool same)
+{
+    if (has_list(import, same))
+        fputs(same ? "Same as before:\n" : "Behaves differently:\n", stderr);
+    for (size_t i = 0; i < import->leftover_count; i++)
+        if (import->leftovers[i].same == same)
+            print_leftover(&import->leftovers[i]);
+}
+
 /* What was imported goes to standard output. @return A status. */
 static int write_output(struct import *import, const struct options *options, const char *text)
 {
@@ -195,17 +225,19 @@ static int write_output(struct import *import, const struct options *options, co
     int status = SYNTAX;
     const char *file = options->file ? options->file : "standard input";
     enum outcome outcome = import_finish(import, &err);
-    if (outcome == DONE && !import->tree && !import->leftover_count)
-        import_left(import, (struct place){file, 1},
-                    "there is nothing in it that could be carried over");
+    if (outcome == DONE && is_empty(import->tree) && !has_list(import, false))
+        import_left(import, (struct place){file, 1}, "nothing in this file could be converted");
     /* A file of another format gets only its first complaint, in case the guess is wrong. */
     const struct foreign_file *foreign =
         import->tree ? NULL : foreign_file_of(text, options->format->name);
-    for (size_t i = 0; i < import->leftover_count && (!foreign || !i); i++)
-        fprintf(stderr, "%s:%u: %s\n", import->leftovers[i].place.file,
-                import->leftovers[i].place.line, import->leftovers[i].text);
-    if (foreign)
+    if (foreign) {
+        if (import->leftover_count)
+            print_leftover(import->leftovers);
         fprintf(stderr, "%s:1: this is %s: %s\n", file, foreign->kind, foreign->advice);
+    } else {
+        print_list(import, true);
+        print_list(import, false); /* last, so that it stays on the screen */
+    }
     if (outcome != DONE)
         fprintf(stderr, "%s%s%s\n", err.path ? err.path : "", err.path ? ": " : "",
                 error_message(&err));
@@ -215,7 +247,7 @@ static int write_output(struct import *import, const struct options *options, co
              fflush(stdout))
         fprintf(stderr, "noria-import: cannot write: %s\n", strerror(errno));
     else
-        status = import->leftover_count ? SOME_LEFT : ALL;
+        status = has_list(import, false) ? SOME_LEFT : ALL;
     error_clear(&err);
     return status;
 }

@@ -134,6 +134,18 @@ static bool is_open_to_others(const char *path, const struct stat *state, struct
     return state->st_uid != who.user || (!sticky && state->st_mode & others);
 }
 
+bool program_is_unprotected(const char *path)
+{
+    return has_on_path(path, (struct identity){0}, is_open_to_others);
+}
+
+bool program_gains_root(const char *path)
+{
+    struct stat state;
+    return !stat(path, &state) && ((!state.st_uid && state.st_mode & S_ISUID) ||
+                                   (!state.st_gid && state.st_mode & S_ISGID));
+}
+
 static bool has_open_folder(const char *path)
 {
     const char *slash = strrchr(path, '/');
@@ -170,7 +182,7 @@ char *program_advise_protection(const char *path)
     char *real = realpath(path, NULL), *word = program_quote(path), *advice = NULL;
     if (real && (has_open_folder(path) || has_open_folder(real)))
         advice = program_advise_copy(path, "755");
-    else if (has_on_path(path, (struct identity){0}, is_open_to_others))
+    else if (program_is_unprotected(path))
         advice = import_text("run 'chown root %s && chmod go-w %s', and import again", word, word);
     free(word);
     free(real);

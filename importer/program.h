@@ -62,4 +62,10 @@ char *program_advise_protection(const char *path);
  */
 char *program_advise_copy(const char *path, const char *mode);
 
+/** Return whether users other than root can change the file that a path resolves to. */
+bool program_is_unprotected(const char *path);
+
+/** Return whether a program is set-user-ID or set-group-ID root. */
+bool program_gains_root(const char *path);
+
 #endif

@@ -2,6 +2,8 @@
  * Import pacemaker's CIB, as 'cibadmin --query' prints it. The agent's own reader, cib_read(),
  * decides which parts of the CIB are configuration.
  */
+#include <string.h>
+
 #include "backends/cluster/pacemaker/cib_read.h"
 #include "importer/cluster.h"
 #include "importer/xml.h"
@@ -48,7 +50,11 @@ static bool add_leaf(void *arg, const xmlNode *element, struct lyd_node *parent,
 static void leave_out(void *arg, const xmlNode *element, const char *text)
 {
     const struct xml_file *file = arg;
-    import_left(file->import, xml_place(file, element), "%s", text);
+    /* pacemaker, too, ignores a value that another set overrides. */
+    if (strstr(text, ": it has no effect, as "))
+        import_same(file->import, xml_place(file, element), "%s", text);
+    else
+        import_left(file->import, xml_place(file, element), "%s", text);
 }
 
 void import_cib(struct import *import, const char *text, const char *name)

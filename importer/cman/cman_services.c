@@ -340,8 +340,8 @@ static void take_service(const struct cman *cman, const xmlNode *rm, const xmlNo
         cluster_option(import, place, service.group, "target-role", "Stopped");
     if (service.incomplete)
         import_left(import, place,
-                    "service %s: it does not start before it is complete; then take out its "
-                    "option target-role",
+                    "service %s: it is incomplete, so it stays stopped; add the missing resources, "
+                    "and then delete its option target-role",
                     name);
     free(name);
 }

@@ -119,7 +119,7 @@ static void link_all(struct links *links, uint32_t nodes)
 static void report_stray(const struct links *links, const struct drbd_statement *statement,
                          const char *section)
 {
-    import_left(links->resource->import, statement->place, "%s: it is not of a %s",
+    import_left(links->resource->import, statement->place, "%s: it does not belong in a %s",
                 drbd_keyword(statement), section);
 }
 

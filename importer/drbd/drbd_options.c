@@ -185,7 +185,7 @@ void drbd_options_end(struct import *import, struct lyd_node *node)
     struct lyd_node *secret = import_find(net, "shared-secret");
     if (!secret || import_find(net, "cram-hmac-alg"))
         return;
-    import_left(import, import_place(secret),
+    import_same(import, import_place(secret),
                 "shared-secret: DRBD does not use it without a cram-hmac-alg; set both to "
                 "authenticate the peers");
     lyd_free_tree(secret);

@@ -320,7 +320,7 @@ include(struct reader *reader, const struct drbd_statement *statement, struct dr
     if (deep || reader->import->alone || glob(path, 0, NULL, &found))
         if (deep || !strpbrk(pattern, "*?["))
             import_left(reader->import, place, "include %s: %s", pattern,
-                        deep ? "too many files in files" : "there is no such file");
+                        deep ? "the includes are nested too deeply" : "there is no such file");
     reader->file_depth++;
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *file = found.gl_pathv[i];

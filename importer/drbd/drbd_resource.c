@@ -119,7 +119,7 @@ static bool take_volume(struct drbd_resource *resource, struct drbd_volumes *vol
         struct drbd_volume *volume = drbd_volume(volumes, statement->place, number);
         for (const struct drbd_statement *one = statement->child; one; one = one->next)
             if (!drbd_take_volume(resource, volume, one))
-                import_left(resource->import, one->place, "%s: it is not of a volume",
+                import_left(resource->import, one->place, "%s: it does not belong in a volume",
                             drbd_keyword(one));
         return true;
     }
@@ -151,7 +151,7 @@ static void take_node_statement(struct drbd_resource *resource, struct drbd_node
     /* drbd_parts.c imports the section "options". */
     else if (!(drbd_is(statement, "options") && statement->block) &&
              !take_volume(resource, &node->volumes, statement))
-        import_left(resource->import, statement->place, "%s: it is not of a node",
+        import_left(resource->import, statement->place, "%s: it does not belong in a node",
                     drbd_keyword(statement));
 }
 

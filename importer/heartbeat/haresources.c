@@ -115,7 +115,7 @@ static void take_address(struct line *line, const char *script, char *text)
             cluster_parameter(line->import, line->place, member, parameters[i][0],
                               parameters[i][1]);
     if (text && *text)
-        import_left(line->import, line->place, "%s: Heartbeat does not read /%s", address, text);
+        import_same(line->import, line->place, "%s: Heartbeat does not read /%s", address, text);
 }
 
 /*
@@ -254,8 +254,8 @@ static void finish_group(struct line *line, const char *name, const char *node,
         return;
     cluster_option(import, line->place, line->group, "target-role", "Stopped");
     import_left(import, line->place,
-                "group %s: it does not start before it is complete; then take out its option "
-                "target-role",
+                "group %s: it is incomplete, so it stays stopped; add the missing resources, and "
+                "then delete its option target-role",
                 name);
 }
 

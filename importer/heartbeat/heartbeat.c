@@ -201,8 +201,8 @@ static void take_failback(struct reader *reader, struct lyd_node *top)
     cluster_option(reader->import, place, top, "auto_failback", returns ? "on" : "off");
     if (returns < 0)
         import_left(reader->import, place,
-                    "auto_failback: legacy, the default of Heartbeat, becomes on, as only then "
-                    "Heartbeat says where resources run");
+                    "auto_failback: legacy, the default of Heartbeat, becomes on; only then does "
+                    "Heartbeat report where resources run");
 }
 
 static void take_options(struct reader *reader, struct lyd_node *top)
@@ -278,7 +278,7 @@ static void finish_pacemaker(struct reader *reader, struct lyd_node *top)
         return;
     import_leaf(import, reader->start, top, "without-fencing", "true");
     cluster_option(import, reader->start, top, "stonith-enabled", "false");
-    import_left(import, reader->start,
+    import_same(import, reader->start,
                 "there is no stonith: as with Heartbeat, a node that is only cut off runs its "
                 "resources a second time; add a resource of the class stonith");
 }
@@ -311,7 +311,7 @@ void import_heartbeat(struct import *import, const char *text, const char *file)
     import->for_pacemaker = import->for_pacemaker || reader.pacemaker;
     if (reader.pacemaker)
         import_left(import, reader.start,
-                    "the resources are pacemaker's: noria-import cib takes them");
+                    "pacemaker defines the resources; import them with 'noria-import cib'");
     take_nodes(&reader);
     if (reader.count)
         take_cluster(&reader);

@@ -178,7 +178,7 @@ static void take_rest(struct command *command)
             if ((known = !strcmp(word, subjects[i])))
                 argument(command);
         if (!known && !take_option(command, word))
-            import_left(command->import, command->place, "%s: an option that is not known", word);
+            import_left(command->import, command->place, "%s: unknown option", word);
     }
 }
 
@@ -202,7 +202,7 @@ static void set_port(const struct command *command, struct service *real)
     if (command->service.mark[0] || !strcmp(real->port, port) || (masquerades && !none))
         return;
     if (!none)
-        import_left(command->import, command->place,
+        import_same(command->import, command->place,
                     "-r %s: only masquerading (-m) can change the port; ipvsadm takes %s",
                     command->real, port);
     snprintf(real->port, sizeof(real->port), "%s", port);
@@ -263,7 +263,7 @@ static void take_daemon(struct command *command)
         if (i < count)
             set(command, options[i].leaf, argument(command));
         else
-            import_left(command->import, command->place, "%s: an option that is not known", word);
+            import_left(command->import, command->place, "%s: unknown option", word);
     }
 }
 
@@ -342,7 +342,8 @@ void import_ipvsadm(struct import *import, const char *text, const char *file)
     while ((line = strsep(&rest, "\n"))) {
         place.line++;
         if (!strncmp(line, "IP Virtual Server version", strlen("IP Virtual Server version"))) {
-            import_left(import, place, "this is a list for people; import what ipvsadm -Sn says");
+            import_left(import, place,
+                        "this is the table of 'ipvsadm -L'; import the output of 'ipvsadm -Sn'");
             break;
         }
         take_line(import, place, line);

@@ -36,6 +36,8 @@ struct keyword {
      * reported.
      */
     const char *why;
+    /** Like `why`, for a keyword without which the node behaves as before. */
+    const char *same;
 };
 
 /**

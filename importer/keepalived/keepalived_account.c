@@ -10,7 +10,7 @@ static const struct account root = {"root", NULL};
 
 const char *keepalived_default_user(void)
 {
-    static const char name[] = "keepalived_script";
+    static const char name[] = KEEPALIVED_SCRIPT_USER;
     struct passwd entry, *found = NULL;
     char room[4096];
     return !getpwnam_r(name, &entry, room, sizeof(room), &found) && found ? name : NULL;

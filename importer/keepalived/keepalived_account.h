@@ -10,6 +10,8 @@
 
 #include "importer/keepalived/keepalived_read.h"
 
+#define KEEPALIVED_SCRIPT_USER "keepalived_script"
+
 /** A user and a group. The names are borrowed. */
 struct account {
     /** NULL in a shared account (see account_include()) that covers no hook yet. */

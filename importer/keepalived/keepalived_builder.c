@@ -38,7 +38,7 @@ static void begin_block(struct builder *builder)
     struct statement *opener = builder->opener;
     builder->opener = NULL;
     if (builder->depth + 1 == BUILDER_DEPTH) {
-        import_left(builder->import, opener->place, "%s: too many blocks in blocks",
+        import_left(builder->import, opener->place, "%s: the blocks are nested too deeply",
                     opener->words[0]);
         builder->surplus++;
         return;
@@ -51,7 +51,7 @@ static void begin_block(struct builder *builder)
 /* Open the block of a keyword whose '{' is missing, and report that. */
 static void begin_without_brace(struct builder *builder)
 {
-    import_left(builder->import, builder->opener->place, "%s: its '{' is missing, and is assumed",
+    import_same(builder->import, builder->opener->place, "%s: its '{' is missing, and is assumed",
                 builder->opener->words[0]);
     begin_block(builder);
 }
@@ -72,11 +72,12 @@ static void pass_over(struct builder *builder, const struct statement *statement
                                           builder->continued.line >= statement->place.line))
         return;
     if (!block)
-        import_left(builder->import, statement->place,
-                    "%s: keepalived has no such keyword, and passes over it", statement->words[0]);
+        import_same(builder->import, statement->place,
+                    "%s: keepalived 2.2.7 has no such keyword, and ignores it",
+                    statement->words[0]);
     else
-        import_left(builder->import, statement->place,
-                    "%s: keepalived has no such keyword in %s, and passes over it",
+        import_same(builder->import, statement->place,
+                    "%s: keepalived 2.2.7 has no such keyword in %s, and ignores it",
                     statement->words[0], block->words[0]);
 }
 
@@ -106,18 +107,18 @@ static void pass_over_brace(struct builder *builder, struct place place, const c
     const struct statement *block = builder->levels[builder->depth].opener;
     bool outer = keyword && block && is_of_outer(builder, keyword);
     if (!follows_from_earlier(builder) && outer)
-        import_left(builder->import, place,
-                    "%s: the '}' of %s in line %u is missing; keepalived takes what follows as a "
-                    "part of that",
+        import_same(builder->import, place,
+                    "%s: the '}' of %s in line %u is missing; keepalived reads the next lines as a "
+                    "part of that block",
                     keyword, block->words[0], block->place.line);
     else if (!follows_from_earlier(builder) && block)
-        import_left(builder->import, place,
-                    "%s: keepalived has no such block in %s and passes over its '{', so that the "
-                    "next '}' ends %s, and what follows in it is lost",
+        import_same(builder->import, place,
+                    "%s: keepalived 2.2.7 has no such block in %s; the next '}' therefore ends %s, "
+                    "whose remaining lines are ignored",
                     keyword ? keyword : "{", block->words[0], block->words[0]);
     else if (!follows_from_earlier(builder))
-        import_left(builder->import, place,
-                    "%s: keepalived has no such block, and passes over what is in it",
+        import_same(builder->import, place,
+                    "%s: keepalived 2.2.7 has no such block, and ignores its content",
                     keyword ? keyword : "{");
     if (outer && !builder->lost)
         builder->lost = builder->depth;
@@ -136,7 +137,7 @@ static void close_block(struct builder *builder, struct place place)
     } else if (builder->surplus) {
         builder->surplus--;
     } else {
-        import_left(builder->import, place, "there is a '}' too many, which is passed over");
+        import_same(builder->import, place, "this '}' closes no block; keepalived ignores it");
     }
 }
 
@@ -222,6 +223,6 @@ void builder_end(struct builder *builder)
 {
     const struct statement *block = builder->levels[builder->depth].opener;
     if (block && !follows_from_earlier(builder))
-        import_left(builder->import, block->place, "%s: its '}' is missing; it ends with the file",
+        import_same(builder->import, block->place, "%s: its '}' is missing; it ends with the file",
                     block->words[0]);
 }

@@ -108,7 +108,7 @@ static void take_url(const struct reading *reading, const struct statement *stat
         {"regex_no_match", "regex-no-match", "bool"},
         {"regex_min_offset", "regex-min-offset"},
         {"regex_max_offset", "regex-max-offset"},
-        {"regex_stack", .why = "what an expression may cost is limited by Noria itself"},
+        {"regex_stack", .why = "Noria sets its own limits for an expression"},
         {NULL},
     };
     const struct statement *path = statement_find(statement->child, "path", NULL);

@@ -29,13 +29,14 @@ static bool replace(struct import *import, struct statement *statement, const ch
     const char *otherwise = statement->rule->otherwise;
     const char *consequence = statement->rule->consequence;
     if (consequence)
-        import_left(import, statement->place, "%s %s: it must be %s; %s", statement->words[0],
-                    statement->words[1], wanted, consequence);
+        (statement->rule->fatal ? import_left : import_same)(
+            import, statement->place, "%s %s: it must be %s; %s", statement->words[0],
+            statement->words[1], wanted, consequence);
     else if (otherwise)
-        import_left(import, statement->place, "%s %s: it must be %s; keepalived takes %s instead",
+        import_same(import, statement->place, "%s %s: it must be %s; keepalived takes %s instead",
                     statement->words[0], statement->words[1], wanted, otherwise);
     else
-        import_left(import, statement->place, "%s %s: it must be %s; keepalived ignores it",
+        import_same(import, statement->place, "%s %s: it must be %s; keepalived ignores it",
                     statement->words[0], statement->words[1], wanted);
     if (otherwise)
         statement_set(statement, 1, otherwise);
@@ -76,7 +77,7 @@ static bool correct_number(struct import *import, struct statement *statement)
     if (!value && rule->at_least_one)
         value = 1;
     if (*end || value != read)
-        import_left(import, statement->place, "%s %s: %" PRId64 " is taken for it",
+        import_same(import, statement->place, "%s %s: keepalived reads it as %" PRId64,
                     statement->words[0], statement->words[1], value);
     set_number(statement, value);
     return true;
@@ -179,8 +180,8 @@ static void correct_flag(struct import *import, struct statement *statement)
     char *off =
         statement->count > 1 ? find_word("false off no 0", statement->words[1], true) : NULL;
     if (off)
-        import_left(import, statement->place,
-                    "%s %s: keepalived looks at no value here, so that it is on",
+        import_same(import, statement->place,
+                    "%s %s: keepalived ignores the value, so the setting is on",
                     statement->words[0], statement->words[1]);
     statement_cut(statement, 1);
     free(off);
@@ -230,7 +231,7 @@ static bool correct_user(struct import *import, struct statement *statement)
     if (statement->count < 3)
         return true;
     if (!strcmp(keyword, "script") || !strcmp(keyword, "misc_path")) {
-        import_left(import, statement->place,
+        import_same(import, statement->place,
                     "%s: keepalived runs %s without what follows it; put the program and its "
                     "arguments in quotes",
                     keyword, statement->words[1]);
@@ -239,7 +240,7 @@ static bool correct_user(struct import *import, struct statement *statement)
     }
     if (import->other_node || getpwnam(statement->words[2]))
         return true;
-    import_left(
+    import_same(
         import, statement->place,
         "%s: keepalived does not run it, since there is no user %s; if that is an argument, "
         "put the program and its arguments in quotes",
@@ -253,7 +254,7 @@ static bool correct_quoted(struct import *import, struct statement *statement)
     if (!statement->line)
         return true;
     if (!words_quoted(statement->line, &words) || words.count < 2) {
-        import_left(import, statement->place, "%s: %s; keepalived ignores it", statement->words[0],
+        import_same(import, statement->place, "%s: %s; keepalived ignores it", statement->words[0],
                     words.count ? "it lacks its value" : "a quote is not closed");
         words_clear(&words);
         return false;
@@ -273,8 +274,8 @@ static bool correct_expression(struct import *import, struct statement *statemen
     while ((at = at ? strchr(at, '\\') : NULL) && strchr("\\\"'", at[1]) && at[1])
         at += 2;
     if (at)
-        import_left(import, statement->place,
-                    "%s: keepalived takes %s for it; a backslash must stand twice",
+        import_same(import, statement->place,
+                    "%s: keepalived reads it as %s; write each backslash twice",
                     statement->words[0], statement->words[1]);
     return true;
 }
@@ -324,13 +325,13 @@ static bool complete_redirection(struct import *import, struct statement *statem
 {
     const char *keyword = statement->words[0], *path = strchr(words->list[0], '/');
     if (strcmp(keyword, "script") != 0 && strcmp(keyword, "misc_path") != 0) {
-        import_left(import, statement->place, "%s: it names no program; keepalived ignores it",
+        import_same(import, statement->place, "%s: it names no program; keepalived ignores it",
                     keyword);
         return false;
     }
     if ((strstr(path, "/dev/tcp/") == path || strstr(path, "/dev/udp/") == path) &&
         !is_bash("/bin/sh"))
-        import_left(import, statement->place,
+        import_same(import, statement->place,
                     "%s: this node's /bin/sh cannot open %s, so it always fails, as with "
                     "keepalived; change /bin/sh to /bin/bash in the result",
                     keyword, path);
@@ -346,12 +347,12 @@ static bool complete_program(struct import *import, struct statement *statement)
     char *complete = program_complete(statement->words[1]);
     if (complete)
         statement_set(statement, 1, complete);
-    else
-        import_left(import, statement->place,
-                    "%s: there is no program %.*s in PATH, so that keepalived runs nothing; write "
-                    "its whole path",
-                    statement->words[0], (int)strcspn(statement->words[1], " \t"),
-                    statement->words[1]);
+    else /* Another node may have the program. */
+        (import->other_node ? import_left : import_same)(
+            import, statement->place,
+            "%s: there is no program %.*s in PATH, so keepalived runs nothing; write its whole "
+            "path",
+            statement->words[0], (int)strcspn(statement->words[1], " \t"), statement->words[1]);
     free(complete);
     return complete;
 }
@@ -447,11 +448,11 @@ void correct_values(struct import *import, struct statement **first)
         struct statement *now = *at;
         bool second = now->rule && now->rule->first && is_second(*first, now);
         if (second)
-            import_left(import, now->place, "%s: it is set already; keepalived keeps the first one",
+            import_same(import, now->place, "%s: it is set already; keepalived keeps the first one",
                         now->words[0]);
         bool nameless = now->rule && is_nameless(now);
         if (nameless)
-            import_left(import, now->place, "%s: it must have a name; keepalived ignores it",
+            import_same(import, now->place, "%s: it must have a name; keepalived ignores it",
                         now->words[0]);
         if (second || nameless || (now->rule && !correct_value(import, now))) {
             statement_drop(at);
@@ -521,7 +522,7 @@ static void drop_setting(struct import *import, struct statement **first, const 
 {
     const struct statement *found = statement_find(*first, keyword, NULL);
     if (found)
-        import_left(import, found->place, "%s: %s; keepalived ignores it", keyword, why);
+        import_same(import, found->place, "%s: %s; keepalived ignores it", keyword, why);
     statement_drop_all(first, keyword);
 }
 
@@ -548,8 +549,7 @@ void keepalived_correct(struct import *import, struct statement **all)
     statement_drop_repeated(import, all, "vrrp_sync_group");
     struct statement *settings = merge_settings(all);
     correct_settings(settings);
-    if (!import->other_node && !import->alone)
-        correct_for_node(import, all);
+    correct_for_node(import, all);
     if (settings)
         correct_fifos(import, &settings->child);
     correct_ssl(import, *all);

@@ -21,8 +21,8 @@ void keepalived_correct(struct import *import, struct statement **all);
 void correct_values(struct import *import, struct statement **first);
 
 /**
- * Correct references to programs, users and files that do not exist on this node. The block
- * global_defs must be the first statement.
+ * Drop the scripts and FIFOs that keepalived would not use on this node. With --other-node, report
+ * where that cannot be known. The block global_defs must be the first statement.
  */
 void correct_for_node(struct import *import, struct statement **all);
 

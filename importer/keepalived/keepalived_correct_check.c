@@ -27,7 +27,7 @@ static void correct_digest(struct import *import, const struct statement *check,
     if (!digest)
         return;
     if (digest->count < 2 || !is_digest(digest->words[1])) {
-        import_left(import, digest->place,
+        import_same(import, digest->place,
                     "digest: it must have 32 hexadecimal digits; keepalived ignores it");
         statement_drop_all(&url->child, "digest");
     } else if (protocol && !strcmp(protocol, "1.1")) {
@@ -80,14 +80,13 @@ static bool correct_web(struct import *import, struct statement *check)
             any = true;
             at = &now->next;
         } else {
-            import_left(import, now->place,
-                        "url: it lacks its path, so that keepalived ignores it");
+            import_same(import, now->place, "url: it lacks its path, so keepalived ignores it");
             told = true;
             statement_drop(at);
         }
     }
     if (!any && !told)
-        import_left(import, check->place, "%s: it lacks a url, so that keepalived ignores it",
+        import_same(import, check->place, "%s: it lacks a url, so keepalived ignores it",
                     check->words[0]);
     return any;
 }
@@ -122,7 +121,7 @@ static void correct_lengths(struct import *import, struct statement *check)
     for (size_t i = 0; i < sizeof(limits) / sizeof(*limits); i++) {
         const struct statement *limit = statement_find(check->child, limits[i], NULL);
         if (limit)
-            import_left(import, limit->place,
+            import_same(import, limit->place,
                         "%s: keepalived ignores it unless require_reply has a value", limits[i]);
         statement_drop_all(&check->child, limits[i]);
     }
@@ -145,8 +144,8 @@ static bool correct_check(struct import *import, struct statement *check)
     if (timeout && !strcmp(timeout, "0")) /* 0 selects the default timeout */
         statement_drop_all(&check->child, "misc_timeout");
     if (!path)
-        import_left(import, check->place,
-                    "MISC_CHECK: it lacks misc_path, so that keepalived ignores it");
+        import_same(import, check->place,
+                    "MISC_CHECK: it lacks misc_path, so keepalived ignores it");
     return statement_argument(path); /* A misc_path without a value has already been reported. */
 }
 
@@ -157,8 +156,8 @@ static void note_dynamic_weights(struct import *import, const struct statement *
         const struct statement *dynamic = statement_find(check->child, "misc_dynamic", NULL);
         if (dynamic && count++)
             import_left(import, dynamic->place,
-                        "misc_dynamic: keepalived adds up what several checks change of the "
-                        "weight, but Noria takes the lowest weight; let one script compute it");
+                        "misc_dynamic: keepalived adds up the weight changes of several checks, "
+                        "but Noria takes the lowest weight; let one script compute it");
     }
 }
 

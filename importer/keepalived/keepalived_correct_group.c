@@ -49,9 +49,9 @@ static bool take_member(struct import *import, struct place place, void *const *
 {
     struct member *member = find(instances, name);
     if (!member)
-        import_left(import, place, "group: there is no instance %s that it could have", name);
+        import_same(import, place, "group: there is no usable instance %s", name);
     else if (member->group)
-        import_left(import, place, "group: %s is in %s already; keepalived ignores it here", name,
+        import_same(import, place, "group: %s is in %s already; keepalived ignores it here", name,
                     member->group->words[1]);
     if (!member || member->group || member->left)
         return false;
@@ -95,13 +95,14 @@ static bool pass_over(struct import *import, struct statement *group)
         }
         bool name = now->count == 1;
         if (!name)
-            import_left(import, now->place,
-                        "%s: keepalived has no such keyword in vrrp_sync_group, and passes over it",
-                        now->words[0]);
+            import_same(
+                import, now->place,
+                "%s: keepalived 2.2.7 has no such keyword in vrrp_sync_group, and ignores it",
+                now->words[0]);
         else if (!told)
-            import_left(import, now->place,
-                        "%s: instances must stand in a block 'group { ... }'; keepalived passes "
-                        "over them here, and over a vrrp_sync_group without any",
+            import_same(import, now->place,
+                        "%s: keepalived ignores instances outside a block 'group { ... }', and a "
+                        "vrrp_sync_group without that block",
                         now->words[0]);
         told = told || name;
         statement_drop(at);
@@ -132,16 +133,16 @@ static bool correct_line(struct import *import, struct statement *line, const ch
         return true;
     if (reason == GROUP_OF_OWNER || (interface && reason == IN_GROUP) ||
         (file && !strcmp(weight, "1"))) {
-        import_left(import, line->place,
-                    "%s %s: %s, so that keepalived ignores the weight: a fault is one of the "
-                    "instance",
+        import_same(import, line->place,
+                    "%s %s: %s, so keepalived ignores the weight; a failure puts the instance into "
+                    "its fault state",
                     kind, line->words[0], why);
         statement_set(line, 1, "weight");
         statement_set(line, 2, "0");
         return true;
     }
-    import_left(import, line->place, "%s %s: %s, so that keepalived ignores what has a weight",
-                kind, line->words[0], why);
+    import_same(import, line->place, "%s %s: %s, so keepalived ignores entries with a weight", kind,
+                line->words[0], why);
     return false;
 }
 
@@ -171,8 +172,8 @@ void correct_groups(struct import *import, struct statement **all)
             continue;
         }
         if (!told)
-            import_left(import, now->place,
-                        "vrrp_sync_group: it has no instance, so that keepalived ignores it");
+            import_same(import, now->place,
+                        "vrrp_sync_group: it has no instance, so keepalived ignores it");
         statement_drop(at);
     }
     for (struct statement *one = *all; one; one = one->next) {

@@ -36,7 +36,7 @@ static void drop(const struct instance *instance, const char *keyword, const cha
     const struct statement *found = get(instance, keyword);
     if (!found)
         return;
-    import_left(instance->import, found->place, "%s: %s; keepalived ignores it", keyword, why);
+    import_same(instance->import, found->place, "%s: %s; keepalived ignores it", keyword, why);
     statement_drop_all(&instance->statement->child, keyword);
 }
 
@@ -46,7 +46,7 @@ static void take(const struct instance *instance, const char *keyword, const cha
 {
     const struct statement *found = get(instance, keyword);
     struct place place = found ? found->place : instance->statement->place;
-    import_left(instance->import, place, "%s: %s; keepalived takes %s", keyword, why, value);
+    import_same(instance->import, place, "%s: %s; keepalived takes %s", keyword, why, value);
     statement_drop_all(&instance->statement->child, keyword);
     statement_add(&instance->statement->child, place, keyword, value);
 }
@@ -68,7 +68,7 @@ static bool fits(struct family *family, const struct statement *line, const char
         *family = (struct family){family->instance, true, ipv6};
         return true;
     }
-    import_left(family->instance->import, line->place, "%s: %s; keepalived ignores it", text,
+    import_same(family->instance->import, line->place, "%s: %s; keepalived ignores it", text,
                 valid ? "it is not of the instance's address family" : "it is no IP address");
     return false;
 }
@@ -249,8 +249,8 @@ static bool correct_authentication(const struct instance *instance)
             "the end; the instance is left out, since its peers would refuse it without a "
             "password. Give all nodes another one");
     else if (length > 8)
-        import_left(instance->import, pass->place,
-                    "auth_pass: keepalived takes its first eight octets");
+        import_same(instance->import, pass->place,
+                    "auth_pass: keepalived uses only the first 8 bytes");
     if (taken && !strcmp(type, "AH") && is(instance, "state", "MASTER") &&
         !is(instance, "priority", OWNER))
         take(instance, "state", "BACKUP", "with auth_type AH no instance begins as MASTER");
@@ -285,7 +285,7 @@ static void correct_transport(const struct instance *instance)
     }
     drop(instance, "promote_secondaries", "it always holds with use_vmac");
     if (unicast && (peers || !instance->strict) && !get(instance, "vmac_xmit_base")) {
-        import_left(instance->import, get(instance, "use_vmac")->place,
+        import_same(instance->import, get(instance, "use_vmac")->place,
                     "use_vmac: unicast needs vmac_xmit_base, too; keepalived sets it");
         statement_add(&instance->statement->child, instance->statement->place, "vmac_xmit_base",
                       NULL);
@@ -317,7 +317,7 @@ static void correct_mac(const struct instance *instance)
     for (size_t i = 1; line && i < line->count; i++) {
         const char *word = line->words[i];
         if (strchr(word, ':') && instance->strict) {
-            import_left(instance->import, line->place,
+            import_same(instance->import, line->place,
                         "use_vmac: strict mode has the standard MAC address; keepalived ignores %s",
                         word);
             statement_remove_at(line, i, 1);
@@ -392,9 +392,8 @@ static void correct_tracked_interfaces(const struct instance *instance)
     for (struct statement *one = instance->statement->child; one; one = one->next)
         for (struct statement **at = &one->child; !strcmp(one->words[0], "track_interface") && *at;)
             if (own && !strcmp((*at)->words[0], own)) {
-                import_left(instance->import, (*at)->place,
-                            "track_interface %s: it is the instance's own, which is always tracked",
-                            own);
+                import_same(instance->import, (*at)->place,
+                            "track_interface %s: an instance always tracks its own interface", own);
                 statement_drop(at);
             } else {
                 at = &(*at)->next;
@@ -436,7 +435,7 @@ static void set_version(struct instance *instance, const struct statement *all)
     instance->version_2 = !instance->ipv6 && (!version || !strcmp(version, "2"));
     if (instance->ipv6 && own && !strcmp(own, "2"))
         import_left(instance->import, get(instance, "version")->place,
-                    "version 2: IPv6 has version 3 in Noria; set it on the other nodes, too");
+                    "version 2: Noria uses version 3 for IPv6; set that on the other nodes, too");
     instance->strict =
         statement_on(get(instance, "strict_mode"), keepalived_global(all, "vrrp_strict") != NULL);
 }

@@ -69,7 +69,7 @@ void correct_members(struct import *import, struct statement *group)
             at = &(*at)->next;
             continue;
         }
-        import_left(import, (*at)->place, "%s%s%s: %s; keepalived ignores it", (*at)->words[0],
+        import_same(import, (*at)->place, "%s%s%s: %s; keepalived ignores it", (*at)->words[0],
                     (*at)->count > 1 ? " " : "", (*at)->count > 1 ? (*at)->words[1] : "", fault);
         statement_drop(at);
     }

@@ -54,7 +54,7 @@ static void correct_length(struct import *import, struct statement *line, bool i
     unsigned long length = strtoul(slash + 1, &end, 10);
     if (end > slash + 1 && !*end && length <= (ipv6 ? 128 : 32))
         return;
-    import_left(import, line->place, "%s: keepalived takes /%d, since there is no such length",
+    import_same(import, line->place, "%s: keepalived takes /%d, since there is no such length",
                 line->words[0], ipv6 ? 128 : 32);
     *slash = '\0';
 }
@@ -69,12 +69,12 @@ static void correct_options(struct import *import, struct statement *line)
     const unsigned long whole = strchr(line->words[0], ':') ? 128 : 32;
     const unsigned long length = slash ? strtoul(slash + 1, NULL, 10) : whole;
     if (peer && slash && length != whole) {
-        import_left(import, line->place, "%s: keepalived takes /%lu, as it has a peer",
+        import_same(import, line->place, "%s: keepalived takes /%lu, as it has a peer",
                     line->words[0], whole);
         *slash = '\0';
     }
     if (broadcast && (peer || (strchr("+-", *broadcast) && length > 30))) {
-        import_left(import, line->place, "%s: it has no broadcast address; keepalived ignores %s",
+        import_same(import, line->place, "%s: it has no broadcast address; keepalived ignores %s",
                     line->words[0], keyword);
         statement_remove(line, keyword, 1);
     }
@@ -87,18 +87,18 @@ static bool correct_address(struct import *import, struct statement *line)
     bool ipv6 = service_text_is_ipv6(address), taken = ipv6 || service_text_is_ipv4(address);
     free(address);
     if (!taken) {
-        import_left(import, line->place, "%s: it is no IP address; keepalived ignores it",
+        import_same(import, line->place, "%s: it is no IP address; keepalived ignores it",
                     line->words[0]);
         return false;
     }
     if (ipv6 && (statement_value(line, "brd") || statement_value(line, "broadcast"))) {
-        import_left(import, line->place,
+        import_same(import, line->place,
                     "%s: IPv6 has no broadcast; keepalived ignores the address", line->words[0]);
         return false;
     }
     const char *peer = statement_value(line, "peer");
     if (peer && !(ipv6 ? service_text_is_ipv6(peer) : service_text_is_ipv4(peer))) {
-        import_left(import, line->place,
+        import_same(import, line->place,
                     "%s: the peer %s is no address of its family; keepalived ignores the peer",
                     line->words[0], peer);
         statement_remove(line, "peer", 1);
@@ -108,7 +108,7 @@ static bool correct_address(struct import *import, struct statement *line)
         const struct option_word *word = find_word(line->words[i]);
         size_t count = word && word->value ? 2 : 1;
         if (word && i + count > line->count) {
-            import_left(import, line->place,
+            import_same(import, line->place,
                         "%s: %s lacks its value; keepalived ignores the address", line->words[0],
                         word->name);
             return false;
@@ -117,8 +117,8 @@ static bool correct_address(struct import *import, struct statement *line)
             i += count;
             continue;
         }
-        import_left(import, line->place, "%s: %s; keepalived ignores %s", line->words[0],
-                    word ? "only IPv4 has it" : "it is not known of an address", line->words[i]);
+        import_same(import, line->place, "%s: %s; keepalived ignores %s", line->words[0],
+                    word ? "only IPv4 has it" : "an address has no such option", line->words[i]);
         statement_remove_at(line, i, count);
     }
     correct_options(import, line);
@@ -167,14 +167,14 @@ static void correct_routing(struct import *import, struct statement *block)
     for (struct statement **at = &block->child; *at;) {
         struct statement *line = *at;
         if (mixes_families(line)) {
-            import_left(import, line->place,
+            import_same(import, line->place,
                         "%s: the line mixes IPv4 and IPv6; keepalived ignores it", block->words[0]);
             statement_drop(at);
             continue;
         }
         if (statement_index(line, "no_track") == line->count &&
             statement_remove(line, "protocol", 1))
-            import_left(import, line->place, "%s: keepalived ignores protocol without no_track",
+            import_same(import, line->place, "%s: keepalived ignores protocol without no_track",
                         block->words[0]);
         if (strstr(block->words[0], "routes"))
             correct_insertion(import, line, block->words[0]);
@@ -230,9 +230,8 @@ static void correct_ports(struct import *import, struct statement *line, const c
     const char *ports = statement_value(line, keyword);
     if (!ports || strchr(ports, '-'))
         return;
-    import_left(import, line->place,
-                "%s %s: keepalived ignores what is no range, such as 80-80, so the rule holds for "
-                "all ports",
+    import_same(import, line->place,
+                "%s %s: keepalived needs a range, such as 80-80, so the rule applies to all ports",
                 keyword, ports);
     statement_remove(line, keyword, 1);
 }
@@ -243,13 +242,13 @@ static void correct_rules(struct import *import, struct statement *block, unsign
         struct statement *line = *at;
         const char *wrong = wrong_network(line);
         if (wrong) {
-            import_left(import, line->place, "%s: %s is no network; keepalived ignores the rule",
+            import_same(import, line->place, "%s: %s is no network; keepalived ignores the rule",
                         block->words[0], wrong);
             statement_drop(at);
             continue;
         }
         if (statement_value(line, "pref")) {
-            import_left(import, line->place,
+            import_same(import, line->place,
                         "%s: keepalived ignores a rule with pref; write preference",
                         block->words[0]);
             statement_drop(at);
@@ -260,7 +259,7 @@ static void correct_rules(struct import *import, struct statement *block, unsign
         if (!has_preference(line)) {
             char preference[16];
             snprintf(preference, sizeof(preference), "%u", next[is_ipv6(line)]--);
-            import_left(import, line->place, "%s: the rule has no preference; keepalived takes %s",
+            import_same(import, line->place, "%s: the rule has no preference; keepalived takes %s",
                         block->words[0], preference);
             statement_set(line, line->count, "preference");
             statement_set(line, line->count, preference);

@@ -74,7 +74,7 @@ static void correct_methods(struct import *import, struct statement *block, cons
         const char *method = kind ? statement_argument(now) : NULL;
         const char *fault = method ? fault_of_tunnel(now) : NULL;
         if (kind && (!method || !is_method(method))) {
-            import_left(
+            import_same(
                 import, now->place,
                 "%s %s: it must be NAT, DR or TUN, in capitals; keepalived takes %s instead",
                 now->words[0], method ? method : "", otherwise);
@@ -88,7 +88,7 @@ static void correct_methods(struct import *import, struct statement *block, cons
             fault = NULL;
         }
         if (fault) {
-            import_left(import, now->place, "%s: %s; keepalived takes %s alone", now->words[0],
+            import_same(import, now->place, "%s: %s; keepalived takes %s alone", now->words[0],
                         fault, method);
             statement_cut(now, 2);
         }
@@ -111,7 +111,7 @@ static bool correct_target(struct import *import, struct statement *statement)
     char *port = import_text("%.*s", (int)strspn(text, "0123456789"), text);
     bool taken = *port && service_of_address(&service, "tcp", address, port);
     if (!taken) {
-        import_left(import, statement->place,
+        import_same(import, statement->place,
                     "%s %s%s%s: it must be an IP address and the number of a port; keepalived "
                     "ignores it",
                     statement->words[0], given ? given : "", statement->count > 2 ? " " : "",
@@ -162,7 +162,7 @@ static void correct_targets(struct server *server)
         const char *own = real ? method_of(now, method) : method;
         bool taken = correct_target(server->import, now);
         if (taken && !is_of_family(now, own, family)) {
-            import_left(server->import, now->place,
+            import_same(server->import, now->place,
                         "%s %s: it is not of the virtual server's address family; keepalived "
                         "ignores it",
                         now->words[0], now->words[1]);
@@ -187,7 +187,7 @@ static void correct_sorry(const struct server *server)
             at = &(*at)->next;
             continue;
         }
-        import_left(server->import, (*at)->place,
+        import_same(server->import, (*at)->place,
                     "%s: keepalived ignores it, as only the last sorry_server counts, with the "
                     "options below it",
                     keyword);
@@ -256,10 +256,10 @@ static void correct_port(const struct server *server, struct statement *target, 
         (!strcmp(method, "NAT") && (!none || !real)))
         return;
     if (!none)
-        import_left(server->import, target->place,
-                    "%s %s %s: only NAT can change the port; %s is taken, as of the virtual "
-                    "server",
-                    target->words[0], target->words[1], target->words[2], port);
+        import_same(
+            server->import, target->place,
+            "%s %s %s: only NAT can change the port; keepalived uses the virtual server's port, %s",
+            target->words[0], target->words[1], target->words[2], port);
     if (!none && real)
         keep_port_of_checks(target, target->words[2]);
     statement_set(target, 2, port);
@@ -314,8 +314,8 @@ static void add_defaults(const struct server *server)
     if (needs_method(server->statement))
         add_default(server, "lb_kind", "lvs_method", "NAT", &told);
     if (*told)
-        import_left(server->import, server->statement->place,
-                    "virtual_server: what is not set is taken as keepalived does: %s", told);
+        import_same(server->import, server->statement->place,
+                    "virtual_server: keepalived's defaults apply: %s", told);
     free(told);
 }
 
@@ -324,7 +324,7 @@ static void drop(const struct server *server, const char *keyword, const char *w
     const struct statement *found = statement_find(server->statement->child, keyword, NULL);
     if (!found)
         return;
-    import_left(server->import, found->place, "%s: %s; keepalived ignores it", keyword, why);
+    import_same(server->import, found->place, "%s: %s; keepalived ignores it", keyword, why);
     statement_drop_all(&server->statement->child, keyword);
 }
 
@@ -344,7 +344,7 @@ static void correct_flags(const struct server *server)
             at = &(*at)->next;
             continue;
         }
-        import_left(server->import, (*at)->place,
+        import_same(server->import, (*at)->place,
                     "%s: it must stand below 'lb_algo %.2s'; keepalived ignores it", keyword,
                     keyword);
         statement_drop(at);
@@ -367,8 +367,8 @@ static void correct_persistence(const struct server *server)
     if (statement_find(statement->child, "persistence_timeout", NULL))
         return;
     if (has_port_0(server))
-        import_left(server->import, statement->place,
-                    "virtual_server: all ports need persistence; keepalived takes 360 seconds");
+        import_same(server->import, statement->place,
+                    "virtual_server: port 0 needs persistence; keepalived takes 360 seconds");
     else if (!statement_find(statement->child, "persistence_granularity", NULL)) {
         drop(server, "persistence_engine", "it has no effect without persistence_timeout");
         return;
@@ -393,7 +393,7 @@ static void reduce(const struct server *server, const char *keyword, unsigned lo
         return;
     snprintf(text, sizeof(text), "%lu", most);
     struct place place = found->place;
-    import_left(server->import, place, "%s %s: %s; keepalived takes %s", keyword, found->words[1],
+    import_same(server->import, place, "%s %s: %s; keepalived takes %s", keyword, found->words[1],
                 why, text);
     statement_drop_all(&statement->child, keyword);
     statement_add(&statement->child, place, keyword, text);
@@ -504,7 +504,7 @@ static bool correct_server(struct server *server)
     server->mark = what && !strcmp(what, "fwmark");
     server->group = group ? group_of(server->all, second) : NULL;
     if (group && !server->group) {
-        import_left(server->import, statement->place,
+        import_same(server->import, statement->place,
                     "virtual_server group %s: there is no such virtual_server_group; keepalived "
                     "ignores it",
                     second);
@@ -523,8 +523,8 @@ static bool correct_server(struct server *server)
     correct_methods(server->import, statement, "NAT");
     correct_targets(server);
     if (!statement_find(statement->child, "real_server", NULL)) {
-        import_left(server->import, statement->place,
-                    "virtual_server: it has no real server, so that keepalived ignores it");
+        import_same(server->import, statement->place,
+                    "virtual_server: it has no real server, so keepalived ignores it");
         return false;
     }
     statement_drop_repeated(server->import, &statement->child, "real_server");

@@ -114,8 +114,8 @@ static bool take_definition(struct tracking *tracking, const struct definition *
         import_left(tracking->import, statement->place, "%s: it lacks its name",
                     definition->keyword);
     else if (!needed)
-        import_left(tracking->import, statement->place,
-                    "%s %s: it lacks %s, so that keepalived ignores it and who tracks it",
+        import_same(tracking->import, statement->place,
+                    "%s %s: it lacks %s, so keepalived ignores it and the lines that track it",
                     definition->keyword, name, definition->needs);
     bool usable = name && statement_argument(needed);
     if (usable && !strcmp(definition->keyword, "vrrp_script"))
@@ -140,12 +140,12 @@ static void correct_weight(struct import *import, struct statement *line, const 
     long weight = strtol(line->words[2], &end, 10);
     bool wide = !strcmp(kind, "track_file") || !strcmp(kind, "track_process");
     if (end == line->words[2] || *end || weight < -254 || weight > 254) {
-        import_left(import, line->place,
+        import_same(import, line->place,
                     "%s: the weight %s must be a number from -253 to 253; keepalived ignores it",
                     line->words[0], line->words[2]);
         statement_cut(line, 1);
     } else if (!wide && labs(weight) == 254) {
-        import_left(import, line->place, "%s: keepalived takes the weight %s as %s253",
+        import_same(import, line->place, "%s: keepalived takes the weight %s as %s253",
                     line->words[0], line->words[2], weight < 0 ? "-" : "");
         statement_set(line, 2, weight < 0 ? "-253" : "253");
     }
@@ -172,9 +172,9 @@ static bool correct_line(struct tracking *tracking, struct statement *line, cons
     const struct defined *defined = find(tracking, kind, name);
     bool interface = !strcmp(kind, "track_interface");
     if (!interface && !defined)
-        import_left(import, line->place,
-                    "%s %s: nothing of that name is defined above, so that keepalived ignores it",
-                    kind, name);
+        import_same(import, line->place,
+                    "%s %s: nothing of that name is defined above, so keepalived ignores it", kind,
+                    name);
     if (!interface && (!defined || !defined->usable))
         return false;
     if (line->count == 1) {
@@ -182,7 +182,7 @@ static bool correct_line(struct tracking *tracking, struct statement *line, cons
         return true;
     }
     if (strcmp(line->words[1], "weight") != 0 || line->count == 2) {
-        import_left(import, line->place,
+        import_same(import, line->place,
                     "%s %s: 'weight NUMBER' must follow; keepalived ignores it", kind, name);
         return false;
     }
@@ -198,7 +198,7 @@ static void correct_lines(struct tracking *tracking, struct statement *block)
         while (earlier != *at && strcmp(earlier->words[0], (*at)->words[0]) != 0)
             earlier = earlier->next;
         if (earlier != *at)
-            import_left(tracking->import, (*at)->place, "%s %s: it is tracked already",
+            import_same(tracking->import, (*at)->place, "%s %s: it is tracked already",
                         block->words[0], (*at)->words[0]);
         if (earlier != *at || !correct_line(tracking, *at, block->words[0]))
             statement_drop(at);
@@ -231,11 +231,11 @@ static bool correct_check(struct tracking *tracking, const struct statement *che
     const struct defined *defined =
         name ? find(tracking, file ? "track_file" : "track_bfd", name) : NULL;
     if (!name)
-        import_left(tracking->import, check->place, "%s: it lacks %s; keepalived ignores it",
+        import_same(tracking->import, check->place, "%s: it lacks %s; keepalived ignores it",
                     check->words[0], keyword);
     else if (!defined)
-        import_left(tracking->import, check->place,
-                    "%s: no %s %s is defined above, so that keepalived ignores it", check->words[0],
+        import_same(tracking->import, check->place,
+                    "%s: no %s %s is defined above, so keepalived ignores it", check->words[0],
                     file ? "track_file" : "bfd_instance", name);
     return defined && defined->usable;
 }

@@ -56,7 +56,7 @@ void statement_drop_repeated(struct import *import, struct statement **first, co
             hash = hash_text(hash, (*at)->words[i]);
         if (hash_table_find(&table, hash, is_same_line, *at)) {
             if (keyword)
-                import_left(import, (*at)->place,
+                import_same(import, (*at)->place,
                             "%s %s: it is defined above already; keepalived keeps the first one",
                             keyword, (*at)->words[1]);
             statement_drop(at);

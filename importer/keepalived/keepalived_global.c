@@ -103,7 +103,8 @@ void keepalived_fifo(const struct reading *reading, const struct statement *fifo
     if (strcmp(owner.user, "root") != 0)
         import_leaf(import, fifo->place, node, "user", owner.user);
     if (fifo->count > 3 && !script)
-        import_left(import, fifo->place, "%s: it is of the group of its user", fifo->words[0]);
+        import_left(import, fifo->place, "%s: the FIFO gets its user's primary group",
+                    fifo->words[0]);
     char *command = script ? account_command(import, reading->all, script, owner) : NULL;
     if (command)
         import_leaf(import, script->place, node, "script", command);
@@ -124,14 +125,15 @@ static void take_fifo(const struct reading *reading, const struct statement *sta
         "notify-fifo");
 }
 
-#define PROCESS "of keepalived's processes; Nice= and the like of noriad.service are Noria's"
+#define PROCESS                                                                                    \
+    "it tunes keepalived's processes; for Noria, set Nice= or the like in noriad.service"
 #define SNMP "configure Noria's own SNMP agent (docs/snmp.md)"
 #define DBUS "subscribe to Noria's notifications; it has no D-Bus"
 #define MARKS "Noria chooses its marks and their place in the packet filter itself"
-#define FILES "of the reading of keepalived's files; noriad --check tries one before it holds"
-#define RELOAD "a commit is tried as a whole before it holds; who wants a time commits then"
+#define FILES "it controls how keepalived reads its files; test Noria's with 'noriad --check'"
+#define RELOAD "Noria has no reload; it checks each commit, and applies it at once"
 #define BUFFERS "Noria's own sockets need no such setting"
-#define PACKETS "of Noria's VRRP nftables filters packets (/vrrp/packet-filter)"
+#define PACKETS "Noria's VRRP filters packets with nftables; see /vrrp/packet-filter"
 
 static const struct keyword global[] = {
     {"lvs_timeouts", .take = take_timeouts},
@@ -146,7 +148,7 @@ static const struct keyword global[] = {
     {"smtp_alert_vrrp", .why = ""},
     {"no_email_faults", .why = ""},
     {"no_checker_emails", .why = ""}, /* of single checks nothing is sent */
-    {"email_faults", .why = "let the recipient have the alarms, too (docs/health.md)"},
+    {"email_faults", .why = "subscribe the recipient to alarms (docs/health.md)"},
     {"checker_log_all_failures", .why = ""},
     {"lvs_notify_fifo", .take = take_fifo},
     {"lvs_notify_fifo_script", .why = ""},
@@ -177,8 +179,9 @@ static const struct keyword global[] = {
     {"enable_traps", .why = SNMP},
     {"enable_dbus", .why = DBUS},
     {"dbus_service_name", .why = DBUS},
-    {"lvs_flush", .why = "Noria takes over the table as it is; with exclusive it is Noria's alone "
-                         "(docs/directors.md)"},
+    {"lvs_flush", .why =
+                      "Noria takes over the table as it is; set exclusive to remove other services "
+                      "(docs/directors.md)"},
     {"lvs_flush_on_stop",
      .why = "Noria leaves the table as it is when it ends; ipvsadm -C clears it"},
     {"nftables_ipvs", .why = ""},
@@ -187,12 +190,12 @@ static const struct keyword global[] = {
     {"nftables_counters", .why = PACKETS},
     {"vrrp_iptables", .why = PACKETS},
     {"vrrp_ipsets", .why = PACKETS},
-    {"lvs_netlink_cmd_rcv_bufs", .why = BUFFERS},
-    {"lvs_netlink_cmd_rcv_bufs_force", .why = BUFFERS},
-    {"lvs_netlink_monitor_rcv_bufs", .why = BUFFERS},
-    {"lvs_netlink_monitor_rcv_bufs_force", .why = BUFFERS},
-    {"process_monitor_rcv_bufs", .why = BUFFERS},
-    {"process_monitor_rcv_bufs_force", .why = BUFFERS},
+    {"lvs_netlink_cmd_rcv_bufs", .same = BUFFERS},
+    {"lvs_netlink_cmd_rcv_bufs_force", .same = BUFFERS},
+    {"lvs_netlink_monitor_rcv_bufs", .same = BUFFERS},
+    {"lvs_netlink_monitor_rcv_bufs_force", .same = BUFFERS},
+    {"process_monitor_rcv_bufs", .same = BUFFERS},
+    {"process_monitor_rcv_bufs_force", .same = BUFFERS},
     {"tmp_config_directory", .why = FILES},
     {"include_check", .why = FILES},
     {"random_seed", .why = FILES},
@@ -201,7 +204,7 @@ static const struct keyword global[] = {
     {"reload_time_file", .why = RELOAD},
     {"reload_repeat", .why = RELOAD},
     {"reload_file", .why = RELOAD},
-    {"data_use_instance", .why = "all state is in the answer to get"},
+    {"data_use_instance", .why = "Noria writes no data files; use 'noria show'"},
     {NULL},
 };
 
@@ -225,8 +228,8 @@ void keepalived_left(struct import *import, const struct statement *statement)
         {"net_namespace", "make the namespace a director's (docs/directors.md)"},
         {"net_namespace_ipvs", "make the namespace a director's (docs/directors.md)"},
         {"instance", "there is one Noria on a node"},
-        {"use_pid_dir", "of keepalived's own processes"},
-        {"child_wait_time", "of keepalived's own processes"},
+        {"use_pid_dir", "it applies only to keepalived's own processes"},
+        {"child_wait_time", "it applies only to keepalived's own processes"},
         {"namespace_with_ipsets", "Noria uses no ipsets"},
         {"linkbeat_use_polling", "name the interfaces by linkbeat_interfaces: /vrrp/link-poll"},
     };

@@ -207,7 +207,7 @@ static const struct rule instance[] = {
     {"unicast_src_ip", RULE_ADDRESS},
     {"mcast_dst_ip", RULE_ADDRESS},
     {"track_src_ip", RULE_FLAG},
-    {"virtual_router_id", RULE_NUMBER, 1, 255, .strict = true,
+    {"virtual_router_id", RULE_NUMBER, 1, 255, .strict = true, .fatal = true,
      .consequence = "keepalived does not start, and the instance is left out"},
     {"unicast_ttl", RULE_NUMBER, 0, 255, .strict = true},
     {"version", RULE_NUMBER, 2, 3, .first = true},
@@ -249,7 +249,7 @@ static const struct rule instance[] = {
     {NULL}};
 
 static const struct rule script[] = {
-    {"script", RULE_COMMAND, .consequence = "who tracks it does without"},
+    {"script", RULE_COMMAND, .consequence = "no instance tracks it"},
     {"interval", RULE_NUMBER, 0, 4294, .at_least_one = true},
     {"timeout", RULE_NUMBER, 0, 4294, .at_least_one = true},
     {"weight", RULE_NUMBER, -253, 253, .clamped = true},

@@ -42,6 +42,7 @@ struct rule {
      * which tells later code that the error has been reported.
      */
     const char *consequence;
+    bool fatal;               /**< keepalived does not start with a wrong value. */
     const struct rule *block; /**< The rules for the keyword's block, ending with a NULL keyword. */
     bool bare;                /**< The keyword may appear without a value. */
     bool strict;              /**< A number with trailing characters is invalid. */

@@ -150,8 +150,8 @@ void keepalived_mail(struct import *import, const struct statement *all)
     const bool reals = has(all, all, "real_server", true), vrrp = tells_of_vrrp(all);
     const bool quorums = has(all, all, "virtual_server", true);
     if (!keepalived_mails(all) || !(reals || quorums || vrrp)) {
-        import_left(import, email->place, "notification_email: %s",
-                    keepalived_mails(all) ? "nothing is to be told to it"
+        import_same(import, email->place, "notification_email: %s",
+                    keepalived_mails(all) ? "no smtp_alert uses these addresses"
                                           : "keepalived sends no e-mail without smtp_server");
         return;
     }

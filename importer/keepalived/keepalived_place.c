@@ -326,7 +326,7 @@ static void take_route(struct import *import, const struct statement *line, stru
     struct lyd_node *node =
         add_entry(import, line->place, parent, list, destination, "further-route");
     if (node && !take_route_words(import, line, at, node)) {
-        import_left(import, line->place, "%s %s: left out whole", block, destination);
+        import_left(import, line->place, "%s %s: the whole entry is left out", block, destination);
         lyd_free_tree(node);
     }
     free(destination);
@@ -374,7 +374,7 @@ static void take_rule(struct import *import, const struct statement *line, struc
         if (is_preference(line->words[i]))
             preference = line->words[i + 1];
     if (!preference) {
-        import_left(import, line->place, "%s: a rule needs its preference, to be told from others",
+        import_left(import, line->place, "%s: a rule needs a preference, which identifies it",
                     block);
         return;
     }
@@ -392,7 +392,7 @@ static void take_rule(struct import *import, const struct statement *line, struc
             understood = take_word(import, line, &i, node, rule_words);
     }
     if (node && !understood) {
-        import_left(import, line->place, "%s %s: left out whole", block, preference);
+        import_left(import, line->place, "%s %s: the whole entry is left out", block, preference);
         lyd_free_tree(node);
     }
 }

@@ -151,8 +151,8 @@ static char *value_of(struct reader *reader, struct place place, const struct re
     const char *id = find_id(reader, &node);
     if (!reader->import->config_id)
         import_left(reader->import, place,
-                    "_INSTANCE: %s is used, which is this node's name; another one is chosen by "
-                    "--config-id",
+                    "_INSTANCE: the import uses this node's name, %s; if keepalived runs with "
+                    "another ID, pass it by --config-id",
                     id);
     return import_text("%s", id);
 }
@@ -163,7 +163,7 @@ static bool may_expand(struct reader *reader, struct place place, bool fits)
     if (fits && ++reader->expansions <= EXPANSIONS)
         return true;
     if (!reader->full)
-        import_left(reader->import, place, "definitions come to too much");
+        import_left(reader->import, place, "the definitions expand to too much text");
     reader->full = true;
     return false;
 }
@@ -205,8 +205,8 @@ static bool condition_holds(struct reader *reader, struct place place, const cha
     const char *wanted = find_id(reader, &node);
     if (!reader->import->config_id && !reader->chosen)
         import_left(reader->import, place,
-                    "conditional lines: those for %s hold, which is this node's name; another "
-                    "one is chosen by --config-id",
+                    "conditional lines: the import uses those for this node's name, %s; if "
+                    "keepalived runs with another ID, pass it by --config-id",
                     wanted);
     reader->chosen = true;
     bool not_it = (*line)[1] == '^';
@@ -262,12 +262,12 @@ static bool is_configuration(struct reader *reader, struct place place, const ch
 {
     struct stat state;
     if (stat(file, &state) || !S_ISREG(state.st_mode))
-        import_left(reader->import, place, "include %s: it is no file", file);
+        import_same(reader->import, place, "include %s: it is no file", file);
     else if (state.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH))
-        import_left(reader->import, place,
-                    "include %s: keepalived passes over it, since it is executable; chmod -x it if "
-                    "it is to hold",
-                    file);
+        import_same(
+            reader->import, place,
+            "include %s: keepalived ignores an executable file; to include it, run chmod -x on it",
+            file);
     else
         return true;
     return false;
@@ -280,13 +280,16 @@ static void include(struct reader *reader, struct place place, const char *patte
     char *path = pattern[0] == '/' || !slash
                      ? import_text("%s", pattern)
                      : import_text("%.*s/%s", (int)(slash - place.file), place.file, pattern);
-    if (reader->import->alone || level >= DEPTH / 2 || glob(path, GLOB_BRACE, NULL, &found) ||
-        !found.gl_pathc)
-        import_left(reader->import, place, "include %s: %s", pattern,
-                    level >= DEPTH / 2 ? "too many files in files"
-                    : *pattern == '"'  ? "keepalived takes the quotes as a part of the name, and "
-                                         "finds no such file"
-                                       : "there is no such file");
+    if (level >= DEPTH / 2)
+        import_left(reader->import, place, "include %s: the includes are nested too deeply",
+                    pattern);
+    else if (*pattern == '"')
+        import_same(
+            reader->import, place,
+            "include %s: keepalived takes the quotes as a part of the name, and finds no such file",
+            pattern);
+    else if (reader->import->alone || glob(path, GLOB_BRACE, NULL, &found) || !found.gl_pathc)
+        import_left(reader->import, place, "include %s: there is no such file", pattern);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *file = found.gl_pathv[i];
         char *text =
@@ -365,9 +368,9 @@ static char *next_line(struct reader *reader, const char **text, struct place *p
         place->line++;
         more = words_decomment(line, false);
         if (more && !joined && !is_definition(line)) {
-            import_left(reader->import, *place,
-                        "a '\\' at the end of a line is a part of its last word for keepalived, "
-                        "unless the line defines something");
+            import_same(reader->import, *place,
+                        "a '\\' at the end of a line continues only a definition; here, keepalived "
+                        "reads it as a part of the last word");
             reader->builder.continued = (struct place){place->file, place->line + 1};
             joined = import_text("%s\\", line);
             free(line);

@@ -33,7 +33,7 @@ static void take_method(struct import *import, const struct statement *statement
                         word[0] == 't' ? "tunnel/type" : "tunnel/port", next);
             at++;
         } else {
-            import_left(import, statement->place, "%s: not known of a tunnel", word);
+            import_left(import, statement->place, "%s: a tunnel has no such option", word);
         }
     }
 }
@@ -166,7 +166,7 @@ static const struct keyword server_keywords[] = {
     {"mh-port", .take = take_flag},
     {"mh-fallback", .take = take_flag},
     {"ops", "one-packet", "true"},
-    {"hashed", .why = "it is the kernel's own mark, and sets nothing"},
+    {"hashed", .same = "only the kernel sets this flag"},
     {"persistence_timeout", .take = take_persistence},
     {"persistence_granularity", .take = take_granularity},
     {"persistence_engine", "persistence/engine"},

@@ -56,6 +56,8 @@ static void take_keyword(const struct reading *reading, const struct statement *
     const char *argument = statement_argument(statement);
     if (keyword->take) {
         keyword->take(reading, statement);
+    } else if (keyword->same) {
+        import_same(import, statement->place, "%s: %s", keyword->name, keyword->same);
     } else if (keyword->why) {
         if (*keyword->why)
             import_left(import, statement->place, "%s: %s", keyword->name, keyword->why);
@@ -68,9 +70,10 @@ static void take_keyword(const struct reading *reading, const struct statement *
         import_left(import, statement->place, "%s: it lacks its value", keyword->name);
     } else {
         import_leaf(import, statement->place, reading->node, keyword->leaf, argument);
+        const bool single = statement->rule && statement->rule->kind != RULE_ANY;
         if (statement->count > 2)
-            import_left(import, statement->place, "%s: only its first value was taken",
-                        keyword->name);
+            (single ? import_same : import_left)(import, statement->place,
+                                                 "%s: only its first value is used", keyword->name);
     }
 }
 

@@ -86,7 +86,8 @@ static void take_peers(const struct reading *reading, const struct statement *st
             if (leaf && i + 1 < one->count)
                 import_leaf(reading->import, one->place, peer, leaf, one->words[i + 1]);
             else
-                import_left(reading->import, one->place, "%s: not known of a peer", one->words[i]);
+                import_left(reading->import, one->place, "%s: a peer has no such option",
+                            one->words[i]);
         }
     }
 }
@@ -165,7 +166,7 @@ static void take_sync_daemon(const struct reading *reading, const struct stateme
     const char *name = lyd_get_value(import_find(reading->node, "name"));
     const struct lyd_node *main = service_main_director(reading->import, statement->place);
     if (import_find(import_find(main, "sync-daemon"), "master"))
-        import_left(reading->import, statement->place,
+        import_same(reading->import, statement->place,
                     "lvs_sync_daemon_interface: keepalived ignores it, as an earlier line has set "
                     "the sync daemon");
     else

@@ -8,7 +8,7 @@
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
 
-#define NO_VRRP "there is no VRRP that it would be about"
+#define NO_VRRP "it has no effect in a file without VRRP"
 
 static bool add(const struct reading *reading, const struct statement *statement, const char *leaf,
                 const char *value)
@@ -167,7 +167,7 @@ static void take_setting(const struct reading *reading, const struct statement *
         keywords_take(&single, settings);
     else if (setting && !(setting->why && !*setting->why) &&
              !is_of_others(reading->all, setting->name))
-        import_left(reading->import, statement->place, "%s: " NO_VRRP, setting->name);
+        import_same(reading->import, statement->place, "%s: " NO_VRRP, setting->name);
 }
 
 /* Blocks. */
@@ -314,17 +314,12 @@ static struct account choose_runner(const struct statement *all)
 /* Noria's default is root. */
 static void take_runner(const struct reading *reading)
 {
-    const struct statement *security = keepalived_global(reading->all, "enable_script_security");
     const struct statement *named = keepalived_global(reading->all, "script_user");
     const struct statement *line = named ? named : reading->all;
     const struct account runner = choose_runner(reading->all);
     if (runner.user && (named || !account_same(runner, (struct account){"root", NULL})) &&
         add(reading, line, "script-user", runner.user) && runner.group)
         add(reading, line, "script-group", runner.group);
-    if (security && !named && !keepalived_default_user() && has_script_without_user(reading->all))
-        import_left(reading->import, security->place,
-                    "enable_script_security: keepalived ignores VRRP's scripts, as there is no "
-                    "user keepalived_script; Noria runs them as root unless you set script-user");
 }
 
 bool keepalived_vrrp_is_needed(const struct statement *all)
@@ -352,6 +347,6 @@ void keepalived_vrrp_globals(struct import *import, const struct statement *all,
         if (is_block(one->words[0]) && wanted)
             take_block(&reading, one, interface ? interface : "eth0", &groups);
         else if (is_block(one->words[0]))
-            import_left(import, one->place, "%s: " NO_VRRP, one->words[0]);
+            import_same(import, one->place, "%s: " NO_VRRP, one->words[0]);
     }
 }

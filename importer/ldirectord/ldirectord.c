@@ -16,12 +16,12 @@ enum { RANGE_MAX = 1024 };
 static const char *why_left(const char *key)
 {
     static const char *const left[][2] = {
-        {"autoreload", "a commit is what changes Noria's configuration"},
+        {"autoreload", "only a commit changes Noria's configuration"},
         {"callback", "subscribe to netconf-config-change, which tells of every commit"},
         {"cleanstop", "Noria leaves the table as it is when it ends; ipvsadm -C clears it"},
         {"execute", "import the other file, too"},
         {"fork", "all checks run at once, in one process"},
-        {"load", "ldirectord itself makes nothing of it"},
+        {"load", "ldirectord ignores it"},
         {"logfile", "Noria logs to standard error; systemd keeps that"},
         {"monitorfile",
          "each change is in the log, in health/status and on a notify-fifo; -d health "
@@ -115,9 +115,9 @@ static void take_own_check(struct import *import, const struct section *section,
                            char *texts[2], struct lyd_node *real)
 {
     if (*texts[0] == '/')
-        import_left(import, place,
-                    "real: ldirectord ignores a request of its own that begins with a slash, and "
-                    "what is to come back; leave the slash out");
+        import_same(import, place,
+                    "real: ldirectord ignores a real server's request and expected answer if the "
+                    "request begins with a slash; remove the slash");
     else
         ldirectord_own_check(import, place, section, texts[0], texts[1], real);
 }
@@ -275,7 +275,7 @@ static void take_ops(struct import *import, const struct section *section, struc
     if (!strcmp(section->service.protocol, "udp"))
         import_leaf(import, ops->place, server, "one-packet", "true");
     else
-        import_left(import, ops->place, "ops: it is for udp; ldirectord ignores it here");
+        import_same(import, ops->place, "ops: it is for udp; ldirectord ignores it here");
 }
 
 /* "sh-fallback,sh-port" */
@@ -319,10 +319,12 @@ static bool find_service(struct section *section, const struct setting *virtual)
 static void note_left(struct import *import, const struct section *section)
 {
     for (size_t i = 0; i < section->count; i++) {
-        const char *why = why_left(section->settings[i].key);
+        const char *key = section->settings[i].key, *why = why_left(key);
+        const bool same =
+            !strcmp(key, "fork") || !strcmp(key, "load") || !strcmp(key, "supervised");
         if (*why)
-            import_left(import, section->settings[i].place, "%s: %s", section->settings[i].key,
-                        why);
+            (same ? import_same : import_left)(import, section->settings[i].place, "%s: %s", key,
+                                               why);
     }
 }
 
@@ -404,8 +406,8 @@ static bool take_line(struct import *import, struct place place, char *line, str
     size_t blanks = strspn(line, " "); /* ldirectord counts a tab as four */
     if (indented && section && blanks < 4 && line[blanks] != '\t')
         import_left(import, place,
-                    "ldirectord wants a tab or four blanks in front of a setting of a virtual "
-                    "server; it is taken for one");
+                    "ldirectord needs a tab or four blanks before a virtual server's setting; the "
+                    "import accepts fewer");
     if (indented) /* where a comment may follow, whatever is in quotes */
         line[strcspn(line, "#")] = '\0';
     equals = strchr(line, '=');

@@ -136,8 +136,8 @@ static void take_web(const struct source *source, const struct kind *kind, struc
     char *path = import_text("%s%s", request[0] == '/' ? "" : "/", request);
     if (strstr(request, "://"))
         import_left(source->import, source->place,
-                    "request: the real server is asked; set connect-address and connect-port of "
-                    "its check, and virtual-host");
+                    "request: the check asks the real server, not this host; to ask the host, set "
+                    "the check's connect-address, connect-port and virtual-host");
     struct lyd_node *url = add_url(source, web, strstr(request, "://") ? "/" : path);
     set_exchange(source, web, url);
     if (source->receive)
@@ -218,8 +218,7 @@ static void take_session(const struct source *source, const struct kind *kind,
     if (kind->tls)
         set(source, node, "tls", "implicit");
     if (source->request || source->receive)
-        import_left(source->import, source->place,
-                    "service %s: the check greets and logs in, and does not ask for more",
+        import_left(source->import, source->place, "service %s: the check only greets and logs in",
                     kind->name);
 }
 
@@ -257,7 +256,7 @@ static void take_sql(const struct source *source, const struct kind *kind, struc
     set(source, sql, "query", bare_request(source));
     if (source->receive)
         import_left(source->import, source->place,
-                    "receive: a query must give a row; how many is not counted");
+                    "receive: the query must return a row, but the rows are not counted");
 }
 
 static void take_sip(const struct source *source, const struct kind *kind, struct lyd_node *check)
@@ -345,12 +344,14 @@ static void add_check(const struct source *source, const char *type, struct lyd_
         return;
     if (kind && !kind->take)
         import_left(source->import, source->place,
-                    "service %s: only whether it is there is checked; a command can ask it",
+                    "service %s: the check only tests that the server is reachable; use a command "
+                    "to test more",
                     kind->name);
     if (kind && (kind->take == take_sql || kind->take == take_radius) &&
         !ldirectord_setting(section, kind->take == take_sql ? "login" : "secret")) {
         import_left(source->import, source->place,
-                    "service %s: without a login or secret, only whether it is there is checked",
+                    "service %s: without a login or secret, the check only tests that the server "
+                    "is reachable",
                     kind->name);
         kind = NULL;
     }
@@ -423,9 +424,10 @@ static void note_interval(const struct source *source)
     const struct setting *own = ldirectord_setting(section, "checkinterval");
     if (own && own != ldirectord_setting(section->all, "checkinterval") &&
         strcmp(ldirectord_value(section, "fork", "no"), "yes") != 0)
-        import_left(source->import, own->place,
-                    "checkinterval: without fork=yes ldirectord takes that of all, %s seconds",
-                    interval_of(section));
+        import_same(
+            source->import, own->place,
+            "checkinterval: without fork=yes, ldirectord uses the global interval of %s seconds",
+            interval_of(section));
 }
 
 bool ldirectord_health(struct import *import, struct place place, const struct section *section,

@@ -23,7 +23,7 @@ static void take_command(struct import *import, const struct section *section,
     program_note_fault(import, command->place, "fallbackcommand", command->value);
     if (strpbrk(command->value, "|&;<>()$`\\*?["))
         import_left(import, command->place,
-                    "fallbackcommand: there is no shell; look at %s, or call sh -c",
+                    "fallbackcommand: Noria runs it without a shell; if %s needs one, use sh -c",
                     command->value);
     struct lyd_node *health =
         import_container(import, command->place, server, "noria-health:health");
@@ -77,7 +77,7 @@ static bool tells(struct import *import, const struct section *section)
     if (has_word(states->value, "none"))
         return false;
     import_left(import, states->place,
-                "emailalertstatus: changes are told whenever they happen, also while it runs");
+                "emailalertstatus: Noria sends e-mail for every change, whenever it happens");
     return true;
 }
 
@@ -89,8 +89,8 @@ static void set_once(struct import *import, const struct setting *setting, struc
     const struct lyd_node *set = above ? import_find(above, leaf) : NULL;
     char *path = import_text("%s%s%s", container ? container : "", container ? "/" : "", leaf);
     if (setting && set && strcmp(lyd_get_value(set), setting->value) != 0)
-        import_left(import, setting->place, "%s: it is one for all e-mail, here %s", setting->key,
-                    lyd_get_value(set));
+        import_left(import, setting->place, "%s: Noria has one value for all e-mail, and uses %s",
+                    setting->key, lyd_get_value(set));
     else if (setting)
         import_leaf(import, setting->place, mail, path, setting->value);
     free(path);

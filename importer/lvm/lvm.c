@@ -295,7 +295,7 @@ static void take_group(const struct node *node, const struct lvm_node *group)
     const struct lvm_node *disks = lvm_find(group->child, "physical_volumes");
     const struct lvm_node *volumes = lvm_find(group->child, "logical_volumes");
     if (has_system(node, group)) {
-        import_left(node->import, group->place, "%s: it is left out, as the system runs from it",
+        import_same(node->import, group->place, "%s: it is left out, as the system runs from it",
                     group->name);
         return;
     }
@@ -369,7 +369,7 @@ static void take_conf(struct node *node, struct lvm_node *conf)
     const char *type = lvm_value(node->conf, "global/locking_type");
     if (type && !strcmp(type, "3"))
         import_left(node->import, lvm_find(node->conf, "global/locking_type")->place,
-                    "locking_type 3: clvmd is no more; set use_lvmlockd = 1 instead");
+                    "locking_type 3: clvmd no longer exists; set use_lvmlockd = 1 instead");
 }
 
 /*

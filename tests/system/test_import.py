@@ -19,10 +19,34 @@ def run(*arguments, text=None):
                           env={"PATH": "/usr/bin", **SANITIZER_OPTIONS})
 
 
+SAME, DIFFERENT = "Same as before:", "Behaves differently:"
+
+
+def lists(done):
+    """The lists by their headings: {HEADING: ["LINE KEYWORD", ...]}. Checks the exit status."""
+    found = {}
+    for line in done.stderr.splitlines():
+        if line in (SAME, DIFFERENT):
+            entries = found[line] = []
+        else:
+            entries.append(" ".join(re.match(r"[^:]+:(\d+): ([^ :]+)", line).groups()))
+    assert all(found.values()) and list(found) != [DIFFERENT, SAME], done.stderr
+    assert done.returncode == (3 if DIFFERENT in found else 0), done.stderr
+    return found
+
+
 def left(done):
-    """What was listed: ["LINE KEYWORD", ...]."""
-    return [" ".join(re.match(r"[^:]+:(\d+): ([^ :]+)", line).groups())
-            for line in done.stderr.splitlines()]
+    """What either list has: ["LINE KEYWORD", ...]. They are merged by file and line."""
+    lists(done)
+    found = [re.match(r"([^:]+):(\d+): ([^ :]+)", line).groups() for line in remarks(done)]
+    files = [file for file, _, _ in found]
+    found.sort(key=lambda entry: (files.index(entry[0]), int(entry[1])))
+    return [f"{line} {keyword}" for _, line, keyword in found]
+
+
+def remarks(done):
+    """The lines of both lists, without the headings."""
+    return [line for line in done.stderr.splitlines() if line not in (SAME, DIFFERENT)]
 
 
 def check(xml, folder):
@@ -71,7 +95,7 @@ def test_all_samples_of_keepalived_are_here():
 def test_a_sample_of_keepalived(name, tmp_path):
     done = run("--other-node", "keepalived", SAMPLES / f"keepalived.conf.{name}")
     assert left(done) == EXPECTED[name]
-    assert done.returncode == (3 if EXPECTED[name] else 0)
+    assert done.returncode == (3 if name in ("conditional_conf", "vrrp") else 0)
     assert "<virtual-server>" in done.stdout or "<instance>" in done.stdout
     checked = check(done.stdout, tmp_path)
     assert checked.returncode == 0, checked.stderr
@@ -582,7 +606,7 @@ def test_a_file_that_includes_itself_comes_to_an_end(tmp_path):
     file.write_text("include keepalived.conf\n" + SERVER)
     done = run("keepalived", file)
     assert done.returncode == 3
-    assert "too many files in files" in done.stderr
+    assert "nested too deeply" in done.stderr
 
 
 @pytest.mark.parametrize("arguments, status", [

@@ -10,7 +10,7 @@ import pytest
 
 from health import Listener, wait_state
 from netconf import wait_for
-from test_import import left, run
+from test_import import left, remarks, run
 from test_import_behaviour import MARKED, exactly
 from test_import_commit import checked, committed
 from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
@@ -143,7 +143,7 @@ def test_a_service_is_left_to_its_first_virtual_server(agent, name):
     text, listed, expected = OVERLAPS[name]
     done = convert(text)
     assert [line.partition("virtual_server: ")[2].partition(" is left out here")[0]
-            for line in done.stderr.splitlines()] == listed, done.stderr
+            for line in remarks(done)] == listed, done.stderr
     assert served(done.stdout) == expected
     with committed(agent, done.stdout) as session:
         assert sorted(session.get("virtual-servers/virtual-server/name")) == sorted(expected)

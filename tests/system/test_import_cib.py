@@ -12,7 +12,7 @@ import pytest
 from cluster import Cluster, dummy, look
 from daemon import BUILD, SOURCE
 from netconf import wait_for
-from test_import import left, run
+from test_import import SAME, left, lists, run
 from test_import_cluster import leaves
 
 WRONG = {
@@ -68,7 +68,7 @@ def test_cluster_values_are_read_as_pacemaker_reads_them():
         f'<clone id="all">{values("meta_attributes", "m", promotable="Yes")}{dummy("web", sets)}'
         "</clone>".replace('"10s"', '"PT1M"'),
         options=values("cluster_property_set", "o", stonith_enabled="on")))
-    assert left(done) == ["2 nvpair"] and "low-fake: it has no effect" in done.stderr
+    assert lists(done) == {SAME: ["2 nvpair"]} and "low-fake: it has no effect" in done.stderr
     assert leaves(done.stdout, "clone/promotable") == ["true"]
     assert leaves(done.stdout, "clone/member/parameter/value") == ["high"]
     assert leaves(done.stdout, "clone/member/operation/interval") == ["60"]

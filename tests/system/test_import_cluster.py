@@ -10,7 +10,7 @@ from cluster import CLUSTER, look
 from daemon import BUILD, YANG_DIRS
 from heartbeat import HeartbeatCluster
 from netconf import wait_for
-from test_import import check, left, run
+from test_import import DIFFERENT, SAME, check, left, lists, run
 
 SPACE = f"{{{CLUSTER}}}"
 
@@ -77,7 +77,7 @@ quorum {
 def test_cluster_of_corosync(tmp_path):
     (tmp_path / "corosync.conf").write_text(COROSYNC)
     done = run_here("corosync", tmp_path, "corosync.conf")
-    assert left(done) == ["2 totem"] and "geheim" not in done.stdout + done.stderr
+    assert lists(done) == {DIFFERENT: ["2 totem"]} and "geheim" not in done.stdout + done.stderr
     assert leaves(done.stdout, "node/id") == ["4", "2"]
     assert leaves(done.stdout, "node/votes") == ["3"]
     assert leaves(done.stdout, "node/link/address") == ["10.0.0.1", "10.1.0.1", "10.0.0.2"]
@@ -222,7 +222,7 @@ def heartbeat(folder, *options, ha_cf=HA_CF, haresources=HARESOURCES):
 
 def test_cluster_of_heartbeat_for_pacemaker(tmp_path):
     done = heartbeat(tmp_path, "--for-pacemaker")
-    assert left(done) == ["1 there", "1 keepalive", "5 ping"]
+    assert lists(done) == {SAME: ["1 there"], DIFFERENT: ["1 keepalive", "5 ping"]}
     assert leaves(done.stdout, "totem/token") == ["1500"]
     assert leaves(done.stdout, "node/link/address") == ["10.0.0.1", "10.0.0.2"]
     assert leaves(done.stdout, "quorum/two-node") == ["true"]
@@ -273,7 +273,7 @@ def test_cluster_of_heartbeat_has_the_values_that_heartbeat_reads(tmp_path):
 
 def test_cluster_of_heartbeat_with_pacemaker_has_no_options_of_heartbeat(tmp_path):
     done = heartbeat(tmp_path, ha_cf="udpport 695\nnode node-1 node-2\ncrm respawn\n")
-    assert left(done) == ["1 the", "1 udpport"] and not leaves(done.stdout, "option")
+    assert left(done) == ["1 pacemaker", "1 udpport"] and not leaves(done.stdout, "option")
 
 
 def test_cluster_of_heartbeat_that_noria_cannot_have_whole(tmp_path):
@@ -398,7 +398,7 @@ def test_cluster_of_cman_has_the_values_that_rgmanager_reads(tmp_path):
 WRONG = {
     "no XML": ("cman", "<cluster><rm></cluster>", ["1 the"]),
     "another file": ("cman", "<cib/>", ["1 cib"]),
-    "nothing": ("corosync", "", ["1 there"]),
+    "nothing": ("corosync", "", ["1 nothing"]),
     "a node alone": ("haresources", "node-1\n", ["1 node-1"]),
 }
 

@@ -16,7 +16,7 @@ import subprocess
 
 import pytest
 
-from daemon import BUILD, YANG_DIRS, Daemon
+from daemon import Daemon
 from keepalived_files import refused_file, servers_file, static_file, vrrp_file
 from netconf import RpcError, wait_for
 from test_import import SAMPLES, left, run
@@ -302,19 +302,6 @@ def test_what_would_keep_a_commit_back_is_listed():
     done = run("ldirectord", "-", text="virtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq\n"
                "\tchecktype=external\n\tcheckcommand=/nowhere/a\n\tfallbackcommand=/nowhere/b\n")
     assert done.stderr.count("this node has no program /nowhere/") == 2, done.stderr
-
-
-@pytest.mark.parametrize("user", ["keepalived_script", "other"])
-def test_scripts_do_not_become_root_unnoticed(tmp_path, user):
-    (tmp_path / "passwd").write_text(f"root:x:0:0::/:/bin/sh\n{user}:x:999:999::/:/bin/false\n")
-    text = ("global_defs {;enable_script_security;};vrrp_instance a {;interface eth0;"
-            "virtual_router_id 1;notify /usr/bin/true;};").replace(";", "\n")
-    done = subprocess.run(["unshare", "-m", "sh", "-c", 'mount --bind "$0" /etc/passwd && "$@"',
-                           tmp_path / "passwd", BUILD / "noria-import", "--yang-dirs", YANG_DIRS,
-                           "keepalived", "-"],
-                          input=text, capture_output=True, text=True, timeout=60, check=False)
-    assert ("<script-user>keepalived_script<" in done.stdout) == (user != "other")
-    assert ("Noria runs them as root" in done.stderr) == (user == "other")
 
 
 @pytest.mark.kernel

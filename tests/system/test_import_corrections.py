@@ -110,12 +110,12 @@ CASES = {
         ["5 real_server"], ["!2001:db8"]),
     "no real server": (
         "virtual_server 192.0.2.10 80 {\nprotocol TCP\n}\n", "has no real servers - ignoring",
-        ["1 virtual_server"], ["!<virtual-server>"]),
+        ["1 virtual_server", "1 nothing"], ["!<virtual-server>"]),
     "a weight that is too much": (
         server("", "weight 70000"), None, ["7 weight"], ["<weight>65535<"]),
     "no such group": (
         server(head="virtual_server group none"), None,
-        ["1 virtual_server"], ["!<virtual-server>"]),
+        ["1 virtual_server", "1 nothing"], ["!<virtual-server>"]),
     "the old name of retry": (
         server("", "HTTP_GET {\nurl {\npath /\n}\nnb_get_retry 3\n}"), "nb_get_retry is deprecated",
         [], ["<retry>3<"]),
@@ -145,7 +145,7 @@ CASES = {
     "a keyword with an error": (
         server("delayloop 5"), "Unknown keyword 'delayloop'", ["5 delayloop"], ["<real-server>"]),
     "a brace too many": (
-        instance() + server() + "}\n", "Extra '}' found", ["19 there"],
+        instance() + server() + "}\n", "Extra '}' found", ["19 this"],
         ["<instance>", "<virtual-server>"]),
     "a brace too few": (
         server().rstrip()[:-1], "1 missing '}'s", ["1 virtual_server"], ["<virtual-server>"]),
@@ -240,7 +240,6 @@ def test_what_keepalived_makes_of_it(name, tmp_path):
         assert re.search(said, judged(file))
     done = run("keepalived", file)
     assert left(done) == listed, done.stderr
-    assert done.returncode == (3 if listed else 0)
     made = without_space(done.stdout)
     for part in written:
         assert (part[1:] not in made) if part[0] == "!" else (part in made), made
@@ -256,6 +255,7 @@ def test_what_is_alike_is_told_in_words(tmp_path):
     assert "both use VRID 51" in judged(file)
     done = run("keepalived", file)
     assert [line.removeprefix(f"{file}:") for line in done.stderr.splitlines()] == [
+        "Behaves differently:",
         "10: instance VI_2: it has the same interface, address-family, virtual-router-id, id-space "
         "as VI_1",
         "22: member VI_2: there is none that could be carried over"]

@@ -73,7 +73,7 @@ def test_what_is_no_text_at_all(tmp_path):
 
 @pytest.mark.parametrize("kind", ["keepalived", "ldirectord", "ipvsadm"])
 def test_an_empty_file(kind, tmp_path):
-    assert left(written(kind, b"", tmp_path)) == ["1 there"]
+    assert left(written(kind, b"", tmp_path)) == ["1 nothing"]
 
 
 # Programs without a path

@@ -361,7 +361,7 @@ def test_one_sender_for_all_e_mail():
             "virtual=192.0.2.2:80\n\treal=10.0.0.2:80 gate\n\temailalertfrom=b@example.org\n")
     made, told = outcome("ldirectord", text, "\temailalertfrom=b@example.org")
     assert "<from>a@example.org</from>" in made
-    assert told == ["emailalertfrom: it is one for all e-mail, here a@example.org"]
+    assert told == ["emailalertfrom: Noria has one value for all e-mail, and uses a@example.org"]
 
 
 def test_what_one_real_server_has_of_its_own():

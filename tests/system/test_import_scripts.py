@@ -10,9 +10,10 @@ import tempfile
 
 import pytest
 
+from daemon import BUILD, YANG_DIRS
 from health import Listener, wait_state
 from netconf import wait_for
-from test_import import left, run
+from test_import import DIFFERENT, SAME, left, lists, run
 from test_import_commit import ISOLATED, TRACKS, checked, commit, committed, keepalived, router
 from test_import_commit import fixture_agent, script  # noqa: F401 (a fixture)
 
@@ -160,6 +161,54 @@ def test_a_script_that_others_can_change_is_left_out_until_it_is_protected(agent
     done = convert(follow(done, text, tell.parent))
     assert (done.returncode, done.stderr) == (0, "")
     assert "vrrp_script" in commit(agent, done.stdout)
+
+
+# The global_defs, whether the user keepalived_script exists, and who then runs a hook.
+DEFAULT_USERS = [
+    ("enable_script_security", True, "keepalived_script"),
+    ("enable_script_security", False, None),
+    ("enable_script_security;script_user root", False, "root"),
+    ("script_user missing;script_user root", True, None),
+    ("enable_script_security;shutdown_script /usr/bin/true;script_user root", False, None),
+    ("shutdown_script /usr/bin/true;enable_script_security", False, "root"),
+]
+
+
+@pytest.mark.parametrize("settings, exists, user", DEFAULT_USERS)
+def test_a_script_that_keepalived_would_not_run_is_not_run(tmp_path, settings, exists, user):
+    (tmp_path / "passwd").write_text(
+        "root:x:0:0::/:/bin/sh\n" + "keepalived_script:x:999:999::/:/bin/false\n" * exists)
+    (tmp_path / "file").write_text((
+        f"global_defs {{;{settings};}};" + script("script /usr/bin/test")
+        + router("track_script {;check;};notify_master /usr/bin/id;notify_stop /usr/bin/env root")
+        + checked("MISC_CHECK {;misc_path /usr/bin/false;}")).replace(";", "\n"))
+
+    def with_users(*command):
+        bind = 'mount --bind "$0" /etc/passwd && "$@"'
+        return subprocess.run(["unshare", "-mn", "sh", "-c", bind, tmp_path / "passwd", *command,
+                               tmp_path / "file"],
+                              capture_output=True, text=True, timeout=60, check=False)
+    judged = with_users("keepalived", "-t", "-l", "-f").stderr
+    assert ("default user for vrrp script" in judged) == (not user), judged
+    done = with_users(BUILD / "noria-import", "--yang-dirs", YANG_DIRS, "keepalived")
+    assert list(lists(done)) == ([] if user else [SAME])
+    for name in ("test", "id", "false"):
+        assert (f"/usr/bin/{name}" in done.stdout) == bool(user)
+    assert ("keepalived_script" in done.stdout) == (user == "keepalived_script")
+    assert "/usr/bin/env" in done.stdout
+
+
+def test_script_security_gives_no_script_to_root_unnoticed(tell):
+    secure = "global_defs {;enable_script_security;};"
+    done = convert(secure + router(f"notify {tell}"), "--other-node")
+    assert list(lists(done)) == [DIFFERENT] and "<script-user>keepalived_script<" in done.stdout
+    text = secure + checked(f"MISC_CHECK {{;misc_path {tell};user root;}}")
+    assert list(lists(convert(text, "--other-node"))) == [DIFFERENT]
+    tell.chmod(0o777)
+    done = convert(text)
+    assert list(lists(done)) == [SAME] and str(tell) not in done.stdout
+    done = convert(follow(done, text, tell.parent))
+    assert not lists(done) and str(tell) in done.stdout
 
 
 def test_a_script_that_its_user_cannot_reach_is_ignored_as_by_keepalived(agent, tmp_path):

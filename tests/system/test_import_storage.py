@@ -4,7 +4,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from test_import import check, left, run
+from test_import import DIFFERENT, SAME, check, left, lists, run
 
 SPACE = "{urn:noria:yang:noria-storage}"
 
@@ -110,7 +110,7 @@ def test_a_group_of_clvmd_and_a_broken_file(etc):
     text = BACKUP.format(status=', "CLUSTERED"', more="", volumes=VOLUMES)
     file.write_text(text)
     done = run("lvm", str(file))
-    assert "vgchange --lock-type dlm data" in done.stderr
+    assert "vgchange --lock-type dlm data" in done.stderr and list(lists(done)) == [DIFFERENT]
     assert "<lock-type>dlm</lock-type>" in done.stdout
     file.write_text(text[:text.index("common")])
     done = run("lvm", str(file))
@@ -124,5 +124,5 @@ def test_a_group_of_clvmd_and_a_broken_file(etc):
 def test_a_group_that_the_system_runs_from_is_left_out(etc, device):
     (etc / "fstab").write_text(f"{device} / ext4 defaults 0 1\n")
     done = run("fstab", str(etc / "fstab"))
-    assert "data: it is left out, as the system runs from it" in done.stderr
+    assert [entry.split()[1] for entry in lists(done)[SAME]] == ["data"]
     assert "volume-group" not in done.stdout

@@ -3,7 +3,7 @@
 import pytest
 
 from netconf import RpcError
-from test_import import run
+from test_import import remarks, run
 from test_import_commit import assert_same, commit, router, script
 from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
 from vrrp import instance, vrrp
@@ -72,7 +72,7 @@ def test_a_file_does_the_same(agent, tmp_path, name):
         (tmp_path / program).write_text("#!/bin/sh\n")
         (tmp_path / program).chmod(0o755)
     done = run("keepalived", tmp_path / "original.conf")
-    assert [line.split()[1] for line in done.stderr.splitlines()] == listed, done.stderr
+    assert [line.split()[1] for line in remarks(done)] == listed, done.stderr
     dump = "\n".join(assert_same(text, commit(agent, done.stdout), tmp_path)) + "\n"
     assert all(part in dump for part in parts), dump
 

@@ -296,7 +296,7 @@ OTHER = {
     "no device": (resource("", volume="\n\n\n"), ["1 resource"], "!<resource>"),
     "no disk for metadata": (resource("", volume="device minor 1;\ndisk /dev/sda1;\n\n"), [],
                              "<disk>/dev/sda1<"),
-    "nothing": ("", ["1 there"], "!<resource>"),
+    "nothing": ("", ["1 nothing"], "!<resource>"),
 }
 
 
@@ -381,7 +381,7 @@ def test_volumes_with_other_connections_than_a_mesh_are_left_out(text, nodes, re
 ])
 def test_secrets_of_volumes_are_not_listed(text):
     done = run("drbd", "-", text=text)
-    assert done.returncode == 3 and "hush" not in done.stderr, done.stderr
+    assert left(done) and "hush" not in done.stderr, done.stderr
 
 
 def test_a_mistake_behind_a_secret_of_a_volume_is_named():
