@@ -8,13 +8,12 @@
 #include "backends/ipvs/adopt.h"
 
 #define MODULE "noria-director"
-#define UNIT "/noria-director:directors/director"
 
 /* One adoption; the nodes are made when there is something to go into them. */
 struct work {
     const struct lys_module *module;
     const char *director;
-    const struct lyd_node *configured; /* or NULL */
+    struct ipvs_settings configured;
     struct lyd_node *container, *node;
     bool complete; /* there was memory */
 };
@@ -43,13 +42,6 @@ static struct lyd_node *place(struct work *work, const char *container, const ch
     return node;
 }
 
-static bool is_configured(const struct work *work, const char *container, const char *leaf)
-{
-    char path[128];
-    snprintf(path, sizeof path, "%s/%s", container, leaf);
-    return work->configured && leaf_value(work->configured, path);
-}
-
 static void put(struct work *work, struct lyd_node *parent, const char *leaf, const char *value)
 {
     if (parent && lyd_new_term(parent, NULL, leaf, value, 0, NULL))
@@ -69,7 +61,7 @@ static void adopt_timeouts(struct work *work, const struct ipvs_settings *held)
     for (size_t i = 0; i < IPVS_TIMEOUTS; i++) {
         const char *name = ipvs_timeout_names[i];
         if (held->timeouts[i] && held->timeouts[i] != ipvs_standard_timeouts[i] &&
-            !is_configured(work, "timeouts", name))
+            !work->configured.timeouts[i])
             put_number(work, place(work, "timeouts", NULL), name, held->timeouts[i]);
     }
 }
@@ -94,7 +86,7 @@ static void adopt_parameters(struct work *work, const struct ipvs_settings *held
         const struct ipvs_parameter *parameter = &ipvs_parameters[i];
         const char *value = held->parameters[i];
         if (value && parameter->standard && !ipvs_parameter_same(i, value, parameter->standard) &&
-            !is_configured(work, "parameters", parameter->name))
+            !work->configured.parameters[i])
             adopt_parameter(work, parameter->name, value);
     }
 }
@@ -102,9 +94,8 @@ static void adopt_parameters(struct work *work, const struct ipvs_settings *held
 static void adopt_daemon(struct work *work, enum ipvs_role role, const struct ipvs_daemon *held)
 {
     const char *name = ipvs_role_names[role];
-    char at[64], group[INET6_ADDRSTRLEN] = "?";
-    snprintf(at, sizeof at, "sync-daemon/%s", name);
-    if (!held->on || is_configured(work, at, "interface"))
+    char group[INET6_ADDRSTRLEN] = "?";
+    if (!held->on || work->configured.daemons[role].on)
         return;
     struct lyd_node *node = place(work, "sync-daemon", name);
     inet_ntop(held->family, held->group, group, sizeof group);
@@ -121,20 +112,18 @@ enum outcome ipvs_adopt_settings(const struct schema *schema, const struct snaps
                                  const char *director, const struct ipvs_settings *held,
                                  struct lyd_node **tree, struct error *err)
 {
-    char key[128];
-    const struct unit *unit = schema_unit_find(schema, UNIT);
+    const struct director_setup setup =
+        running ? connection_sync_setup(schema, running, director) : (struct director_setup){0};
     struct work work = {.module = ly_ctx_get_module_implemented(schema->ctx, MODULE),
-                        .director = director,
-                        .complete = true};
-    if (!unit || !work.module)
+                        .director = director};
+    if (!work.module)
         return fail_memory(err);
-    snprintf(key, sizeof key, "[name='%s']", director);
-    const struct entry *entry = running ? snapshot_find(running, unit, key) : NULL;
-    work.configured = entry ? entry->node : NULL;
+    work.complete = ipvs_settings_desired(&setup, &work.configured);
     adopt_timeouts(&work, held);
     adopt_parameters(&work, held);
     for (enum ipvs_role role = 0; role < IPVS_ROLES; role++)
         adopt_daemon(&work, role, &held->daemons[role]);
+    ipvs_settings_clear(&work.configured);
     if (!work.complete || (work.container && lyd_insert_sibling(*tree, work.container, tree))) {
         lyd_free_all(work.container);
         return fail_memory(err);

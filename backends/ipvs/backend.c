@@ -215,6 +215,9 @@ static void ipvs_stop(struct backend *backend)
 static const char *const claims[] = {"/noria-virtual-server:virtual-servers",
                                      "/noria-director:directors", NULL};
 
+/* For the setting keep-connections. */
+static const char *const follows[] = {"/noria-vrrp:vrrp", NULL};
+
 static const char *const objects[] = {DIRECTORS,
                                       SERVERS,
                                       SERVERS "/member",
@@ -236,6 +239,7 @@ const struct backend_ops ipvs_backend = {
     .name = "ipvs",
     .summary = "virtual servers in the kernel (IPVS), by generic netlink",
     .claims = claims,
+    .follows = follows,
     .operations = ipvs_operations,
     .adopt = ipvs_adopt_own,
     .modules = modules,

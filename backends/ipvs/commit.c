@@ -201,10 +201,9 @@ static enum outcome touch(const struct work *work, const struct entry *before,
 }
 
 /* The settings of a director, which may have another engine from now on. */
-static enum outcome touch_director(const struct work *work, const struct change *change)
+static enum outcome touch_director(const struct work *work, const char *name)
 {
-    const struct entry *entry = change->after ? change->after : change->before;
-    const char *name = leaf_value(entry->node, "name");
+    const struct schema *schema = work->directors->backend->schema;
     struct ipvs_engine *old = engine_before(work, name);
     struct ipvs_engine *new = engine_after(work, name);
     struct ipvs_part *part = old ? part_of(work, old) : NULL;
@@ -212,16 +211,36 @@ static enum outcome touch_director(const struct work *work, const struct change 
         return FAILED;
     if (part) {
         part->tuned = true;
-        part->director_before = change->before;
+        part->director_before = connection_sync_setup(schema, work->changes->before, name);
     }
     part = new ? part_of(work, new) : NULL;
     if (new && !part)
         return FAILED;
     if (part) {
         part->tuned = true;
-        part->director_after = change->after;
+        part->director_after = connection_sync_setup(schema, work->changes->after, name);
     }
     return DONE;
+}
+
+static bool keeps_connections(const struct entry *entry)
+{
+    return entry && leaf_value(entry->node, "keep-connections");
+}
+
+static enum outcome touch_directors(const struct work *work)
+{
+    enum outcome outcome = DONE;
+    bool keepers = false;
+    for (size_t i = 0; i < work->changes->count && outcome == DONE; i++) {
+        const struct change *change = &work->changes->changes[i];
+        const struct entry *entry = change->after ? change->after : change->before;
+        if (is_of(change, "director"))
+            outcome = touch_director(work, leaf_value(entry->node, "name"));
+        else if (is_of(change, "instance"))
+            keepers |= keeps_connections(change->before) || keeps_connections(change->after);
+    }
+    return keepers && outcome == DONE ? touch_director(work, IPVS_MAIN) : outcome;
 }
 
 static int order_keys(const void *key, const void *member)
@@ -262,9 +281,8 @@ static enum outcome make_plan(const struct work *work)
             outcome = plan_move(work, &work->changes->changes[i]);
     if (outcome == DONE)
         open_moved(work->plan);
-    for (size_t i = 0; i < work->changes->count && outcome == DONE; i++)
-        if (is_of(&work->changes->changes[i], "director"))
-            outcome = touch_director(work, &work->changes->changes[i]);
+    if (outcome == DONE)
+        outcome = touch_directors(work);
     for (size_t i = 0; i < work->changes->count && outcome == DONE; i++) {
         const struct change *change = &work->changes->changes[i];
         if (is_of(change, "virtual-server"))

@@ -46,14 +46,14 @@ static enum outcome add_info(struct ipvs_engine *engine, const struct ipvs_info 
 }
 
 /* A kernel that cannot be read now shows less; the core thread finds out why. */
-static enum outcome add_settings(struct ipvs_engine *engine, struct lyd_node *node,
-                                 struct error *err)
+static enum outcome add_settings(struct ipvs_engine *engine, const struct snapshot *running,
+                                 struct lyd_node *node, struct error *err)
 {
     struct ipvs_lease lease;
     int error = ipvs_pool_take(engine->pool, &lease);
     if (error)
         return DONE;
-    enum outcome outcome = ipvs_tuning_state(engine, lease.sock, node, &error, err);
+    enum outcome outcome = ipvs_tuning_state(engine, lease.sock, running, node, &error, err);
     ipvs_pool_give(engine->pool, &lease, error);
     return outcome;
 }
@@ -80,7 +80,8 @@ static enum outcome add_drift(struct ipvs_engine *engine, struct lyd_node *node,
     return outcome;
 }
 
-static enum outcome fill(struct ipvs_engine *engine, struct lyd_node *node, struct error *err)
+static enum outcome fill(struct ipvs_engine *engine, const struct snapshot *running,
+                         struct lyd_node *node, struct error *err)
 {
     struct ipvs_status status = status_of(engine);
     enum outcome outcome = state_add(node, "oper-status", status.up ? "up" : "down", err);
@@ -93,7 +94,7 @@ static enum outcome fill(struct ipvs_engine *engine, struct lyd_node *node, stru
     if (outcome == DONE && status.up)
         outcome = add_info(engine, &status.info, node, err);
     if (outcome == DONE && status.up)
-        outcome = add_settings(engine, node, err);
+        outcome = add_settings(engine, running, node, err);
     if (outcome == DONE)
         outcome = ipvs_announce_director_state(engine, node, err);
     free(status.reason);
@@ -106,13 +107,13 @@ static bool has_main(const struct backend *backend, const struct snapshot *runni
     return lookup_entry(backend->schema, running, UNIT, IPVS_MAIN);
 }
 
-static enum outcome add_main(struct ipvs_engine *engine, struct lyd_node *container,
-                             struct error *err)
+static enum outcome add_main(struct ipvs_engine *engine, const struct snapshot *running,
+                             struct lyd_node *container, struct error *err)
 {
     struct lyd_node *node;
     if (lyd_new_list(container, NULL, "director", 0, &node, IPVS_MAIN))
         return fail_memory(err);
-    return fill(engine, node, err);
+    return fill(engine, running, node, err);
 }
 
 enum outcome ipvs_directors_state(struct ipvs_engine *const *engines, size_t count,
@@ -126,9 +127,9 @@ enum outcome ipvs_directors_state(struct ipvs_engine *const *engines, size_t cou
         const char *name = entry->unit->list ? leaf_value(entry->node, "name") : NULL;
         for (size_t e = 0; name && e < count && outcome == DONE; e++)
             if (strcmp(engines[e]->name, name) == 0)
-                outcome = fill(engines[e], request->nodes[i], err);
+                outcome = fill(engines[e], request->running, request->nodes[i], err);
         if (!name && count && !has_main(engines[0]->backend, request->running))
-            outcome = add_main(engines[0], request->nodes[i], err);
+            outcome = add_main(engines[0], request->running, request->nodes[i], err);
     }
     return outcome;
 }

@@ -53,7 +53,7 @@ void losses_tell(struct session *session, const char *instance)
     if (first)
         terminal_print(PLAIN,
                        "The move may reset the %s connections of %s%s. Only 'scheduler mh' with "
-                       "'sloppy-tcp' keeps them.\n",
+                       "'keep-connections' keeps them.\n",
                        data_find(director, "sync-daemon/master") ? "idle and the newest" : "open",
                        first, count > 1 ? " and of other virtual servers" : "");
     lyd_free_all(data);

@@ -34,6 +34,8 @@ static struct lyd_node *director_of(const char *children)
     return lyd_child(tree);
 }
 
+#define SETUP(DIRECTOR) (&(struct director_setup){.director = (DIRECTOR)})
+
 static size_t parameter(const char *name)
 {
     size_t at = 0;
@@ -76,8 +78,9 @@ static void the_target_is_laid_over_what_is_held(void **state)
         struct ipvs_settings target, held = {.timeouts = {7, 7, 7}};
         held.parameters[conntrack] = (char[]){"7"};
         held.daemons[IPVS_MASTER] = (struct ipvs_daemon){.on = true, .interface = "eth7"};
-        assert_int_equal(
-            ipvs_settings_target(&held, before, after, IPVS_FOLLOW_NONE, &target, NULL), DONE);
+        assert_int_equal(ipvs_settings_target(&held, SETUP(before), SETUP(after), IPVS_FOLLOW_NONE,
+                                              &target, NULL),
+                         DONE);
         assert_string_equal(target.parameters[conntrack], cases[i].conntrack);
         assert_int_equal(target.timeouts[IPVS_TIMEOUT_TCP], cases[i].tcp);
         assert_int_equal(target.timeouts[IPVS_TIMEOUT_UDP], 7);
@@ -112,8 +115,9 @@ static void the_daemons_follow_a_role(void **state)
         struct ipvs_settings target, held = {0};
         held.daemons[IPVS_MASTER].on = roles[i].held_master;
         held.daemons[IPVS_BACKUP].on = roles[i].held_backup;
-        assert_int_equal(ipvs_settings_target(&held, NULL, after, roles[i].follow, &target, NULL),
-                         DONE);
+        assert_int_equal(
+            ipvs_settings_target(&held, SETUP(NULL), SETUP(after), roles[i].follow, &target, NULL),
+            DONE);
         assert_int_equal(target.daemons[IPVS_MASTER].on, roles[i].master);
         assert_int_equal(target.daemons[IPVS_BACKUP].on, roles[i].backup);
         ipvs_settings_clear(&target);
@@ -127,14 +131,16 @@ static void what_the_kernel_lacks_is_refused(void **state)
                                          "<parameters><est-nice>3</est-nice></parameters>");
     struct ipvs_settings target, held = {0};
     struct error err = {0};
-    assert_int_equal(ipvs_settings_target(&held, NULL, after, IPVS_FOLLOW_NONE, &target, &err),
-                     REFUSED);
+    assert_int_equal(
+        ipvs_settings_target(&held, SETUP(NULL), SETUP(after), IPVS_FOLLOW_NONE, &target, &err),
+        REFUSED);
     assert_non_null(strstr(err.path, "/director[name='main']/parameters/est-nice"));
     assert_int_equal(target.timeouts[IPVS_TIMEOUT_UDP], 30);
     ipvs_settings_clear(&target);
     /* To stop wanting it is no fault. */
-    assert_int_equal(ipvs_settings_target(&held, after, NULL, IPVS_FOLLOW_NONE, &target, NULL),
-                     DONE);
+    assert_int_equal(
+        ipvs_settings_target(&held, SETUP(after), SETUP(NULL), IPVS_FOLLOW_NONE, &target, NULL),
+        DONE);
     assert_null(target.parameters[parameter("est-nice")]);
     ipvs_settings_clear(&target);
     error_clear(&err);

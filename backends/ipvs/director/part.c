@@ -158,8 +158,8 @@ enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
          !ipvs_leaving_plan(part) || !ipvs_plan(&part->desired, &part->held, &part->operations)))
         outcome = fail_memory(err);
     if (outcome == DONE && part->tuned)
-        outcome = ipvs_tuning_plan(&part->tuning, engine, part->director_before,
-                                   part->director_after, err);
+        outcome = ipvs_tuning_plan(&part->tuning, engine, &part->director_before,
+                                   &part->director_after, err);
     if (outcome == DONE)
         log_debug(AREA_IPVS, "director %s: a plan of %zu operations", engine->name,
                   part->operations.count);
@@ -328,7 +328,7 @@ enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
         if (part->desired.count)
             ipvs_preset(part->engine);
         if (part->tuned)
-            ipvs_preset_resume(part->engine, part->director_before, part->director_after);
+            ipvs_preset_resume(part->engine, &part->director_before, &part->director_after);
         if (part->held.count) /* else the operations have noted all of it */
             ipvs_ledger_know(part->engine->ledger, &part->desired);
         ipvs_report_undone(part->engine, &part->operations, false);

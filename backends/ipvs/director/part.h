@@ -28,11 +28,9 @@ struct ipvs_part {
     size_t after_room;
 
     bool places; /**< A changed virtual server has or had "bind-address". */
-    bool tuned;  /**< The director's own configuration is changed. */
-    /** The director's old configuration, if it used this engine. Borrowed. */
-    const struct entry *director_before;
-    /** The director's new configuration, if it will use this engine. Borrowed. */
-    const struct entry *director_after;
+    bool tuned;  /**< The director's own configuration, or a keep-connections, is changed. */
+    struct director_setup director_before; /**< The old configuration, if it used this engine. */
+    struct director_setup director_after;  /**< The new one, if it will use this engine. */
 
     bool absent; /**< The namespace does not exist, so there is nothing to do. */
     /** The IPVS services that the changed virtual servers need after the commit. */

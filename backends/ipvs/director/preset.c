@@ -159,15 +159,14 @@ void ipvs_preset(struct ipvs_engine *engine)
     atomic_store(&engine->presets, presets);
 }
 
-void ipvs_preset_resume(struct ipvs_engine *engine, const struct entry *before,
-                        const struct entry *after)
+void ipvs_preset_resume(struct ipvs_engine *engine, const struct director_setup *before,
+                        const struct director_setup *after)
 {
     char path[PATH_MAX], mark[MARK_SIZE];
     struct ipvs_settings old = {0}, new = {0}, held = {0};
     unsigned presets = atomic_load(&engine->presets), resumed = presets;
-    if (engine->preset && before && engine->sock && ipvs_settings_desired(before->node, &old) &&
-        ipvs_settings_desired(after ? after->node : NULL, &new) &&
-        !ipvs_sysctl_read(engine->path, &held))
+    if (engine->preset && before->director && engine->sock && ipvs_settings_desired(before, &old) &&
+        ipvs_settings_desired(after, &new) && !ipvs_sysctl_read(engine->path, &held))
         for (size_t i = 0; i < IPVS_PARAMETERS; i++)
             if (old.parameters[i] && is_free(&held, &new, i) && set(engine, &held, i))
                 resumed |= 1U << i;

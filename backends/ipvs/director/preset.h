@@ -10,7 +10,7 @@
 #ifndef NORIA_IPVS_PRESET_H
 #define NORIA_IPVS_PRESET_H
 
-struct entry;
+struct director_setup;
 struct ipvs_engine;
 
 /**
@@ -23,10 +23,9 @@ void ipvs_preset(struct ipvs_engine *engine);
  * After a commit, set the agent's default value (preset) for each sysctl that is not configured any
  * more and is back at the kernel's default. Does nothing if the director has never had virtual
  * servers.
- * @param before, after The director's configuration before and after the commit. Either may be
- *     NULL.
+ * @param before, after The director's configuration before and after the commit.
  */
-void ipvs_preset_resume(struct ipvs_engine *engine, const struct entry *before,
-                        const struct entry *after);
+void ipvs_preset_resume(struct ipvs_engine *engine, const struct director_setup *before,
+                        const struct director_setup *after);
 
 #endif

@@ -18,10 +18,8 @@
 #include "backends/ipvs/model/explain.h"
 #include "base/milliseconds.h"
 
-/* Three times the sync-refresh-period of the manual. */
+/* Three times the sync-refresh-period of keep-connections. */
 #define LEARNING_MS 12000
-
-#define UNIT "/noria-director:directors/director"
 
 int ipvs_tuning_read(struct ipvs_socket *sock, const char *path, struct ipvs_settings *settings)
 {
@@ -88,7 +86,12 @@ static enum outcome fail_parameter(const struct lyd_node *node, size_t parameter
     return fail_at(node, below, tag, err, what, why);
 }
 
-static enum outcome fail_daemon(const struct lyd_node *node, enum ipvs_role role,
+static bool has_own_daemon(const struct lyd_node *director, enum ipvs_role role)
+{
+    return child_node(child_node(director, "sync-daemon"), ipvs_role_names[role]);
+}
+
+static enum outcome fail_daemon(const struct director_setup *setup, enum ipvs_role role,
                                 const struct ipvs_daemon *daemon, int error, struct error *err)
 {
     char below[64], what[96], why[160];
@@ -114,7 +117,9 @@ static enum outcome fail_daemon(const struct lyd_node *node, enum ipvs_role role
         tag = TAG_OPERATION_FAILED;
         snprintf(why, sizeof why, "%s", strerrordesc_np(error));
     }
-    return fail_at(node, below, tag, err, what, why);
+    if (setup->keeper && !has_own_daemon(setup->director, role))
+        return fail_at(setup->keeper, "/keep-connections", tag, err, what, why);
+    return fail_at(setup->director, below, tag, err, what, why);
 }
 
 /* -- Setting ---------------------------------------------------------------------------------- */
@@ -137,13 +142,11 @@ static bool needs_restart(const struct ipvs_settings *from, const struct ipvs_se
  * program's.
  */
 static bool is_stranded(struct ipvs_engine *engine, enum ipvs_role role,
-                        const struct ipvs_daemon *held, const struct lyd_node *node)
+                        const struct ipvs_daemon *held, const struct director_setup *setup)
 {
-    char path[64];
     int *known = &engine->daemon_interfaces[role];
     int now = held->on ? ipvs_interface_index(engine->sock->fd, held->interface) : 0;
-    snprintf(path, sizeof path, "sync-daemon/%s/interface", ipvs_role_names[role]);
-    if (!now || !node || !leaf_value(node, path))
+    if (!now || (!setup->keeper && !has_own_daemon(setup->director, role)))
         return false;
     if (!*known)
         *known = now;
@@ -152,10 +155,10 @@ static bool is_stranded(struct ipvs_engine *engine, enum ipvs_role role,
 
 static enum outcome set_daemon(struct ipvs_engine *engine, enum ipvs_role role, bool restart,
                                const struct ipvs_settings *from, const struct ipvs_settings *to,
-                               const struct lyd_node *node, struct error *err)
+                               const struct director_setup *setup, struct error *err)
 {
     const struct ipvs_daemon *held = &from->daemons[role], *target = &to->daemons[role];
-    bool stranded = is_stranded(engine, role, held, node);
+    bool stranded = is_stranded(engine, role, held, setup);
     if (ipvs_daemon_same(held, target, role) && !((restart || stranded) && target->on))
         return DONE;
     if (stranded)
@@ -173,14 +176,15 @@ static enum outcome set_daemon(struct ipvs_engine *engine, enum ipvs_role role, 
     log_debug(AREA_IPVS, "director %s: %s synchronisation daemon %s: %s", engine->name,
               ipvs_role_names[role], target->on ? "started" : "stopped",
               error ? strerrorname_np(error) : "done");
-    return error ? fail_daemon(node, role, target, error, err) : DONE;
+    return error ? fail_daemon(setup, role, target, error, err) : DONE;
 }
 
 /* Set all that differs; with go_on after a failure, too. The first error stays. */
 static enum outcome set(struct ipvs_engine *engine, const struct ipvs_settings *from,
-                        const struct ipvs_settings *to, const struct lyd_node *node, bool go_on,
-                        struct error *err)
+                        const struct ipvs_settings *to, const struct director_setup *setup,
+                        bool go_on, struct error *err)
 {
+    const struct lyd_node *node = setup->director;
     enum outcome outcome = DONE;
     size_t failed;
     if (!engine->sock)
@@ -200,7 +204,7 @@ static enum outcome set(struct ipvs_engine *engine, const struct ipvs_settings *
     }
     bool restart = needs_restart(from, to);
     for (enum ipvs_role role = 0; role < IPVS_ROLES && (outcome == DONE || go_on); role++)
-        if (set_daemon(engine, role, restart, from, to, node, err) != DONE)
+        if (set_daemon(engine, role, restart, from, to, setup, err) != DONE)
             outcome = FAILED;
     return outcome;
 }
@@ -214,9 +218,8 @@ void ipvs_tuning_clear(struct ipvs_tuning *tuning)
     *tuning = (struct ipvs_tuning){0};
 }
 
-static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const struct lyd_node *node)
+static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const char *instance)
 {
-    const char *instance = node ? leaf_value(node, IPVS_FOLLOWED) : NULL;
     if (!instance)
         return IPVS_FOLLOW_NONE;
     switch (standing_get(engine->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN)) {
@@ -230,12 +233,11 @@ static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const struct
 }
 
 enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *engine,
-                              const struct entry *before, const struct entry *after,
-                              struct error *err)
+                              const struct director_setup *before,
+                              const struct director_setup *after, struct error *err)
 {
-    const struct lyd_node *old = before ? before->node : NULL, *new = after ? after->node : NULL;
     ipvs_tuning_clear(tuning);
-    tuning->node = new ? new : old;
+    tuning->setup = *after;
     if (!engine->sock)
         return ipvs_engine_fail(engine, err);
     int error = read_settings(engine, engine->sock, &tuning->held);
@@ -243,8 +245,8 @@ enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *en
         return fail(err, TAG_RESOURCE_DENIED, NULL,
                     "The settings of the director %s cannot be read: %s", engine->name,
                     ipvs_explain_down(error));
-    enum outcome outcome =
-        ipvs_settings_target(&tuning->held, old, new, follow_of(engine, new), &tuning->target, err);
+    enum outcome outcome = ipvs_settings_target(
+        &tuning->held, before, after, follow_of(engine, after->followed), &tuning->target, err);
     tuning->planned = outcome == DONE;
     return outcome;
 }
@@ -254,7 +256,7 @@ enum outcome ipvs_tuning_apply(const struct ipvs_tuning *tuning, struct ipvs_eng
 {
     if (!tuning->planned)
         return DONE;
-    enum outcome outcome = set(engine, &tuning->held, &tuning->target, tuning->node, false, err);
+    enum outcome outcome = set(engine, &tuning->held, &tuning->target, &tuning->setup, false, err);
     if (outcome != DONE) {
         struct error back = {0};
         ipvs_tuning_take_back(tuning, engine, &back);
@@ -271,7 +273,7 @@ enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs
         return DONE;
     /* What is there now need not be the target: setting it may have failed half-way. */
     bool known = engine->sock && read_settings(engine, engine->sock, &now) == 0;
-    enum outcome outcome = known ? set(engine, &now, &tuning->held, tuning->node, true, err)
+    enum outcome outcome = known ? set(engine, &now, &tuning->held, &tuning->setup, true, err)
                                  : ipvs_engine_fail(engine, err);
     if (outcome != DONE)
         log_error(AREA_IPVS, "director %s: settings could not be taken back: %s", engine->name,
@@ -280,30 +282,30 @@ enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs
     return outcome;
 }
 
-static const struct entry *entry_of(const struct ipvs_engine *engine)
+static struct director_setup setup_of(const struct ipvs_engine *engine)
 {
-    return lookup_entry(engine->backend->schema, engine->directors->running, UNIT, engine->name);
+    return connection_sync_setup(engine->backend->schema, engine->directors->running, engine->name);
 }
 
 bool ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings)
 {
-    const struct entry *entry = entry_of(engine);
-    return ipvs_settings_desired(entry ? entry->node : NULL, settings);
+    const struct director_setup setup = setup_of(engine);
+    return ipvs_settings_desired(&setup, settings);
 }
 
 size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent)
 {
     struct ipvs_tuning tuning = {0};
     struct error err = {0};
-    const struct entry *entry = entry_of(engine);
-    if (!entry)
+    const struct director_setup none = {0}, setup = setup_of(engine);
+    if (!setup.director && !setup.keeper)
         return 0;
-    enum outcome planned = ipvs_tuning_plan(&tuning, engine, NULL, entry, &err), made = DONE;
+    enum outcome planned = ipvs_tuning_plan(&tuning, engine, &none, &setup, &err), made = DONE;
     if (planned != DONE && !silent)
         log_error(AREA_IPVS, "%s: %s", err.path ? err.path : engine->name, error_message(&err));
     error_clear(&err);
     if (planned != FAILED)
-        made = set(engine, &tuning.held, &tuning.target, tuning.node, true, &err);
+        made = set(engine, &tuning.held, &tuning.target, &tuning.setup, true, &err);
     if (made != DONE && !silent)
         log_error(AREA_IPVS, "%s: %s", err.path ? err.path : engine->name, error_message(&err));
     ipvs_tuning_clear(&tuning);
@@ -315,8 +317,7 @@ void ipvs_tuning_follow(struct ipvs_directors *directors, const char *instance)
 {
     for (size_t i = 0; i < directors->count; i++) {
         struct ipvs_engine *engine = directors->engines[i];
-        const struct entry *entry = entry_of(engine);
-        const char *followed = entry ? leaf_value(entry->node, IPVS_FOLLOWED) : NULL;
+        const char *followed = setup_of(engine).followed;
         if (!followed || strcmp(followed, instance) != 0 || !engine->sock)
             continue;
         log_info(AREA_IPVS, "director %s: its synchronisation daemons follow %s", engine->name,
@@ -364,18 +365,18 @@ void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
 {
     struct ipvs_tuning tuning = {0};
     struct error err = {0};
-    const struct entry *entry = entry_of(engine);
-    if (!entry) {
+    const struct director_setup none = {0}, setup = setup_of(engine);
+    if (!setup.director && !setup.keeper) {
         ipvs_tuning_look(engine);
         return;
     }
-    enum outcome outcome = ipvs_tuning_plan(&tuning, engine, NULL, entry, &err);
+    enum outcome outcome = ipvs_tuning_plan(&tuning, engine, &none, &setup, &err);
     if (outcome == REFUSED) { /* the rest may differ, too */
-        log_warning(AREA_IPVS, "%s: %s", err.path, error_message(&err));
+        log_warning(AREA_IPVS, "%s: %s", err.path ? err.path : engine->name, error_message(&err));
         error_clear(&err);
     }
     bool repaired = outcome != FAILED && repair &&
-                    set(engine, &tuning.held, &tuning.target, tuning.node, true, &err) == DONE;
+                    set(engine, &tuning.held, &tuning.target, &tuning.setup, true, &err) == DONE;
     if (outcome != FAILED)
         name_differences(&tuning, repaired, tell, arg);
     if (err.outcome != DONE)
@@ -411,13 +412,11 @@ static enum outcome add_parameters(const struct ipvs_settings *settings, struct 
 }
 
 /* Where the value of a parameter comes from, as the YANG module names it. */
-static const char *source_of(struct ipvs_engine *engine, const struct lyd_node *node,
+static const char *source_of(struct ipvs_engine *engine, const struct ipvs_settings *wanted,
                              size_t parameter, const char *value)
 {
     const struct ipvs_parameter *one = &ipvs_parameters[parameter];
-    char path[96];
-    snprintf(path, sizeof path, "parameters/%s", one->name);
-    if (leaf_value(node, path))
+    if (wanted->parameters[parameter])
         return "configuration";
     if (atomic_load(&engine->presets) & 1U << parameter && strcmp(value, one->preset) == 0)
         return "agent";
@@ -426,14 +425,15 @@ static const char *source_of(struct ipvs_engine *engine, const struct lyd_node *
 }
 
 static enum outcome add_sources(struct ipvs_engine *engine, const struct ipvs_settings *settings,
-                                struct lyd_node *node, struct error *err)
+                                const struct ipvs_settings *wanted, struct lyd_node *node,
+                                struct error *err)
 {
     for (size_t i = 0; i < IPVS_PARAMETERS; i++) {
         const struct ipvs_parameter *one = &ipvs_parameters[i];
         struct lyd_node *list;
         if (!settings->parameters[i])
             continue;
-        const char *source = source_of(engine, node, i, settings->parameters[i]);
+        const char *source = source_of(engine, wanted, i, settings->parameters[i]);
         if (lyd_new_list(node, NULL, "parameter-source", 0, &list, one->name) ||
             lyd_new_term(list, NULL, "source", source, 0, NULL) ||
             (strcmp(source, "agent") == 0 &&
@@ -441,6 +441,28 @@ static enum outcome add_sources(struct ipvs_engine *engine, const struct ipvs_se
             return fail_memory(err);
     }
     return DONE;
+}
+
+/* Show a daemon that keep-connections stands for as if it were configured (RFC 8342, 5.3). */
+static enum outcome add_implied_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role,
+                                       struct lyd_node *node, struct error *err)
+{
+    const struct {
+        const char *leaf;
+        unsigned number;
+    } numbers[] = {{"sync-id", daemon->sync_id}, {"port", daemon->port}, {"ttl", daemon->ttl}};
+    char path[96], group[INET6_ADDRSTRLEN] = "";
+    inet_ntop(daemon->family, daemon->group, group, sizeof group);
+    snprintf(path, sizeof path, "sync-daemon/%s/interface", ipvs_role_names[role]);
+    enum outcome outcome = state_add(node, path, daemon->interface, err);
+    snprintf(path, sizeof path, "sync-daemon/%s/multicast-group", ipvs_role_names[role]);
+    if (outcome == DONE)
+        outcome = state_add(node, path, group, err);
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers && outcome == DONE; i++) {
+        snprintf(path, sizeof path, "sync-daemon/%s/%s", ipvs_role_names[role], numbers[i].leaf);
+        outcome = state_add_number(node, path, numbers[i].number, err);
+    }
+    return outcome;
 }
 
 static enum outcome add_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role,
@@ -456,10 +478,13 @@ static enum outcome add_daemon(const struct ipvs_daemon *daemon, enum ipvs_role 
 }
 
 enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
-                               struct lyd_node *node, int *error, struct error *err)
+                               const struct snapshot *running, struct lyd_node *node, int *error,
+                               struct error *err)
 {
-    struct ipvs_settings settings;
-    enum outcome outcome = DONE;
+    const struct director_setup setup =
+        connection_sync_setup(engine->backend->schema, running, engine->name);
+    struct ipvs_settings settings, wanted;
+    enum outcome outcome = ipvs_settings_desired(&setup, &wanted) ? DONE : fail_memory(err);
     *error = read_settings(engine, sock, &settings);
     for (size_t i = 0; i < IPVS_TIMEOUTS && !*error && outcome == DONE; i++) {
         char path[64];
@@ -470,14 +495,16 @@ enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *s
     if (!*error && outcome == DONE)
         outcome = add_parameters(&settings, node, err);
     if (!*error && outcome == DONE)
-        outcome = add_sources(engine, &settings, node, err);
-    /* A presence container that is not configured is not there: nothing to be added to. */
+        outcome = add_sources(engine, &settings, &wanted, node, err);
     for (enum ipvs_role role = 0; role < IPVS_ROLES && !*error && outcome == DONE; role++) {
-        char path[64];
-        snprintf(path, sizeof path, "sync-daemon/%s/interface", ipvs_role_names[role]);
-        if (leaf_value(node, path))
+        if (!wanted.daemons[role].on)
+            continue;
+        if (!has_own_daemon(setup.director, role))
+            outcome = add_implied_daemon(&wanted.daemons[role], role, node, err);
+        if (outcome == DONE)
             outcome = add_daemon(&settings.daemons[role], role, node, err);
     }
+    ipvs_settings_clear(&wanted);
     ipvs_settings_clear(&settings);
     return outcome;
 }

@@ -12,16 +12,9 @@ struct ipvs_directors;
 struct ipvs_engine;
 struct ipvs_socket;
 
-/** The director's leaf that names the VRRP instance which its sync daemons follow. */
-#define IPVS_FOLLOWED "sync-daemon/vrrp-instance"
-
 /** A planned change of an engine's settings. {0} changes nothing. */
 struct ipvs_tuning {
-    /**
-     * The director's YANG node, from the new or the old configuration, for error messages.
-     * Borrowed.
-     */
-    const struct lyd_node *node;
+    struct director_setup setup; /**< The configuration after the change. */
     bool planned;                /**< `held` and `target` are valid. */
     struct ipvs_settings held;   /**< The kernel's settings before the change. */
     struct ipvs_settings target; /**< The settings after the change. */
@@ -36,14 +29,13 @@ struct ipvs_tuning {
 int ipvs_tuning_read(struct ipvs_socket *sock, const char *path, struct ipvs_settings *settings);
 
 /**
- * Plan a change of the settings from the director's old and new entry.
- * @param before, after Either is NULL if there is no such entry.
+ * Plan a change of the settings from the director's old and new configuration.
  * @return REFUSED if the kernel lacks a setting, though the others can still be applied. FAILED if
  *     the kernel's settings cannot be read.
  */
 enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *engine,
-                              const struct entry *before, const struct entry *after,
-                              struct error *err);
+                              const struct director_setup *before,
+                              const struct director_setup *after, struct error *err);
 
 /** Apply the settings that differ, and roll them back on failure. Return DONE or FAILED. */
 enum outcome ipvs_tuning_apply(const struct ipvs_tuning *tuning, struct ipvs_engine *engine,
@@ -91,6 +83,7 @@ void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
  * @param[out] error The socket's errno, or 0.
  */
 enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
-                               struct lyd_node *node, int *error, struct error *err);
+                               const struct snapshot *running, struct lyd_node *node, int *error,
+                               struct error *err);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/ipvs/model/desired.h"
 
 const struct ipvs_parameter ipvs_parameters[IPVS_PARAMETERS] = {
@@ -85,13 +86,30 @@ static void read_daemon(const struct lyd_node *node, enum ipvs_role role,
     inet_pton(daemon->family, group, daemon->group);
 }
 
-bool ipvs_settings_desired(const struct lyd_node *node, struct ipvs_settings *settings)
+/* Add the daemons that keep-connections stands for. A configured daemon is the other's model. */
+static void imply_daemons(const struct lyd_node *keeper, struct ipvs_daemon daemons[IPVS_ROLES])
 {
+    struct ipvs_daemon model = {.on = true,
+                                .sync_id = (uint8_t)leaf_number(keeper, "virtual-router-id"),
+                                .ttl = 1,
+                                .port = 8848,
+                                .family = AF_INET,
+                                .group = {224, 0, 0, 81}};
+    snprintf(model.interface, sizeof model.interface, "%s", leaf_value(keeper, "keep-connections"));
+    for (enum ipvs_role role = 0; role < IPVS_ROLES; role++)
+        if (daemons[role].on)
+            model = daemons[role];
+    for (enum ipvs_role role = 0; role < IPVS_ROLES; role++)
+        if (!daemons[role].on)
+            daemons[role] = model;
+}
+
+bool ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings)
+{
+    const struct lyd_node *node = setup->director;
     *settings = (struct ipvs_settings){0};
-    if (!node)
-        return true;
     for (size_t i = 0; i < IPVS_PARAMETERS; i++) {
-        const char *value = value_below(node, "parameters", ipvs_parameters[i].name);
+        const char *value = connection_sync_parameter(setup, ipvs_parameters[i].name);
         if (!value)
             continue;
         value = strcmp(value, "true") == 0 ? "1" : strcmp(value, "false") == 0 ? "0" : value;
@@ -105,6 +123,8 @@ bool ipvs_settings_desired(const struct lyd_node *node, struct ipvs_settings *se
     }
     for (enum ipvs_role role = 0; role < IPVS_ROLES; role++)
         read_daemon(node, role, &settings->daemons[role]);
+    if (setup->keeper)
+        imply_daemons(setup->keeper, settings->daemons);
     return true;
 }
 
@@ -116,7 +136,7 @@ static enum outcome refuse_parameter(const struct lyd_node *node,
     snprintf(below, sizeof below, "/parameters/%s", parameter->name);
     if (parameter->module)
         snprintf(advice, sizeof advice, "load its module ('modprobe %s')", parameter->module);
-    char *path = ipvs_path(node, below);
+    char *path = node ? ipvs_path(node, below) : NULL;
     enum outcome outcome =
         refuse(err, TAG_OPERATION_NOT_SUPPORTED, path,
                "The kernel's IPVS has no parameter %s: remove it, or %s.", parameter->name, advice);
@@ -162,15 +182,16 @@ static void follow_role(const struct ipvs_settings *held, const struct ipvs_sett
         target->daemons[idle] = (struct ipvs_daemon){0};
 }
 
-enum outcome ipvs_settings_target(const struct ipvs_settings *held, const struct lyd_node *before,
-                                  const struct lyd_node *after, enum ipvs_follow follow,
+enum outcome ipvs_settings_target(const struct ipvs_settings *held,
+                                  const struct director_setup *before,
+                                  const struct director_setup *after, enum ipvs_follow follow,
                                   struct ipvs_settings *target, struct error *err)
 {
     struct ipvs_settings old = {0}, wanted = {0};
     *target = (struct ipvs_settings){0};
     bool read = ipvs_settings_desired(before, &old) && ipvs_settings_desired(after, &wanted);
     enum outcome outcome =
-        read ? lay_parameters(held, &old, &wanted, after, target, err) : fail_memory(err);
+        read ? lay_parameters(held, &old, &wanted, after->director, target, err) : fail_memory(err);
 
     for (size_t i = 0; i < IPVS_TIMEOUTS; i++)
         target->timeouts[i] = wanted.timeouts[i] ? wanted.timeouts[i]

@@ -11,9 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "agent/steering/connection_sync.h"
 #include "base/outcome.h"
-
-struct lyd_node;
 
 /** The number of IPVS parameters (sysctls) that the agent knows. */
 #define IPVS_PARAMETERS 32
@@ -77,11 +76,10 @@ struct ipvs_settings {
 
 /**
  * Read the settings from a director's configuration.
- * @param node The director's instance. NULL gives empty settings.
  * @param[out] settings To be freed with ipvs_settings_clear(), even after a failure.
  * @return false if out of memory.
  */
-bool ipvs_settings_desired(const struct lyd_node *node, struct ipvs_settings *settings);
+bool ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings);
 
 /** Which of the configured synchronisation daemons must run. */
 enum ipvs_follow {
@@ -96,13 +94,14 @@ enum ipvs_follow {
  * Compute the settings that the kernel must have. Configured values override those in `held`,
  * settings that were removed from the configuration return to the kernel's defaults, and all others
  * stay as they are.
- * @param before, after The director's old and new instance. Either is NULL if there is none.
+ * @param before, after The director's old and new configuration.
  * @param follow Which of the configured daemons must run.
  * @param[out] target To be freed with ipvs_settings_clear(), even after an error.
  * @return REFUSED if the kernel lacks a parameter. `target` then has all other settings.
  */
-enum outcome ipvs_settings_target(const struct ipvs_settings *held, const struct lyd_node *before,
-                                  const struct lyd_node *after, enum ipvs_follow follow,
+enum outcome ipvs_settings_target(const struct ipvs_settings *held,
+                                  const struct director_setup *before,
+                                  const struct director_setup *after, enum ipvs_follow follow,
                                   struct ipvs_settings *target, struct error *err);
 
 /**

@@ -3,9 +3,11 @@
  */
 #include "backends/vrrp/model/sync.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/steering/connection_sync.h"
 #include "backends/vrrp/model/generate.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -30,21 +32,26 @@ static const struct lyd_node *find_director(const struct schema *schema,
 const char *vrrp_sync_interface(const struct schema *schema, const struct snapshot *running,
                                 const char *instance)
 {
-    const struct lyd_node *daemons =
-        child_node(find_director(schema, running, instance), "sync-daemon");
-    return leaf_value_or(daemons, "master/interface", leaf_value(daemons, "backup/interface"));
+    const struct lyd_node *director = find_director(schema, running, instance);
+    const char *kept =
+        leaf_value(lookup_node(schema, running, VRRP_INSTANCE, instance), "keep-connections");
+    if (kept && !director)
+        director = lookup_node(schema, running, DIRECTORS, "main");
+    return leaf_value_or(director, "sync-daemon/master/interface",
+                         leaf_value_or(director, "sync-daemon/backup/interface", kept));
 }
 
 /* The daemon of a director receives the connections of all its addresses. */
 uint64_t vrrp_sync_learning_ms(const struct schema *schema, const struct snapshot *running)
 {
-    const struct lyd_node *director = lookup_node(schema, running, DIRECTORS, "main");
-    const uint64_t refresh = leaf_number(director, "parameters/sync-refresh-period");
-    if (!leaf_value(director, "sync-daemon/backup/interface"))
+    const struct director_setup setup = connection_sync_setup(schema, running, "main");
+    const char *refresh = connection_sync_parameter(&setup, "sync-refresh-period");
+    const char *packets = connection_sync_parameter(&setup, "sync-period");
+    const uint64_t seconds = refresh ? strtoull(refresh, NULL, 10) : 0;
+    if (!setup.keeper && !leaf_value(setup.director, "sync-daemon/backup/interface"))
         return 0;
-    return refresh && leaf_is(director, "parameters/sync-period", "0")
-               ? LEARNING_PERIODS * refresh * 1000
-               : LEARNING_MS;
+    return seconds && packets && !strcmp(packets, "0") ? LEARNING_PERIODS * seconds * 1000
+                                                       : LEARNING_MS;
 }
 
 enum outcome vrrp_sync_add(struct agent *agent, const struct state_request *request,
