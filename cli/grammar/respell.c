@@ -64,14 +64,17 @@ static bool begin_line(struct respelt *result)
 }
 
 /*
- * Move up by `levels` containers in the schema. The line syntax cannot go back up, so this starts a
- * new output line with the path to the outer node.
+ * Move up by `levels` containers or list entries. The line syntax cannot go back up, so this starts
+ * a new output line with the path to the outer node.
  */
 static void go_up(struct speller *speller, size_t levels)
 {
     for (; levels && speller->way.count; levels--) {
-        free(speller->way.list[--speller->way.count]);
-        speller->place.in = lysc_data_parent(speller->place.in);
+        const struct lysc_node *in = speller->place.in;
+        for (size_t words = 1 + (in->nodetype == LYS_LIST ? place_keys(in) : 0);
+             words && speller->way.count; words--)
+            free(speller->way.list[--speller->way.count]);
+        speller->place.in = lysc_data_parent(in);
     }
     speller->shortened = false;
     speller->failed |= !begin_line(speller->result);
@@ -429,6 +432,25 @@ static bool leaves_container(const struct speller *speller)
 }
 
 /*
+ * Return how many levels the line goes up if the next word begins another list entry of an
+ * enclosing entry, as in "virtual-server web real-server A real-server B". Otherwise return 0.
+ */
+static size_t levels_to_entry(const struct speller *speller)
+{
+    struct place above = speller->place;
+    struct meaning meaning;
+    if (speller->purpose == RESPELL_NAME || above.calls)
+        return 0;
+    for (size_t levels = 1; above.in && (above.in = lysc_data_parent(above.in)); levels++)
+        if (find_meaning(above, *speller->words, &meaning))
+            return meaning.count && meaning.nodes[0]->nodetype == LYS_LIST &&
+                           lysc_data_parent(above.in)
+                       ? levels
+                       : 0;
+    return 0;
+}
+
+/*
  * Return whether the line leaves out the word "instance", as "vrrp web priority 150" does. The next
  * word must not be, or look like, the name of a node. The word after it must be a setting of an
  * instance. Only a line that sets nothing may end at the instance's name.
@@ -463,8 +485,11 @@ static bool take_next(struct speller *speller)
         go_up(speller, 1);
     } else if (omits_instance(speller) && means_name(speller->place, "instance", &meaning)) {
         take_meaning(speller, &meaning);
-    } else {
-        return take_type(speller);
+    } else if (!take_type(speller)) {
+        const size_t levels = levels_to_entry(speller);
+        if (levels)
+            go_up(speller, levels);
+        return levels;
     }
     return true;
 }

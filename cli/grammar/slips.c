@@ -93,6 +93,11 @@ enum outcome slips_look_up(const struct walk *walk, const struct lysc_node **nod
         return DONE;
     if (!err || refuse_outer_name(&walk->place, name, err))
         return REFUSED;
+    if (!strcmp(name, "weight") && !strcmp(place_called(&walk->place), "script") && walk->at)
+        return refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
+                      "A script gets its weight where it is tracked: write 'vrrp instance NAME "
+                      "track-script %s weight N'.",
+                      lyd_get_value(lyd_child(walk->at)));
     if (key_is_its_name(walk))
         return refuse(err, TAG_UNKNOWN_ELEMENT, NULL,
                       "'%s' is not known in %s. Leave out '%s': the %s of '%s' stands behind it "
