@@ -51,6 +51,7 @@ static const struct condition_kind kinds[] = {
                           ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
     [KIND_MANAGER_DOWN] = {"noria-cluster:cluster-manager-down", "no manager", UNKNOWN,
                            ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
+    [KIND_SAMPLE] = {"cluster-sample", "unused", .severity = ALARM_WARNING},
     [KIND_MANAGER_STUCK] = {"noria-cluster:cluster-manager-stuck", "not ready", UNKNOWN,
                             ALARM(ALARM_MAJOR), PENDING(JOINING_S)},
     [KIND_NODES_DIFFER] = {"noria-cluster:cluster-nodes-differ", "unknown", ALARM(ALARM_MINOR),
@@ -387,11 +388,23 @@ static bool is_leaving(const struct cluster_state *state)
     return false;
 }
 
+/* The package of corosync starts this cluster, and a device group needs that package. */
+static bool is_sample(const struct cluster_facts *facts)
+{
+    const struct cluster_state *state = facts->state;
+    return state->name && !strcmp(state->name, "debian") && state->node_count == 1 &&
+           has_node(state, "node1") && !cluster_is_configured(facts->schema, facts->configuration);
+}
+
 static void judge_manager(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
     if (state->manager == CLUSTER_SERVICE_RUNNING)
         judge_running_manager(facts, judgement);
+    else if (state->manager == CLUSTER_SERVICE_STOPPED && is_sample(facts))
+        judgement_add(judgement, KIND_SAMPLE, CLUSTER_TOP,
+                      "The sample cluster of the package corosync runs, and a device group does "
+                      "not need it. Run: systemctl disable --now corosync");
     else if (state->manager == CLUSTER_SERVICE_STOPPED)
         judgement_add(judgement, KIND_MANAGER_DOWN, CLUSTER_TOP,
                       "corosync runs on this node, and pacemaker does not.");

@@ -127,12 +127,20 @@ static struct condition *add_forwarding(const struct ipvs_observation *observati
     char setting[64] = "net.ipv4.ip_forward";
     if (strchr(real->address, ':'))
         snprintf(setting, sizeof setting, "net.ipv6.conf.all.forwarding");
-    else if (server->some_forward_ipv4)
-        snprintf(setting, sizeof setting, "net.ipv4.conf.%s.forwarding", real->route.interface);
+    else if (server->some_forward_ipv4) /* With slashes, an interface's name may have a dot. */
+        snprintf(setting, sizeof setting,
+                 strchr(real->route.interface, '.') ? "net/ipv4/conf/%s/forwarding"
+                                                    : "net.ipv4.conf.%s.forwarding",
+                 real->route.interface);
+    if (server->elsewhere)
+        return judgement_add_for(
+            judgement, FORWARDING_OFF, server->node,
+            "With nat, no reply of %s reaches a client while %s is 0 in the director %s.",
+            real->address, setting, observation->director);
     return judgement_add_for(judgement, FORWARDING_OFF, server->node,
-                             "With nat, no reply of %s reaches a client while %s is 0%s%s.",
-                             real->address, setting, server->elsewhere ? " in the director " : "",
-                             server->elsewhere ? observation->director : "");
+                             "With nat, no reply of %s reaches a client while forwarding is off. "
+                             "Run: sysctl -w %s=1 >>/etc/sysctl.d/director.conf",
+                             real->address, setting);
 }
 
 /*
@@ -158,7 +166,7 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
             ->severity = ALARM_WARNING;
     else if (kind == FORWARDING_OFF)
         add_forwarding(observation, first, judgement)->outage = all;
-    else if (!first || server->suspended)
+    else if (!first || server->suspended || server->absent)
         return;
     else if (kind == NOT_ON_LINK)
         judgement_add_for(judgement, NOT_ON_LINK, server->node,
@@ -226,12 +234,14 @@ static void judge_server(const struct ipvs_observation *observation, struct judg
     if (server->lacks_rules)
         judgement_add_for(judgement, LACKS_RULES, node,
                           "Its rules in nftables are not as configured: 'noria alarms' says why.");
-    if ((!server->suspended && judge_table(observation, judgement)) ||
-        judge_address(observation, judgement))
+    if (!server->suspended && judge_table(observation, judgement))
         return;
-    if (!server->suspended)
+    const bool lacks_address = judge_address(observation, judgement);
+    if (!server->suspended && !lacks_address)
         judge_offer(server, judgement);
     judge_routes(observation, judgement);
+    if (lacks_address)
+        return;
     if (server->cut_off || server->unlinked)
         set_outage(judgement_add_for(judgement, LINK_DOWN, node,
                                      "The interface that has %s is down, or has no carrier.",

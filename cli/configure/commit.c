@@ -13,6 +13,7 @@
 
 #include "cli/configure/configure.h"
 #include "cli/configure/misspelt.h"
+#include "cli/configure/needs.h"
 #include "cli/configure/preview.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
@@ -270,8 +271,8 @@ static void print_commit(const struct company *company, const struct terms *term
 }
 
 /*
- * Read two things from the agent: its messages about what a rollback has left behind on the disks,
- * and the list of group members that have applied the commit. An older agent reports neither.
+ * Read what a rollback has left behind on the disks, which group members have applied the commit,
+ * and whether the sample cluster runs. An older agent lacks the first two.
  */
 static struct lyd_node *read_effects(struct session *session)
 {
@@ -279,7 +280,7 @@ static struct lyd_node *read_effects(struct session *session)
     session_get(session,
                 "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/><group-sync "
                 "xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status><committed-on/><not-committed-on/>"
-                "</status></group-sync>",
+                "</status></group-sync>" NEEDS_FILTER,
                 &data, NULL);
     return data;
 }
@@ -302,6 +303,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     }
     company_read(session, &company);
     snprintf(token, sizeof(token), "noria %s", company.self ? company.self : "");
+    const struct needs_methods methods = needs_read_methods(session);
     enum outcome outcome;
     if (terms.cancel)
         outcome = cancel(session, token, &err);
@@ -321,6 +323,8 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         warn_of_rollback(session, company.own_edit);
     DATA_FOR(data_sibling(effects, "last-rollback"), "note", note)
         terminal_print(PLAIN, "%s\n", lyd_get_value(note));
+    if (outcome == DONE && changed)
+        needs_tell(session, methods, effects);
     lyd_free_all(effects);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : misspelt_failed(session, &err);

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/configure/needs.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -268,6 +269,8 @@ static enum status print_end(const struct join *join)
                        "'noria group' shows who is away.",
                        data_text(status, "port"));
     lyd_free_all(data);
+    if (whole)
+        needs_tell_members(join->session);
     return whole ? STATUS_WELL : STATUS_WARNING;
 }
 

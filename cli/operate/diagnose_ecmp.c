@@ -473,7 +473,7 @@ static bool repeats_address(const struct lyd_node *server, const struct lyd_node
     return false;
 }
 
-void diagnosis_print_direct_routing(const struct diagnosis *diagnosis)
+bool diagnosis_print_direct_routing(const struct diagnosis *diagnosis)
 {
     const struct lyd_node *server = diagnosis->server;
     bool direct = false, arp = false;
@@ -481,11 +481,12 @@ void diagnosis_print_direct_routing(const struct diagnosis *diagnosis)
     DATA_FOR(server, "real-server", real)
         direct |= diagnosis_forwards_by(diagnosis, real, "dr");
     if (!direct)
-        return;
+        return false;
     print_address(data_text(server, "address"), NULL, &count, &arp);
     DATA_FOR(server, "member", member)
         if (!repeats_address(server, member))
             print_address(data_text(member, "address"), member, &count, &arp);
     DATA_FOR(data_find(server, "announce"), "address", address)
         print_address(lyd_get_value(address), NULL, &count, &arp);
+    return count;
 }

@@ -112,8 +112,8 @@ void diagnosis_advise_way_back(struct diagnosis *diagnosis);
 
 /**
  * Print the commands that set up a real server for direct routing, if any real server uses it.
- * Defined in diagnose_ecmp.c.
+ * Return whether any was printed. Defined in diagnose_ecmp.c.
  */
-void diagnosis_print_direct_routing(const struct diagnosis *diagnosis);
+bool diagnosis_print_direct_routing(const struct diagnosis *diagnosis);
 
 #endif

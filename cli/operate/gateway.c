@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "cli/operate/node.h"
 #include "view/data.h"
 
 static bool lists(const struct lyd_node *instance, const char *list, const char *address)
@@ -29,15 +28,41 @@ static bool uses_nat(const struct lyd_node *server, const struct lyd_node *real)
     return !*method || !strcmp(method, "nat");
 }
 
-static bool has_gateway(const struct lyd_node *instance, const char *link, bool ipv6)
+/* Return whether a real server is on a link of this node, and must reply through the node. */
+static bool needs_gateway(const struct lyd_node *server, const struct lyd_node *real,
+                          char link[NODE_INTERFACE_SIZE])
+{
+    const char *address = data_text(real, "address");
+    return uses_nat(server, real) && !node_has_address(address, link) &&
+           node_subnet_interface(address, link);
+}
+
+static const char *find_on_link(const struct lyd_node *instance, const char *link, bool ipv6)
 {
     static const char *const lists[] = {"virtual-address", "excluded-address"};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
         DATA_FOR(instance, lists[i], own)
             if ((strchr(data_text(own, "address"), ':') != NULL) == ipv6 &&
                 data_is(data_find(own, "interface") ? own : instance, "interface", link))
-                return !data_is(instance, "enabled", "false");
-    return false;
+                return data_is(instance, "enabled", "false") ? NULL : data_text(own, "address");
+    return NULL;
+}
+
+const struct lyd_node *gateway_find_user(const struct lyd_node *server,
+                                         char link[NODE_INTERFACE_SIZE])
+{
+    DATA_FOR(server, "real-server", real)
+        if (needs_gateway(server, real, link))
+            return real;
+    return NULL;
+}
+
+const char *gateway_find_address(const struct lyd_node *vrrp, const char *link, bool ipv6)
+{
+    const char *found = NULL;
+    DATA_FOR(vrrp, "instance", instance)
+        found = found ? found : find_on_link(instance, link, ipv6);
+    return found;
 }
 
 const struct lyd_node *gateway_find_instance(const struct lyd_node *vrrp,
@@ -51,12 +76,11 @@ const struct lyd_node *gateway_find_instance(const struct lyd_node *vrrp,
         return NULL;
     DATA_FOR(server, "real-server", real) {
         const char *address = data_text(real, "address");
-        if (!uses_nat(server, real) || node_has_address(address, link) ||
-            !node_subnet_interface(address, link))
+        if (!needs_gateway(server, real, link))
             continue;
         DATA_FOR(vrrp, "instance", instance)
             if (!data_is(found, "state", "master") &&
-                has_gateway(instance, link, strchr(address, ':')))
+                find_on_link(instance, link, strchr(address, ':')))
                 found = instance;
         if (found)
             break;

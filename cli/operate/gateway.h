@@ -9,6 +9,8 @@
 #ifndef NORIA_CLIENT_GATEWAY_H
 #define NORIA_CLIENT_GATEWAY_H
 
+#include "cli/operate/node.h"
+
 struct lyd_node;
 
 /** The advice on how to make the virtual address and the real servers' gateway move together. */
@@ -20,6 +22,16 @@ struct lyd_node;
  * NULL. The result points into vrrp.
  */
 const struct lyd_node *gateway_find_owner(const struct lyd_node *vrrp, const char *address);
+
+/**
+ * Return the first real server that must use this node as its gateway, or NULL.
+ * @param[out] link The interface that leads to that real server.
+ */
+const struct lyd_node *gateway_find_user(const struct lyd_node *server,
+                                         char link[NODE_INTERFACE_SIZE]);
+
+/** Return the first address that VRRP moves on a link, or NULL. The result points into vrrp. */
+const char *gateway_find_address(const struct lyd_node *vrrp, const char *link, bool ipv6);
 
 /**
  * Find the VRRP instance that holds the real servers' gateway address. This applies only to a

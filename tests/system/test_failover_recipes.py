@@ -1,4 +1,4 @@
-"""The recipes for a pair of directors: one node follows vrrp.md, the other 'noria diagnose'."""
+"""The recipes for a pair of directors: the sync daemons, and the advice of 'noria diagnose'."""
 
 import contextlib
 import json
@@ -10,7 +10,6 @@ import pytest
 
 from bridge_hosts import REAL, add_host, remove_host
 from cli import noria
-from daemon import SOURCE
 from netconf import real, server, servers, stays, wait_for
 from test_readiness import directors, instance as preferring_alpha
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
@@ -108,17 +107,14 @@ def fixture_ask(bridge):
         yield ask
 
 
-def read_recipes():
-    """The manual's commands for the sync daemons and for their parameters, with only eth0."""
-    section = (SOURCE / "docs" / "vrrp.md").read_text().split("## Connections that go on")[1]
-    section = section.split("\n## ")[0].replace("eth1", "eth0")
-    return ["".join(re.findall(rf"^    noria set director main {words}.*\n", section, re.M))
-            for words in ("sync-daemon", "parameters sync-")]
+KEEPING = "set vrrp instance web keep-connections eth0\n"
+# The settings that keep-connections stands for, without the parameters.
+DAEMONS = "".join(f"set director main sync-daemon {words}\n" for words in (
+    "vrrp-instance web", "master interface eth0 sync-id 51", "backup interface eth0 sync-id 51"))
 
 
 def commit(node, *blocks):
-    done = noria(node.daemon, "configure",
-                 text="".join(blocks).replace("    noria ", "") + "commit\n")
+    done = noria(node.daemon, "configure", text="".join(blocks) + "commit\n")
     assert done.status == 0, done
 
 
@@ -164,10 +160,9 @@ BEGINS_AS_MASTER = "set vrrp instance web initial-state master\n"
 
 
 def test_failover_advice_fits_the_instance(nodes):
-    daemons, _ = read_recipes()
     first, second = make_pair(nodes, REAL)
-    commit(first, daemons, BEGINS_AS_MASTER, "set vrrp instance web priority 255\n")
-    commit(second, daemons, "set vrrp strict true\n")
+    commit(first, DAEMONS, BEGINS_AS_MASTER, "set vrrp instance web priority 255\n")
+    commit(second, DAEMONS, "set vrrp strict true\n")
     for node in (first, second):
         follow_advice(node, "synchronisation")
         assert not diagnose(node, "synchronisation")
@@ -175,11 +170,10 @@ def test_failover_advice_fits_the_instance(nodes):
 
 @pytest.mark.short
 def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
-    daemons, waiting = read_recipes()
     with host(bridge, "real", REAL) as name, serving(name):
         first, second = make_pair(nodes, REAL)
-        commit(first, daemons, BEGINS_AS_MASTER, waiting)
-        commit(second, daemons, BEGINS_AS_MASTER)
+        commit(first, KEEPING, BEGINS_AS_MASTER)
+        commit(second, DAEMONS, BEGINS_AS_MASTER)
         follow_advice(second, "synchronisation")
         assert not diagnose(first, "synchronisation") + diagnose(second, "synchronisation")
 
@@ -193,6 +187,66 @@ def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, as
         first.daemon.start()
         wait_for_master(first, second)
         assert ask("count") == ask("count") == 8
+
+
+def sync_daemons(node):
+    """The role, the interface and the sync ID of each."""
+    return re.findall(r"(\w+) sync daemon \(mcast=(\w+), syncid=(\d+)",
+                      run(*inside(node), "ipvsadm", "-L", "--daemon"))
+
+
+def kept_parameters(node):
+    return run(*inside(node), "sysctl", "-n", *(f"net.ipv4.vs.{name}" for name in (
+        "sloppy_tcp", "sync_refresh_period", "sync_threshold"))).split()
+
+
+def test_failover_keep_connections_stands_for_the_daemons_and_their_parameters(backup):
+    node = backup
+    commit(node, KEEPING)
+    assert sync_daemons(node) == [("backup", "eth0", "51")]
+    assert kept_parameters(node) == ["1", "4", "0", "0"]
+    assert "director" not in noria(node.daemon, "config").out
+    with node.daemon.session() as session:
+        assert session.get("directors/director/sync-daemon/backup/running") == ["true"]
+    commit(node, "set vrrp instance web interface eth0 advertise-interval 20\n")
+    wait_for(lambda: sync_daemons(node) == [("master", "eth0", "51")], "the master's daemon")
+
+    refused = noria(node.daemon, "configure",
+                    text="set vrrp instance web keep-connections eth9\ncommit\ndiscard\n")
+    assert "keep-connections" in refused.err and sync_daemons(node) == [("master", "eth0", "51")]
+    noria(node.daemon, "discard")
+
+    commit(node, "set director main parameters sloppy-tcp false sync-refresh-period 9s\n"
+           "set director main sync-daemon backup interface eth0 sync-id 7\n")
+    assert sync_daemons(node) == [("master", "eth0", "7")]
+    assert kept_parameters(node) == ["0", "9", "0", "0"]
+
+    commit(node, "delete directors\nset vrrp instance two interface eth0 vrid 50 "
+           "keep-connections eth0 virtual-address 10.9.0.2/24\n")
+    both = [("master", "eth0", "50"), ("backup", "eth0", "50")]
+    assert sync_daemons(node) == both and kept_parameters(node) == ["1", "4", "0", "0"]
+    node.daemon.stop()
+    run(*inside(node), "ipvsadm", "--stop-daemon", "master")
+    node.daemon.start()
+    assert sync_daemons(node) == both
+
+    commit(node, "delete vrrp instance two\ndelete vrrp instance web keep-connections\n")
+    assert sync_daemons(node) == [] and kept_parameters(node) == ["0", "0", "3", "50"]
+
+
+def test_the_first_commit_of_a_director_says_what_is_still_needed(backup):
+    def advice(lines):
+        done = noria(backup.daemon, "configure", text=f"{lines}\ncommit\n", prefix=inside(backup))
+        assert done.status == 0, done
+        return re.findall(r"(?:sysctl -w|ip route|ip address) [^>\n]*[^> \n]", done.out)
+
+    run(*inside(backup), "sysctl", "-qw", "net.ipv4.ip_forward=0")
+    assert advice("set vrrp instance web virtual-address 10.9.0.2/24 interface eth0\n"
+                  "set virtual-server web address 10.9.5.5:80 real-server 10.9.0.21:80") == [
+        "sysctl -w net.ipv4.ip_forward=1", "ip route replace default via 10.9.0.2"]
+    assert advice("set virtual-server web real-server 10.9.0.22:80") == []
+    assert "ip address add 10.9.0.2/32 dev lo" in advice(
+        "set virtual-server mail address 10.9.0.2:25 forwarding-method dr real-server 10.9.0.23:25")
 
 
 def weights(node):
@@ -221,11 +275,10 @@ def move_there_and_back(first, second, ask):
 
 
 def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask):
-    daemons, _ = read_recipes()
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):
-        commit(first, daemons)
-        commit(second, daemons, "set director main parameters backup-only true\n")
+        commit(first, DAEMONS)
+        commit(second, DAEMONS, "set director main parameters backup-only true\n")
         follow_advice(second, "backup-only")
         assert not diagnose(first, "backup-only") + diagnose(second, "backup-only")
         move_there_and_back(first, second, ask)
@@ -239,12 +292,11 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask)
 
 
 def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, ask):
-    daemons, _ = read_recipes()
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12", method="tun")
     for node in (first, second):
         run(*inside(node), "sh", "-ec", "modprobe ipip || true; ip link set tunl0 up; "
             "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.tunl0.rp_filter=0")
-        commit(node, daemons)
+        commit(node, DAEMONS)
     wait_for(lambda: runs_daemon(first, "master") and runs_daemon(second, "backup"),
              "the sync daemons", pause=0.2)
     with serving(first.name, "tunl0"), serving(second.name, "tunl0"):

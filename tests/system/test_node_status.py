@@ -180,7 +180,7 @@ def test_verdict_goes_by_the_forwarding_of_the_real_servers_interface(node):
     node.session.set(servers(server("web", WEB, HERE, 80)))
     sh("sysctl -qw net.ipv4.conf.inside.forwarding=0")
     wait_for(lambda: node.kinds() == ["forwarding-off"], "the finding")
-    assert "net.ipv4.conf.inside.forwarding is 0" in node.read("reason/text")[0]
+    assert "sysctl -w net.ipv4.conf.inside.forwarding=1" in node.read("reason/text")[0]
     assert not is_served(0.3)
     lines = json.loads(noria(node.daemon, "diagnose", "--json").out)
     sh(*(line["what-to-do"] for line in lines if line["result"] == "FAULT"))

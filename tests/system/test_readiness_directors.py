@@ -74,7 +74,7 @@ def test_readiness_refuses_a_take_back_without_forwarding(gateways):
     wait_for(lambda: alpha.answerer() == "real", "the service", pause=0.5)
     alpha.do("group", "hand-over")
     set_forwarding(alpha, 0)
-    assert "net.ipv4.ip_forward is 0" in refusal(alpha, "group", "take-back")
+    assert "net.ipv4.ip_forward=1" in refusal(alpha, "group", "take-back")
     stays(lambda: alpha.answerer() == "real", "the service", 5, 0.5)
     set_forwarding(alpha, 1)
     assert "alpha is master" in alpha.do("group", "take-back")
@@ -88,11 +88,8 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
     alpha.commit(f"set virtual-server web address {ADDRESS}:81 real-server 198.51.100.21:81",
                  *instance("web", 51, ADDRESS),
                  "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1",
-                 "set director main sync-daemon vrrp-instance web",
-                 "set director main sync-daemon master interface eth1",
-                 "set director main sync-daemon backup interface eth1",
-                 "set director main parameters sync-refresh-period 4s sync-threshold 0 "
-                 "sync-period 0")
+                 "set vrrp instance web keep-connections eth1",
+                 "set director main parameters sloppy-tcp false")
     wait_for(alpha.holds, "the master", pause=0.5)
     bravo.wait_until("ready", alpha)
     alpha.switch.ip(f"link set {bravo.port(1)} type bridge_slave mcast_flood off mcast_router 0",
@@ -103,6 +100,6 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
         assert "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out
         assert "idle and the newest connections of web" in alpha.do("group", "hand-over")
         alpha.commit("set virtual-server web scheduler mh",
-                     "set director main parameters sloppy-tcp true")
+                     "delete director main parameters sloppy-tcp")
         alpha.do("group", "take-back")
         assert "may reset" not in alpha.do("group", "hand-over")
