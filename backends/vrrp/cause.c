@@ -16,6 +16,7 @@
 #include "agent/steering/standing.h"
 #include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/own.h"
+#include "backends/vrrp/tracked.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
 
@@ -37,12 +38,6 @@ static bool found(const struct finding *finding, const char *name)
 {
     finding->cause->name = name;
     return true;
-}
-
-static bool is_weightless(const struct lyd_node *node)
-{
-    const char *weight = leaf_value(node, "weight");
-    return weight && !strcmp(weight, "0");
 }
 
 /* Orders, of the item itself or of one that is in the same group. */
@@ -220,23 +215,13 @@ static bool find_own(const struct finding *finding, const struct lyd_node *node)
 static bool find_tracked(const struct finding *finding, const struct lyd_node *node,
                          bool weightless)
 {
-    static const char *const lists[][2] = {{"track-script", "script"},
-                                           {"track-file", "file"},
-                                           {"track-process", "process"},
-                                           {"track-bfd", "session"}};
-    char *detail = finding->cause->detail;
-    size_t room = sizeof(finding->cause->detail), length = 0;
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
-            if (vrrp_is_child(child, lists[i][0]) && is_weightless(child) == weightless &&
-                length < room)
-                length += (size_t)snprintf(detail + length, room - length, "%s %s %s",
-                                           length ? " or" : "what is tracked:", lists[i][1],
-                                           leaf_value(child, lists[i][1]));
-    }
-    return length && found(finding, "tracked");
+    struct vrrp_failures names = {0};
+    vrrp_tracked_add_names(node, weightless, &names);
+    if (!*names.text)
+        return false;
+    snprintf(finding->cause->detail, sizeof(finding->cause->detail), "the tracked %.200s %s",
+             names.text, weightless ? "fails" : "has changed the priority");
+    return found(finding, "tracked");
 }
 
 /* The members of the item's group, and the group itself. */

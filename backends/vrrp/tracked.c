@@ -58,3 +58,15 @@ void vrrp_tracked_add_failures(const struct vrrp_states *states, const struct if
                          length ? ", " : "", lists[i].noun, leaf_value(entry, lists[i].key));
         }
 }
+
+void vrrp_tracked_add_names(const struct lyd_node *node, bool weightless,
+                            struct vrrp_failures *names)
+{
+    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+        CHILDREN(node, lists[i].name, entry) {
+            const size_t length = strlen(names->text);
+            if (lists[i].kind != VRRP_KIND_NONE && leaf_is(entry, "weight", "0") == weightless)
+                snprintf(names->text + length, sizeof(names->text) - length, "%s%s %s",
+                         length ? " or " : "", lists[i].noun, leaf_value(entry, lists[i].key));
+        }
+}

@@ -23,4 +23,12 @@ struct vrrp_failures {
 void vrrp_tracked_add_failures(const struct vrrp_states *states, const struct ifaddrs *links,
                                const struct lyd_node *node, struct vrrp_failures *failures);
 
+/**
+ * List the scripts, files, processes and BFD sessions of an instance or a sync group as
+ * alternatives, such as "script proxy or file load".
+ * @param weightless Whether to list the objects without a weight, or those with one.
+ */
+void vrrp_tracked_add_names(const struct lyd_node *node, bool weightless,
+                            struct vrrp_failures *names);
+
 #endif

@@ -47,7 +47,7 @@ def test_a_script_that_does_not_end_has_failed(nodes):
                  "</script>" + instance(more="<track-script><script>slow</script></track-script>"))
         event = subscriber.next("vrrp-state-change", state="fault")
     assert event.findtext("cause") == "tracked"
-    assert event.findtext("detail") == "what is tracked: script slow"
+    assert event.findtext("detail") == "the tracked script slow fails"
 
 
 def test_addresses_routes_and_rules_go_where_the_master_is(nodes):
