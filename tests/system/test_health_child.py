@@ -35,6 +35,17 @@ def test_the_process_has_no_rights(daemon, listener):
     assert_without_rights(daemon, process)
 
 
+def test_a_missing_folder_of_modules_is_no_error(daemon):
+    daemon.stop()
+    daemon.yang_dirs += f":{daemon.folder}/missing"
+    listener = Listener(fine)
+    with daemon.start().session() as session:
+        session.set(checked(QUICK + check("it", "<http/>"), listener.real()))
+        wait_state(session, listener, "up")
+    assert children(daemon.process.pid, NAME)
+    assert not [line for line in daemon.log().splitlines() if NAME in line and "missing" in line]
+
+
 def test_a_crash_changes_no_verdict(daemon, session, listener):
     [process] = children(daemon.process.pid, NAME)
     os.kill(process, signal.SIGKILL)
