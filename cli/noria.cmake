@@ -30,10 +30,12 @@ install(FILES cli/completion.zsh RENAME _noria
 
 # noria.conf(5) and noria-alarms(7), from the modules that are installed (dist/install.cmake).
 add_executable(noria-reference cli/reference/alarms.c cli/reference/main.c cli/reference/roff.c
-  cli/reference/settings.c)
+  cli/reference/settings.c cli/reference/usual.c)
 target_link_libraries(noria-reference PRIVATE noria_grammar PkgConfig::NORIA_CLIENT)
-add_custom_command(OUTPUT noria.conf.5 noria-alarms.7 DEPENDS noria-reference ${modules} VERBATIM
-  COMMAND noria-reference noria.conf.5 noria-alarms.7
+file(GLOB examples CONFIGURE_DEPENDS examples/*.conf)
+install(FILES ${examples} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/examples)
+add_custom_command(OUTPUT noria.conf.5 noria-alarms.7 DEPENDS noria-reference ${modules} ${examples}
+  VERBATIM COMMAND noria-reference noria.conf.5 noria-alarms.7 ${CMAKE_SOURCE_DIR}/examples
     ${CMAKE_SOURCE_DIR}/yang:${NORIA_STANDARD_YANG_DIRS} ${modules})
 add_custom_target(reference ALL DEPENDS noria.conf.5 noria-alarms.7)
 # With the command, so that whoever builds that alone has its manual.

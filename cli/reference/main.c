@@ -2,7 +2,7 @@
  * Generate the manual pages noria.conf(5) and noria-alarms(7) from the YANG modules. The build runs
  * this program as:
  *
- *     noria-reference SETTINGS-PAGE ALARMS-PAGE FOLDERS MODULE-FILE...
+ *     noria-reference SETTINGS-PAGE ALARMS-PAGE EXAMPLES FOLDERS MODULE-FILE...
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,25 +42,30 @@ static bool load_modules(struct ly_ctx *ctx, char **files)
     return good && !ly_ctx_compile(ctx);
 }
 
-static bool write_file(const char *path, const struct ly_ctx *ctx,
-                       bool (*write)(FILE *, const struct ly_ctx *))
+/* Close a page that has been written. */
+static bool close_page(FILE *out)
 {
-    FILE *out = fopen(path, "we");
-    if (!out)
-        return false;
-    bool good = write(out, ctx) && !ferror(out);
-    return !fclose(out) && good;
+    const bool good = out && !ferror(out);
+    return out && !fclose(out) && good;
+}
+
+static bool write_pages(char **paths, const struct ly_ctx *ctx)
+{
+    FILE *settings = fopen(paths[0], "we"), *alarms = fopen(paths[1], "we");
+    bool good = settings && alarms && page_write_settings(settings, ctx, paths[2]) &&
+                page_write_alarms(alarms, ctx);
+    good = close_page(settings) && good;
+    return close_page(alarms) && good;
 }
 
 int main(int argc, char **argv)
 {
     struct ly_ctx *ctx = NULL;
     ly_log_level(LY_LLERR);
-    bool good = argc > 4 &&
+    bool good = argc > 5 &&
                 !ly_ctx_new(NULL, LY_CTX_EXPLICIT_COMPILE | LY_CTX_DISABLE_SEARCHDIR_CWD, &ctx) &&
-                add_folders(ctx, argv[3]) && load_modules(ctx, argv + 4) &&
-                write_file(argv[1], ctx, page_write_settings) &&
-                write_file(argv[2], ctx, page_write_alarms);
+                add_folders(ctx, argv[4]) && load_modules(ctx, argv + 5) &&
+                write_pages(argv + 1, ctx);
     ly_ctx_destroy(ctx);
     if (!good)
         fputs("noria-reference: cannot write the pages\n", stderr);

@@ -8,8 +8,12 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/** Write noria.conf(5), the reference of all settings. @return false if out of memory. */
-bool page_write_settings(FILE *out, const struct ly_ctx *ctx);
+/**
+ * Write noria.conf(5), the reference of all settings.
+ * @param examples The folder of the examples.
+ * @return false if out of memory, or if an example cannot be read.
+ */
+bool page_write_settings(FILE *out, const struct ly_ctx *ctx, const char *examples);
 
 /**
  * Write the manual page noria-alarms(7).

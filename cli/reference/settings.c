@@ -14,9 +14,10 @@
 #include "cli/grammar/vocabulary.h"
 #include "cli/reference/pages.h"
 #include "cli/reference/roff.h"
+#include "cli/reference/usual.h"
 
 static const char introduction[] =
-    ".TH NORIA.CONF 5 2026-12-29 Noria\n"
+    ".TH NORIA.CONF 5 2026-12-30 Noria\n"
     ".nh\n.ad l\n"
     ".SH NAME\nnoria.conf \\- all settings of Noria\n"
     ".SH DESCRIPTION\n"
@@ -26,28 +27,21 @@ static const char introduction[] =
     "This page lists the words that can follow\n.BR set .\n"
     ".B noria config\nprints the configuration in these words, and\n"
     ".B noria load\nreads them from a file.\n"
-    ".SH EXAMPLE\n"
-    "These commands configure two web servers behind an address that moves by VRRP:\n"
-    ".PP\n.EX\n"
-    "noria set virtual\\-server web address 192.0.2.80:80\n"
-    "noria set virtual\\-server web real\\-server 198.51.100.11:80\n"
-    "noria set virtual\\-server web real\\-server 198.51.100.12:80 weight 2\n"
-    "noria set virtual\\-server web health check page http url /\n"
-    "noria set vrrp instance web interface eth0 vrid 51\n"
-    "noria set vrrp instance web virtual\\-address 192.0.2.80/24\n"
-    "noria commit\n"
-    ".EE\n.PP\n"
-    "The setting\n.B weight\nof the third line is described under the heading\n"
-    ".BR \"virtual\\-server NAME real\\-server ADDRESS PORT\" .\n"
-    "A line is such a heading, followed by settings and their values.\n"
-    "Replace the words in capitals with your own names and addresses.\n"
-    ".SH CONTENTS\n"
-    "The parts follow in this order, after the section on syntax:\n";
+    ".SH EXAMPLES\n"
+    "Most sites need only a few settings.\n"
+    "Each example is a whole configuration for a device group of the nodes alpha and bravo.\n"
+    "The packages install these files in /usr/share/noria/examples.\n"
+    "Edit a copy, and run\n.B noria load\nand\n.BR \"noria commit\" .\n";
+
+static const char contents[] = ".SH CONTENTS\n"
+                               "The parts follow in this order, after the section on syntax:\n";
 
 static const char syntax[] =
     ".SH SYNTAX\n"
-    "A line cannot go back to an outer heading.\n"
-    "So put the outer settings first, or use a second line.\n"
+    "A line is a heading of this page, followed by settings and their values.\n"
+    "Replace the words in capitals with your own names and addresses.\n"
+    "A further list entry can follow, such as a second real\\-server.\n"
+    "Put other settings of an outer heading first, or use a second line.\n"
     "Repeat the name of a setting to give it several values.\n"
     "Quote words as in a shell.\n"
     "If several modules have one name in the same place, write MODULE:NAME.\n"
@@ -69,15 +63,6 @@ static const char syntax[] =
     "Names and fixed values can be in any letter case, and can have _ for \\-.\n"
     "The words of keepalived and other programs work, too, and are listed as \\(lqAlso\\(rq.\n"
     "NETCONF takes only YANG's own form of names and values.\n";
-
-/*
- * The top-level containers that come first in the page, because most readers look for them. The
- * others follow in the order of the modules.
- */
-static const char *const first_parts[] = {
-    "virtual-servers", "vrrp",    "directors", "health-engine", "mail",        "device-group",
-    "group-sync",      "volumes", "storage",   "cluster",       "compute-pool"};
-#define FIRST_PARTS (sizeof(first_parts) / sizeof(*first_parts))
 
 /*
  * A container or list that the page has already described, with its heading in `way`. If a YANG
@@ -244,6 +229,8 @@ static bool write_place(struct page *page, const char *before, const struct lysc
         if (is_alike(page->described[i].node, node))
             return roff_line(page->out, "As ", page->described[i].way, "."), true;
     roff_line(page->out, "", node->dsc, "");
+    if (!*before)
+        usual_write(page->out, node->name);
     write_synonyms(page->out, node);
     for (size_t i = 0; (child = place_key(node, i)); i++)
         write_leaf(page->out, child);
@@ -256,22 +243,14 @@ static bool write_place(struct page *page, const char *before, const struct lysc
     return good;
 }
 
-static size_t rank_of(const struct lysc_node *part)
-{
-    size_t rank = 0;
-    while (rank < FIRST_PARTS && strcmp(first_parts[rank], part->name) != 0)
-        rank++;
-    return rank;
-}
-
 /* Call 'write' for each top-level container, in the order of the manual page. */
 static bool write_parts(struct page *page, const struct ly_ctx *ctx,
                         bool (*write)(struct page *, const struct lysc_node *))
 {
     const struct place top = {.ctx = ctx};
-    for (size_t rank = 0; rank <= FIRST_PARTS; rank++)
+    for (size_t rank = 0; rank <= usual_part_count; rank++)
         for (const struct lysc_node *part = NULL; (part = place_next(&top, part));)
-            if (!lysc_data_parent(part) && rank_of(part) == rank && !write(page, part))
+            if (!lysc_data_parent(part) && usual_rank(part->name) == rank && !write(page, part))
                 return false;
     return true;
 }
@@ -299,11 +278,13 @@ static bool write_part(struct page *page, const struct lysc_node *part)
     return write_place(page, "", part);
 }
 
-bool page_write_settings(FILE *out, const struct ly_ctx *ctx)
+bool page_write_settings(FILE *out, const struct ly_ctx *ctx, const char *examples)
 {
     struct page page = {.out = out};
     fputs(introduction, out);
-    bool good = write_parts(&page, ctx, write_contents_entry);
+    bool good = usual_write_examples(out, examples);
+    fputs(contents, out);
+    good = good && write_parts(&page, ctx, write_contents_entry);
     fputs(syntax, out);
     good = good && write_parts(&page, ctx, write_part);
     fputs(".SH SEE ALSO\n.BR noria (1),\n.BR noria-alarms (7),\n.BR noriad (8)\n", out);

@@ -161,10 +161,7 @@ def fixture_pair(tmp_path):
         alpha.commit(
             *CONFIGURATION.splitlines()[:-1], *instance("web", 51, "192.0.2.80"),
             "set vrrp instance web advertise-interval 100",
-            "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1",
-            "set director main parameters sync-refresh-period 4s sync-threshold 0 sync-period 0",
-            *(f"set director main sync-daemon {words}" for words in (
-                "vrrp-instance web", "master interface eth1", "backup interface eth1")))
+            "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1")
         yield alpha, bravo
 
 
@@ -175,7 +172,7 @@ def test_ansible_members_change_in_turn_and_no_request_fails(pair, tmp_path):
     play = fleet_player(tmp_path, {"directors": {member.name: {
         **host(tmp_path, member.address, 22), "ansible_connection": "local",
         "enter": " ".join(member.node.prefix)} for member in pair}}, alpha.switch.prefix)
-    block, = (each for each in manual.blocks("docs/ansible.md") if "sloppy-tcp" in each.text)
+    block, = (each for each in manual.blocks("docs/ansible.md") if "keep-connections" in each.text)
     play([play_of([*yaml.safe_load(block.text), {"noria.noria.status": {"hold": 2}}])])
     (tmp_path / "note.yml").write_text(json.dumps([{"ansible.builtin.raw": (
         "echo {{ inventory_hostname }} $({{ enter }} ip address show to 192.0.2.80) "

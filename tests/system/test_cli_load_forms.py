@@ -110,7 +110,7 @@ def test_import_names_the_format_of_a_file(tmp_path):
         (tmp_path / "file").write_text(text)
         done = subprocess.run([BUILD / "noria-import", "--yang-dirs", YANG_DIRS, *words, "file"],
                               cwd=tmp_path, capture_output=True, text=True, check=False)
-        assert done.stderr.count("\n") <= 2, done.stderr
+        assert done.stderr.count("file:") <= 2, done.stderr
         return done.returncode, done.stderr
 
     for text, words, status, advice in (

@@ -8,7 +8,7 @@ import pytest
 
 import manual
 from cli import noria
-from daemon import BUILD
+from daemon import BUILD, SOURCE
 from test_import import run as run_import
 
 # Advice is a sentence that begins with one of these verbs, or has one after a condition.
@@ -28,8 +28,8 @@ def read_page(name):
 def fixture_node(daemon_factory):
     node = daemon_factory(null="all")
     yield node
-    noria(node, "delete", "directors")  # its sync daemon, if there is one, names an instance
-    commit(node, "delete vrrp\n")  # keepalived would outlive the agent
+    noria(node, "delete", "vrrp")  # keepalived would outlive the agent
+    assert noria(node, "commit").status == 0
 
 
 def commit(node, text):
@@ -57,14 +57,33 @@ def test_the_reference_of_settings_has_contents_and_paragraphs():
     headings = re.findall(r"^\.SH (.*)", page, re.M)
     contents = re.findall(r"^\\fB(\S+)\\fR", page.split(".SH CONTENTS")[1].split(".SH")[0], re.M)
     assert contents[:2] == ["virtual-servers", "vrrp"]
-    assert headings == ["NAME", "DESCRIPTION", "EXAMPLE", "CONTENTS", "SYNTAX", *contents,
+    assert headings == ["NAME", "DESCRIPTION", "EXAMPLES", "CONTENTS", "SYNTAX", *contents,
                         "SEE ALSO"]
     assert "\n.sp\nPrefer mh" in page
 
 
-def test_the_example_of_the_reference_is_committed(node):
-    lines = re.findall(r"^noria (set .*\n)", read_page("noria.conf.5"), re.M)
-    assert any("198.51.100.12" in line for line in commit(node, "".join(lines)))
+def test_the_reference_has_the_examples_and_the_usual_settings_of_each_part(node):
+    page = read_page("noria.conf.5").replace("\\(aq", "'")
+    examples = list((SOURCE / "examples").iterdir())
+    assert len(examples) == 6 and all(file.read_text() in page for file in examples)
+    parts = re.split(r"^\.SH ", page.split(".SH SYNTAX")[1], flags=re.M)[1:-1]
+    assert all("Most users need" in part.split(".TP")[0] for part in parts)
+    usual = "".join(re.findall(r"^set .*\n", "".join(parts), re.M))
+    done = noria(node, "load", "-", text=usual.replace(" password\n", " password 'long enough'\n"))
+    assert (done.status, done.err) == (0, "") and "keep-connections" in usual
+    assert noria(node, "discard").status == 0
+
+
+def test_the_recipes_of_the_manual_are_the_examples_and_are_short():
+    """The twin plays the examples. A recipe also has an invitation, a join and a commit."""
+    def settings(text):
+        return re.findall(r"^(?:(?:alpha# )?noria )?(set .*)", text, re.M)
+    proxy, nat, direct = (settings(block.text) for block in manual.blocks("docs/getting-started.md")
+                          if settings(block.text))
+    assert [proxy, nat, direct] == [settings((SOURCE / "examples" / f"{name}.conf").read_text())
+                                    for name in ("proxy", "directors-nat", "directors-dr")]
+    assert [settings(block.text) for block in manual.blocks("README.md")][-1] == proxy
+    assert len(proxy) + 3 <= 6 and len(nat) + 3 <= 8 and len(direct) + 3 <= 8
 
 
 def test_both_sides_of_the_comparison_with_keepalived_are_the_same(node, tmp_path):
@@ -73,7 +92,6 @@ def test_both_sides_of_the_comparison_with_keepalived_are_the_same(node, tmp_pat
     (tmp_path / "keepalived.conf").write_text("".join(f"{line[:column]}\n" for line in lines))
     imported = run_import("keepalived", tmp_path / "keepalived.conf")
     assert (imported.returncode, imported.stderr) == (0, "")
-    left = commit(node, imported.stdout.replace("tcp-192.0.2.80-80", "web"))
-    right = commit(node, "delete vrrp\ndelete virtual-servers\ndelete directors\n"
-                   + "".join(f"{line[column:]}\n" for line in lines))
+    left = commit(node, imported.stdout)
+    right = commit(node, "delete vrrp\n" + "".join(f"{line[column:]}\n" for line in lines))
     assert left and left == right

@@ -109,7 +109,7 @@ def test_the_build_refuses_a_relative_path(tmp_path, name):
 def test_the_manual_lists_the_modules_that_the_build_asks_for(tmp_path):
     make_system(tmp_path, "ID=fedora\n")
     asked = re.findall(r"([\w-]+)@([\d-]+)\.yang", configure(tmp_path).stderr)
-    page = (SOURCE / "docs/operating.md").read_text()
+    page = (SOURCE / "docs/developing.md").read_text()
     listed = re.findall(r"`([\w-]+)` \| (\d{4}-\d\d-\d\d)", page)
     assert asked and sorted(listed) == sorted(asked)
 

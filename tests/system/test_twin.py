@@ -18,7 +18,7 @@ from daemon import BUILD, SOURCE
 LIMITS = {
     "nat recipe": {
         "cut": {"outage": 15, "moves": 1},  # none; without an announcement, over 30 s
-        "out-of-memory": {"outage": 15, "agent_starts": 0},
+        "out-of-memory": {"outage": 20, "agent_starts": 0},
         "keepalived-killed": {"outage": 1.5},  # none; after a restart at once, 2.7 s
         "minor-server": {"moves": 0, "lost": 0},
         "unanswered-client": {"moves": 0, "lost": 0}},

@@ -50,9 +50,9 @@ listen web
 
 def virtual_server(kind, port, weights):
     """The timers are those of Noria's side: the recipe's, and else its defaults."""
-    page = (weights, 2, "HTTP_GET {\n      url {\n        path /\n      }\n    }")
+    page = "HTTP_GET {\n      url {\n        path /\n      }\n    }"
     reals, delay, check = {
-        WEB: page, SHOP: page,
+        WEB: (weights, 10, page), SHOP: (weights, 2, page),
         MINOR: ({"c": 1}, 10, "TCP_CHECK {\n    }"),
         JOB: ({"c": 1}, 2, f"MISC_CHECK {{\n      misc_path {GREEDY_CHECK}\n    }}")}[port]
     servers = "".join(f"""  real_server {kind.real(name)} {port} {{
@@ -72,7 +72,6 @@ def virtual_server(kind, port, weights):
 
 
 def keepalived_conf(kind, number, ports, weights):
-    """For directors, this is the file of from-keepalived.md."""
     more_addresses = f"    {kind.gateway}/{kind.prefix} dev eth1\n" if kind.method == "nat" else ""
     if kind.is_director:
         head, tracked = "global_defs {\n  lvs_sync_daemon eth1 inst web\n}\n", ""

@@ -9,7 +9,7 @@ import dataclasses
 
 LINKS = ("outside", "inside")  # at eth0 and eth1
 WEB, MINOR, SHOP, JOB = 80, 8443, 8080, 8444  # the ports of the virtual servers
-WEIGHTS = {"a": 1, "b": 2}  # of the real servers of WEB and SHOP; c serves the other ports
+WEIGHTS = {"a": 1, "b": 1}  # of the real servers of WEB and SHOP; c serves the other ports
 GREEDY_CHECK = "/etc/scripts/greedy"
 
 

@@ -149,27 +149,10 @@ class Recipe(Noria):
         alpha = self.pair.alpha
         for node in self.pair.nodes:
             node.sh("systemctl enable --now noriad")
-        if self.kind.is_director:
-            self.set_up_director(alpha)
-            join = self.invite()
-            alpha.commit(recipes.preferred_master(self.kind))
-            self.join(join)
-        else:
-            self.join(self.invite())
-            alpha.commit(recipes.proxy_address(self.kind))
-
-    def set_up_director(self, node):
-        def await_master():
-            wait(lambda: re.search(r"^web +master ", node.noria("vrrp").text, re.M), "a master",
-                 pause=1)
-        node.commit([*recipes.one_director(self.kind), *self.service_lines(MINOR)])
-        node.configure(recipes.moving_gateway(self.kind))
-        if self.kind.method == "nat":
-            node.configure(["commit"])
-            await_master()
-        node.commit(recipes.moving_address(self.kind))
-        await_master()
-        self.pair.await_master(node)
+        self.join(self.invite())
+        alpha.commit([*recipes.directors(self.kind), *self.service_lines(MINOR)]
+                     if self.kind.is_director else recipes.proxy(self.kind))
+        self.pair.await_master(alpha)
 
 
 class Moved(Noria):

@@ -5,7 +5,7 @@ sudo() { "$@"; } # the reader is root
 
 # plug NAMESPACE INTERFACE LAN: a cable to the switch 0 or 1. Namespace 1 is the node's own.
 plug() {
-    ip -n switches link add "port$((++ports))" master "lan$3" up type veth peer name "$2" netns "$1"
+    ip -n switches link add "to-$1-$3" master "lan$3" up type veth peer name "$2" netns "$1"
 }
 
 # The node has 192.0.2.1N on eth0, and 198.51.100.N+1 on eth1. The lab's own link carries both
@@ -49,6 +49,41 @@ events {}
 http { access_log off; server { return 200 "OK \$server_addr\n"; } }
 END
     ${1:+ip netns exec "$1"} nginx -c "/run/web$1.conf" 2>/dev/null
+}
+
+# HAProxy answers "OK" and the node's name on port 80.
+proxy() {
+    printf '%s\n' 'frontend web' 'mode http' 'timeout client 1h' 'bind :80' \
+        "http-request return status 200 content-type text/plain string 'OK $HOSTNAME'" >/run/proxy.cfg
+    haproxy -D -n 100 -f /run/proxy.cfg
+}
+
+# What Debian's package corosync starts.
+sample_cluster() {
+    cat >/etc/corosync/corosync.conf <<END
+totem {
+version: 2
+cluster_name: debian
+}
+quorum {
+provider: corosync_votequorum
+}
+nodelist {
+node {
+name: node1
+nodeid: 1
+ring0_addr: 127.0.0.1
+}
+}
+END
+    systemctl start corosync
+}
+
+# example NAME: commit a shipped example in place of what the last one has set.
+example() {
+    local part
+    for part in vrrp virtual-servers directors group-sync; do noria delete "$part" 2>/dev/null || :; done
+    noria commit && noria load "/usr/share/noria/examples/$1.conf" && noria commit --yes
 }
 
 # real_servers GATEWAY ADDRESS...: web servers behind eth1, as the machine "servers".
