@@ -190,10 +190,11 @@ static enum outcome check_successors(const struct survey *survey, const char *me
         for (size_t i = 1; i < survey->count; i++)
             covered = covered || is_candidate(survey->vrrp[i], name);
         if (!covered)
-            return refuse(err, TAG_OPERATION_FAILED, NULL,
-                          "No other member could be master of %s, so %s keeps all of its "
-                          "addresses. 'noria group' shows who is present.",
-                          name, member);
+            return refuse(
+                err, TAG_OPERATION_FAILED, NULL,
+                "No other member could be master of %s, so %s keeps all of its "
+                "addresses. 'noria group' shows who is ready, and why the others are not.",
+                name, member);
     }
     return DONE;
 }

@@ -332,8 +332,8 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
         return;
     const bool replied = data_number(real, "statistics/out-packets");
     if (replied && !is_named_silent(diagnosis, real)) {
-        /* If another node is the gateway, the counted replies may be old. */
-        if (!diagnosis->gateway_elsewhere)
+        /* If the gateway has changed, the counted replies are old. */
+        if (!diagnosis->gateway_elsewhere && !diagnosis->unfinished)
             SAY(diagnosis, STATUS_WELL, where.text, "",
                 "its replies come back through the director");
         return;
@@ -583,6 +583,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                                   .server = found.server,
                                   .name = data_text(found.server, "name"),
                                   .table = table_new(columns)};
+    diagnosis_count_handshakes(&diagnosis);
     check_table(&diagnosis);
     diagnosis_check_rules(&diagnosis);
     check_findings(&diagnosis, &node_status.view);
@@ -601,6 +602,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         check_real(&diagnosis, real);
         check_way_back(&diagnosis, real);
     }
+    diagnosis_check_handshakes(&diagnosis);
     check_ways(&diagnosis, local);
     diagnosis_check_ecmp(&diagnosis, local);
     check_node_status(&diagnosis, &node_status.view);

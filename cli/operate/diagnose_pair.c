@@ -166,5 +166,6 @@ void diagnosis_check_pair(struct diagnosis *diagnosis)
         !data_find(diagnosis->director, "sync-daemon/backup"))
         return;
     check_return(diagnosis, diagnosis->moving, diagnosis->director);
-    check_connections(diagnosis);
+    if (!diagnosis->unfinished) /* The kernel sends only established connections. */
+        check_connections(diagnosis);
 }

@@ -25,6 +25,8 @@ struct diagnosis {
      * reply, or "".
      */
     const char *silence;
+    /** The number of TCP handshakes that have not ended, if no connection is established. */
+    uint64_t unfinished;
     bool holds_address; /**< This node has one of the virtual server's addresses. */
     /** A firewall drops the replies to health checks via the virtual address. */
     bool drops_checks;
@@ -69,6 +71,13 @@ bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_n
  * depend on them. Defined in diagnose_addresses.c.
  */
 void diagnosis_check_addresses(struct diagnosis *diagnosis);
+
+/** Set `diagnosis->unfinished`. Defined in diagnose_handshakes.c. */
+void diagnosis_count_handshakes(struct diagnosis *diagnosis);
+
+/** Add a warning of unfinished handshakes, unless an earlier line has a fault that explains them.
+ */
+void diagnosis_check_handshakes(struct diagnosis *diagnosis);
 
 /**
  * Add the lines about a pair of directors, if VRRP moves the virtual address. Defined in

@@ -212,7 +212,7 @@ def test_failover_keep_connections_stands_for_the_daemons_and_their_parameters(b
     wait_for(lambda: sync_daemons(node) == [("master", "eth0", "51")], "the master's daemon")
 
     refused = noria(node.daemon, "configure",
-                    text="set vrrp instance web keep-connections eth9\ncommit\ndiscard\n")
+                    text="set vrrp instance web keep-connections eth9\nvalidate\n")
     assert "keep-connections" in refused.err and sync_daemons(node) == [("master", "eth0", "51")]
     noria(node.daemon, "discard")
 

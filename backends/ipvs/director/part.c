@@ -160,6 +160,8 @@ enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
     if (outcome == DONE && part->tuned)
         outcome = ipvs_tuning_plan(&part->tuning, engine, &part->director_before,
                                    &part->director_after, err);
+    if (outcome == DONE && part->tuned)
+        outcome = ipvs_tuning_check(&part->tuning, engine, err);
     if (outcome == DONE)
         log_debug(AREA_IPVS, "director %s: a plan of %zu operations", engine->name,
                   part->operations.count);

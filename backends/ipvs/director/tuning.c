@@ -251,6 +251,23 @@ enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *en
     return outcome;
 }
 
+enum outcome ipvs_tuning_check(const struct ipvs_tuning *tuning, const struct ipvs_engine *engine,
+                               struct error *err)
+{
+    for (enum ipvs_role role = 0; role < IPVS_ROLES; role++) {
+        const struct ipvs_daemon *target = &tuning->target.daemons[role];
+        if (target->on && !ipvs_daemon_same(&tuning->held.daemons[role], target, role) &&
+            !ipvs_interface_index(engine->sock->fd, target->interface)) {
+            struct error reason = {0};
+            fail_daemon(&tuning->setup, role, target, ENODEV, &reason);
+            refuse(err, reason.tag, reason.path, "%s", error_message(&reason));
+            error_clear(&reason);
+            return REFUSED;
+        }
+    }
+    return DONE;
+}
+
 enum outcome ipvs_tuning_apply(const struct ipvs_tuning *tuning, struct ipvs_engine *engine,
                                struct error *err)
 {

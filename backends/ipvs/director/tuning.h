@@ -37,6 +37,10 @@ enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *en
                               const struct director_setup *before,
                               const struct director_setup *after, struct error *err);
 
+/** Refuse a plan that would start a sync daemon on a missing interface. */
+enum outcome ipvs_tuning_check(const struct ipvs_tuning *tuning, const struct ipvs_engine *engine,
+                               struct error *err);
+
 /** Apply the settings that differ, and roll them back on failure. Return DONE or FAILED. */
 enum outcome ipvs_tuning_apply(const struct ipvs_tuning *tuning, struct ipvs_engine *engine,
                                struct error *err);

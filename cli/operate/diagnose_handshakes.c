@@ -1,0 +1,45 @@
+/*
+ * noria diagnose: find clients whose TCP handshakes do not end. The agent's alarm needs several
+ * clients and some time, whereas an operator looks after the first failed request.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "cli/operate/diagnosis.h"
+#include "view/data.h"
+
+/* The agent walks the whole connection table for the count. A busier service has its alarm. */
+#define ACTIVE_MOST 1000
+
+void diagnosis_count_handshakes(struct diagnosis *diagnosis)
+{
+    struct lyd_node *reply = NULL;
+    char request[512];
+    uint64_t active = 0; /* The kernel also counts unfinished handshakes as active. */
+    DATA_FOR(diagnosis->server, "real-server", real)
+        active += data_number(real, "statistics/active-connections");
+    if (!active || active > ACTIVE_MOST)
+        return;
+    const char *director = data_text(diagnosis->server, "director");
+    snprintf(request, sizeof(request),
+             "<show-connections xmlns=\"urn:noria:yang:noria-ipvs\"><director>%s</director>"
+             "<virtual-server>%s</virtual-server><state>SYN_RECV</state><limit>1</limit>"
+             "</show-connections>",
+             *director ? director : "main", diagnosis->name);
+    session_call(diagnosis->session, request, &reply, NULL);
+    if (data_number(reply, "matched") >= active)
+        diagnosis->unfinished = data_number(reply, "matched");
+    lyd_free_all(reply);
+}
+
+void diagnosis_check_handshakes(struct diagnosis *diagnosis)
+{
+    if (!diagnosis->unfinished || diagnosis->worst == STATUS_CRITICAL)
+        return;
+    SAY(diagnosis, STATUS_WARNING, "handshakes",
+        diagnosis_forwards_by(diagnosis, NULL, "nat")
+            ? "check that the real servers' gateway is this director, and the firewalls"
+            : "check that the real servers have the virtual address, and the firewalls",
+        "%" PRIu64 " begun in the last minute, and no connection is established",
+        diagnosis->unfinished);
+}
