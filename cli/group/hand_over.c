@@ -408,6 +408,11 @@ static enum status hand_over(const struct survey *survey, const struct duty_requ
     return status;
 }
 
+static uint64_t configured_priority(const struct lyd_node *instance)
+{
+    return data_find(instance, "priority") ? data_number(instance, "priority") : 100;
+}
+
 /*
  * Return whether the member that returns to service will preempt the current master of a VRRP
  * instance that it has handed over.
@@ -417,13 +422,14 @@ static bool will_return(const struct survey *survey, const struct lyd_node *inst
     if (!data_is(instance, "order/kind", "fail-over") ||
         data_is(instance, "preempt/enabled", "false"))
         return false;
-    const uint64_t priority =
-        data_find(instance, "priority") ? data_number(instance, "priority") : 100;
+    /* A positive weight raises the master's priority, and will raise this member's, too. */
+    const uint64_t priority = configured_priority(instance);
     for (size_t i = 1; i < survey->count; i++)
         DATA_FOR(survey->vrrp[i], "instance", other)
             if (data_is(other, "name", data_text(instance, "name")) &&
                 data_is(other, "state", "master"))
-                return priority > data_number(other, "effective-priority");
+                return priority > data_number(other, "effective-priority") ||
+                       priority > configured_priority(other);
     /* No other member is master, so the returning member has already preempted. */
     return survey->count > 1;
 }

@@ -39,6 +39,7 @@ def proxy(kind):
 
 # from-keepalived.md, "Move without an outage". The import ends with 3 if it has a remark.
 IMPORT = """systemctl enable --now noriad
+umask 077
 noria-import keepalived /etc/keepalived/keepalived.conf >noria.xml || [ $? = 3 ]
 noria load noria.xml"""
 VALIDATE = """noria compare

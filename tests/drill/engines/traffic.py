@@ -15,11 +15,11 @@ from far_network import FAMILIES, PORT, FarNetwork, enable_ipv6, is_answered
 from farm import reset
 from world import SERVED, STUCK, Engine, Failure, NotNow, need, step
 
-SERVER, SYNC = "virtual-server far", "director main sync-daemon"
+SERVER = "virtual-server far"
 METHODS = ("nat", "dr", "tun")
 REPLY_SIZES = {"tcp": 20000, "udp": 1000}
 ELECTION_SECONDS = 30
-SYNC_PARAMETERS = {"sync-refresh-period": 4, "sync-threshold": 0, "sync-period": 0}
+PREEMPTION_SECONDS = 5
 
 Additions = dict[str, Sequence[str]]  # the words of 'noria delete', and what is set below them
 
@@ -107,16 +107,17 @@ class Traffic(Engine):
         need(self.directors.form_a_pair() and sum(
             bool(one.is_fit()) for one in self.find_sound()) == 2)
         additions = describe_server(family, "tcp", method)
-        additions[SYNC] = ("vrrp-instance web", "master interface inside",
-                           "backup interface inside")
-        for name, value in SYNC_PARAMETERS.items():
-            additions[f"director main parameters {name}"] = (str(value),)
-        with self.added(additions), self.connect(family, "tcp", method) as connection:
-            for _ in range(12):  # a backup learns connections for so many seconds
-                time.sleep(1)
-                self.expect_reply(connection, "before a fail-over")
-            self.fail_over()
-            self.expect_reply(connection, "by a fail-over")
+        additions[f"{INSTANCE} keep-connections"] = ("inside",)
+        additions["director main parameters sloppy-tcp"] = ("false",)  # it would hide a lost copy
+        with self.added(additions):
+            # An earlier step may have begun a preemption, which would reset a young connection.
+            time.sleep(PREEMPTION_SECONDS)
+            with self.connect(family, "tcp", method) as connection:
+                for _ in range(12):  # a backup learns connections for so many seconds
+                    time.sleep(1)
+                    self.expect_reply(connection, "before a fail-over")
+                self.fail_over()
+                self.expect_reply(connection, "by a fail-over")
 
     def fail_over(self) -> None:
         """Wait for the end of an election, if one is under way, and then move the address."""
