@@ -225,7 +225,9 @@ static int write_output(struct import *import, const struct options *options, co
     int status = SYNTAX;
     const char *file = options->file ? options->file : "standard input";
     enum outcome outcome = import_finish(import, &err);
-    if (outcome == DONE && is_empty(import->tree) && !has_list(import, false))
+    /* The CIB of a new cluster is rightly empty: it has a tree, and causes no remark. */
+    const bool in_vain = import->leftover_count ? is_empty(import->tree) : !import->tree;
+    if (outcome == DONE && in_vain && !has_list(import, false))
         import_left(import, (struct place){file, 1}, "nothing in this file could be converted");
     /* A file of another format gets only its first complaint, in case the guess is wrong. */
     const struct foreign_file *foreign =
