@@ -38,6 +38,7 @@ class Client(Host):
         self.failures = []  # when the failed new connections began
         self.slow = []  # when the slow ones began and ended
         self.last_served = 0
+        self.pausing = False  # whether it opens no new connections for now
         self.kept, self.ending, self.tasks = [], asyncio.Event(), set()
         self.loop.call_soon_threadsafe(self.launch, self.keep_trying())
 
@@ -79,7 +80,8 @@ class Client(Host):
 
     async def keep_trying(self):
         while True:
-            self.launch(self.try_once())
+            if not self.pausing:
+                self.launch(self.try_once())
             await asyncio.sleep(PAUSE)
 
     async def use(self, connection, sort):

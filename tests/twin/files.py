@@ -74,7 +74,8 @@ def virtual_server(kind, port, weights):
 def keepalived_conf(kind, number, ports, weights):
     more_addresses = f"    {kind.gateway}/{kind.prefix} dev eth1\n" if kind.method == "nat" else ""
     if kind.is_director:
-        head, tracked = "global_defs {\n  lvs_sync_daemon eth1 inst web\n}\n", ""
+        interface = f"eth{LINKS.index(kind.servers_link)}"
+        head, tracked = f"global_defs {{\n  lvs_sync_daemon {interface} inst web\n}}\n", ""
         tail = "".join(virtual_server(kind, port, weights) for port in ports)
     else:
         weight = f"  weight {kind.script_weight}\n" if kind.script_weight else ""

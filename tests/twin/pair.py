@@ -75,9 +75,11 @@ class Pair:
         master = self.master()
         if self.kind.is_director:
             self.switch.await_sync(master)
+            self.client.pausing = True  # or the daemon's buffer might fill up, and be sent early
         if after_advertisement:
             self.switch.await_advertisement(master)
         self.client.open("young")
+        self.client.pausing = False
 
     def before_fault(self):
         """The time until a backup takes over depends on the master's last advertisement, by a

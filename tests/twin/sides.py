@@ -150,8 +150,10 @@ class Recipe(Noria):
         for node in self.pair.nodes:
             node.sh("systemctl enable --now noriad")
         self.join(self.invite())
-        alpha.commit([*recipes.directors(self.kind), *self.service_lines(MINOR)]
-                     if self.kind.is_director else recipes.proxy(self.kind))
+        lines = ([*recipes.directors(self.kind), *self.service_lines(MINOR)]
+                 if self.kind.is_director else recipes.proxy(self.kind))
+        is_last_release = alpha.installation.name == "last"
+        alpha.commit(recipes.for_last_release(lines) if is_last_release else lines)
         self.pair.await_master(alpha)
 
 
