@@ -223,9 +223,18 @@ static enum outcome touch_director(const struct work *work, const char *name)
     return DONE;
 }
 
-static bool keeps_connections(const struct entry *entry)
+static const char *value_in(const struct entry *entry, const char *leaf)
 {
-    return entry && leaf_value(entry->node, "keep-connections");
+    return leaf_value_or(entry ? entry->node : NULL, leaf, "");
+}
+
+/* Other changes of a VRRP instance must succeed even while the sync daemons cannot run. */
+static bool changes_daemons(const struct change *change)
+{
+    const char *interface = value_in(change->after, "keep-connections");
+    return strcmp(value_in(change->before, "keep-connections"), interface) != 0 ||
+           (*interface && strcmp(value_in(change->before, "virtual-router-id"),
+                                 value_in(change->after, "virtual-router-id")) != 0);
 }
 
 static enum outcome touch_directors(const struct work *work)
@@ -238,7 +247,7 @@ static enum outcome touch_directors(const struct work *work)
         if (is_of(change, "director"))
             outcome = touch_director(work, leaf_value(entry->node, "name"));
         else if (is_of(change, "instance"))
-            keepers |= keeps_connections(change->before) || keeps_connections(change->after);
+            keepers |= changes_daemons(change);
     }
     return keepers && outcome == DONE ? touch_director(work, IPVS_MAIN) : outcome;
 }

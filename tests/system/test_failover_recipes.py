@@ -216,7 +216,11 @@ def test_failover_keep_connections_stands_for_the_daemons_and_their_parameters(b
     assert "keep-connections" in refused.err and sync_daemons(node) == [("master", "eth0", "51")]
     noria(node.daemon, "discard")
 
-    commit(node, "set director main parameters sloppy-tcp false sync-refresh-period 9s\n"
+    commit(node, "set vrrp instance web keep-connections eth1\n")
+    run(*inside(node), "sh", "-ec", "ipvsadm --stop-daemon master; ip link delete eth1")
+    commit(node, "set vrrp instance web priority 120\n")  # the lost interface is no obstacle
+
+    commit(node, KEEPING, "set director main parameters sloppy-tcp false sync-refresh-period 9s\n"
            "set director main sync-daemon backup interface eth0 sync-id 7\n")
     assert sync_daemons(node) == [("master", "eth0", "7")]
     assert kept_parameters(node) == ["0", "9", "0", "0"]
