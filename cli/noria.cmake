@@ -31,6 +31,8 @@ install(FILES cli/completion.zsh RENAME _noria
 # noria.conf(5) and noria-alarms(7), from the modules that are installed (dist/install.cmake).
 add_executable(noria-reference cli/reference/alarms.c cli/reference/main.c cli/reference/roff.c
   cli/reference/settings.c cli/reference/usual.c)
+target_compile_definitions(noria-reference PRIVATE
+  NORIA_EXAMPLES="${CMAKE_INSTALL_FULL_DATADIR}/noria/examples")
 target_link_libraries(noria-reference PRIVATE noria_grammar PkgConfig::NORIA_CLIENT)
 file(GLOB examples CONFIGURE_DEPENDS examples/*.conf)
 install(FILES ${examples} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/examples)

@@ -403,8 +403,8 @@ static void judge_manager(const struct cluster_facts *facts, struct judgement *j
         judge_running_manager(facts, judgement);
     else if (state->manager == CLUSTER_SERVICE_STOPPED && is_sample(facts))
         judgement_add(judgement, KIND_SAMPLE, CLUSTER_TOP,
-                      "The sample cluster of the package corosync runs, and a device group does "
-                      "not need it. Run: systemctl disable --now corosync");
+                      "corosync runs its sample cluster, which a device group does not need. "
+                      "Run: systemctl disable --now corosync");
     else if (state->manager == CLUSTER_SERVICE_STOPPED)
         judgement_add(judgement, KIND_MANAGER_DOWN, CLUSTER_TOP,
                       "corosync runs on this node, and pacemaker does not.");

@@ -30,7 +30,7 @@ static const char introduction[] =
     ".SH EXAMPLES\n"
     "Most sites need only a few settings.\n"
     "Each example is a whole configuration for a device group of the nodes alpha and bravo.\n"
-    "The packages install these files in /usr/share/noria/examples.\n"
+    "These files are installed in " NORIA_EXAMPLES ".\n"
     "Edit a copy, and run\n.B noria load\nand\n.BR \"noria commit\" .\n";
 
 static const char contents[] = ".SH CONTENTS\n"
