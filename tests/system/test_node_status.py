@@ -108,8 +108,9 @@ def test_verdict_on_an_address(node, own, address, kinds):
 
 def test_verdict_on_ipv6(node):
     node.session.set(servers(server("web", real("2001:db8::11", 80), "2001:db8::80", 80)))
-    wait_for(lambda: node.kinds() == ["address-absent"], "the finding")
-    sh("ip addr add 2001:db8::80/128 dev lo; sysctl -qw net.ipv6.conf.all.forwarding=0")
+    sh("sysctl -qw net.ipv6.conf.all.forwarding=0")
+    wait_for(lambda: sorted(node.kinds()) == ["address-absent", "forwarding-off"], "both findings")
+    sh("ip addr add 2001:db8::80/128 dev lo")
     try:
         wait_for(lambda: node.kinds() == ["forwarding-off"], "the address")
         sh("sysctl -qw net.ipv6.conf.all.forwarding=1")

@@ -34,7 +34,8 @@ def test_the_verdict_is_not_well_while_keepalived_hangs(pair):
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
         for session in (first, second):
-            assert wait_until_not_well(session).kinds("unknown")
+            wait_until_not_well(session)  # the backend's alarm can come a moment earlier
+            wait_for(lambda session=session: Verdict(session).kinds("unknown"), "the condition", 5)
         for pid in pids:
             os.kill(pid, signal.SIGCONT)
         for session in (first, second):

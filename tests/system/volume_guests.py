@@ -176,7 +176,8 @@ def pause(first, second):
     assert second.call("<pause-sync/>") == ""
     first.until("volume/peer/replication-state", "PausedSyncS")
     wait_for(lambda: not first.get("volume/peer/rate"), "the figures of the pause")
-    wait_for(lambda: "resync-stalled" in first.alarms(), "the alarm", 360, pause=5)
+    # The alarm takes five minutes. On a busy machine, DRBD may reconnect, and the time begins anew.
+    wait_for(lambda: "resync-stalled" in first.alarms(), "the alarm", 660, pause=5)
     assert "resync-stalled" not in second.alarms()
     first.stop()
     first.start()
