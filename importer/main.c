@@ -238,7 +238,7 @@ static int write_output(struct import *import, const struct options *options, co
         fprintf(stderr, "%s:1: this is %s: %s\n", file, foreign->kind, foreign->advice);
     } else {
         print_list(import, true);
-        print_list(import, false); /* last, so that it stays on the screen */
+        print_list(import, false); /* The differences come last, to stay on the screen. */
     }
     if (outcome != DONE)
         fprintf(stderr, "%s%s%s\n", err.path ? err.path : "", err.path ? ": " : "",

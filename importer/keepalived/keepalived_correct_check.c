@@ -80,14 +80,15 @@ static bool correct_web(struct import *import, struct statement *check)
             any = true;
             at = &now->next;
         } else {
-            import_same(import, now->place, "url: it lacks its path, so keepalived ignores it");
+            import_same(import, now->place,
+                        "url: the path is missing, so keepalived ignores this url");
             told = true;
             statement_drop(at);
         }
     }
     if (!any && !told)
-        import_same(import, check->place, "%s: it lacks a url, so keepalived ignores it",
-                    check->words[0]);
+        import_same(import, check->place,
+                    "%s: the url is missing, so keepalived ignores this check", check->words[0]);
     return any;
 }
 
@@ -145,7 +146,7 @@ static bool correct_check(struct import *import, struct statement *check)
         statement_drop_all(&check->child, "misc_timeout");
     if (!path)
         import_same(import, check->place,
-                    "MISC_CHECK: it lacks misc_path, so keepalived ignores it");
+                    "MISC_CHECK: misc_path is missing, so keepalived ignores this check");
     return statement_argument(path); /* A misc_path without a value has already been reported. */
 }
 

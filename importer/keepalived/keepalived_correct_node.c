@@ -56,7 +56,7 @@ static bool take_script_user(struct correction *correction, const struct stateme
 {
     if (line->count < 2) {
         import_same(correction->import, line->place,
-                    "script_user: it lacks its value; keepalived ignores it");
+                    "script_user: the name is missing, so keepalived ignores this line");
         return false;
     }
     const struct account account = {line->words[1], line->words[2]};
@@ -84,7 +84,7 @@ static void choose_fallback(struct correction *correction, const struct statemen
     if (!correction->here) {
         import_left(correction->import, statement->place,
                     "%s: scripts without a user run as %s; if the node lacks that user, keepalived "
-                    "ignores them, so delete them from the result",
+                    "ignores those scripts, so delete them from the result",
                     statement->words[0], user);
         if (!named)
             statement_add(&correction->all->child, statement->place, "script_user", user);

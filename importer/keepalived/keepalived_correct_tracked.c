@@ -115,7 +115,7 @@ static bool take_definition(struct tracking *tracking, const struct definition *
                     definition->keyword);
     else if (!needed)
         import_same(tracking->import, statement->place,
-                    "%s %s: it lacks %s, so keepalived ignores it and the lines that track it",
+                    "%s %s: %s is missing, so keepalived ignores this block and its trackers",
                     definition->keyword, name, definition->needs);
     bool usable = name && statement_argument(needed);
     if (usable && !strcmp(definition->keyword, "vrrp_script"))

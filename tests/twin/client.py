@@ -38,7 +38,7 @@ class Client(Host):
         self.failures = []  # when the failed new connections began
         self.slow = []  # when the slow ones began and ended
         self.last_served = 0
-        self.pausing = False  # whether it opens no new connections for now
+        self.pausing = False  # while True, the client opens no new connections
         self.kept, self.ending, self.tasks = [], asyncio.Event(), set()
         self.loop.call_soon_threadsafe(self.launch, self.keep_trying())
 
