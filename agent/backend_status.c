@@ -3,8 +3,10 @@
 #include <stdio.h>
 
 #include "agent/event/agent_conditions.h"
+#include "agent/event/conditions.h"
 #include "agent/event/findings.h"
 #include "agent/event/notices.h"
+#include "agent/readiness/readiness.h"
 #include "agent/status.h"
 #include "agent/steering/standing.h"
 
@@ -15,7 +17,10 @@ void backend_status_tell(struct backend *backend, bool up, const char *reason)
     char resource[BACKEND_PATH_SIZE];
     snprintf(resource, sizeof(resource), BACKEND_PATH, name);
     standing_set(agent, STANDING_BACKEND, name, up);
-    event_backend_status(agent, name, up, reason);
+    const bool recovers =
+        condition_has_alarm(agent, agent_kind(AGENT_BACKEND_DOWN), resource, NULL, NULL);
+    event_backend_status(agent, name, up, reason,
+                         up && !recovers && readiness_in_maintenance(agent));
     if (up)
         agent_fault_ends(agent, AGENT_BACKEND_DOWN, resource, NULL, NULL);
     else

@@ -15,10 +15,12 @@
 #include "agent/backend_status.h"
 #include "agent/configuration.h"
 #include "agent/core/backends.h"
+#include "agent/crashes.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarms.h"
 #include "agent/event/conditions.h"
 #include "agent/event/event.h"
+#include "agent/event/status_watch.h"
 #include "agent/metrics/backend.h"
 #include "agent/netconf/server.h"
 #include "agent/readiness/life.h"
@@ -241,6 +243,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     if (outcome == DONE)
         judge_state_folder(agent);
     if (outcome == DONE)
+        outcome = crashes_start(agent, err);
+    if (outcome == DONE)
         outcome = readiness_start(agent, err);
     if (outcome == DONE)
         outcome = steering_start(agent, err);
@@ -256,6 +260,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         metrics_start(agent);
     if (outcome == DONE)
         restconf_start(agent);
+    if (outcome == DONE)
+        outcome = status_watch_start(agent, err);
     return outcome;
 }
 
@@ -294,6 +300,8 @@ void life_end(struct agent *agent)
         return;
     agent->ending = true;
     calls_close(&agent->calls);
+    crashes_stop(agent);
+    status_watch_stop(agent);
     if (!restconf_stop(agent)) {
         /* It may read anything, NETCONF's state included. */
         log_warning(AREA_AGENT, "ending with a RESTCONF request under way");

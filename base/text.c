@@ -38,6 +38,23 @@ void text_add_string(struct text *text, const char *string)
     text_add(text, string, strlen(string));
 }
 
+void text_join(struct text *text, struct text *rest)
+{
+    text->failed |= rest->failed;
+    if (!text->failed && rest->length > text->length && reserve(rest, text->length)) {
+        const struct text head = *text;
+        memmove(rest->data + head.length, rest->data, rest->length + 1);
+        if (head.length)
+            memcpy(rest->data, head.data, head.length);
+        rest->length += head.length;
+        *text = *rest;
+        *rest = head;
+    } else {
+        text_add(text, rest->data, rest->length);
+    }
+    text_free(rest);
+}
+
 void text_drop(struct text *text, size_t length)
 {
     if (!length)

@@ -24,6 +24,12 @@ void text_add(struct text *text, const char *bytes, size_t length);
 /** Append a string. */
 void text_add_string(struct text *text, const char *string);
 
+/**
+ * Append another buffer, and leave that one empty. The longer text keeps its memory, so a large
+ * reply never exists twice.
+ */
+void text_join(struct text *text, struct text *rest);
+
 /** Remove bytes from the beginning. */
 void text_drop(struct text *text, size_t length);
 

@@ -59,6 +59,7 @@ noria_path(NORIA_HEARTBEAT_SCRIPTS /usr/share/heartbeat)
 noria_path(NORIA_SYSTEMD_UNITS /usr/lib/systemd/system)
 noria_path(NORIA_OCF_ROOT /usr/lib/ocf)
 noria_path(NORIA_PACEMAKER_SCHEMAS /usr/share/pacemaker)
+noria_path(NORIA_SBD_OPTIONS_FILE /etc/default/sbd /etc/sysconfig/sbd)
 
 # Where Noria's own resource agents are installed. A root in /usr follows the prefix.
 string(REGEX REPLACE "^/usr/lib/" "lib/" ocf_destination ${NORIA_OCF_ROOT})

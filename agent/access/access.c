@@ -256,6 +256,8 @@ bool access_executes_by_rule(const struct access *access, const struct lyd_node 
     return access->all || (rule && rule->permit);
 }
 
+static bool hides_reasons(const struct access *access, const struct lysc_node *top);
+
 bool access_receives(const struct access *access, const struct lyd_node *notification)
 {
     const char *name = notification->schema->name;
@@ -265,7 +267,8 @@ bool access_receives(const struct access *access, const struct lyd_node *notific
     if (!strcmp(notification->schema->module->name, "nc-notifications") &&
         (!strcmp(name, "replayComplete") || !strcmp(name, "notificationComplete")))
         return true;
-    if (lyd_parent(notification) && !access_reads(access, lyd_parent(notification)))
+    if (hides_reasons(access, notification->schema) ||
+        (lyd_parent(notification) && !access_reads(access, lyd_parent(notification))))
         return false;
     const struct rule *rule = find_rule(access, notification, RULE_NOTIFICATION, ACCESS_READ);
     if (rule)

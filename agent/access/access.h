@@ -177,6 +177,19 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
                                const struct snapshot *before, const struct snapshot *after,
                                struct error *err);
 
+/* The following function is defined in unread.c. */
+
+/**
+ * Put back what a replacement has dropped only because the user cannot read it. Such a node goes
+ * only if the edit deletes it, if its parent goes, or if another case of its choice comes.
+ * @param edit The first top-level node of the edit, or NULL.
+ * @param[in,out] after The result of the replacement; holds one reference. NULL after a failure
+ *     for want of memory.
+ */
+enum outcome access_keep_unread(struct access *access, const struct schema *schema,
+                                const struct lyd_node *edit, const struct snapshot *before,
+                                struct snapshot **after, struct error *err);
+
 /* The following function is defined in way_in.c. */
 
 /**
@@ -189,6 +202,13 @@ enum outcome access_check_way_in(const struct schema *schema, const struct snaps
                                  const struct snapshot *after, struct error *err);
 
 /* The following functions are defined in changes.c. */
+
+/**
+ * Make the part of a configuration entry that the user may read.
+ * @param[out] visible Gets one reference, or NULL if the user may not read this list entry at all.
+ */
+enum outcome access_visible_entry(const struct access *access, const struct entry *entry,
+                                  struct entry **visible, struct error *err);
 
 /**
  * Make a snapshot of the part of a configuration that the user may read, as the source of a

@@ -70,17 +70,6 @@ static const struct lyd_node *twin_of(const struct lyd_node *node, const struct 
     return edit_exists(found) ? found : NULL;
 }
 
-/* Whether a node had to go because a node of another case of its choice has come. */
-static bool is_ousted(const struct lyd_node *node, const struct lyd_node *parent)
-{
-    const struct lysc_node *other = NULL;
-    while (node->schema->parent->nodetype == LYS_CASE &&
-           (other = lys_getnext(other, parent->schema, NULL, 0)))
-        if (edit_excludes(node->schema, other) && edit_exists(child_node(parent, other->name)))
-            return true;
-    return false;
-}
-
 /* To move an instance is to update it. @param first The list's first instance after the change. */
 static enum outcome check_order(const struct access *access, const struct lyd_node *before,
                                 const struct lyd_node *first, struct error *err)
@@ -139,7 +128,7 @@ static enum outcome check_children(const struct access *access, const struct lyd
     LY_LIST_FOR(lyd_child(before), child)
     {
         if (outcome == DONE && edit_exists(child) && !twin_of(child, after) &&
-            !is_ousted(child, after))
+            !edit_is_ousted(child, after))
             outcome = check_whole(access, child, ACCESS_DELETE, err);
     }
     return outcome;
@@ -205,8 +194,7 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
     return outcome;
 }
 
-/* What can be read of an entry. */
-static enum outcome visible_entry(const struct access *access, const struct entry *entry,
+enum outcome access_visible_entry(const struct access *access, const struct entry *entry,
                                   struct entry **visible, struct error *err)
 {
     struct lyd_node *tree, *node = NULL;
@@ -248,7 +236,7 @@ enum outcome access_visible(struct access *access, const struct snapshot *snapsh
         struct entry *part;
         if (!entry->unit->config || access_covers(access, entry->unit, ACCESS_READ))
             continue;
-        outcome = visible_entry(access, entry, &part, err);
+        outcome = access_visible_entry(access, entry, &part, err);
         if (outcome == DONE && !part)
             dels[del_count++] = entry;
         else if (outcome == DONE && entry_same(entry, part))

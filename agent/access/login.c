@@ -17,7 +17,7 @@
 const struct entry *login_find_user(const struct schema *schema, const struct snapshot *running,
                                     const char *user)
 {
-    return lookup_entry(schema, running, "/noria-agent:netconf-server/user", user);
+    return lookup_entry(schema, running, LOGIN_USERS, user);
 }
 
 /*
@@ -26,7 +26,7 @@ const struct entry *login_find_user(const struct schema *schema, const struct sn
  */
 static const char *some_hash(struct agent *agent, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, "/noria-agent:netconf-server/user");
+    const struct unit *unit = schema_unit_find(agent->schema, LOGIN_USERS);
     size_t count, first = unit ? snapshot_range(running, unit, &count) : 0;
     for (size_t i = first; unit && i < first + count; i++) {
         const char *hash = leaf_value(running->entries[i]->node, "password");
@@ -66,4 +66,13 @@ bool login_password(struct agent *agent, const char *user, const char *password,
         *found = entry ? entry_ref(entry) : NULL;
     snapshot_unref(running);
     return right;
+}
+
+void login_log_refusal(struct agent *agent, struct log_area *area, const char *user,
+                       const char *host, const char *means, const char *reason)
+{
+    struct snapshot *running = agent_running(agent);
+    log_notice(area, "login of user %s from %s by %s failed: %s", user, host, means,
+               login_find_user(agent->schema, running, user) ? reason : "there is no such user");
+    snapshot_unref(running);
 }

@@ -8,8 +8,12 @@
 #define NORIA_ACCESS_LOGIN_H
 
 #include "agent/datastore/snapshot.h"
+#include "base/log.h"
 
 struct agent;
+
+/** The list of users. */
+#define LOGIN_USERS "/noria-agent:netconf-server/user"
 
 /**
  * Find the entry of /noria-agent:netconf-server/user with the given login name. Return a borrowed
@@ -25,5 +29,13 @@ const struct entry *login_find_user(const struct schema *schema, const struct sn
  */
 bool login_password(struct agent *agent, const char *user, const char *password,
                     struct entry **entry);
+
+/**
+ * Log a refused login, with the reason.
+ * @param means How the client has tried, as in "password".
+ * @param reason The reason, if the user exists.
+ */
+void login_log_refusal(struct agent *agent, struct log_area *area, const char *user,
+                       const char *host, const char *means, const char *reason);
 
 #endif

@@ -16,7 +16,6 @@
 
 #include "agent/datastore/acknowledged.h"
 #include "agent/datastore/history.h"
-#include "agent/datastore/stored.h"
 #include "base/file.h"
 #include "base/record.h"
 #include "base/state_folder.h"
@@ -112,8 +111,6 @@ static enum outcome fail_in(const char *what, const char *state_dir, struct erro
 struct pass {
     struct backup *backup; /* receives the files; if NULL, they are not read */
     uint64_t sum;          /* checksum of the files' names and inodes */
-    /* true if a confirmed commit was still awaiting its confirmation during the scan */
-    bool unconfirmed;
 };
 
 static bool look_at(int state, const char *path, void *arg)
@@ -133,7 +130,6 @@ static bool look_at(int state, const char *path, void *arg)
     for (const char *at = path; *at; at++)
         pass->sum = pass->sum * 31 + (unsigned char)*at;
     char *data = pass->backup ? file_read_at(state, path, FILE_MAX, &size) : NULL;
-    pass->unconfirmed = pass->unconfirmed || (data && !faccessat(state, STORED_CONFIRM, F_OK, 0));
     return !pass->backup || (data && backup_add(pass->backup, path, data, size));
 }
 
@@ -159,20 +155,17 @@ static bool is_damaged(const struct backup_file *file)
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err)
 {
     const int state = open_folder(AT_FDCWD, state_dir);
-    bool whole = false, unconfirmed = false;
+    bool whole = false;
     for (int i = 0; i < TRIES && state >= 0 && !whole; i++) {
         struct pass reading = {.backup = backup}, after = {.backup = NULL};
         backup_clear(backup);
         if (each_name(state, "", look_at, &reading) && each_name(state, "", look_at, &after)) {
             whole = reading.sum == after.sum;
-            unconfirmed = reading.unconfirmed;
             errno = EAGAIN;
         }
     }
     if (!closing(state, whole))
         return fail_in("read the files", state_dir, err);
-    if (unconfirmed)
-        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_UNCONFIRMED);
     for (size_t i = 0; i < backup->count; i++)
         if (is_damaged(&backup->files[i]))
             return fail(err, TAG_OPERATION_FAILED, NULL,
@@ -288,8 +281,7 @@ enum outcome backup_decide(const char *state_dir, struct error *err)
  */
 static bool is_exchanged(const char *name)
 {
-    return backup_holds(name) || backup_holds_folder(name) || !strcmp(name, ACKNOWLEDGED_FILE) ||
-           !strcmp(name, STORED_CONFIRM);
+    return backup_holds(name) || backup_holds_folder(name) || !strcmp(name, ACKNOWLEDGED_FILE);
 }
 
 static bool move_out(int state, const char *name, void *arg)

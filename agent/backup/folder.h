@@ -16,14 +16,10 @@
 #define BACKUP_STAGED "restore.new"
 #define BACKUP_FORMER "before-restore"
 
-/** The error message for a backup or restore that is requested while a commit is unconfirmed. */
-#define BACKUP_UNCONFIRMED "A commit waits to be confirmed: confirm it or cancel it first."
-
 /**
  * Read a consistent set of the state folder's files into a backup, even while the agent writes to
- * the folder.
- * @return REFUSED while a commit is unconfirmed, because a restore would make that commit
- *     permanent.
+ * the folder. While a commit is unconfirmed, the files include its rollback point, so a restore
+ * takes that commit back.
  */
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err);
 

@@ -19,6 +19,8 @@
 #include "agent/datastore/journal.h"
 #include "agent/datastore/stored.h"
 #include "agent/group/membership.h"
+#include "agent/replica/peers.h"
+#include "agent/transaction/gate.h"
 #include "agent/transaction/operations.h"
 #include "agent/transaction/transaction.h"
 #include "base/file.h"
@@ -65,6 +67,7 @@ static bool raise_boots(struct backup *backup)
 static enum outcome read_configuration(struct restore *restore, struct error *err)
 {
     struct journal *journal = NULL;
+    struct snapshot *confirmed = NULL;
     struct error cause = {0};
     char folder[PATH_MAX];
     snprintf(folder, sizeof(folder), "%s/" BACKUP_STAGED, restore->agent->options.state_dir);
@@ -72,6 +75,12 @@ static enum outcome read_configuration(struct restore *restore, struct error *er
     if (outcome == DONE)
         outcome = journal_load(journal, &restore->snapshot, &cause);
     journal_close(journal);
+    if (outcome == DONE && restore->snapshot)
+        outcome = stored_read(restore->agent->schema, folder, STORED_CONFIRM, &confirmed, &cause);
+    if (confirmed) {
+        snapshot_unref(restore->snapshot);
+        restore->snapshot = confirmed;
+    }
     if (outcome != DONE)
         outcome =
             refuse(err, TAG_INVALID_VALUE, cause.path,
@@ -155,6 +164,41 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
         outcome = backup_stage(agent->options.state_dir, &restore->backup, err);
     restore->in_group = backup_find(&restore->backup, MEMBERSHIP) || state_has(agent, MEMBERSHIP);
     return outcome == DONE ? read_configuration(restore, err) : outcome;
+}
+
+static bool differ_in_shared(const struct sharing *sharing, const struct change_set *changes)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct entry *before = sharing_shared(sharing, changes->changes[i].before),
+                           *after = sharing_shared(sharing, changes->changes[i].after);
+        if (before && after ? !entry_same(before, after) : before || after)
+            return true;
+    }
+    return false;
+}
+
+enum outcome restore_check_group(const struct restore *restore, struct error *err)
+{
+    struct agent *agent = restore->agent;
+    struct snapshot *running = agent_configured(agent), *valid = NULL;
+    struct change_set changes = {0};
+    enum outcome outcome = DONE;
+    if (replica_has_company(agent))
+        outcome = transaction_validate(agent->schema, running, restore->snapshot, &valid, err);
+    if (valid)
+        outcome = change_set_make(running, valid, &changes, err);
+    if (differ_in_shared(transactions_view(agent->transactions)->sharing, &changes))
+        outcome =
+            refuse(err, TAG_OPERATION_FAILED, NULL,
+                   "This member is in sync, so its group would undo the restore of the shared "
+                   "configuration. To return all members to it, run 'noria rollback %" PRIu64
+                   "' and commit. To restore only this node's keys and local settings, add "
+                   "--force.",
+                   restore->snapshot->revision);
+    change_set_free(&changes);
+    snapshot_unref(valid);
+    snapshot_unref(running);
+    return outcome;
 }
 
 /*
@@ -257,7 +301,8 @@ enum outcome restore_finish(struct restore *restore, const struct origin *origin
 {
     struct agent *agent = restore->agent;
     if (state_has(agent, STORED_CONFIRM))
-        return refuse(err, TAG_OPERATION_FAILED, NULL, BACKUP_UNCONFIRMED);
+        return refuse(err, TAG_OPERATION_FAILED, NULL,
+                      "A commit waits to be confirmed: confirm it or cancel it first.");
     enum outcome outcome = datastore_lock(agent, DATASTORE_RUNNING, origin, err);
     if (outcome != DONE)
         return outcome;

@@ -36,6 +36,13 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
                            size_t size, struct error *err);
 
 /**
+ * Check that a device group would not undo the restore at once.
+ * @return REFUSED if this member is in sync with another, and the shared configuration differs from
+ *     the backup's.
+ */
+enum outcome restore_check_group(const struct restore *restore, struct error *err);
+
+/**
  * Commit the backup's configuration, and make the agent restart with the backup's files. The
  * requesting session keeps the running datastore locked, because a later commit would be lost in
  * the restart.

@@ -83,8 +83,11 @@ struct agent {
      * are derived from them.
      */
     struct conditions *conditions;
-    struct metrics *metrics; /**< Serves metrics by HTTP. */
-    struct sampler *sampler; /**< The last values of all metrics. */
+    struct status_watch *status_watch; /**< Emits an event when the node's status changes. */
+    struct crashes *crashes;           /**< Knows how the last runs of the agent have ended. */
+    struct orders *orders;             /**< The first in the list of all engines' orders. */
+    struct metrics *metrics;           /**< Serves metrics by HTTP. */
+    struct sampler *sampler;           /**< The last values of all metrics. */
     /** The health check results and operators' overrides, such as drains, for real servers. */
     struct steering *steering;
     struct group *group; /**< The device group's members, and the messaging ring between them. */

@@ -110,9 +110,15 @@ struct state_request {
     /**
      * For each entry, a private copy of its node (the list instance or the container). The backend
      * adds the state to this copy, beside the configuration. The reader keeps ownership of the
-     * nodes.
+     * nodes. The copy of a virtual server may lack what the reader does not want, such as its real
+     * servers (entry_copy_chosen()).
      */
     struct lyd_node **nodes;
+    /**
+     * When the read began, by uv_hrtime(). A large read is many requests with the same time, and
+     * what the engine has told since then is fresh enough for all of them.
+     */
+    uint64_t begun;
     /**
      * Which configuration entries the reader wants. The array has one element for each kind of
      * entry (struct unit), indexed by the unit's `rank`.
@@ -194,6 +200,11 @@ struct backend_ops {
      * The list is ended by NULL. The pointer may be NULL.
      */
     const char *const *follows;
+    /**
+     * The path of a list whose entries stay as they are when the configuration returns to an
+     * earlier revision or to startup. May be NULL.
+     */
+    const char *outlives_rollback;
     /** The backend's rpcs and actions, ended by an element without a path. May be NULL. */
     const struct backend_operation *operations;
 

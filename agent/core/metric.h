@@ -143,6 +143,12 @@ static inline double metric_whole(uint64_t value)
     return (double)value;
 }
 
+/** Return the whole seconds between two times in nanoseconds, or 0 if the clock has gone back. */
+static inline double metric_age(int64_t now, int64_t since)
+{
+    return now > since ? metric_whole((uint64_t)(now - since) / 1000000000) : 0;
+}
+
 /** Whether a value is a non-negative integer that a double represents exactly. */
 static inline bool metric_is_whole(double value)
 {

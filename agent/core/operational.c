@@ -11,6 +11,9 @@
 #include "agent/datastore/journal.h"
 #include "base/memory.h"
 
+/* The trees of so many virtual servers fit into a processor's cache. */
+#define BATCH 32
+
 static enum outcome count_entry(const struct entry *entry, void *arg)
 {
     ++*(size_t *)arg;
@@ -32,17 +35,17 @@ static void each_entry(const struct agent *agent, const struct entry_choice *cho
         snapshot_each(running, &agent->schema->units[u], &choices[u], function, arg);
 }
 
-static enum outcome pick_entries(const struct agent *agent, const struct entry_choice *choices,
+static enum outcome pick_entries(const struct agent *agent, const struct operational_walk *walk,
                                  struct operational *state, struct error *err)
 {
     size_t room = 1;
-    each_entry(agent, choices, state->running, count_entry, &room);
+    each_entry(agent, walk->choices, walk->running, count_entry, &room);
     state->entries = calloc(room, sizeof(*state->entries));
     state->trees = calloc(room, sizeof(*state->trees));
     state->nodes = calloc(room, sizeof(*state->nodes));
     if (!state->entries || !state->trees || !state->nodes)
         return fail_memory(err);
-    each_entry(agent, choices, state->running, pick_entry, state);
+    each_entry(agent, walk->choices, walk->running, pick_entry, state);
     return DONE;
 }
 
@@ -123,49 +126,96 @@ static enum outcome add_agent_state(struct agent *agent, const struct snapshot *
     return outcome;
 }
 
-static enum outcome ask_backend(struct agent *agent, struct backend *backend,
-                                const struct entry_choice *choices, const struct operational *state,
+/* Ask a backend for those entries of a request that concern it, and whose state is wanted. */
+static enum outcome ask_backend(struct backend *backend, const struct state_request *all,
                                 struct error *err)
 {
-    struct state_request request = {.running = state->running, .choices = choices};
-    const struct entry **entries = malloc((state->count + 1) * sizeof(*entries));
-    struct lyd_node **nodes = malloc((state->count + 1) * sizeof(*nodes));
-    enum outcome outcome = DONE;
-    if (!entries || !nodes) {
-        outcome = fail_memory(err);
-        goto out;
-    }
-    for (size_t i = 0; i < state->count; i++) {
-        if (!agent_concerns(agent, backend, state->entries[i]->unit))
-            continue;
-        entries[request.count] = state->entries[i];
-        nodes[request.count++] = state->nodes[i];
-    }
+    const struct entry **entries = malloc((all->count + 1) * sizeof(*entries));
+    struct lyd_node **nodes = malloc((all->count + 1) * sizeof(*nodes));
+    struct state_request request = *all;
+    enum outcome outcome = entries && nodes ? DONE : fail_memory(err);
+    request.count = 0;
     request.entries = entries;
     request.nodes = nodes;
+    for (size_t i = 0; i < all->count && entries && nodes; i++) {
+        const struct unit *unit = all->entries[i]->unit;
+        const struct entry_choice *choice = &all->choices[unit->rank];
+        if ((unit->list && choice->part_count && !choice->state_in_parts) ||
+            !agent_concerns(backend->agent, backend, unit))
+            continue;
+        entries[request.count] = all->entries[i];
+        nodes[request.count++] = all->nodes[i];
+    }
     if (request.count)
         outcome = backend->ops->operational(backend, &request, err);
-out:
     free(entries);
     free(nodes);
     return outcome;
 }
 
-static enum outcome read_state(struct agent *agent, const struct entry_choice *choices,
-                               typeof(entry_copy) *copy, struct operational *state,
-                               struct error *err)
+/* Make the trees of a request's entries, with their state. */
+static enum outcome make_trees(struct agent *agent, const struct state_request *request, bool bare,
+                               struct lyd_node **trees, struct error *err)
 {
-    *state = (struct operational){.running = agent_running(agent)};
-    enum outcome outcome = pick_entries(agent, choices, state, err);
-    for (size_t i = 0; i < state->count && outcome == DONE; i++) {
-        if (!copy(state->entries[i], &state->trees[i], &state->nodes[i]))
+    enum outcome outcome = DONE;
+    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+        const struct entry *entry = request->entries[i];
+        const size_t rank = entry->unit->rank;
+        if (!entry_copy_chosen(entry, &request->choices[rank], !bare, &trees[i],
+                               &request->nodes[i]))
             outcome = fail_memory(err);
-        if (outcome == DONE && !agent->owners[state->entries[i]->unit->rank])
-            outcome = add_agent_state(agent, state->running, state->nodes[i], err);
+        else if (!agent->owners[rank])
+            outcome = add_agent_state(agent, request->running, request->nodes[i], err);
     }
     for (size_t i = 0; i < agent->backend_count && outcome == DONE; i++)
         if (agent->backends[i].ops->operational)
-            outcome = ask_backend(agent, &agent->backends[i], choices, state, err);
+            outcome = ask_backend(&agent->backends[i], request, err);
+    return outcome;
+}
+
+/* A batch ends only within a list, so a backend is asked once unless one of its lists is long. */
+static size_t batch_length(const struct entry *const *entries, size_t left)
+{
+    size_t count = 0, of_one_list = 0;
+    for (; count < left; count++) {
+        of_one_list =
+            count && entries[count]->unit == entries[count - 1]->unit ? of_one_list + 1 : 0;
+        if (of_one_list == BATCH)
+            break;
+    }
+    return count;
+}
+
+/* Without a function to visit them, all trees are made at once, and stay in `state`. */
+static enum outcome read_state(struct agent *agent, const struct operational_walk *walk,
+                               struct operational *state, struct error *err)
+{
+    struct state_request request = {
+        .running = walk->running, .choices = walk->choices, .begun = uv_hrtime()};
+    enum outcome outcome = pick_entries(agent, walk, state, err);
+    for (size_t first = 0; first < state->count && outcome == DONE; first += request.count) {
+        struct lyd_node **trees = state->trees + first;
+        request.entries = state->entries + first;
+        request.nodes = state->nodes + first;
+        request.count =
+            walk->visit ? batch_length(request.entries, state->count - first) : state->count;
+        outcome = make_trees(agent, &request, walk->bare, trees, err);
+        for (size_t i = 0; walk->visit && i < request.count && outcome == DONE; i++) {
+            outcome = walk->visit(request.entries[i], &trees[i], walk->arg);
+            lyd_free_all(trees[i]);
+            trees[i] = NULL;
+        }
+    }
+    return outcome;
+}
+
+static enum outcome read_at_once(struct agent *agent, const struct entry_choice *choices, bool bare,
+                                 struct operational *state, struct error *err)
+{
+    *state = (struct operational){.running = agent_running(agent)};
+    const struct operational_walk walk = {
+        .running = state->running, .choices = choices, .bare = bare};
+    const enum outcome outcome = read_state(agent, &walk, state, err);
     if (outcome != DONE)
         operational_free(state);
     return outcome;
@@ -174,25 +224,28 @@ static enum outcome read_state(struct agent *agent, const struct entry_choice *c
 enum outcome operational_read(struct agent *agent, const struct entry_choice *choices,
                               struct operational *state, struct error *err)
 {
-    return read_state(agent, choices, entry_copy, state, err);
+    return read_at_once(agent, choices, false, state, err);
 }
 
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err)
 {
-    return read_state(agent, choices, entry_copy_as_stored, state, err);
+    return read_at_once(agent, choices, true, state, err);
 }
 
-void operational_drop(struct operational *state, size_t index)
+enum outcome operational_each(struct agent *agent, const struct operational_walk *walk,
+                              struct error *err)
 {
-    lyd_free_all(state->trees[index]);
-    state->trees[index] = NULL;
+    struct operational state = {0};
+    const enum outcome outcome = read_state(agent, walk, &state, err);
+    operational_free(&state);
+    return outcome;
 }
 
 void operational_free(struct operational *state)
 {
     for (size_t i = 0; state->trees && i < state->count; i++)
-        operational_drop(state, i);
+        lyd_free_all(state->trees[i]);
     free(state->trees);
     free(state->nodes);
     free(state->entries);

@@ -36,8 +36,24 @@ enum outcome operational_read(struct agent *agent, const struct entry_choice *ch
 enum outcome operational_read_bare(struct agent *agent, const struct entry_choice *choices,
                                    struct operational *state, struct error *err);
 
-/** Free the tree of one entry early, before operational_free() frees the rest. */
-void operational_drop(struct operational *state, size_t index);
+/** A read of the state that hands over one entry at a time, and so holds few trees at once. */
+struct operational_walk {
+    const struct snapshot *running;
+    const struct entry_choice *choices; /**< As for operational_read(). */
+    bool bare;                          /**< As in operational_read_bare(). */
+    /**
+     * Called for each entry, in the order of the snapshot. An outcome other than DONE ends the
+     * walk.
+     * @param tree The entry's top-level container, with the state. To keep the tree, the function
+     *     sets this to NULL.
+     */
+    enum outcome (*visit)(const struct entry *entry, struct lyd_node **tree, void *arg);
+    void *arg;
+};
+
+/** Read the operational state of the chosen configuration entries, and visit each. */
+enum outcome operational_each(struct agent *agent, const struct operational_walk *walk,
+                              struct error *err);
 
 /** Free the contents of a struct operational, and reset the struct. */
 void operational_free(struct operational *state);

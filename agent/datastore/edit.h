@@ -113,4 +113,10 @@ struct lyd_node *edit_twin(const struct lyd_node *node, const struct lyd_node *p
  */
 bool edit_excludes(const struct lysc_node *schema, const struct lysc_node *other);
 
+/** Whether `parent` has a child that is in another case of the choice that `node` is in. */
+bool edit_is_ousted(const struct lyd_node *node, const struct lyd_node *parent);
+
+/** Whether any node of an edit has the operation "replace". @param first May be NULL. */
+bool edit_replaces(const struct lyd_node *first);
+
 #endif

@@ -219,6 +219,24 @@ bool edit_excludes(const struct lysc_node *schema, const struct lysc_node *other
     return false;
 }
 
+bool edit_is_ousted(const struct lyd_node *node, const struct lyd_node *parent)
+{
+    const struct lysc_node *other = NULL;
+    while (node->schema->parent->nodetype == LYS_CASE &&
+           (other = lys_getnext(other, parent->schema, NULL, 0)))
+        if (edit_excludes(node->schema, other) && edit_exists(child_node(parent, other->name)))
+            return true;
+    return false;
+}
+
+bool edit_replaces(const struct lyd_node *first)
+{
+    for (const struct lyd_node *node = first; node; node = node->next)
+        if (edit_operation_of(node, EDIT_MERGE) == EDIT_REPLACE || edit_replaces(lyd_child(node)))
+            return true;
+    return false;
+}
+
 static bool is_tagged_default(const struct lyd_node *edit);
 
 /* Whether an edit gives a node that is to exist. */

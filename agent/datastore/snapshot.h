@@ -71,6 +71,9 @@ void snapshot_unref(struct snapshot *snapshot);
 const struct entry *snapshot_find(const struct snapshot *snapshot, const struct unit *unit,
                                   const char *key);
 
+/** So many nodes of a list's instances can a reader name. One that names more gets all. */
+#define CHOICE_PARTS_MAX 16
+
 /** Selects which configuration entries of one kind (struct unit) a reader wants. */
 struct entry_choice {
     bool wanted; /**< The reader wants at least some of the entries. */
@@ -98,7 +101,31 @@ struct entry_choice {
      * the string.
      */
     char *within;
+    /**
+     * The nodes that the reader wants of each instance of a list, each with its subtree.
+     * Without any, it wants the whole instances. See entry_choice_add_part().
+     */
+    const struct lysc_node *parts[CHOICE_PARTS_MAX];
+    size_t part_count;
+    bool state_in_parts; /**< Whether any of those subtrees has a node of state. */
 };
+
+/** Note that the reader wants a node with its subtree. It is the list, or lies in or above it. */
+void entry_choice_add_part(struct entry_choice *choice, const struct lysc_node *node);
+
+/** Whether the reader wants a node of the list's instances, or anything below that node. */
+bool entry_choice_wants(const struct entry_choice *choice, const struct lysc_node *node);
+
+/** Whether the reader wants the whole subtree of the list, or of a node in it. */
+bool entry_choice_is_whole(const struct entry_choice *choice, const struct lysc_node *node);
+
+/**
+ * Like entry_copy_as_stored(), but the copy of a virtual server lacks the nested lists and the
+ * contents of the containers that the reader does not want.
+ * @param defaults Whether the copy gets the shared defaults, as from entry_copy().
+ */
+bool entry_copy_chosen(const struct entry *entry, const struct entry_choice *choice, bool defaults,
+                       struct lyd_node **tree, struct lyd_node **node);
 
 /**
  * Call a function for each configuration entry of the kind `unit` that `choice` selects, in the

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_internal.h"
 #include "agent/event/alarm_operations.h"
@@ -142,7 +143,14 @@ static const struct backend_operation operations[] = {
     {0},
 };
 
+static void put_status(FILE *stream, const struct lyd_node *event, const char *about)
+{
+    fprintf(stream, "status %s: %s", leaf_value(event, "status"),
+            leaf_value_or(event, "summary", ""));
+}
+
 static const struct mail_topic topics[] = {
+    {.kind = MAIL_STATUS, .module = "noria-alarms", .event = "status-change", .put = put_status},
     {.kind = MAIL_ALARM, .module = "ietf-alarms", .event = "alarm-notification"},
     {.kind = MAIL_BACKEND, .module = "noria-agent", .event = "backend-status-change"},
     {.kind = MAIL_BACKEND, .alarm = "backend-down"},

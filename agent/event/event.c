@@ -251,6 +251,11 @@ static bool queue_for_log(struct events *events, struct event *event)
 
 void event_emit(struct agent *agent, struct lyd_node *notification)
 {
+    event_emit_planned(agent, notification, false);
+}
+
+void event_emit_planned(struct agent *agent, struct lyd_node *notification, bool planned)
+{
     struct events *events = agent ? agent->events : NULL;
     if (!events || !notification) {
         lyd_free_all(notification);
@@ -261,6 +266,7 @@ void event_emit(struct agent *agent, struct lyd_node *notification)
         log_error(AREA_EVENT, "an event is lost: out of memory");
         return;
     }
+    event->planned = planned;
     pthread_mutex_lock(&events->lock);
     event->time = clock_now();
     event->time -= event->time % 1000000; /* what an eventTime shows, so that it can be asked for */

@@ -41,6 +41,7 @@ struct event {
     const struct lyd_node *node; /**< The notification's node. */
     char *xml;                   /**< The tree as text. Owned. */
     size_t length;               /**< The length of 'xml'. */
+    bool planned;                /**< See event_emit_planned(). A replay lacks this flag. */
     struct event *next;          /**< Private to the thread that writes the replay log. */
 };
 
@@ -63,6 +64,13 @@ void events_stop(struct agent *agent);
  *     happens if it is NULL, or if the event service is not running (unit tests).
  */
 void event_emit(struct agent *agent, struct lyd_node *notification);
+
+/**
+ * Like event_emit().
+ * @param planned The event only follows from an operator's work, such as a reboot during a
+ *     maintenance. It reaches subscribers and the logs, but causes no trap and no e-mail.
+ */
+void event_emit_planned(struct agent *agent, struct lyd_node *notification, bool planned);
 
 /** Take another reference to an event, and return the event. */
 struct event *event_ref(struct event *event);

@@ -20,6 +20,7 @@ enum mail_kind {
     MAIL_ALARM = 1 << 4,
     MAIL_BACKEND = 1 << 5,
     MAIL_SELF_TEST = 1 << 6,
+    MAIL_STATUS = 1 << 7,
 };
 
 /**

@@ -105,13 +105,14 @@ void event_confirmed_commit(struct agent *agent, enum confirmed_commit kind,
     event_emit(agent, notice);
 }
 
-void event_backend_status(struct agent *agent, const char *name, bool up, const char *reason)
+void event_backend_status(struct agent *agent, const char *name, bool up, const char *reason,
+                          bool planned)
 {
     struct lyd_node *notice = notice_new(agent, "noria-agent", "backend-status-change");
     notice_add(notice, "name", name);
     notice_add(notice, "oper-status", up ? "up" : "down");
     notice_add(notice, "reason", reason);
-    event_emit(agent, notice);
+    event_emit_planned(agent, notice, planned);
 }
 
 void event_self_test(struct agent *agent, const char *message)

@@ -70,8 +70,13 @@ void event_capability_change(struct agent *agent, const struct capability_change
 
 /* The events of the module noria-agent. */
 
-/** Emit the notification backend-status-change. @param reason Why the backend is down, or NULL. */
-void event_backend_status(struct agent *agent, const char *name, bool up, const char *reason);
+/**
+ * Emit the notification backend-status-change.
+ * @param reason Why the backend is down, or NULL.
+ * @param planned See event_emit_planned().
+ */
+void event_backend_status(struct agent *agent, const char *name, bool up, const char *reason,
+                          bool planned);
 
 /** Emit the notification self-test. */
 void event_self_test(struct agent *agent, const char *message);

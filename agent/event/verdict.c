@@ -6,15 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/agent.h"
 #include "agent/core/metric.h"
 #include "agent/core/state_writer.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_text.h"
-#include "agent/event/findings.h"
 #include "base/path_name.h"
 #include "base/yang_string.h"
 
-#define SUMMARY_MOST 255 /* the maximum length of an SnmpAdminString */
 /* the maximum number of entries in each of the YANG lists "reason" and "note" */
 #define LISTED_MOST 200
 
@@ -26,13 +25,14 @@ static const char *const nature_names[] = {"fault", "unknown", "ordered", "pendi
 /*
  * Whether a condition or alarm concerns a service that clients use. Problems of the agent or of its
  * device group do not. For example, a configuration conflict in the group is critical even though
- * all services are running.
+ * all services are running. The group's list of services is the exception.
  */
 static bool is_about_service(const struct findings *findings, const struct finding *finding)
 {
     const char *area = findings->areas[finding->area].name;
-    return strcmp(area, "agent") != 0 && strcmp(area, "device-group") != 0 &&
-           strcmp(area, "group-sync") != 0;
+    if (!strcmp(area, "device-group"))
+        return strstr(finding->resource, "/status/service[");
+    return strcmp(area, "agent") != 0 && strcmp(area, "group-sync") != 0;
 }
 
 /* Return the first critical condition or alarm that means an outage of a service, or NULL. */
@@ -86,7 +86,7 @@ static const char *headline_of(const struct finding *finding, bool outage)
 
 /* A summary that is being written. What does not fit is cut off. */
 struct summary {
-    char line[SUMMARY_MOST + 1];
+    char line[VERDICT_SUMMARY_SIZE];
 };
 
 static __attribute__((format(printf, 2, 3))) void add_words(struct summary *summary,
@@ -127,8 +127,7 @@ static void add_orders(struct summary *summary, const struct findings *findings)
         add_words(summary, " and %zu more", findings->count - 1);
 }
 
-static void add_summary(struct state_writer *writer, struct lyd_node *top,
-                        const struct findings *findings)
+static struct summary write_summary(const struct findings *findings)
 {
     const struct finding *outage = find_outage(findings);
     const struct finding *first = outage ? outage : find_first(findings);
@@ -145,7 +144,26 @@ static void add_summary(struct state_writer *writer, struct lyd_node *top,
             add_orders(&summary, findings);
     }
     yang_string_mend(summary.line);
-    state_write(writer, top, "summary", summary.line);
+    return summary;
+}
+
+const char *verdict_status_name(enum node_status status)
+{
+    return status_names[status];
+}
+
+bool verdict_read(struct agent *agent, struct verdict *verdict)
+{
+    struct snapshot *running = agent_running(agent);
+    struct findings *findings = findings_collect(agent, running);
+    const bool collected = findings;
+    if (collected) {
+        verdict->status = findings_status(findings);
+        memcpy(verdict->summary, write_summary(findings).line, sizeof(verdict->summary));
+    }
+    findings_free(findings);
+    snapshot_unref(running);
+    return collected;
 }
 
 /* The YANG lists of conditions and alarms. */
@@ -182,7 +200,7 @@ static void add_status(struct state_writer *writer, struct lyd_node *top,
 {
     const size_t notes = findings->count - findings->reason_count;
     state_write(writer, top, "status", status_names[findings_status(findings)]);
-    add_summary(writer, top, findings);
+    state_write(writer, top, "summary", write_summary(findings).line);
     state_write_number(writer, top, "number-of-reasons", findings->reason_count);
     state_write_number(writer, top, "number-of-notes", notes);
     for (size_t i = 0; i < findings->area_count; i++) {

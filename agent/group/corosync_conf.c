@@ -52,6 +52,11 @@ static void print_totem(FILE *out, const struct membership *membership, unsigned
             " token: %u\n token_coefficient: 0\n consensus: %u\n",
             token, consensus);
     /*
+     * After each message, the token circles 30 times by default before it rests, which is a third
+     * of an idle ring's wake-ups. With 2, it would rest between the steps of a commit.
+     */
+    fputs(" seqno_unchanged_const: 8\n", out);
+    /*
      * Keep knet's ping interval short even if corosync's token timeout is long, because knet counts
      * a link as up only after two replies.
      */

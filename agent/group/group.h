@@ -156,9 +156,22 @@ enum group_role {
  */
 void group_set_role(struct group *group, enum group_role role, const char *name, bool holds);
 
+/**
+ * Record the role GROUP_STANDBY.
+ * @param group May be NULL.
+ * @param master The address of the instance's master, or "" if it is not known. NULL ends the role.
+ */
+void group_set_standby(struct group *group, const char *instance, const char *master);
+
 /** Whether another member has recently reported that it holds a role. */
 bool group_member_holds(struct group *group, uint32_t member, enum group_role role,
                         const char *name);
+
+/** Return the version that another member has recently reported, or NULL. Borrowed. */
+const char *group_member_version(struct group *group, uint32_t member);
+
+/** Whether this node is the backup of a VRRP master that no present member reports to be. */
+bool group_has_unheard_master(struct group *group);
 
 /** Whether another member has recently reported the status "well" or "warning". */
 bool group_member_works(struct group *group, uint32_t member);

@@ -57,15 +57,17 @@ static bool is_other_machine(const struct group *group)
 }
 
 /*
- * Whether the node has none of the member's addresses. corosync would not notice this: with
- * ip_nonlocal_bind, a clone sends from the original's address.
+ * corosync would not notice that the addresses are gone: with ip_nonlocal_bind, a clone sends from
+ * the original's address.
  */
-static bool lacks_all_addresses(const struct roster_member *self, size_t links)
+const char *group_lost_address(const struct group *group)
 {
-    for (size_t link = 0; link < links; link++)
+    const struct roster *roster = &group->membership.roster;
+    const struct roster_member *self = roster_find(roster, group->membership.self);
+    for (size_t link = 0; self && link < roster->links; link++)
         if (!group_lacks_address(self->addresses[link]))
-            return false;
-    return true;
+            return NULL;
+    return self ? self->addresses[0] : NULL;
 }
 
 bool group_check_identity(struct group *group)
@@ -74,7 +76,7 @@ bool group_check_identity(struct group *group)
     const struct roster_member *self = roster_find(roster, group->membership.self);
     char fault[sizeof(group->fault)] = "";
     const bool asking = group_ask_for_twin(group, self->addresses[0]);
-    if (lacks_all_addresses(self, roster->links))
+    if (group_lost_address(group))
         snprintf(fault, sizeof(fault),
                  "This node does not have the address %s. If it is a copy of %s, or has a new "
                  "address, run 'noria group leave' here. It can then join anew.",

@@ -332,7 +332,10 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
 /** Close the sockets on which link test datagrams are exchanged. */
 void group_probes_close(struct group *group);
 
-/* The following function is defined in identity.c. */
+/* The following functions are defined in identity.c. */
+
+/** Return this member's first address if the node has none of its addresses, and else NULL. */
+const char *group_lost_address(const struct group *group);
 
 /**
  * Check that this node is the real member and not a clone of it. Sets group->is_copy and

@@ -14,6 +14,9 @@
 /* The time that members which start together are given to find each other. */
 #define MEETING_SECONDS 15
 
+/* How long a group's only member accepts a foreign master. No member's restart can explain it. */
+#define ALONE_SECONDS 5
+
 /* How long a member in maintenance may be absent, for example for a reboot or a new disk. */
 #define MAINTENANCE_SECONDS 3600
 
@@ -140,7 +143,8 @@ static struct advice advice_for_restored(const struct group_observation *seen)
         present += seen->members[i].peer->present;
     if (!seen->has_met && self)
         snprintf(advice.text, sizeof(advice.text),
-                 " This node has met no member since its start. If it was restored from a backup "
+                 " This node has met no member since its start. If it was removed meanwhile, or "
+                 "restored from a backup "
                  "that is older than the last join or removal, it has to join anew: run 'noria "
                  "group leave' here, then 'noria group remove %s' and 'noria group invite' on a "
                  "member, and add --take-group to the join.",
@@ -148,6 +152,17 @@ static struct advice advice_for_restored(const struct group_observation *seen)
     else if (present == 1)
         snprintf(advice.text, sizeof(advice.text),
                  " If the others have removed this node meanwhile, run 'noria group leave' here.");
+    return advice;
+}
+
+static struct advice advice_for_address(const struct group_observation *seen)
+{
+    struct advice advice = {""};
+    if (seen->lost_address && !*seen->fault)
+        snprintf(advice.text, sizeof(advice.text),
+                 " This node no longer has its address %s. Bring the address back, or run 'noria "
+                 "group leave' here and join anew.",
+                 seen->lost_address);
     return advice;
 }
 
@@ -164,7 +179,8 @@ static void judge_away(const struct group_observation *seen, const struct group_
         return;
     }
     if (*seen->fault || member->away_seconds <= planned + seen->away_seconds)
-        judgement_add(judgement, AWAY, path, "The member %s is not in the ring.", peer->name)
+        judgement_add(judgement, AWAY, path, "The member %s is not in the ring.%s", peer->name,
+                      advice_for_address(seen).text)
             ->delay = peer->was_present || *seen->fault ? 0 : MEETING_SECONDS;
     /*
      * If the member has not been seen since the agent started, keep any link alarm from the agent's
@@ -174,6 +190,10 @@ static void judge_away(const struct group_observation *seen, const struct group_
         judgement_hold(judgement, LINK_DOWN, path);
     if (*seen->fault) /* while the ring is down, nothing is known about the other members */
         judgement_hold(judgement, LONG_AWAY, path);
+    else if (seen->lost_address)
+        judgement_add(judgement, LONG_AWAY, path, "%s cannot be reached.%s", peer->name,
+                      advice_for_address(seen).text)
+            ->delay = seen->away_seconds;
     else
         judgement_add(judgement, LONG_AWAY, path,
                       "%s is away. Check that its agent runs, and that UDP port %u is open between "
@@ -432,15 +452,29 @@ static void judge_rivals(const struct group_observation *seen, struct judgement 
     }
 }
 
-/*
- * Whether a VRRP instance has a master. It is enough that some member receives a master's
- * advertisements, because the master might be outside the group, or its agent might be down.
- */
-static bool has_master(const struct group_observation *seen, const char *instance)
+/* Return what the first member with a role for a VRRP instance reports about it, or NULL. */
+static json_t *find_role(const struct group_observation *seen, enum group_role role,
+                         const char *instance)
 {
+    json_t *found = NULL;
+    for (size_t i = 0; i < seen->count && !found; i++)
+        found = json_object_get(held_by(&seen->members[i], group_role_keys[role]), instance);
+    return found;
+}
+
+/*
+ * Whether a master that no member reports may still be the group's own: a member whose agent is
+ * down, or a node that is about to join.
+ */
+static bool may_have_silent_master(const struct group_observation *seen)
+{
+    const struct membership *membership = seen->membership;
+    for (size_t i = 0; i < membership->invitation_count; i++)
+        if (!*membership->invitations[i].used_by &&
+            group_invitation_rest(&membership->invitations[i]) > 0)
+            return true;
     for (const struct group_seen_member *at = seen->members; at < seen->members + seen->count; at++)
-        if (json_object_get(held_by(at, group_role_keys[GROUP_MASTER]), instance) ||
-            json_object_get(held_by(at, group_role_keys[GROUP_STANDBY]), instance))
+        if (!at->summary && at->peer->duty != GROUP_IN_MAINTENANCE)
             return true;
     return false;
 }
@@ -449,10 +483,20 @@ static void judge_instances(const struct group_observation *seen, struct judgeme
 {
     EACH_ENTRY(seen->schema, seen->running, INSTANCES, entry) {
         const char *name = leaf_value(entry->node, "name");
-        if (!leaf_flag(entry->node, "enabled") || has_master(seen, name))
+        const json_t *heard = find_role(seen, GROUP_STANDBY, name);
+        if (!leaf_flag(entry->node, "enabled") || find_role(seen, GROUP_MASTER, name) ||
+            (heard && may_have_silent_master(seen)))
             continue;
-        judgement_add(judgement, NO_MASTER, GROUP_PATH,
-                      "No member that is present is master of the VRRP instance %s.", name);
+        if (json_string_length(heard))
+            judgement_add(judgement, NO_MASTER, GROUP_PATH,
+                          "The master of the VRRP instance %s is outside the group, so no commit "
+                          "or order reaches its clients. Its address is %.46s. Stop keepalived "
+                          "there, or let that node join.",
+                          name, json_string_value(heard))
+                ->delay = seen->count == 1 ? ALONE_SECONDS : kinds[NO_MASTER].delay;
+        else
+            judgement_add(judgement, NO_MASTER, GROUP_PATH,
+                          "No member that is present is master of the VRRP instance %s.", name);
         judgement_qualify(judgement, name);
     }
 }

@@ -39,6 +39,8 @@ struct group_observation {
     unsigned token_ms; /**< The failure-timeout in use. */
     const char *host_name; /**< NULL if it is not known. */
     bool has_twin;         /**< Another machine acts as this member. */
+    /** This member's first address, if the node has none of the member's addresses. Else NULL. */
+    const char *lost_address;
 };
 
 /** The kinds of conditions that group_judge() can report. */

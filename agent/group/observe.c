@@ -110,6 +110,8 @@ void group_observe(struct group *group)
         .has_twin = group_has_twin(group),
         .token_ms = group_token_ms(group),
         .host_name = uname(&node) ? NULL : node.nodename,
+        .lost_address =
+            group_present_count(group) < group->peer_count ? group_lost_address(group) : NULL,
         .count = group->peer_count};
     for (size_t i = 0; i < seen.count; i++) {
         const struct group_peer *peer = &group->peers[i];

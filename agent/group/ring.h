@@ -30,10 +30,11 @@ enum ring_channel {
     RING_REPLICA,
     RING_READINESS,
     RING_ADDRESSES,
+    RING_TOKENS,
 };
 
 /** How many channels there are. */
-#define RING_CHANNELS (RING_ADDRESSES + 1)
+#define RING_CHANNELS (RING_TOKENS + 1)
 
 /** The receiver of one channel. Its functions may call group_send(). */
 struct ring_listener {

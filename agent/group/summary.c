@@ -5,9 +5,10 @@
  *
  *     {"time": NANOSECONDS, "version": "0.1.0", "verdict": "well", "summary": "All is well",
  *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {},
- *      "standbys": {}, "rivals": {}, "addresses": {"192.0.2.80": true}}
+ *      "standbys": {"mail": "192.0.2.12"}, "rivals": {}, "addresses": {"192.0.2.80": true}}
  *
- * Earlier versions do not send "standbys" and "addresses".
+ * Earlier versions do not send "addresses". They have no "standbys", or true for a master's
+ * address.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -60,20 +61,16 @@ static json_t *judge_node(struct agent *agent)
 {
     struct snapshot *running = agent_running(agent);
     const struct unit *unit = schema_unit_find(agent->schema, GROUP_SERVERS);
-    struct lyd_node *node_status = NULL;
-    struct error err = {0};
+    struct verdict verdict;
     size_t servers = 0;
     json_t *json = NULL;
     if (unit)
         snapshot_range(running, unit, &servers);
-    if (!lyd_new_path(NULL, agent->schema->ctx, VERDICT_TOP, NULL, 0, &node_status) &&
-        verdict_add_state(agent, running, node_status, NULL, &err) == DONE)
-        json = json_pack("{ss* ss* sI sI so*}", "verdict", leaf_value(node_status, "status"),
-                         "summary", leaf_value(node_status, "summary"), "alarms",
-                         count_alarms(agent), "virtual-servers", (json_int_t)servers,
-                         GROUP_ADDRESSES, group_bound_addresses(agent->schema, running));
-    lyd_free_all(node_status);
-    error_clear(&err);
+    if (verdict_read(agent, &verdict))
+        json = json_pack("{ss ss sI sI so*}", "verdict", verdict_status_name(verdict.status),
+                         "summary", verdict.summary, "alarms", count_alarms(agent),
+                         "virtual-servers", (json_int_t)servers, GROUP_ADDRESSES,
+                         group_bound_addresses(agent->schema, running));
     snapshot_unref(running);
     return json;
 }
@@ -186,16 +183,29 @@ void group_summaries_tick(struct group *group)
     group->holders += summaries->working;
 }
 
-void group_set_role(struct group *group, enum group_role role, const char *name, bool holds)
+/* @param value A new reference, or NULL to end the role. */
+static void set_role(struct group *group, enum group_role role, const char *name, json_t *value)
 {
     json_t *names = group ? json_object_get(group->summaries.own, group_role_keys[role]) : NULL;
-    if (!names || holds == json_is_true(json_object_get(names, name)))
-        return;
-    if (holds)
-        json_object_set_new(names, name, json_true());
-    else
-        json_object_del(names, name);
-    group->summaries.changed = true;
+    const json_t *before = json_object_get(names, name);
+    if (names && value != before && !json_equal(value, before)) {
+        group->summaries.changed = true;
+        if (value)
+            json_object_set(names, name, value);
+        else
+            json_object_del(names, name);
+    }
+    json_decref(value);
+}
+
+void group_set_role(struct group *group, enum group_role role, const char *name, bool holds)
+{
+    set_role(group, role, name, holds ? json_true() : NULL);
+}
+
+void group_set_standby(struct group *group, const char *instance, const char *master)
+{
+    set_role(group, GROUP_STANDBY, instance, json_string(master));
 }
 
 json_t *group_summary_of(const struct group_peer *peer)
@@ -215,6 +225,28 @@ bool group_member_holds(struct group *group, uint32_t member, enum group_role ro
 {
     const struct group_peer *peer = group_peer(group, member);
     return peer && json_object_get(group_roles(peer, role), name);
+}
+
+const char *group_member_version(struct group *group, uint32_t member)
+{
+    const struct group_peer *peer = group_peer(group, member);
+    return peer ? json_string_value(json_object_get(group_summary_of(peer), "version")) : NULL;
+}
+
+bool group_has_unheard_master(struct group *group)
+{
+    const char *instance;
+    json_t *master;
+    json_object_foreach(json_object_get(group->summaries.own, group_role_keys[GROUP_STANDBY]),
+                        instance, master)
+    {
+        bool heard = false;
+        for (size_t i = 0; i < group->peer_count; i++)
+            heard = heard || json_object_get(group_roles(&group->peers[i], GROUP_MASTER), instance);
+        if (!heard)
+            return true;
+    }
+    return false;
 }
 
 bool group_member_works(struct group *group, uint32_t member)

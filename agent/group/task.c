@@ -99,10 +99,10 @@ void group_task_check(struct group *group, void (*then)(struct group *group))
     const char *name = roster_find(&next->roster, next->self)->name;
     const char *former = transactions_view(group->agent->transactions)->member;
     /*
-     * Refuse if the host name has changed since the agent started. Otherwise the node would get the
-     * per-member overrides of its former name.
+     * Take up a new host name. If the node has per-member overrides, only a start of the agent
+     * applies those of the new name.
      */
-    if (strcmp(name, former) != 0) {
+    if (strcmp(name, former) != 0 && !transactions_rename(group->agent->transactions, name)) {
         group_task_end(group,
                        refuse(group_task_error(group), TAG_OPERATION_FAILED, NULL,
                               "The host name was %s at the agent's start, and is %s now. Run "

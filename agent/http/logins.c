@@ -106,7 +106,7 @@ bool logins_check(struct logins *logins, struct agent *agent, const char *user,
     if (logins_know(logins, agent, user, password))
         return true;
     if (!login_password(agent, user, password, &known.user)) {
-        log_notice(AREA_AGENT, "login of user %s from %s by HTTP failed", user, host);
+        login_log_refusal(agent, AREA_AGENT, user, host, "HTTP", "the password is wrong");
         entry_unref(known.user);
         return false;
     }

@@ -271,7 +271,7 @@ static void gather(struct mailer *mailer, const struct event *event, uint64_t lo
     for (size_t i = 0; i < mailer->settings->recipient_count; i++) {
         struct gathering *gathering = &mailer->gatherings[i];
         bool fresh = !gathering->digest.count && !gathering->digest.lost;
-        if (event && !mail_wants(&mailer->settings->recipients[i], event->node))
+        if (event && (event->planned || !mail_wants(&mailer->settings->recipients[i], event->node)))
             continue;
         if (event)
             mail_digest_add(&gathering->digest, event->node, description, event->time);

@@ -84,6 +84,8 @@ static void count_event(struct mail_digest *digest, const struct lyd_node *event
     digest->down += kind == MAIL_REAL_SERVER && !strcmp(state, "down");
     digest->up += kind == MAIL_REAL_SERVER && !strcmp(state, "up");
     digest->quorums += kind == MAIL_QUORUM && !strcmp(state, "lost");
+    if (kind == MAIL_STATUS)
+        digest->critical = leaf_is(event, "status", "critical");
 }
 
 static void add_line(struct mail_digest *digest, const char *words, int64_t time)
@@ -147,6 +149,8 @@ static void put_subject(FILE *stream, const struct mail_settings *settings,
             fprintf(stream, ": %u down, %u up", digest->down, digest->up);
         if (digest->quorums)
             fprintf(stream, ", %u quorum%s lost", digest->quorums, digest->quorums > 1 ? "s" : "");
+        if (digest->critical)
+            fputs("; status critical", stream);
     }
     fputs("\r\n", stream);
 }

@@ -24,6 +24,7 @@ struct mail_digest {
     uint64_t lost;     /**< The number of events that were missed. */
     unsigned down, up; /**< The numbers of real servers that went down and came up. */
     unsigned quorums;  /**< The number of lost quorums. */
+    bool critical;     /**< The node's last status among the events is critical. */
     char *first;       /**< The text of the first event. Owned. */
     int64_t since;     /**< The time of the first event, in nanoseconds since 1970 UTC. */
     bool reminder;     /**< True for a reminder of active alarms, false for new events. */

@@ -6,7 +6,10 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/mail/node_name.h"
+#include "base/node_name.h"
+
+/* Long enough to reach the third name server if the first two do not answer. */
+#define RESOLVER_MS 15000
 
 #define MAIL "/noria-mail:mail"
 
@@ -21,6 +24,7 @@ static const struct {
     {"alarm", MAIL_ALARM},
     {"backend", MAIL_BACKEND},
     {"self-test", MAIL_SELF_TEST},
+    {"status", MAIL_STATUS},
 };
 
 static unsigned kind_of(const char *name)
@@ -158,10 +162,11 @@ enum outcome mail_settings_new(const struct schema *schema, const struct snapsho
 
 void mail_settings_find_names(struct mail_settings *settings, const atomic_bool *hurry)
 {
-    char name[MAIL_NODE_NAME_SIZE], *from = NULL, *helo = NULL;
+    char name[NODE_NAME_SIZE], *from = NULL, *helo = NULL;
     if (settings->named || (settings->own_from && settings->own_helo))
         return;
-    settings->named = mail_node_name(name, hurry);
+    /* Many mail servers refuse a sender without a domain (RFC 5321, 2.3.5). */
+    settings->named = node_name_find(name, RESOLVER_MS, hurry);
     if (!settings->own_from && asprintf(&from, "noria@%s", name) >= 0) {
         free(settings->from);
         settings->from = from;

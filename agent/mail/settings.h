@@ -15,7 +15,7 @@
 #include "agent/event/mail_topic.h"
 
 /** The categories of events for a recipient who has not chosen any. */
-#define MAIL_DEFAULT (MAIL_REAL_SERVER | MAIL_QUORUM | MAIL_VRRP | MAIL_SELF_TEST)
+#define MAIL_DEFAULT (MAIL_STATUS | MAIL_REAL_SERVER | MAIL_QUORUM | MAIL_VRRP | MAIL_SELF_TEST)
 
 /** A recipient of e-mail. */
 struct mail_recipient {

@@ -19,6 +19,7 @@
 #include "agent/metrics/threshold.h"
 #include "agent/metrics/thresholds.h"
 #include "agent/node/metrics.h"
+#include "agent/orders/metrics.h"
 #include "base/log.h"
 
 #define METRICS "/noria-metrics:metrics"
@@ -308,6 +309,7 @@ static const struct metric_source *const sources[] = {
     &node_interface_source,
     &own_source,
     &node_status_source,
+    &order_source,
     NULL,
 };
 

@@ -263,9 +263,14 @@ static void look_at_client(struct exchange *exchange)
         return;
     }
     exchange->request.open = false;
+    const bool exposed = !is_this_node(exchange->texts[HTTP_HOST]) && !door.secure;
+    if (door.open && secret && (!exchange->user || exposed))
+        log_notice(AREA_AGENT, "login from %s by HTTP failed: %s", exchange->texts[HTTP_HOST],
+                   exchange->user ? "the password is not the token, and came without TLS"
+                                  : "the token of the metrics is wrong");
     if (!door.open || !exchange->user)
         ask_for_login(exchange);
-    else if (!is_this_node(exchange->texts[HTTP_HOST]) && !door.secure)
+    else if (exposed)
         end_with_note(exchange, 403, NULL, NULL,
                       "From other nodes, passwords are taken over TLS alone: configure "
                       "/metrics/openmetrics/tls, or give the token as the password.\n");

@@ -28,6 +28,7 @@
 #include "agent/netconf/wire/link.h"
 #include "agent/program/companion.h"
 #include "agent/transaction/operations.h"
+#include "agent/transaction/transaction.h"
 
 /** A session gets a private candidate if both hello messages list this capability. */
 #define CAPABILITY_PRIVATE "urn:ietf:params:netconf:capability:private-candidate:1.0"
@@ -43,20 +44,6 @@ struct netconf_limits {
     size_t message;       /**< The longest message, in bytes. */
     size_t sessions;      /**< The most simultaneous sessions over SSH. */
     size_t user_sessions; /**< The most simultaneous SSH sessions of one user. */
-};
-
-/** The limits. The server counts how often clients hit each one. */
-enum limit {
-    LIMIT_CONNECTIONS,
-    LIMIT_LOGINS,
-    LIMIT_SESSIONS,
-    LIMIT_USER_SESSIONS,
-    LIMIT_LOGIN_ATTEMPTS,
-    LIMIT_LOGIN_TIME,
-    LIMIT_HELLO_TIME,
-    LIMIT_IDLE_TIME,
-    LIMIT_MESSAGE,
-    LIMITS
 };
 
 struct group_server;
@@ -143,6 +130,7 @@ struct netconf_server {
     struct local_socket root;    /**< The local socket for root. */
     struct local_socket users;   /**< The local socket for system users. */
     int wake; /**< Wakes the acceptor thread when a session begins or the server stops. */
+    struct transactions_follower follower; /**< Calls sessions_follow_commit(). */
     pthread_t acceptor;
     bool accepting; /**< The acceptor thread is running. */
     bool initialised;
@@ -240,6 +228,10 @@ void *local_run(void *arg);
 /** Whether the configuration allows any system group to log in. Any thread. */
 bool system_users_enabled(const struct agent *agent, const struct snapshot *running);
 
+/** Whether the setting system-group names a group of the system. Any thread. */
+bool system_group_is_admitted(const struct agent *agent, const struct snapshot *running,
+                              const char *name);
+
 /**
  * The thread of a system user's connection: serve the user if one of their groups may log in. The
  * user is identified by the socket, or named by another member.
@@ -299,6 +291,16 @@ struct origin session_origin(const struct session *session);
  * @return Whether a session with that id existed.
  */
 bool session_kill(const struct session *killer, uint32_t id);
+
+/** Whether the configuration still admits a session's user. Logs a refusal. Session's thread. */
+bool session_is_admitted(const struct session *session);
+
+/**
+ * Wake all sessions after a commit that may have deleted their users (struct
+ * transactions_follower).
+ * @param arg The server.
+ */
+void sessions_follow_commit(void *arg, const struct change_set *changes);
 
 /* The following functions are defined in monitoring.c. */
 

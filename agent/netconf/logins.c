@@ -56,6 +56,7 @@ void logins_make_room(struct netconf_server *server)
     free(all);
     if (!dropped)
         return;
+    log_notice(AREA_NETCONF, "closed the connection from %s: max-logins is reached", dropped->host);
     server_limit_met(server, LIMIT_LOGINS);
     dropped->logged_in = true; /* so that it is not counted as a pending login again */
     server->login_count--;

@@ -228,6 +228,9 @@ enum outcome netconf_server_start(struct agent *agent, struct error *err)
     pthread_cond_init(&server->ended, &clock);
     pthread_condattr_destroy(&clock);
     agent->netconf = server;
+    server->follower =
+        (struct transactions_follower){.ended = sessions_follow_commit, .arg = server};
+    transactions_follow(agent->transactions, &server->follower);
     group_set_server(agent->group, &netconf_group_server);
     const char *folder = agent->options.run_dir;
     enum outcome outcome = open_local(folder, "netconf.sock", 0600, &server->root, err);
@@ -267,6 +270,7 @@ void netconf_server_stop(struct agent *agent)
     struct netconf_server *server = agent->netconf;
     if (!server)
         return;
+    transactions_unfollow(agent->transactions, &server->follower);
     group_set_server(agent->group, NULL);
     group_end_summaries(agent); /* like sessions, they read the state of backends */
     pthread_mutex_lock(&server->lock);
@@ -292,4 +296,10 @@ void netconf_server_stop(struct agent *agent)
     pthread_cond_destroy(&server->ended);
     free(server);
     agent->netconf = NULL;
+}
+
+void netconf_server_count_limit(struct agent *agent, enum limit limit)
+{
+    if (agent->netconf)
+        server_limit_met(agent->netconf, limit);
 }

@@ -9,6 +9,20 @@
 
 #include "agent/core/agent.h"
 
+/** The limits. The server counts how often clients hit each one. */
+enum limit {
+    LIMIT_CONNECTIONS,
+    LIMIT_LOGINS,
+    LIMIT_SESSIONS,
+    LIMIT_USER_SESSIONS,
+    LIMIT_LOGIN_ATTEMPTS,
+    LIMIT_LOGIN_TIME,
+    LIMIT_HELLO_TIME,
+    LIMIT_IDLE_TIME,
+    LIMIT_MESSAGE,
+    LIMITS
+};
+
 /** The backend that applies /noria-agent:netconf-server: addresses and time-outs of the server. */
 extern const struct backend_ops netconf_server_backend;
 
@@ -27,5 +41,8 @@ enum outcome netconf_server_start(struct agent *agent, struct error *err);
  * and what the session's thread uses (schema, transactions, candidate, locks) must not be freed.
  */
 void netconf_server_stop(struct agent *agent);
+
+/** Count that a client of RESTCONF, which has the same limits, has hit one. Any thread. */
+void netconf_server_count_limit(struct agent *agent, enum limit limit);
 
 #endif

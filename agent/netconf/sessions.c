@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agent/access/login.h"
 #include "agent/netconf/internal.h"
 
 /* How long kill-session waits for the end of the session. */
@@ -99,6 +100,38 @@ static struct session *find_session(struct netconf_server *server, uint32_t id)
     while (session && session->id != id)
         session = session->next;
     return session;
+}
+
+bool session_is_admitted(const struct session *session)
+{
+    struct agent *agent = session->server->agent;
+    if (session->local || !strcmp(session->user, ACCESS_INVITED_USER))
+        return true;
+    struct snapshot *running = agent_running(agent);
+    bool admitted =
+        !session->groups.names && login_find_user(agent->schema, running, session->user);
+    for (char **group = session->groups.names; group && *group && !admitted; group++)
+        admitted = system_group_is_admitted(agent, running, *group);
+    snapshot_unref(running);
+    if (!admitted)
+        log_notice(AREA_NETCONF, "session %u: the user %s is no longer admitted", session->id,
+                   session->user);
+    return admitted;
+}
+
+void sessions_follow_commit(void *arg, const struct change_set *changes)
+{
+    struct netconf_server *server = arg;
+    const struct unit *users = schema_unit_find(server->agent->schema, LOGIN_USERS);
+    bool touched = false;
+    for (size_t i = 0; changes && i < changes->count; i++)
+        touched = touched || changes->changes[i].unit->top == users->top;
+    if (!touched)
+        return;
+    pthread_mutex_lock(&server->lock);
+    for (struct session *session = server->sessions; session; session = session->next)
+        link_wake(session->link);
+    pthread_mutex_unlock(&server->lock);
 }
 
 struct origin session_origin(const struct session *session)

@@ -52,7 +52,9 @@ static bool finish_attempt(struct login *login, char *user, const char *method, 
         server_logged_in(connection);
         return answer(login, SSH_YES, -1);
     }
-    log_notice(AREA_SSH, "login of user %s from %s by %s failed", user, connection->host, method);
+    login_log_refusal(connection->server->agent, AREA_SSH, user, connection->host, method,
+                      strcmp(method, "password") ? "the key is not authorised"
+                                                 : "the password is wrong");
     over = ++login->attempts >= connection->limits.login_attempts;
     if (over)
         server_limit_met(connection->server, LIMIT_LOGIN_ATTEMPTS);

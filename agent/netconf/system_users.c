@@ -122,13 +122,21 @@ bool system_users_enabled(const struct agent *agent, const struct snapshot *runn
     return child_node(lookup_container(agent->schema, running, SERVER), "system-group");
 }
 
+bool system_group_is_admitted(const struct agent *agent, const struct snapshot *running,
+                              const char *name)
+{
+    CHILDREN(lookup_container(agent->schema, running, SERVER), "system-group", group)
+        if (!strcmp(name, lyd_get_value(group)))
+            return true;
+    return false;
+}
+
 static bool is_admitted(const struct agent *agent, const struct snapshot *running,
                         const struct account *account)
 {
-    CHILDREN(lookup_container(agent->schema, running, SERVER), "system-group", group)
-        for (int i = 0; i < account->count; i++)
-            if (!strcmp(account->groups[i], lyd_get_value(group)))
-                return true;
+    for (int i = 0; i < account->count; i++)
+        if (system_group_is_admitted(agent, running, account->groups[i]))
+            return true;
     return false;
 }
 

@@ -43,6 +43,7 @@ struct order_target {
 
 /** All operator orders (temporary overrides, such as drains) of one engine. */
 struct orders {
+    struct orders *next; /**< In the list that begins at agent->orders. */
     const struct orders_type *type;
     struct agent *agent;
     void *arg;
@@ -83,6 +84,12 @@ enum outcome orders_read_file(void *arg, char *data, size_t size, struct error *
 void orders_print(FILE *stream, const char *target, const struct order *order);
 const char *orders_parse(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                          struct order *order);
+
+/* Functions of metrics.c. */
+
+/** Add `orders` to those that the metrics show, or remove it from them. */
+void orders_list(struct orders *orders);
+void orders_unlist(struct orders *orders);
 
 /* Functions of notices.c. */
 

@@ -541,6 +541,7 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
     orders->due.data = orders->loss.data = orders;
     orders->file =
         state_file_open(&orders->file_type, &agent->loop, agent->options.state_dir, orders);
+    orders_list(orders);
     orders->follower = (struct transactions_follower){.ended = on_transaction, .arg = orders};
     orders->renames = (struct rename_follower){.told = on_rename, .arg = orders};
     if (type->unit) {
@@ -569,6 +570,7 @@ void orders_close(struct orders *orders)
 {
     if (!orders)
         return;
+    orders_unlist(orders);
     state_file_close(orders->file);
     if (orders->type->unit) {
         transactions_unfollow(orders->agent->transactions, &orders->follower);

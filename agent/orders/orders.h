@@ -62,7 +62,9 @@ struct order_kind {
  * targets and the engine's callbacks. It is constant.
  */
 struct orders_type {
-    const char *file;      /**< Name of the file in the state folder. */
+    const char *file; /**< Name of the file in the state folder. */
+    /** The kind of the targets, as in "real-server", for the metrics. NULL leaves them out. */
+    const char *object;
     struct log_area *area; /**< The engine's log area. */
     /**
      * The kinds of order. The first is ORDER_NONE, and an element without a name ends the array.

@@ -62,7 +62,12 @@ static void put_faults(struct page_writer *page, const struct view_row *server,
 
 static void put_real(struct page_writer *page, const struct view_row *real)
 {
-    static const char *const figures[] = {"weight {#WEIGHT}", "{#OPEN} open|",
+    static const char *const figures[] = {"for {#SINCE}|",
+                                          "weight {#WEIGHT}",
+                                          "{#OPEN} open|",
+                                          "{#NEW/S} new/s|",
+                                          "{#IN/S}/s in|",
+                                          "{#OUT/S}/s out|",
                                           "checked {health/status/check/last-run:age} ago|"};
     page_put_text(page, "<li><span>%s</span> ", real, "{:endpoint}");
     page_put_state(page, real, "{*}");

@@ -28,7 +28,8 @@ struct obstacles {
     enum readiness readiness;
     enum readiness binding; /* the same without the advisory conditions */
     const struct condition *worst, *order;
-    unsigned faulty; /* how many objects are not ready */
+    const struct condition *outage; /* a critical fault, which need not affect readiness */
+    unsigned faulty;                /* how many objects are not ready */
     /*
      * For a VRRP instance: `down` has the faults that make the instance "not ready". `unready` has
      * those faults, and also the ones that make it "not ready yet".
@@ -88,6 +89,7 @@ static void merge(struct obstacles *into, struct obstacles other)
     if (other.binding > into->binding)
         into->binding = other.binding;
     into->order = into->order ? into->order : other.order;
+    into->outage = into->outage ? into->outage : other.outage;
     into->faulty += other.faulty;
     into->has_server |= other.has_server;
     merge_faults(&into->down, other.down);
@@ -108,6 +110,12 @@ static struct object *add_object(struct assessment *assessment, const char *reso
     return object;
 }
 
+static bool is_outage(const struct condition *condition, bool waits)
+{
+    return !waits && (condition->outage || condition->severity == ALARM_CRITICAL) &&
+           !resource_is_within(condition->resource, READINESS_TOP);
+}
+
 static void add_condition(struct assessment *assessment, const struct condition *condition,
                           bool waits)
 {
@@ -119,6 +127,7 @@ static void add_condition(struct assessment *assessment, const struct condition 
             ? (struct obstacles){.order = condition}
             : (struct obstacles){.readiness = waits ? READINESS_NOT_YET : condition->readiness,
                                  .worst = condition};
+    own.outage = is_outage(condition, waits) ? condition : NULL;
     own.binding = condition->advisory ? READINESS_READY : own.readiness;
     own.down.others = own.readiness == READINESS_NOT;
     own.unready.others = own.readiness != READINESS_READY;
@@ -138,8 +147,9 @@ static void add_judgement(struct assessment *assessment, const struct judgement 
 {
     for (size_t i = 0; i < judgement->count; i++) {
         const struct condition *condition = &judgement->conditions[i];
-        if (condition->readiness != READINESS_READY)
-            add_condition(assessment, condition, now < condition_due(condition));
+        const bool waits = now < condition_due(condition);
+        if (condition->readiness != READINESS_READY || is_outage(condition, waits))
+            add_condition(assessment, condition, waits);
     }
 }
 
@@ -179,16 +189,16 @@ static struct obstacles find_obstacles(const struct assessment *assessment, cons
  * Return the reason why a service is not ready. It begins with the faulty object, as in
  * "virtual-server web: ", unless that object is the service itself.
  */
-static json_t *write_reason(const struct obstacles *obstacles, const char *own_list)
+static json_t *write_reason(const struct condition *fault, unsigned faulty, const char *own_list)
 {
-    const char *resource = obstacles->worst->resource;
+    const char *resource = fault->resource;
     char list[32], name[80], object[128] = "", more[64] = "";
     if (strncmp(resource, own_list, strlen(own_list)) != 0 &&
         sscanf(resource, "/%*[^/]/%31[^[/][name='%79[^']", list, name) == 2)
         snprintf(object, sizeof(object), "%s %s: ", list, name);
-    if (obstacles->faulty > 1)
-        snprintf(more, sizeof(more), " In all, %u objects are not ready.", obstacles->faulty);
-    return json_sprintf("%s%s%s", object, obstacles->worst->text, more);
+    if (faulty > 1)
+        snprintf(more, sizeof(more), " In all, %u objects are not ready.", faulty);
+    return json_sprintf("%s%s%s", object, fault->text, more);
 }
 
 static void add_faults(json_t *entry, const struct service_faults *faults, bool has_server)
@@ -201,9 +211,10 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
                         const char *name, struct obstacles obstacles)
 {
     merge(&obstacles, assessment->member[kind]);
-    json_t *entry = obstacles.worst ? json_pack("[io*]", (int)obstacles.readiness,
-                                                write_reason(&obstacles, list))
-                                    : json_incref(assessment->ready);
+    json_t *entry = obstacles.worst
+                        ? json_pack("[io*]", (int)obstacles.readiness,
+                                    write_reason(obstacles.worst, obstacles.faulty, list))
+                        : json_incref(assessment->ready);
     if (obstacles.unready.count) {
         add_faults(entry, &obstacles.down, obstacles.has_server);
         add_faults(entry, &obstacles.unready, obstacles.has_server);
@@ -216,6 +227,9 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
     if (obstacles.order)
         json_object_set_new(report_part(assessment->report, REPORT_ORDERS, kind), name,
                             json_string(obstacles.order->text));
+    if (obstacles.outage)
+        json_object_set_new(report_part(assessment->report, REPORT_OUTAGES, kind), name,
+                            write_reason(obstacles.outage, 0, list));
     assessment->settling |= obstacles.readiness == READINESS_NOT_YET;
 }
 
@@ -350,9 +364,10 @@ static void assess_server(struct assessment *assessment, const struct lyd_node *
      * An operator's override on one virtual server does not keep the node from being VRRP master.
      */
     obstacles.order = NULL;
-    if (!obstacles.worst)
+    if (!obstacles.worst && !obstacles.outage)
         return;
-    name_faults(&obstacles, leaf_value(server, "name"));
+    if (obstacles.worst)
+        name_faults(&obstacles, leaf_value(server, "name"));
     for (size_t i = 0; i < assessment->instance_count; i++)
         if (follows(server, assessment->instances[i].node))
             merge(&assessment->instances[i].obstacles, obstacles);
@@ -458,8 +473,9 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             calloc(lookup_list(schema, running, INSTANCES).count + 1, sizeof(struct instance)),
-        .report = json_pack("{so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
-                            report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_GATEWAYS),
+        .report = json_pack("{so so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
+                            report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_OUTAGES,
+                            report_new_part(), REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
     assessment.failed = !assessment.instances;
     if (findings)

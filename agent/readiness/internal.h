@@ -5,6 +5,7 @@
 #define NORIA_READINESS_INTERNAL_H
 
 #include "agent/core/agent.h"
+#include "agent/core/metric.h"
 #include "agent/group/group.h"
 #include "agent/orders/orders.h"
 #include "agent/readiness/report.h"
@@ -199,5 +200,8 @@ void services_end_maintenance(struct backend *backend, struct backend_call *call
 /** The callback operational() of readiness_backend. Any thread. */
 enum outcome services_operational(struct backend *backend, const struct state_request *request,
                                   struct error *err);
+
+/** This member's duty, as metrics. Any thread. */
+extern const struct metric_source services_duty_source;
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { NO_STANDBY, STANDBY_LATE, FAILING, STRANDED, MAINTENANCE };
+enum { NO_STANDBY, STANDBY_LATE, FAILING, OUTAGE, UNSERVED, STRANDED, MAINTENANCE };
 
 static const struct condition_kind kinds[] = {
     /* The delays avoid false alarms while the members notice a common fault at different times. */
@@ -13,6 +13,9 @@ static const struct condition_kind kinds[] = {
                       .wait = WAIT_HIDDEN},
     [FAILING] = {"server-not-ready", "failing", .severity = ALARM_WARNING, .delay = 10,
                  .wait = WAIT_HIDDEN},
+    [OUTAGE] = {"service-outage", "failing", .severity = ALARM_CRITICAL},
+    [UNSERVED] = {"service-unserved", "unserved", .severity = ALARM_CRITICAL, .delay = 10,
+                  .wait = WAIT_PENDING},
     [STRANDED] = {"address-stranded", "stranded", .severity = ALARM_MAJOR, .delay = 3,
                   .wait = WAIT_PENDING,
                   .advice = "'noria group' says why the master does not take the address."},
@@ -34,9 +37,21 @@ struct survey {
     size_t named[STRANDED + 1];
 };
 
+static const char *find_outage(const struct reporter *member, enum service_kind kind,
+                               const char *name)
+{
+    return json_string_value(
+        json_object_get(report_part(member->report, REPORT_OUTAGES, kind), name));
+}
+
 static void add_for_service(struct survey *survey, int fault, enum service_kind kind,
                             const char *name, const struct reporter *member)
 {
+    static const char *const phrases[] = {[NO_STANDBY] = "No standby is ready for",
+                                          [STANDBY_LATE] = "No standby is ready for",
+                                          [FAILING] = "A member that is not ready serves",
+                                          [OUTAGE] = "A member with a critical fault serves",
+                                          [UNSERVED] = "No member serves"};
     char path[256];
     if (survey->named[fault]++ >= NAMED_MAX)
         return;
@@ -49,10 +64,31 @@ static void add_for_service(struct survey *survey, int fault, enum service_kind 
                       member->name, name, report_gateway(member->report, name));
         return;
     }
-    judgement_add(
-        survey->judgement, fault, path, "%s %s %s. On %s: %s",
-        fault == FAILING ? "A member that is not ready serves" : "No standby is ready for",
-        service_nouns[kind], name, member->name, report_state(member->report, kind, name).reason);
+    judgement_add(survey->judgement, fault, path, "%s %s %s. On %s: %s", phrases[fault],
+                  service_nouns[kind], name, member->name,
+                  fault == OUTAGE ? find_outage(member, kind, name)
+                                  : report_state(member->report, kind, name).reason);
+}
+
+/*
+ * Report a service that fails its clients on all members that serve it. A fault that this node has
+ * too is in its status already. Return whether something was reported.
+ */
+static bool survey_outage(struct survey *survey, enum service_kind kind, const char *name)
+{
+    const struct reporter *server = NULL;
+    for (size_t i = 0; i < survey->reports->count; i++) {
+        const struct reporter *member = &survey->reports->members[i];
+        if (!report_fitness(member->report, kind, name).serves)
+            continue;
+        if (!find_outage(member, kind, name))
+            return false;
+        server = member;
+    }
+    if (!server || find_outage(survey->reports->members, kind, name))
+        return false;
+    add_for_service(survey, OUTAGE, kind, name, server);
+    return true;
 }
 
 static void survey_gateway(struct survey *survey, enum service_kind kind, const char *name)
@@ -67,22 +103,26 @@ static void survey_gateway(struct survey *survey, enum service_kind kind, const 
 
 /*
  * Report a service that has no ready standby, or that an unready member serves while another is
- * ready. If all members are unready, nothing is reported, since each member's own status shows its
- * fault. A member that an operator has taken out of service does not count as faulty.
+ * ready. A member that an operator has taken out of service does not count as faulty. An unserved
+ * VRRP instance is left to agent/group, and an unserved volume to its engine.
  */
 static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
     struct survey *survey = arg;
     struct service_state best = {.readiness = READINESS_UNKNOWN};
     const struct reporter *member = NULL, *failing = NULL;
-    bool served = false;
-    if (kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE)
+    const bool of_server = kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE;
+    bool served = false, held = false;
+    if (of_server)
         survey_gateway(survey, kind, name);
+    if (survey_outage(survey, kind, name))
+        return;
     for (size_t i = 0; i < survey->reports->count; i++) {
         const struct reporter *reporter = &survey->reports->members[i];
         const struct service_state state = report_state(reporter->report, kind, name);
         if (!reporter->report)
             return;
+        held |= state.serves;
         if (state.serves && state.readiness == READINESS_NOT && !state.ordered)
             failing = reporter;
         if (!served && state.serves && state.readiness < READINESS_NOT) {
@@ -97,6 +137,9 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
                         name, member);
     else if (failing && best.readiness == READINESS_READY)
         add_for_service(survey, FAILING, kind, name, failing);
+    else if (of_server && !held && best.readiness == READINESS_NOT &&
+             !find_outage(survey->reports->members, kind, name))
+        add_for_service(survey, UNSERVED, kind, name, member);
 }
 
 /*
@@ -120,7 +163,7 @@ static void judge_duty(const struct reporter *member, struct judgement *judgemen
 void readiness_judge(const struct reports *reports, struct judgement *judgement)
 {
     struct survey survey = {.reports = reports, .judgement = judgement};
-    for (enum service_kind kind = 0; reports->count > 1 && kind < SERVICE_KINDS; kind++)
+    for (enum service_kind kind = 0; *reports->members->name && kind < SERVICE_KINDS; kind++)
         reports_each_service(reports, kind, survey_service, &survey);
     for (size_t i = 0; i < reports->count; i++)
         judge_duty(&reports->members[i], judgement);

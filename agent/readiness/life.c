@@ -101,6 +101,7 @@ const struct backend_ops readiness_backend = {
     .claims = claims,
     .follows = follows,
     .operations = operations,
+    .metrics = (const struct metric_source *const[]){&services_duty_source, NULL},
     .conditions = &readiness_conditions,
     .start = start,
     .prepare = backend_step_nothing,

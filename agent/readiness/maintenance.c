@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/metrics/sampler.h"
 #include "agent/readiness/internal.h"
 
 #define TARGET "member"
@@ -35,6 +36,7 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
     json_object_set_new(services->own, "since", json_integer(order->since));
     uv_mutex_unlock(&services->lock);
     services_changed(services);
+    sampler_hurry(services->agent->sampler);
     return true;
 }
 

@@ -5,6 +5,7 @@
  *     {"fitness": {"vrrp-instance": {"web": [0], "mail": [2, "No real server is up."]}},
  *      "binding": {"vrrp-instance": {"mail": 0}},
  *      "orders": {"route": {"dns": "Drained by root."}},
+ *      "outages": {"vrrp-instance": {"mail": "No real server is up."}},
  *      "serving": {"vrrp-instance": {"web": true}},
  *      "gateways": {"shop": ["web"]},
  *      "duty": 2, "owner": "root", "reason": "new kernel", "since": NANOSECONDS,
@@ -14,6 +15,7 @@
  * overrides ("orders"). A VRRP instance's array may continue with two struct service_faults. The
  * first covers what is not ready; the second also covers what is not ready yet.
  * "binding" has a service's readiness without its advisory conditions, where that differs.
+ * "outages" has the services with a critical fault, each with the first such fault.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  *
@@ -31,6 +33,7 @@
 #define REPORT_FITNESS "fitness"
 #define REPORT_BINDING "binding"
 #define REPORT_ORDERS "orders"
+#define REPORT_OUTAGES "outages"
 #define REPORT_SERVING "serving"
 #define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"

@@ -1,5 +1,6 @@
 /*
- * Adds the members' readiness reports to the operational state of the device group.
+ * Adds the members' readiness reports to the operational state of the device group, and this
+ * member's duty to the metrics.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 #include "agent/core/state_writer.h"
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
+#include "base/clock.h"
 
 /*
  * The most services listed per kind. Every status query reads the group's state, so it must stay
@@ -76,7 +78,9 @@ static const char *find_state(const struct reports *reports, enum service_kind k
     for (size_t i = 0; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         serving += state.serves;
-        failing += state.serves && state.readiness == READINESS_NOT && !state.ordered;
+        const json_t *outages = report_part(reports->members[i].report, REPORT_OUTAGES, kind);
+        failing += state.serves && ((state.readiness == READINESS_NOT && !state.ordered) ||
+                                    json_object_get(outages, name));
         ready += state.readiness == READINESS_READY;
         standbys += state.readiness == READINESS_READY && !state.serves;
         unknown += !reports->members[i].report;
@@ -177,3 +181,33 @@ enum outcome services_operational(struct backend *backend, const struct state_re
     }
     return listing.writer.outcome;
 }
+
+static enum outcome read_duty(struct backend *backend, const struct snapshot *running,
+                              struct metric_table *table, struct error *err)
+{
+    struct services *services = backend->agent->services;
+    double *row = services ? metric_table_add(table, NULL) : NULL;
+    if (!row)
+        return DONE;
+    uv_mutex_lock(&services->lock);
+    const enum duty duty = report_duty(services->own);
+    const int64_t since = json_integer_value(json_object_get(services->own, "since"));
+    uv_mutex_unlock(&services->lock);
+    row[0] = metric_whole(duty);
+    row[1] = duty == DUTY_IN_SERVICE ? 0 : metric_age(clock_now(), since);
+    return DONE;
+}
+
+static const struct metric duty_metrics[] = {
+    {"duty", NULL, METRIC_GAUGE, "0 in service, 1 handed over, 2 in maintenance.", false},
+    {"off-duty-seconds", "seconds", METRIC_GAUGE,
+     "Time since the hand-over or the maintenance began; 0 in service.", false},
+    {0},
+};
+
+const struct metric_source services_duty_source = {
+    .resource = "member",
+    .labels = (const char *const[]){NULL},
+    .metrics = duty_metrics,
+    .read = read_duty,
+};

@@ -170,7 +170,7 @@ struct replica {
      * Until this time, by milliseconds_now(), replica_may_be_stale() is true. 0 once the member has
      * caught up.
      */
-    int64_t stale_until;
+    _Atomic int64_t stale_until;
     uint64_t shown_edition; /**< Version of the conflict list that shown.conflicts holds. */
     size_t shown_merged;    /**< Number of merged settings in shown.conflicts. */
     struct shown_state shown;

@@ -9,6 +9,15 @@ bool replica_in_group(const struct agent *agent)
     return agent->group && group_self(agent->group);
 }
 
+bool replica_has_company(const struct agent *agent)
+{
+    struct shown_state *shown = &agent->replica->shown;
+    uv_mutex_lock(&shown->lock);
+    const bool company = shown->grouped && shown->in_sync > 1;
+    uv_mutex_unlock(&shown->lock);
+    return company;
+}
+
 bool replica_may_be_stale(const struct agent *agent)
 {
     return agent->replica && milliseconds_now() < agent->replica->stale_until;
@@ -23,6 +32,12 @@ bool replica_catches_up(const struct agent *agent)
 {
     const struct run *run = run_of(agent);
     return run && run->kind == ROUND_CATCH_UP;
+}
+
+bool replica_joins(const struct agent *agent)
+{
+    const struct membership_run *run = agent->replica ? &agent->replica->membership : NULL;
+    return run && run->active && run->step && run->step->kind == GROUP_ENTER;
 }
 
 bool replica_reaches(const struct agent *agent, const char *node)

@@ -9,9 +9,12 @@
 /** Whether the node is a member of a device group. Any thread. */
 bool replica_in_group(const struct agent *agent);
 
+/** Whether this member is in sync with at least one other. Any thread. */
+bool replica_has_company(const struct agent *agent);
+
 /**
  * Whether the agent has just started and might still lack commits of the group. The result becomes
- * false once the agent has caught up, and at the latest after ten seconds.
+ * false once the agent has caught up, and at the latest after ten seconds. Any thread.
  */
 bool replica_may_be_stale(const struct agent *agent);
 
@@ -20,6 +23,12 @@ bool replica_may_be_stale(const struct agent *agent);
  * its own. Other members then already have its changes.
  */
 bool replica_catches_up(const struct agent *agent);
+
+/**
+ * Whether the current transaction joins this node to a group, or is the dry run of that. The
+ * group's members already have the shared changes.
+ */
+bool replica_joins(const struct agent *agent);
 
 /**
  * Whether `node` names a member of the group that also applies the current transaction, or already

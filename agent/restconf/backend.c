@@ -11,6 +11,7 @@
 #include "agent/restconf/certificate.h"
 #include "agent/restconf/judge.h"
 #include "agent/restconf/login.h"
+#include "agent/restconf/revoked.h"
 #include "agent/restconf/server.h"
 #include "agent/restconf/token.h"
 #include "base/clock.h"
@@ -35,7 +36,8 @@ struct restconf {
      * changes.
      */
     struct identity_stamp stamp;
-    struct error refusal; /* The error from the last attempt to read the certificate files. */
+    struct error refusal;    /* The error from the last attempt to read the certificate files. */
+    struct revoked *revoked; /* Owned. */
     uv_timer_t timer;
     uv_mutex_t lock; /* Guards `facts`, which readers of the state access. */
     struct certificate_facts facts;
@@ -185,14 +187,17 @@ static void renew_certificate(struct restconf *restconf)
 
 static void publish(const struct restconf *restconf)
 {
+    struct agent *agent = restconf->backend->agent;
     const struct restconf_observation seen = {
+        .agent = agent,
+        .tokens = lookup_list(agent->schema, agent->running, TOKENS),
         .now = clock_now(),
         .end = restconf->facts.end,
         .file = leaf_value(restconf->settings->node, "tls/certificate"),
         .refusal = restconf->refusal.outcome == DONE ? NULL : error_message(&restconf->refusal)};
     struct judgement judgement = {.table = &restconf_conditions};
     restconf_judge(&seen, &judgement);
-    conditions_publish(restconf->backend->agent, RESTCONF, &judgement);
+    conditions_publish(agent, RESTCONF, &judgement);
 }
 
 static void on_timer(uv_timer_t *timer);
@@ -243,6 +248,11 @@ static struct restconf *restconf_of(const struct agent *agent)
     return NULL;
 }
 
+struct revoked *restconf_revoked(const struct agent *agent)
+{
+    return restconf_of(agent)->revoked;
+}
+
 void restconf_start(struct agent *agent)
 {
     settle(restconf_of(agent));
@@ -274,6 +284,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     uv_mutex_init(&restconf->lock);
     uv_timer_init(backend->loop, &restconf->timer);
     restconf->timer.data = restconf;
+    if (!(restconf->revoked = revoked_open(backend->agent)))
+        return fail_memory(err);
     if (!is_enabled(restconf->settings))
         backend_report_up(backend);
     return DONE;
@@ -326,8 +338,12 @@ static enum outcome read_state(struct backend *backend, const struct state_reque
     uv_mutex_lock(&restconf->lock);
     const struct certificate_facts facts = restconf->facts;
     uv_mutex_unlock(&restconf->lock);
-    for (size_t i = 0; facts.end && i < request->count && outcome == DONE; i++) {
-        if (request->entries[i]->unit->list)
+    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+        const struct entry *entry = request->entries[i];
+        const int64_t revoked = entry->unit->list ? token_revoked(backend->agent, entry->node) : 0;
+        if (revoked)
+            outcome = state_add_time(request->nodes[i], "revoked", revoked, err);
+        if (entry->unit->list || !facts.end)
             continue;
         outcome = state_add(request->nodes[i], "state/fingerprint", facts.fingerprint, err);
         if (outcome == DONE)
@@ -346,6 +362,7 @@ static void on_closed(uv_handle_t *handle)
 static void stop(struct backend *backend)
 {
     struct restconf *restconf = backend->data;
+    revoked_close(restconf->revoked);
     entry_unref(restconf->settings);
     uv_close((uv_handle_t *)&restconf->timer, on_closed);
     backend->data = NULL;
@@ -357,6 +374,7 @@ static const struct yang_module modules[] = {{.name = "noria-restconf"}, {.name 
 
 static const struct backend_operation operations[] = {
     {.path = "/noria-restconf:create-token", .run = token_create, .reads = true},
+    {.path = "/noria-restconf:revoke-token", .run = token_revoke, .reads = true},
     {.path = NULL},
 };
 
@@ -364,6 +382,7 @@ const struct backend_ops restconf_backend = {
     .name = "restconf",
     .summary = "the agent's own RESTCONF server",
     .claims = claims,
+    .outlives_rollback = TOKENS,
     .operations = operations,
     .modules = modules,
     .log_area = AREA_RESTCONF,

@@ -20,4 +20,7 @@ void restconf_start(struct agent *agent);
  */
 bool restconf_stop(struct agent *agent);
 
+/** Return the set of revoked tokens (revoked.h), which the backend owns. Any thread. */
+struct revoked *restconf_revoked(const struct agent *agent);
+
 #endif

@@ -8,6 +8,7 @@
 #include "agent/restconf/answer.h"
 #include "agent/restconf/syntax/decode.h"
 #include "agent/restconf/syntax/step.h"
+#include "agent/restconf/token.h"
 #include "agent/restconf/version.h"
 #include "base/yang_string.h"
 
@@ -51,6 +52,21 @@ static enum outcome save_startup(struct rpc *rpc)
     return FAILED;
 }
 
+/* Add the header Warning if a member value of this node hides a leaf that the edits have set. */
+static void warn_of_member_value(struct request *request, const struct edit_step *all, size_t count)
+{
+    struct error hidden = {0};
+    char text[512];
+    for (size_t i = 0; i < count && hidden.outcome == DONE; i++)
+        datastore_check_shown(request->rpc.agent, all[i].edit, &hidden);
+    if (hidden.path) {
+        snprintf(text, sizeof(text), "299 - \"%s: %s\"", strrchr(hidden.path, '/') + 1,
+                 error_message(&hidden));
+        answer_header(&request->answer, "Warning", text);
+    }
+    error_clear(&hidden);
+}
+
 /*
  * Commit a sequence of edits to running.
  * @param[out] made Receives how many of the edits succeeded.
@@ -72,6 +88,7 @@ static enum outcome commit_steps(struct request *request, struct edit_step *all,
     if (running->revision == commit.steps.revision)
         version_tell(request, running);
     snapshot_unref(running);
+    warn_of_member_value(request, all, count);
     return save_startup(rpc);
 }
 
@@ -171,6 +188,18 @@ static void tell_location(struct request *request)
     text_free(&location);
 }
 
+/* A lock or a confirmed commit has refused a DELETE. If that is a token's, revoke it anyway. */
+static enum outcome revoke_anyway(struct request *request, enum outcome refusal)
+{
+    struct rpc *rpc = &request->rpc;
+    const struct lysc_node *tokens = schema_unit_find(rpc->agent->schema, TOKENS)->list;
+    if (request->target.schema != tokens)
+        return refusal;
+    error_clear(&rpc->error);
+    return token_revoke_entry(rpc->agent, &rpc->origin, leaf_value(request->target.node, "name"),
+                              &rpc->error);
+}
+
 static enum outcome edit_target(struct request *request)
 {
     struct edit_step step;
@@ -178,6 +207,8 @@ static enum outcome edit_target(struct request *request)
     enum outcome outcome = make_step(request, &step);
     if (outcome == DONE)
         outcome = commit_steps(request, &step, 1, &made);
+    if (outcome != DONE && request->method == METHOD_DELETE && request->rpc.error.tag == TAG_IN_USE)
+        outcome = revoke_anyway(request, outcome);
     if (outcome != DONE)
         return outcome;
     if (request->method == METHOD_POST)

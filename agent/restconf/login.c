@@ -1,5 +1,6 @@
 #include "agent/restconf/login.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,10 +9,16 @@
 #include "agent/access/login.h"
 #include "agent/datastore/lookup.h"
 #include "agent/http/logins.h"
+#include "agent/netconf/server.h"
+#include "agent/replica/peers.h"
 #include "agent/restconf/answer.h"
 #include "agent/restconf/attempts.h"
 #include "agent/restconf/token.h"
+#include "base/clock.h"
 #include "base/milliseconds.h"
+
+/* How often a login by token looks whether this member has caught up with its group. */
+#define STALE_LOOK_MS 50
 
 struct gate {
     struct logins *logins;
@@ -61,9 +68,13 @@ static enum outcome ask_for_login(struct request *request, const char *message)
 
 /* Passwords. */
 
-static enum outcome refuse_rate(const struct login *login, const char *limit)
+static enum outcome refuse_rate(const struct login *login, enum limit met)
 {
+    const char *limit = met == LIMIT_LOGINS ? "max-logins" : "login-attempts";
     char seconds[16];
+    log_notice(AREA_RESTCONF, "login of user %s from %s failed: %s is reached", login->user,
+               login->host, limit);
+    netconf_server_count_limit(login->request->rpc.agent, met);
     snprintf(seconds, sizeof(seconds), "%d", ATTEMPTS_SECONDS);
     answer_header(&login->request->answer, "Retry-After", seconds);
     return answer_refuse(login->request, 429, TAG_RESOURCE_DENIED,
@@ -93,7 +104,7 @@ static enum outcome hash_password(const struct login *login)
      * Check the limit again: while this request waited for the lock, other logins may have failed.
      */
     if (is_barred(login))
-        return refuse_rate(login, "login-attempts");
+        return refuse_rate(login, LIMIT_LOGIN_ATTEMPTS);
     if (logins_check(login->gate->logins, login->request->rpc.agent, login->user, login->password,
                      login->host))
         return DONE;
@@ -106,7 +117,7 @@ static enum outcome check_password(const struct login *login)
     struct gate *gate = login->gate;
     enum outcome outcome;
     if (is_barred(login))
-        return refuse_rate(login, "login-attempts");
+        return refuse_rate(login, LIMIT_LOGIN_ATTEMPTS);
     if (logins_know(gate->logins, login->request->rpc.agent, login->user, login->password))
         return DONE;
     if (atomic_fetch_add(&gate->waiting, 1) < leaf_number(login->limits, "max-logins")) {
@@ -119,7 +130,7 @@ static enum outcome check_password(const struct login *login)
          * refusal tells the client that its guess is not that password.
          */
         count_failure(login);
-        outcome = refuse_rate(login, "max-logins");
+        outcome = refuse_rate(login, LIMIT_LOGINS);
     }
     atomic_fetch_sub(&gate->waiting, 1);
     return outcome;
@@ -128,17 +139,46 @@ static enum outcome check_password(const struct login *login)
 /* Identifying the user. */
 
 /*
- * Admit the client if `name` is a configured user.
- * @param name May be NULL.
- * @param means How the client has authenticated, for the log of a failure.
+ * Admit a client as the user `name`, unless its credential has a fault or the user does not exist.
+ * @param means The credential, for the log, as in "the token ci".
+ * @param fault Why the credential is void, or NULL.
  */
 static enum outcome admit_known(struct request *request, const struct snapshot *running,
-                                const char *name, const char *means, char **user)
+                                const char *name, const char *means, const char *fault, char **user)
 {
-    if (name && login_find_user(request->rpc.agent->schema, running, name))
+    if (!fault && login_find_user(request->rpc.agent->schema, running, name))
         return (*user = strdup(name)) ? DONE : fail_memory(&request->rpc.error);
-    log_notice(AREA_RESTCONF, "login from %s by a %s failed", request->texts[ASK_HOST], means);
+    log_notice(AREA_RESTCONF, "login from %s by %s failed: %s%s", request->texts[ASK_HOST], means,
+               fault ? fault : "there is no user ", fault ? "" : name);
     return ask_for_login(request, "The token or certificate is void, or is of no user.");
+}
+
+/* @param token The token's entry, or NULL. */
+static enum outcome admit_token(struct request *request, const struct snapshot *running,
+                                const struct lyd_node *token, char **user)
+{
+    char means[128], fault[64];
+    if (!token)
+        return admit_known(request, running, NULL, "a token", "it is unknown, or was revoked",
+                           user);
+    snprintf(means, sizeof(means), "the token %s", leaf_value(token, "name"));
+    /* A member that has just started may not have heard of a revocation yet. */
+    while (replica_may_be_stale(request->rpc.agent) && !token_revoked(request->rpc.agent, token))
+        poll(NULL, 0, STALE_LOOK_MS);
+    if (token_revoked(request->rpc.agent, token))
+        return admit_known(request, running, NULL, means, "it was revoked", user);
+    snprintf(fault, sizeof(fault), "it expired at %s", leaf_value_or(token, "expires", ""));
+    return admit_known(request, running, leaf_value(token, "user"), means,
+                       clock_now() >= token_end(token) ? fault : NULL, user);
+}
+
+static enum outcome admit_certificate(struct request *request, const struct snapshot *running,
+                                      char **user)
+{
+    const char *name = request->texts[ASK_CERTIFIED], *fault = request->texts[ASK_DISTRUST];
+    char means[128];
+    snprintf(means, sizeof(means), "the certificate of '%s'", name);
+    return admit_known(request, running, name, means, *fault ? fault : NULL, user);
 }
 
 /*
@@ -154,10 +194,12 @@ static enum outcome admit_basic(struct gate *gate, struct request *request,
         NULL, NULL};
     if (!logins_decode(base64, &login.user, &login.password))
         return ask_for_login(request, "The header Authorization has no name and password.");
-    const char *owner = token_find_user(schema, running, login.password);
-    enum outcome outcome = owner && !strcmp(owner, login.user) ? DONE : check_password(&login);
-    if (outcome == DONE)
-        outcome = admit_known(request, running, login.user, "token", user);
+    const struct lyd_node *token = token_find(schema, running, login.password);
+    enum outcome outcome;
+    if (leaf_is(token, "user", login.user))
+        outcome = admit_token(request, running, token, user);
+    else if ((outcome = check_password(&login)) == DONE)
+        outcome = admit_known(request, running, login.user, "a password", NULL, user);
     explicit_bzero(login.password, strlen(login.password));
     free(login.user);
     return outcome;
@@ -181,10 +223,9 @@ enum outcome gate_admit(struct gate *gate, struct request *request, const struct
     const struct schema *schema = request->rpc.agent->schema;
     const char *token = credentials_of(request, "Bearer"),
                *basic = credentials_of(request, "Basic");
-    const char *certified = request->texts[ASK_CERTIFIED];
+    const bool certified = *request->texts[ASK_CERTIFIED] || *request->texts[ASK_DISTRUST];
     if (token)
-        return admit_known(request, running, token_find_user(schema, running, token), "token",
-                           user);
+        return admit_token(request, running, token_find(schema, running, token), user);
     /*
      * Guard against cross-site requests: a browser sends passwords and certificates automatically,
      * even for a foreign page.
@@ -194,7 +235,7 @@ enum outcome gate_admit(struct gate *gate, struct request *request, const struct
                              "A request with the header Origin needs a token.");
     if (basic)
         return admit_basic(gate, request, running, basic, user);
-    if (*certified && leaf_value(lookup_container(schema, running, RESTCONF), "tls/client-ca"))
-        return admit_known(request, running, certified, "certificate", user);
+    if (certified && leaf_value(lookup_container(schema, running, RESTCONF), "tls/client-ca"))
+        return admit_certificate(request, running, user);
     return ask_for_login(request, "Log in by a password, a token, or a valid client certificate.");
 }

@@ -37,6 +37,8 @@ enum restconf_message {
      * a RESTCONF_ANNOUNCE, the body is passed as a file descriptor.
      */
     RESTCONF_ASK,
+    /** From the child: it has closed a client for max-connections. The string is its address. */
+    RESTCONF_FULL,
 };
 
 /**
@@ -64,7 +66,8 @@ enum ask_text {
     ASK_METHOD,
     ASK_URI,       /**< Path and query, not decoded. */
     ASK_HOST,      /**< The client's address. */
-    ASK_CERTIFIED, /**< The common name in a valid certificate of the client. */
+    ASK_CERTIFIED, /**< The common name in the client's certificate. */
+    ASK_DISTRUST,  /**< Why that certificate is void. The name counts only if this is "". */
     ASK_LENGTH,    /**< The body's length. Bytes beyond the limit are counted but dropped. */
     ASK_BODY,
     ASK_AUTHORIZATION, /**< From here on, the values of HTTP headers. */

@@ -100,6 +100,26 @@ static json_t *new_operation(const struct lysc_node *node, json_t *body, json_t 
                      body ? json_pack("{so}", "content", body) : NULL, "responses", responses);
 }
 
+/*
+ * Return the identifier of an operation, from which generators name their functions. It has the
+ * method and the names in the path, as in "get_virtual-servers_virtual-server". Names of modules
+ * are left out.
+ */
+static json_t *new_identifier(const char *method, const char *path)
+{
+    struct text text = {0};
+    text_add_string(&text, method);
+    for (const char *step = strchr(path + 1, '/'); step; step = strchr(step, '/')) {
+        const size_t module = strcspn(++step, ":/");
+        step += step[module] == ':' ? module + 1 : 0;
+        text_add_string(&text, "_");
+        text_add(&text, step, strcspn(step, "=/"));
+    }
+    json_t *identifier = text.failed ? NULL : json_string(text.data);
+    text_free(&text);
+    return identifier;
+}
+
 /* Add an HTTP method to the OpenAPI path place->path. Takes ownership of `operation`. */
 static void add_method(struct description *description, const struct place *place,
                        const char *method, json_t *operation)
@@ -111,6 +131,8 @@ static void add_method(struct description *description, const struct place *plac
         if (json_object_set_new(description->paths, place->path, item))
             item = NULL;
     }
+    description->failed |=
+        json_object_set_new(operation, "operationId", new_identifier(method, place->path)) != 0;
     description->failed |= json_object_set_new(item, method, operation) != 0;
 }
 

@@ -9,8 +9,10 @@
 #include <string.h>
 
 #include "agent/datastore/edit.h"
+#include "agent/datastore/member_rows.h"
 #include "agent/restconf/answer.h"
 #include "agent/restconf/api.h"
+#include "agent/restconf/long_list.h"
 #include "agent/restconf/syntax/fields.h"
 #include "agent/restconf/version.h"
 #include "agent/rpc/reading.h"
@@ -46,6 +48,36 @@ static struct view view_of(const struct request *request)
     else if (is_given(request, QUERY_WITH_DEFAULTS, "trim"))
         view.defaults = LYD_PRINT_WD_TRIM;
     return view;
+}
+
+/* How the data of a request are shown. */
+struct display {
+    struct request *request;
+    struct view view;
+    struct fields top;           /* The root of the parameter "fields". */
+    const struct fields *fields; /* That root, or NULL without the parameter. */
+    struct long_list servers;    /* The virtual servers, if the target holds them all. */
+};
+
+/* The caller ends it with display_end(), also after a failure. */
+static enum outcome display_begin(struct display *display, struct request *request)
+{
+    const char *expression = request->query.values[QUERY_FIELDS];
+    *display = (struct display){.request = request,
+                                .view = view_of(request),
+                                .top.schema = request->target.schema,
+                                .fields = expression ? &display->top : NULL};
+    const enum outcome outcome =
+        expression ? fields_read(request->models, expression, &display->top, &request->rpc.error)
+                   : DONE;
+    request->rpc.protocol = outcome == REFUSED;
+    return outcome;
+}
+
+static void display_end(struct display *display)
+{
+    fields_clear(&display->top);
+    text_free(&display->servers.text);
 }
 
 /* Finding and printing. */
@@ -101,6 +133,46 @@ static enum outcome reduce(const struct view *view, const struct fields *fields,
     return view_apply(view, view_levels(view, above), node, err);
 }
 
+/* Like reduce(), for a top-level tree when the target is that tree or the datastore. */
+static enum outcome reduce_top(const struct display *display, struct lyd_node **top)
+{
+    struct request *request = display->request;
+    const struct fields *fields = display->fields;
+    if (request->target.schema)
+        return reduce(&display->view, fields, 0, top, &request->rpc.error);
+    if (!fields || (fields = fields_find(fields, (*top)->schema)))
+        return reduce(&display->view, fields, 1, top, &request->rpc.error);
+    lyd_free_tree(*top);
+    *top = NULL;
+    return DONE;
+}
+
+/* Whether the target is the datastore, a top-level container, or a whole list directly in one. */
+static bool is_near_top(const struct target *target)
+{
+    return !target->schema || !target->schema->parent ||
+           (target_is_whole_list(target) && !target->schema->parent->parent);
+}
+
+/* Reduce and print one virtual server. This is the take_server of struct reading. */
+static enum outcome take_server(struct lyd_node *top, void *arg)
+{
+    struct display *display = arg;
+    struct request *request = display->request;
+    struct lyd_node *node = lyd_child(top);
+    enum outcome outcome;
+    if (request->target.schema == node->schema) {
+        outcome = reduce(&display->view, display->fields, 0, &node, &request->rpc.error);
+    } else {
+        outcome = reduce_top(display, &top);
+        node = lyd_child(top);
+    }
+    if (outcome == DONE && node)
+        long_list_add(&display->servers, request, node, view_print_options(&display->view));
+    lyd_free_tree(top);
+    return outcome;
+}
+
 static enum outcome refuse_missing(struct request *request)
 {
     return answer_refuse(request, 404, TAG_INVALID_VALUE, "There is no such %s.",
@@ -141,6 +213,12 @@ static enum outcome show_instance(struct request *request, struct lyd_node *node
     return outcome;
 }
 
+static enum outcome refuse_several(struct request *request)
+{
+    return answer_refuse(request, 400, TAG_INVALID_VALUE,
+                         "XML cannot hold several entries: read their parent, or ask for JSON.");
+}
+
 static enum outcome show_list(struct request *request, struct lyd_node *node,
                               const struct view *view, const struct fields *fields)
 {
@@ -155,52 +233,84 @@ static enum outcome show_list(struct request *request, struct lyd_node *node,
     if (!last)
         return refuse_missing(request);
     if (first != last && request->format == FORMAT_XML)
-        return answer_refuse(
-            request, 400, TAG_INVALID_VALUE,
-            "XML cannot hold several entries: read their parent, or ask for JSON.");
+        return refuse_several(request);
     while (last->next)
         lyd_free_tree(last->next);
     return print(request, first, view_print_options(view) | LYD_PRINT_WITHSIBLINGS);
 }
 
-/* Print a top-level tree into the <data> wrapper of the reply. Takes ownership of the node. */
-static enum outcome show_top(struct request *request, struct lyd_node *node,
-                             const struct view *view, const struct fields *fields)
+static enum outcome show_servers(struct display *display)
 {
-    const struct fields *wanted = fields ? fields_find(fields, node->schema) : NULL;
+    if (display->servers.count > 1 && display->request->format == FORMAT_XML)
+        return refuse_several(display->request);
+    long_list_print(&display->servers, display->request);
+    return DONE;
+}
+
+/* Make the empty container of the virtual servers, with the origin that the view may ask for. */
+static enum outcome new_container(const struct display *display, struct lyd_node **node)
+{
+    const struct lysc_node *top = display->servers.schema->parent;
+    const struct view view = {.with_origin = display->view.with_origin};
+    struct error *err = &display->request->rpc.error;
+    if (lyd_new_inner(NULL, top->module, top->name, 0, node))
+        return fail_memory(err);
+    return view_apply(&view, VIEW_UNBOUNDED, node, err);
+}
+
+/*
+ * Print a top-level tree; in JSON as a member of an object that is open. The container of the
+ * virtual servers gets those that have been printed. Takes ownership of the node.
+ */
+static enum outcome show_top(struct display *display, struct lyd_node *node)
+{
+    struct request *request = display->request;
     struct text *body = &request->answer.body;
-    enum outcome outcome = DONE;
-    if (!fields || wanted)
-        outcome = reduce(view, wanted, 1, &node, &request->rpc.error);
-    char *text = outcome == DONE && node && (!fields || wanted)
-                     ? answer_print(request, node, view_print_options(view))
-                     : NULL;
+    const bool has_servers =
+        display->servers.count && display->servers.schema->parent == node->schema;
+    uint32_t options = view_print_options(&display->view);
+    enum outcome outcome = reduce_top(display, &node);
+    if (outcome == DONE && has_servers && !(node && lyd_node_should_print(node, options))) {
+        lyd_free_tree(node);
+        node = NULL;
+        options = LYD_PRINT_KEEPEMPTYCONT | LYD_PRINT_WD_ALL;
+        outcome = new_container(display, &node);
+    }
+    char *text = outcome == DONE && node ? answer_print(request, node, options) : NULL;
     if (text && request->format == FORMAT_XML) {
         text_add_string(body, text);
     } else if (text && strlen(text) > strlen("{}") && !body->failed) {
         text_add_string(body, body->data[body->length - 1] == '{' ? "" : ",");
         text_add(body, text + 1, (size_t)(strrchr(text, '}') - text - 1));
     }
+    if (text && has_servers)
+        long_list_print_within(&display->servers, request);
     free(text);
     lyd_free_tree(node);
     return outcome;
 }
 
-static enum outcome show_datastore(struct request *request, struct lyd_node **trees,
-                                   struct lyd_node **own, const struct view *view,
-                                   const struct fields *fields)
+/* Print all trees: those of the datastore in its wrapper, or the one that is the target. */
+static enum outcome show_tops(struct display *display, struct lyd_node **trees,
+                              struct lyd_node **own)
 {
-    const bool json = request->format == FORMAT_JSON;
+    struct answer *answer = &display->request->answer;
+    const bool json = display->request->format == FORMAT_JSON;
+    const bool wrapped = !display->request->target.schema;
     enum outcome outcome = DONE;
-    answer_add(&request->answer, "%s",
-               json ? "{\"ietf-restconf:data\":{" : "<data xmlns=\"" RESTCONF_NAMESPACE "\">");
+    text_add_string(&answer->body, json ? "{" : "");
+    if (wrapped)
+        text_add_string(&answer->body, json ? "\"ietf-restconf:data\":{"
+                                            : "<data xmlns=\"" RESTCONF_NAMESPACE "\">");
     while (outcome == DONE && (*trees || *own)) {
         struct lyd_node **first = *trees ? trees : own, *node = *first;
         *first = node->next;
         lyd_unlink_tree(node);
-        outcome = show_top(request, node, view, fields);
+        outcome = show_top(display, node);
     }
-    answer_add(&request->answer, "%s", json ? "}}" : "</data>");
+    if (wrapped)
+        text_add_string(&answer->body, json ? "}" : "</data>");
+    text_add_string(&answer->body, json ? "}" : "");
     return outcome;
 }
 
@@ -226,22 +336,19 @@ static enum outcome show_target(struct request *request, struct lyd_node **trees
  * Print the reply to a read. Takes ownership of `trees`, the data of the agent's modules, and of
  * `own`, the data of RESTCONF's own modules.
  */
-static enum outcome show(struct request *request, struct lyd_node *trees, struct lyd_node *own)
+static enum outcome show(struct display *display, struct lyd_node *trees, struct lyd_node *own)
 {
-    const char *expression = request->query.values[QUERY_FIELDS];
+    struct request *request = display->request;
     const struct lysc_node *schema = request->target.schema;
-    const struct view view = view_of(request);
-    struct fields top = {.schema = schema};
-    const struct fields *fields = expression ? &top : NULL;
-    enum outcome outcome =
-        expression ? fields_read(request->models, expression, &top, &request->rpc.error) : DONE;
-    request->rpc.protocol = outcome == REFUSED;
-    if (outcome == DONE)
-        outcome = schema ? show_target(request, own ? &own : &trees, &view, fields)
-                         : show_datastore(request, &trees, &own, &view, fields);
+    enum outcome outcome;
+    if (schema && !display->servers.count)
+        outcome = show_target(request, own ? &own : &trees, &display->view, display->fields);
+    else if (schema && schema == display->servers.schema)
+        outcome = show_servers(display);
+    else
+        outcome = show_tops(display, &trees, &own);
     if (outcome == DONE)
         request->answer.status = 200;
-    fields_clear(&top);
     lyd_free_all(trees);
     lyd_free_all(own);
     return outcome;
@@ -249,7 +356,16 @@ static enum outcome show(struct request *request, struct lyd_node *trees, struct
 
 enum outcome request_read_tree(struct request *request, struct lyd_node *tree)
 {
-    return tree ? show(request, NULL, tree) : fail_memory(&request->rpc.error);
+    struct display display;
+    if (!tree)
+        return fail_memory(&request->rpc.error);
+    enum outcome outcome = display_begin(&display, request);
+    if (outcome == DONE)
+        outcome = show(&display, NULL, tree);
+    else
+        lyd_free_all(tree);
+    display_end(&display);
+    return outcome;
 }
 
 /* Reading. */
@@ -284,15 +400,45 @@ static enum outcome check_target(struct request *request)
     return DONE;
 }
 
-/* Read the data that lie on the request's path, and put the resulting trees into rpc->output. */
-static enum outcome gather(struct request *request, const struct snapshot *running)
+static void want_fields(struct filter *filter, const struct fields *fields)
 {
+    if (fields->whole)
+        filter_want_part(filter, fields->schema);
+    for (const struct fields *child = fields->child; child; child = child->next)
+        want_fields(filter, child);
+}
+
+/* Make the filter that reads what lies on the request's path, and is named by its fields. */
+static enum outcome make_filter(const struct display *display, struct filter *filter)
+{
+    const struct target *target = &display->request->target;
+    struct rpc *rpc = &display->request->rpc;
+    const enum outcome outcome =
+        filter_read_path(rpc->agent->schema, target->schema, target->tree, filter, &rpc->error);
+    if (outcome != DONE || (!display->fields && !target->schema))
+        return outcome;
+    if (display->fields)
+        want_fields(filter, display->fields);
+    else
+        filter_want_part(filter, target->schema);
+    filter_narrow(filter);
+    return DONE;
+}
+
+/* Read the data for a request into rpc->output, and into display->servers. */
+static enum outcome gather(struct display *display, const struct snapshot *running)
+{
+    struct request *request = display->request;
     struct rpc *rpc = &request->rpc;
-    struct reading reading = {.view = view_of(request)};
+    struct reading reading = {.view = display->view,
+                              .take_server = is_near_top(&request->target) ? take_server : NULL,
+                              .arg = display};
     struct snapshot *other = NULL;
     size_t entries = 0;
-    enum outcome outcome = filter_read_path(rpc->agent->schema, request->target.schema,
-                                            request->target.tree, &reading.filter, &rpc->error);
+    enum outcome outcome = make_filter(display, &reading.filter);
+    /* A write to /data changes running, so a read shows that, and not this member's own values. */
+    if (request->store == STORE_DATA && member_rows_exist(rpc->agent->schema, running))
+        reading.settings = running;
     if (request->store == STORE_INTENDED)
         other = agent_running(rpc->agent);
     if (outcome == DONE && (request->store == STORE_CANDIDATE || request->store == STORE_STARTUP))
@@ -305,20 +451,21 @@ static enum outcome gather(struct request *request, const struct snapshot *runni
     for (const struct lyd_node *top = rpc->output; top; top = top->next)
         for (const struct lyd_node *child = lyd_child(top); child; child = child->next)
             entries++;
-    memory_freed(entries);
+    memory_freed(entries + display->servers.count);
     snapshot_unref(other);
     filter_free(&reading.filter);
     return outcome;
 }
 
-static enum outcome read_data(struct request *request, const struct snapshot *running)
+static enum outcome read_data(struct display *display, const struct snapshot *running)
 {
+    struct request *request = display->request;
     const struct lysc_node *schema = request->target.schema;
     const struct ly_ctx *ctx = request->models->own;
     struct rpc *rpc = &request->rpc;
     const bool is_own = schema && schema->module->ctx == ctx;
     struct lyd_node *own = NULL;
-    const enum outcome outcome = is_own ? DONE : gather(request, running);
+    const enum outcome outcome = is_own ? DONE : gather(display, running);
     if (outcome != DONE)
         return outcome;
     if (!api_add_modules(ctx, rpc->output) ||
@@ -328,7 +475,7 @@ static enum outcome read_data(struct request *request, const struct snapshot *ru
         own = NULL;
     struct lyd_node *trees = rpc->output;
     rpc->output = NULL;
-    return show(request, trees, own);
+    return show(display, trees, own);
 }
 
 /*
@@ -357,12 +504,16 @@ enum outcome request_read_data(struct request *request)
      * data.
      */
     struct snapshot *running = agent_configured(request->rpc.agent);
+    struct display display = {0};
     enum outcome outcome =
         request_check_access(request, reads_state(request) ? "get" : "get-config");
     if (outcome == DONE)
         outcome = check_target(request);
     if (outcome == DONE)
-        outcome = read_data(request, running);
+        outcome = display_begin(&display, request);
+    if (outcome == DONE)
+        outcome = read_data(&display, running);
+    display_end(&display);
     if (outcome == DONE)
         outcome = compare_version(request, running);
     snapshot_unref(running);

@@ -9,6 +9,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/node_name.h"
+#include "base/offload.h"
+
 /*
  * The lifetime is long because clients pin this certificate, so each renewal means work for all of
  * them.
@@ -60,11 +63,14 @@ static bool add_names(X509 *certificate, const char *address)
 {
     static const char letters[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
-    char host[HOST_NAME_MAX + 1] = "";
+    char host[HOST_NAME_MAX + 1] = "", full[NODE_NAME_SIZE];
     struct text names = {0};
     if (gethostname(host, HOST_NAME_MAX) || !*host || host[strspn(host, letters)])
         strcpy(host, "localhost");
     add_name(&names, "DNS:localhost,DNS:", host);
+    if (node_name_find(full, OFFLOAD_MS, NULL) && strcmp(full, host) != 0 &&
+        !full[strspn(full, letters)])
+        add_name(&names, ",DNS:", full);
     if (strcmp(address, "0.0.0.0") != 0 && strcmp(address, "::") != 0)
         add_name(&names, ",IP:", address);
     add_addresses(&names);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/netconf/server.h"
 #include "agent/program/companion.h"
 #include "agent/restconf/answer.h"
 #include "agent/restconf/api.h"
@@ -87,10 +88,14 @@ static enum outcome admit(struct job *job, const struct snapshot *running)
     if (outcome != DONE)
         return outcome;
     request->rpc.origin.user = exchange->user;
-    if (count_for(job, exchange->user) > leaf_number(limits, "max-sessions-per-user"))
-        return refuse_for_now(request, 429,
-                              "The user has max-sessions-per-user requests at work: try again.");
-    return DONE;
+    if (count_for(job, exchange->user) <= leaf_number(limits, "max-sessions-per-user"))
+        return DONE;
+    log_notice(AREA_RESTCONF,
+               "refused a request of user %s from %s: max-sessions-per-user is reached",
+               exchange->user, request->texts[ASK_HOST]);
+    netconf_server_count_limit(job->server->agent, LIMIT_USER_SESSIONS);
+    return refuse_for_now(request, 429,
+                          "The user has max-sessions-per-user requests at work: try again.");
 }
 
 static enum outcome serve(struct job *job)
@@ -171,6 +176,13 @@ static void take_request(struct restconf_server *server, struct ipc_message *mes
     exchange_free(exchange);
 }
 
+static void note_full(const struct restconf_server *server, const char *host)
+{
+    log_warning(AREA_RESTCONF, "closed the connection from %.46s: max-connections is reached",
+                host);
+    netconf_server_count_limit(server->agent, LIMIT_CONNECTIONS);
+}
+
 static void hear(void *arg)
 {
     struct restconf_server *server = arg;
@@ -183,6 +195,8 @@ static void hear(void *arg)
             server->unfit = !message.number;
         else if (message.kind == RESTCONF_ANNOUNCE || message.kind == RESTCONF_ASK)
             take_request(server, &message);
+        else if (message.kind == RESTCONF_FULL && ipc_text(&message, 0))
+            note_full(server, ipc_text(&message, 0));
         ipc_close(&message);
         explicit_bzero(message.texts, message.length);
     }

@@ -7,9 +7,13 @@
 #include <string.h>
 #include <time.h>
 
+#include "agent/access/access.h"
 #include "agent/access/login.h"
 #include "agent/datastore/lookup.h"
+#include "agent/group/group.h"
+#include "agent/restconf/backend.h"
 #include "agent/restconf/request.h"
+#include "agent/restconf/revoked.h"
 #include "base/clock.h"
 
 #define PREFIX "noria-" /* lets secret scanners recognise a token */
@@ -35,40 +39,62 @@ static bool make_hash(const char *token, char hash[HEX_SIZE])
     return true;
 }
 
-static bool is_over(const struct lyd_node *token)
+int64_t token_end(const struct lyd_node *entry)
 {
-    const char *expires = leaf_value(token, "expires");
+    const char *expires = leaf_value(entry, "expires");
     int64_t end;
-    return expires && (!clock_of_text(expires, &end) || clock_now() >= end);
+    return !expires ? INT64_MAX : clock_of_text(expires, &end) ? end : 0;
 }
 
-const char *token_find_user(const struct schema *schema, const struct snapshot *running,
-                            const char *token)
+int64_t token_revoked(const struct agent *agent, const struct lyd_node *entry)
+{
+    return revoked_since(restconf_revoked(agent), leaf_value(entry, "hash"));
+}
+
+const struct lyd_node *token_find(const struct schema *schema, const struct snapshot *running,
+                                  const char *token)
 {
     char hash[HEX_SIZE];
+    const struct lyd_node *found = NULL;
     if (!make_hash(token, hash))
         return NULL;
-    EACH_ENTRY(schema, running, RESTCONF "/token", entry) {
+    EACH_ENTRY(schema, running, TOKENS, entry)
         if (!CRYPTO_memcmp(leaf_value(entry->node, "hash"), hash, sizeof(hash)) &&
-            !is_over(entry->node))
-            return leaf_value(entry->node, "user");
-    }
-    return NULL;
+            (!found || token_end(entry->node) > token_end(found)))
+            found = entry->node;
+    return found;
 }
 
 /*
- * Commit a new token to the running configuration.
+ * Begin an edit of the token that a call names.
+ * @param[out] top The edit, which the caller frees.
+ * @return The token's node, or NULL if out of memory.
+ */
+static struct lyd_node *begin_edit(const struct backend_call *call, const char *operation,
+                                   struct lyd_node **top)
+{
+    struct lyd_node *node = NULL;
+    const bool made =
+        !lyd_new_inner(NULL, call->request->schema->module, "restconf", 0, top) &&
+        !lyd_new_list(*top, NULL, "token", 0, &node, leaf_value(call->request, "name")) &&
+        !lyd_new_meta(NULL, node, NULL, "ietf-netconf:operation", operation, 0, NULL);
+    return made ? node : NULL;
+}
+
+/*
+ * Commit a new token to the running configuration. It may take the name of a revoked one.
  * @param expires "" means that the token never expires.
  */
 static enum outcome commit_entry(struct agent *agent, struct backend_call *call, const char *hash,
                                  const char *expires)
 {
-    struct lyd_node *top = NULL, *node = NULL;
+    const struct lyd_node *former =
+        lookup_node(agent->schema, call->running, TOKENS, leaf_value(call->request, "name"));
+    struct lyd_node *top = NULL;
+    struct lyd_node *node =
+        begin_edit(call, former && token_revoked(agent, former) ? "replace" : "create", &top);
     const bool made =
-        !lyd_new_inner(NULL, call->request->schema->module, "restconf", 0, &top) &&
-        !lyd_new_list(top, NULL, "token", 0, &node, leaf_value(call->request, "name")) &&
-        !lyd_new_meta(NULL, node, NULL, "ietf-netconf:operation", "create", 0, NULL) &&
-        !lyd_new_term(node, NULL, "user", leaf_value(call->request, "user"), 0, NULL) &&
+        node && !lyd_new_term(node, NULL, "user", leaf_value(call->request, "user"), 0, NULL) &&
         !lyd_new_term(node, NULL, "hash", hash, 0, NULL) &&
         (!*expires || !lyd_new_term(node, NULL, "expires", expires, 0, NULL));
     const enum outcome outcome = made ? datastore_edit(agent, DATASTORE_RUNNING, call->origin, top,
@@ -105,4 +131,67 @@ static enum outcome create(struct agent *agent, struct backend_call *call)
 void token_create(struct backend *backend, struct backend_call *call)
 {
     call_done(call, create(backend->agent, call));
+}
+
+enum outcome token_revoke_entry(struct agent *agent, const struct origin *origin, const char *name,
+                                struct error *err)
+{
+    struct snapshot *running = agent_configured(agent);
+    const struct lyd_node *entry = lookup_node(agent->schema, running, TOKENS, name);
+    struct access access;
+    enum outcome outcome = access_begin_for(agent, origin, &access, err);
+    if (outcome == DONE && !entry) {
+        outcome = refuse(err, TAG_DATA_MISSING, TOKENS, "There is no token %s.", name);
+    } else if (outcome == DONE && !access_allows(&access, entry, ACCESS_DELETE)) {
+        access_denied(&access, DENIED_DATA_WRITES, "delete " TOKENS);
+        outcome = refuse(err, TAG_ACCESS_DENIED, TOKENS, "The user %s may not delete this token.",
+                         origin->user);
+    } else if (outcome == DONE) {
+        log_notice(AREA_RESTCONF, "%s revokes the token %s", origin->user, name);
+        outcome = revoked_add(restconf_revoked(agent), leaf_value(entry, "hash"), err);
+    }
+    access_end(&access);
+    snapshot_unref(running);
+    return outcome;
+}
+
+/* Tell that the entry stays, and why. Return false if out of memory. */
+static bool tell_of_entry(struct lyd_node *reply, const struct error *refusal)
+{
+    char text[1024];
+    snprintf(text, sizeof(text), "The token is void, but its entry cannot be deleted now. %s",
+             error_message(refusal));
+    return !lyd_new_term(reply, NULL, "entry-stays", text, 1, NULL);
+}
+
+/* Name the members that are away. Return false if out of memory. */
+static bool tell_of_members(const struct agent *agent, struct lyd_node *reply)
+{
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    for (size_t i = 0; i < count; i++)
+        if (!members[i].present &&
+            lyd_new_term(reply, NULL, "lacking-member", members[i].name, 1, NULL))
+            return false;
+    return true;
+}
+
+void token_revoke(struct backend *backend, struct backend_call *call)
+{
+    struct lyd_node *top = NULL;
+    struct error refusal = {0};
+    enum outcome outcome = token_revoke_entry(backend->agent, call->origin,
+                                              leaf_value(call->request, "name"), &call->error);
+    if (outcome == DONE && !begin_edit(call, "remove", &top))
+        outcome = fail_memory(&call->error);
+    if (outcome == DONE &&
+        datastore_edit(backend->agent, DATASTORE_RUNNING, call->origin, top, DEFAULT_MERGE, false,
+                       &refusal) != DONE &&
+        !tell_of_entry(call->reply, &refusal))
+        outcome = fail_memory(&call->error);
+    if (outcome == DONE && !tell_of_members(backend->agent, call->reply))
+        outcome = fail_memory(&call->error);
+    error_clear(&refusal);
+    lyd_free_all(top);
+    call_done(call, outcome);
 }

@@ -11,6 +11,7 @@
 #include "agent/core/operational.h"
 #include "agent/datastore/xml.h"
 #include "agent/event/event.h"
+#include "agent/rpc/large_read.h"
 #include "agent/rpc/reading.h"
 #include "agent/schema/defaults.h"
 
@@ -18,15 +19,18 @@
 
 /* What is put out: top-level containers, each with what its units have. */
 struct output {
+    const struct reading *reading;
     const struct filter *filter;
     const struct view *view;
     struct access *access;
+    bool bare; /* Copies need no shared defaults. */
     struct text text;
     const struct lysc_node *top; /* The container that is at work. */
     bool open;                   /* Its start tag has been written. */
     enum selection selection;    /* What of its children is asked for. */
     struct filter_set set;
-    struct lyd_node *tree; /* What has been gathered. */
+    struct lyd_node *tree;          /* What has been gathered. */
+    const struct snapshot *running; /* Whose state is read. */
     struct error *err;
 };
 
@@ -137,18 +141,51 @@ static void begin_top(struct output *output, const struct unit *unit,
             container ? filter_top(output->filter, container, &output->set) : SELECT_NOTHING;
 }
 
-static enum outcome copy_entry(const struct entry *entry, struct lyd_node **top,
-                               struct lyd_node **node, struct error *err)
+/* Whether nothing is taken out of the trees of virtual servers, and no default is looked at. */
+static bool only_prints(const struct output *output)
 {
-    return entry_copy(entry, top, node) ? DONE : fail_memory(err);
+    const struct schema *schema = output->filter->schema;
+    for (size_t i = 0; i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        if (unit->list && defaults_are_shared(unit->list) &&
+            !access_covers(output->access, unit, ACCESS_READ))
+            return false;
+    }
+    return is_explicit(output->view) && output->filter->kind != FILTER_XPATH;
+}
+
+static struct output begin_output(struct rpc *rpc, const struct reading *reading)
+{
+    struct output output = {.reading = reading,
+                            .filter = &reading->filter,
+                            .view = &reading->view,
+                            .access = &rpc->access,
+                            .err = &rpc->error};
+    output.bare = only_prints(&output);
+    return output;
+}
+
+/* Copy as much of an entry as the filter can select. */
+static enum outcome copy_entry(const struct output *output, const struct entry *entry,
+                               struct lyd_node **top, struct lyd_node **node)
+{
+    const struct entry_choice *choice = &output->filter->units[entry->unit->rank];
+    return entry_copy_chosen(entry, choice, !output->bare, top, node) ? DONE
+                                                                      : fail_memory(output->err);
+}
+
+static struct lyd_node *find_gathered(const struct output *output, const struct lysc_node *top)
+{
+    struct lyd_node *found = output->tree;
+    while (found && found->schema != top)
+        found = found->next;
+    return found;
 }
 
 /* Put a piece's private tree into the one tree that is gathered, below its top-level container. */
 static enum outcome gather(struct output *output, struct lyd_node *top, struct lyd_node *node)
 {
-    struct lyd_node *there = output->tree;
-    while (there && there->schema != top->schema)
-        there = there->next;
+    struct lyd_node *there = find_gathered(output, top->schema);
     if (there && node != top) {
         lyd_unlink_tree(node);
         lyd_free_tree(top);
@@ -157,15 +194,30 @@ static enum outcome gather(struct output *output, struct lyd_node *top, struct l
     return lyd_insert_sibling(output->tree, top, &output->tree) ? fail_memory(output->err) : DONE;
 }
 
+/* Give a virtual server to the wire. Its container is gathered, even if that has no settings. */
+static enum outcome hand_over(struct output *output, struct lyd_node *top)
+{
+    struct lyd_node *container = NULL;
+    if (!find_gathered(output, top->schema) && (lyd_dup_single(top, NULL, 0, &container) ||
+                                                gather(output, container, container) != DONE)) {
+        lyd_free_tree(top);
+        return fail_memory(output->err);
+    }
+    return output->reading->take_server(top, output->reading->arg);
+}
+
 static enum outcome gather_piece(struct output *output, const struct piece *piece)
 {
+    const struct reading *reading = output->reading;
     struct lyd_node *top = NULL, *node = piece->node;
-    if (!piece->tree) {
-        enum outcome outcome = copy_entry(piece->entry, &top, &node, output->err);
-        return outcome == DONE ? gather(output, top, node) : outcome;
+    if (piece->tree) {
+        top = *piece->tree;
+        *piece->tree = NULL;
+    } else if (copy_entry(output, piece->entry, &top, &node) != DONE) {
+        return FAILED;
     }
-    top = *piece->tree;
-    *piece->tree = NULL;
+    if (reading->take_server && piece->unit->list && defaults_are_shared(piece->unit->list))
+        return hand_over(output, top);
     return gather(output, top, node);
 }
 
@@ -240,7 +292,7 @@ static enum outcome add_entry(struct output *output, const struct piece *piece)
         top = *piece->tree;
         *piece->tree = NULL;
     } else {
-        outcome = copy_entry(piece->entry, &top, &node, output->err);
+        outcome = copy_entry(output, piece->entry, &top, &node);
     }
     if (outcome != DONE)
         return outcome;
@@ -263,7 +315,7 @@ static enum outcome begin_stored(struct output *output, const struct unit *unit,
         begin_top(output, unit, container ? container->node : NULL);
         return DONE;
     }
-    outcome = copy_entry(container, &top, &node, output->err);
+    outcome = copy_entry(output, container, &top, &node);
     if (outcome == DONE && !access_prune(output->access, top))
         top = NULL;
     begin_top(output, unit, top);
@@ -321,7 +373,7 @@ static enum outcome complete(const struct view *view, struct lyd_node *node, str
 static enum outcome add_completed(struct output *output, const struct entry *entry)
 {
     struct lyd_node *tree = NULL, *node = NULL;
-    enum outcome outcome = copy_entry(entry, &tree, &node, output->err);
+    enum outcome outcome = copy_entry(output, entry, &tree, &node);
     if (outcome == DONE && !entry->valid &&
         lyd_new_implicit_tree(node, LYD_IMPLICIT_NO_STATE, NULL))
         outcome = fail_memory(output->err);
@@ -344,8 +396,7 @@ enum outcome reading_snapshot(struct rpc *rpc, const struct reading *reading,
                               const struct snapshot *snapshot)
 {
     const struct filter *filter = &reading->filter;
-    struct output output = {
-        .filter = filter, .view = &reading->view, .access = &rpc->access, .err = &rpc->error};
+    struct output output = begin_output(rpc, reading);
     enum outcome outcome = DONE;
     for (size_t i = 0; i < filter->schema->unit_count && outcome == DONE; i++) {
         const struct unit *unit = &filter->schema->units[i];
@@ -422,52 +473,98 @@ static enum outcome add_extra(struct rpc *rpc, struct output *output,
     return outcome;
 }
 
-static enum outcome add_state(struct output *output, struct operational *state, size_t i)
+/* Free the settings below a node. Return whether any state is left below it. */
+static bool leave_state(struct lyd_node *parent)
 {
-    const struct unit *unit = state->entries[i]->unit;
-    struct lyd_node *node = state->nodes[i];
-    enum outcome outcome = complete(output->view, node, output->err);
+    struct lyd_node *child, *next;
+    bool left = false;
+    LY_LIST_FOR_SAFE(lyd_child_no_keys(parent), next, child)
+    {
+        if (child->schema->flags & LYS_CONFIG_R || leave_state(child))
+            left = true;
+        else
+            lyd_free_tree(child);
+    }
+    return left;
+}
+
+/* Put the settings of reading->settings into the tree of an entry, if they are other ones. */
+static enum outcome replace_settings(struct output *output, const struct entry *entry,
+                                     struct lyd_node **tree)
+{
+    const struct snapshot *settings = output->reading->settings;
+    const struct entry *other = settings ? snapshot_find(settings, entry->unit, entry->key) : entry;
+    struct lyd_node *state = *tree, *node;
+    if (other == entry || !entry->unit->config)
+        return DONE;
+    leave_state(state);
+    if (!other)
+        return DONE;
+    enum outcome outcome = copy_entry(output, other, tree, &node);
+    if (outcome == DONE && lyd_merge_siblings(tree, state, 0))
+        outcome = fail_memory(output->err);
+    lyd_free_all(state);
+    return outcome;
+}
+
+static enum outcome add_state(const struct entry *entry, struct lyd_node **tree, void *arg)
+{
+    struct output *output = arg;
+    const struct unit *unit = entry->unit;
+    enum outcome outcome = replace_settings(output, entry, tree);
+    struct lyd_node *node = outcome == DONE ? entry_instance_in(unit, *tree) : NULL;
+    if (node)
+        outcome = complete(output->view, node, output->err);
     if (outcome == DONE && !access_covers(output->access, unit, ACCESS_READ)) {
-        if (!access_prune(output->access, state->trees[i]))
-            state->trees[i] = NULL;
-        node = state->trees[i] ? entry_instance_in(unit, state->trees[i]) : NULL;
+        if (!access_prune(output->access, *tree))
+            *tree = NULL;
+        node = *tree ? entry_instance_in(unit, *tree) : NULL;
     }
     if (output->top != unit->top)
         begin_top(output, unit, unit->list ? NULL : node);
     if (outcome == DONE && node)
-        outcome =
-            add_entry(output, &(struct piece){unit, state->entries[i], node, &state->trees[i]});
+        outcome = add_entry(output, &(struct piece){unit, entry, node, tree});
     return outcome;
 }
 
-/* Whether nothing is taken out of the trees of virtual servers, and no default is looked at. */
-static bool only_prints(const struct output *output)
+/* An entry that is placed only on other members has no state here. */
+static enum outcome add_if_elsewhere(const struct entry *entry, void *arg)
 {
-    const struct schema *schema = output->filter->schema;
-    for (size_t i = 0; i < schema->unit_count; i++) {
-        const struct unit *unit = &schema->units[i];
-        if (unit->list && defaults_are_shared(unit->list) &&
-            !access_covers(output->access, unit, ACCESS_READ))
-            return false;
-    }
-    return is_explicit(output->view) && !gathers(output->filter);
+    const struct output *output = arg;
+    return snapshot_find(output->running, entry->unit, entry->key) ? DONE : add_stored(entry, arg);
+}
+
+static enum outcome add_operational(struct rpc *rpc, struct output *output)
+{
+    const struct filter *filter = output->filter;
+    const struct snapshot *settings = output->reading->settings;
+    const struct operational_walk walk = {.running = output->running,
+                                          .choices = filter->units,
+                                          .bare = output->bare,
+                                          .visit = add_state,
+                                          .arg = output};
+    enum outcome outcome = operational_each(rpc->agent, &walk, &rpc->error);
+    for (size_t i = 0; settings && i < filter->schema->unit_count && outcome == DONE; i++)
+        outcome = snapshot_each(settings, &filter->schema->units[i], &filter->units[i],
+                                add_if_elsewhere, output);
+    for (const struct extra_state *extra = extra_states; extra->module && outcome == DONE; extra++)
+        if (wants_extra(filter, extra))
+            outcome = add_extra(rpc, output, extra);
+    return finish(rpc, output, outcome);
 }
 
 enum outcome reading_operational(struct rpc *rpc, const struct reading *reading)
 {
-    const struct filter *filter = &reading->filter;
-    struct output output = {
-        .filter = filter, .view = &reading->view, .access = &rpc->access, .err = &rpc->error};
-    struct operational state = {0};
-    enum outcome outcome = (only_prints(&output) ? operational_read_bare : operational_read)(
-        rpc->agent, filter->units, &state, &rpc->error);
-    for (size_t i = 0; i < state.count && outcome == DONE; i++) {
-        outcome = add_state(&output, &state, i);
-        operational_drop(&state, i); /* while the processor still has it at hand */
+    struct snapshot *running = agent_running(rpc->agent);
+    const bool large = is_large_read(&reading->filter, running);
+    struct output output = begin_output(rpc, reading);
+    output.running = running;
+    enum outcome outcome = large ? large_read_begin(&rpc->error) : DONE;
+    if (outcome == DONE) {
+        outcome = add_operational(rpc, &output);
+        if (large)
+            large_read_end();
     }
-    for (const struct extra_state *extra = extra_states; extra->module && outcome == DONE; extra++)
-        if (wants_extra(filter, extra))
-            outcome = add_extra(rpc, &output, extra);
-    operational_free(&state);
-    return finish(rpc, &output, outcome);
+    snapshot_unref(running);
+    return outcome;
 }

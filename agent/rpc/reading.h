@@ -20,6 +20,18 @@
 struct reading {
     struct filter filter;
     struct view view;
+    /**
+     * Only for a path filter, and may be NULL. It gets each virtual server, which then is not in
+     * rpc->output. There may be too many of them to hold all as trees.
+     * @param top A private copy of their container with that one instance. The function frees it.
+     */
+    enum outcome (*take_server)(struct lyd_node *top, void *arg);
+    void *arg;
+    /**
+     * Only for a path filter, and may be NULL. A read of the state shows the settings of this
+     * snapshot in place of those that this member of a device group uses.
+     */
+    const struct snapshot *settings;
 };
 
 /**
@@ -38,7 +50,8 @@ enum outcome reading_snapshot(struct rpc *rpc, const struct reading *reading,
 
 /**
  * Read the operational data into rpc->data: the running configuration with its state, and the
- * server's own state.
+ * server's own state. Only two reads of very many whole entries run at a time. A further one waits,
+ * and is refused after a minute.
  */
 enum outcome reading_operational(struct rpc *rpc, const struct reading *reading);
 

@@ -171,6 +171,14 @@ char *schema_told_of_missing(const struct lysc_node *missing);
  */
 char *schema_path_of_missing(const struct lyd_node *tree, const struct lysc_node *missing);
 
+/** Whether a schema node is `ancestor`, or lies below it. */
+static inline bool schema_is_within(const struct lysc_node *node, const struct lysc_node *ancestor)
+{
+    while (node && node != ancestor)
+        node = node->parent;
+    return node;
+}
+
 /**
  * Convert the first error that libyang has recorded on this thread into `err`, and clear libyang's
  * errors. The message contains no secret value.

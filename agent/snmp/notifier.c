@@ -12,6 +12,7 @@
 #include "agent/event/event.h"
 #include "agent/mib/foreign_notification.h"
 #include "agent/mib/notification.h"
+#include "agent/readiness/readiness.h"
 #include "agent/snmp/notification_log.h"
 #include "arc.h"
 #include "base/log.h"
@@ -268,7 +269,8 @@ static void tell_suppressed(struct snmp_notifier *notifier)
 }
 
 /*
- * A critical alarm mostly comes behind the burst that has caused it, so it may borrow a second one.
+ * A critical alarm or a new status mostly comes behind the burst that has caused it, so it may
+ * borrow a second one.
  * @return Whether a notification may be sent; else it is counted.
  */
 static bool may_send(struct snmp_notifier *notifier, bool critical)
@@ -306,11 +308,12 @@ static void tell(struct snmp_notifier *notifier, const struct event *event)
     const struct snmp_notification *own = snmp_notification_of(event->node);
     const struct backend_ops *ops;
     remember(notifier, event, false);
-    if (!notifier->count && !notifier->subagent)
+    if (event->planned || (!notifier->count && !notifier->subagent))
         return;
     if (own)
         send_within_limit(notifier, make(own, event->node),
-                          leaf_is(event->node, "perceived-severity", "critical"));
+                          leaf_is(event->node, "perceived-severity", "critical") ||
+                              child_node(event->node, "former-status"));
     for (size_t i = 0; notifier->kinds && (ops = backend_known(i)); i++)
         for (const struct snmp_foreign_notification *foreign = ops->foreign_notifications;
              foreign && foreign->module; foreign++)
@@ -347,6 +350,8 @@ void snmp_notifier_open(struct snmp_notifier *notifier, const struct snmp_settin
     if (notifier->started || !notifier->count)
         return;
     notifier->started = true;
+    if (readiness_in_maintenance(notifier->agent))
+        return;
     netsnmp_variable_list *variables = begin(cold_start, sizeof(cold_start) / sizeof(oid));
     if (variables)
         send_all(notifier, variables);

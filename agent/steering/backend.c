@@ -24,6 +24,7 @@
 
 /* The state of one entry. The first thing that fails ends it. */
 struct reading {
+    struct steering *steering;
     struct lyd_node *node;
     const struct lys_module *module;
     struct steering_row *rows;
@@ -61,13 +62,38 @@ static void add_drain_state(struct reading *reading, struct lyd_node *parent,
 {
     add_time(reading, parent, "since", clock_restated(server->order.since));
     add_time(reading, parent, "until", term_end(server->order.since, server->order.until));
-    if (steering_drains(&server->order) && server->connections >= 0)
+    if (server->order.kind == STEERING_ORDER_LEAVE && server->connections >= 0)
         add_number(reading, parent, "connections-left", server->connections);
 }
 
-static void add_order(struct reading *reading, struct lyd_node *real,
-                      const struct steering_server *server)
+/* Return how far a real server's drain has come on all members. The caller holds the lock. */
+static struct drain_progress find_progress(const struct steering *steering,
+                                           const struct steering_key *key)
 {
+    const struct steering_record *record = steering_table_find(&steering->table, key);
+    if (record && record->order && record->order->kind == STEERING_ORDER_DRAIN)
+        return progress_of_real(steering, record);
+    return (struct drain_progress){.connections = -1};
+}
+
+static void add_progress(struct reading *reading, struct lyd_node *parent,
+                         const struct steering_row *row)
+{
+    struct steering *steering = reading->steering;
+    const struct steering_key key = {leaf_value(reading->node, "name"), row->address, row->port};
+    uv_mutex_lock(&steering->lock);
+    const struct drain_progress progress = find_progress(steering, &key);
+    reading->failed |= progress_add_members(steering, &progress, parent, NULL) != DONE;
+    uv_mutex_unlock(&steering->lock);
+    add(reading, parent, "drained", progress.drained ? "true" : "false");
+    if (progress.connections >= 0)
+        add_number(reading, parent, "connections-left", progress.connections);
+}
+
+static void add_order(struct reading *reading, struct lyd_node *real,
+                      const struct steering_row *row)
+{
+    const struct steering_server *server = &row->server;
     const struct steering_order *order = &server->order;
     struct lyd_node *node;
     if (lyd_new_inner(real, reading->module, "order", 0, &node)) {
@@ -83,19 +109,10 @@ static void add_order(struct reading *reading, struct lyd_node *real,
         add(reading, node, "reason", order->reason);
     add(reading, node, "configured", order->configured ? "true" : "false");
     if (order->kind == STEERING_ORDER_DRAIN) {
-        add(reading, node, "drained", order->drained ? "true" : "false");
+        add_progress(reading, node, row);
         add(reading, node, "waits-for-persistence", order->ties ? "true" : "false");
     }
     add_drain_state(reading, node, server);
-}
-
-/* The configured real server that a row is of, or NULL. */
-static struct lyd_node *real_of(const struct reading *reading, const struct entry *entry,
-                                const struct steering_row *row)
-{
-    const struct lyd_node *real = steering_configured_in(
-        entry->node, &(struct steering_key){.address = row->address, .port = row->port});
-    return real ? edit_twin(real, reading->node) : NULL;
 }
 
 static void add_leaving(struct reading *reading, const struct steering_row *row)
@@ -112,16 +129,19 @@ static void add_leaving(struct reading *reading, const struct steering_row *row)
 static enum outcome fill(struct backend *backend, const struct entry *entry, struct lyd_node *node,
                          struct error *err)
 {
-    struct reading reading = {.node = node};
+    struct reading reading = {.steering = backend->agent->steering, .node = node};
     reading.module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-operations");
     reading.failed =
         !steering_orders(backend->agent, leaf_value(node, "name"), &reading.rows, &reading.count);
     for (size_t i = 0; i < reading.count && !reading.failed; i++) {
-        struct lyd_node *real = real_of(&reading, entry, &reading.rows[i]);
-        if (real)
-            add_order(&reading, real, &reading.rows[i].server);
-        else if (reading.rows[i].server.order.kind == STEERING_ORDER_LEAVE)
-            add_leaving(&reading, &reading.rows[i]);
+        const struct steering_row *row = &reading.rows[i];
+        const struct lyd_node *real = steering_configured_in(
+            entry->node, &(struct steering_key){.address = row->address, .port = row->port});
+        struct lyd_node *copy = real ? edit_twin(real, node) : NULL;
+        if (copy)
+            add_order(&reading, copy, row);
+        else if (!real && row->server.order.kind == STEERING_ORDER_LEAVE)
+            add_leaving(&reading, row);
     }
     free(reading.rows);
     return reading.failed ? fail_memory(err)
@@ -147,9 +167,14 @@ static void judge_reals(struct agent *agent, const char *name, struct judgement 
     struct steering_row *rows;
     size_t count;
     judgement->failed |= !steering_orders(agent, name, &rows, &count);
-    for (size_t i = 0; i < count; i++)
-        steering_judge_real(&(struct steering_key){name, rows[i].address, rows[i].port},
-                            &rows[i].server.order, judgement);
+    for (size_t i = 0; i < count; i++) {
+        const struct steering_key key = {name, rows[i].address, rows[i].port};
+        struct steering_order *order = &rows[i].server.order;
+        uv_mutex_lock(&agent->steering->lock);
+        order->drained = find_progress(agent->steering, &key).drained;
+        uv_mutex_unlock(&agent->steering->lock);
+        steering_judge_real(&key, order, judgement);
+    }
     free(rows);
 }
 

@@ -151,7 +151,8 @@ static bool put(struct steering *steering, const char *address, const struct ord
              (room = array_grow(&hosts->hosts, hosts->count, &hosts->room, sizeof(*host))))
         host = &hosts->hosts[hosts->count++];
     if (order->kind && host) {
-        *host = (struct host){.order = *order, .told = told};
+        *host = (struct host){
+            .order = *order, .question = told ? 0 : progress_ask(steering), .told = told};
         snprintf(host->address, sizeof(host->address), "%s", address);
     }
     uv_mutex_unlock(&steering->lock);
@@ -170,7 +171,7 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
     if (cause != ORDER_STORED)
         each_real(steering->agent, steering->agent->running, address, renew, steering);
     workplaces_notify(steering);
-    steering_soon(steering);
+    progress_soon(steering);
     return true;
 }
 
@@ -179,6 +180,7 @@ static const struct order_kind kinds[] = {
 
 static const struct orders_type type = {
     .file = "host-orders",
+    .object = "host",
     .area = AREA_STEERING,
     .kinds = kinds,
     .list = "/noria-operations:host-orders/host",
@@ -195,27 +197,50 @@ bool hosts_open(struct steering *steering)
 /* Progress of a host's drain. */
 
 struct progress {
-    uint64_t all, drained, connections;
+    uint64_t all, drained;     /* real servers */
+    struct drain_progress sum; /* of this node alone */
 };
 
 /*
- * Count a host's real servers, those that have drained, and the remaining connections. Call it with
+ * Count a host's real servers, and those that have drained on all members. Call it with
  * steering->lock held, or on the core thread.
  */
 static struct progress look_at(const struct steering *steering, const char *address)
 {
-    struct progress progress = {0};
+    struct progress progress = {.sum.drained = !workplaces_busy(steering, address)};
     const struct steering_record *record = NULL;
     while ((record = hash_table_next(&steering->table.records, record))) {
         const struct steering_order *order = record->order;
         if (!order || !keeps_away(order) || strcmp(record->address, address) != 0)
             continue;
         progress.all++;
-        progress.drained += !steering_drains(order);
+        progress.drained += progress_of_real(steering, record).drained;
+        progress.sum.drained &= !steering_drains(order);
         if (steering_drains(order) && record->connections > 0)
-            progress.connections += (uint64_t)record->connections;
+            progress.sum.connections += record->connections;
     }
     return progress;
+}
+
+/* Like look_at(), but `sum` is that of the whole group. */
+static struct progress look_at_group(const struct steering *steering, const struct host *host)
+{
+    struct progress progress = look_at(steering, host->address);
+    progress_of_group(steering, ORDER_ON_HOST, host->address, host->question,
+                      !term_rest(host->order.since, host->order.until), &progress.sum);
+    return progress;
+}
+
+json_t *hosts_list_draining(const struct steering *steering)
+{
+    json_t *hosts = json_object();
+    for (size_t i = 0; i < steering->hosts.count; i++) {
+        const char *address = steering->hosts.hosts[i].address;
+        const struct drain_progress own = look_at(steering, address).sum;
+        if (!own.drained)
+            json_object_set_new(hosts, address, json_integer(own.connections));
+    }
+    return hosts;
 }
 
 static void notify_drained(const struct steering *steering, const struct host *host, uint64_t count)
@@ -237,8 +262,8 @@ void hosts_check(struct steering *steering)
         struct host *host = &steering->hosts.hosts[i];
         if (host->told)
             continue;
-        struct progress progress = look_at(steering, host->address);
-        host->told = progress.drained == progress.all && !workplaces_busy(steering, host->address);
+        struct progress progress = look_at_group(steering, host);
+        host->told = progress.sum.drained;
         if (host->told)
             notify_drained(steering, host, progress.all);
     }
@@ -247,12 +272,14 @@ void hosts_check(struct steering *steering)
 static enum outcome add_host(const struct steering *steering, const struct host *host,
                              struct lyd_node *node, struct error *err)
 {
-    struct progress progress = look_at(steering, host->address);
+    struct progress progress = look_at_group(steering, host);
     struct lyd_node *entry;
     if (lyd_new_list(node, NULL, "host", 0, &entry, host->address))
         return fail_memory(err);
-    bool drained = progress.drained == progress.all && !workplaces_busy(steering, host->address);
-    enum outcome outcome = state_add(entry, "drained", drained ? "true" : "false", err);
+    enum outcome outcome =
+        state_add(entry, "drained", progress.sum.drained ? "true" : "false", err);
+    if (outcome == DONE)
+        outcome = progress_add_members(steering, &progress.sum, entry, err);
     if (outcome == DONE && *host->order.owner)
         outcome = state_add(entry, "owner", host->order.owner, err);
     if (outcome == DONE && *host->order.reason)
@@ -267,7 +294,8 @@ static enum outcome add_host(const struct steering *steering, const struct host 
         outcome =
             state_add_time(entry, "until", term_end(host->order.since, host->order.until), err);
     if (outcome == DONE)
-        outcome = state_add_number(entry, "connections-left", progress.connections, err);
+        outcome =
+            state_add_number(entry, "connections-left", (uint64_t)progress.sum.connections, err);
     return outcome;
 }
 

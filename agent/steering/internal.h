@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "agent/core/agent.h"
+#include "agent/steering/progress.h"
 #include "agent/steering/shared.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/store.h"
@@ -51,7 +52,8 @@ void standing_rename_instance(struct steering *steering, const struct rename *re
 struct host {
     char address[STEERING_ADDRESS_SIZE];
     struct order order;
-    bool told; /**< It has been reported that the host has drained. */
+    int64_t question; /**< The drain's question to the other members (progress_ask()). */
+    bool told;        /**< It has been reported that the host has drained. */
 };
 
 /** The hosts that operators have ordered to drain (hosts.c). */
@@ -110,6 +112,8 @@ struct steering {
      * the first iteration of the event loop.
      */
     struct shared_orders *shared;
+    struct group_progress progress;
+    uv_timer_t look; /**< Runs while a member of a device group has any drain (progress.c). */
     /** Operators' orders on whole virtual servers, such as stand-by. Owned. */
     struct serving *serving;
     struct state_file *verdicts; /**< The file of check results. */
@@ -256,6 +260,12 @@ bool hosts_overrule(const struct steering *steering, const char *address,
  * anything has changed.
  */
 void hosts_check(struct steering *steering);
+
+/**
+ * Return a JSON object of the hosts that still drain on this node, with their connections. Return
+ * NULL if out of memory.
+ */
+json_t *hosts_list_draining(const struct steering *steering);
 
 /** Add the state of all host drains to the YANG container host-orders. Any thread. */
 enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct error *err);

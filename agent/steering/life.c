@@ -5,6 +5,7 @@
 
 #include "agent/steering/internal.h"
 #include "agent/transaction/transaction.h"
+#include "base/clock.h"
 #include "base/log.h"
 
 /* How long verdicts wait to be stored with others. */
@@ -16,10 +17,17 @@ static void closed(uv_handle_t *turn)
     struct steering *steering = turn->data;
     steering_table_clear(&steering->table);
     free(steering->hosts.hosts);
+    progress_clear(&steering->progress);
     standing_clear(&steering->standing);
     ways_close(steering->ways);
     uv_mutex_destroy(&steering->lock);
     free(steering);
+}
+
+static void on_timer_closed(uv_handle_t *timer)
+{
+    struct steering *steering = timer->data;
+    uv_close((uv_handle_t *)&steering->turn, closed);
 }
 
 static void on_turn(uv_idle_t *turn)
@@ -80,7 +88,10 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     steering->agent = agent;
     steering->on_turn = on_turn;
     uv_idle_init(&agent->loop, &steering->turn);
-    steering->turn.data = steering;
+    uv_timer_init(&agent->loop, &steering->look);
+    steering->turn.data = steering->look.data = steering;
+    /* The clock makes the questions higher than those from before a restart. */
+    steering->progress = (struct group_progress){.question = clock_now(), .due = true};
     agent->steering = steering;
     steering->ways = ways_open(agent->options.run_dir);
     if (!steering->ways || !load(steering))
@@ -114,5 +125,6 @@ void steering_stop(struct agent *agent)
     transactions_unfollow(agent->transactions, &steering->transactions);
     renames_unfollow(agent->transactions, &steering->renames);
     agent->steering = NULL;
-    uv_close((uv_handle_t *)&steering->turn, closed);
+    uv_idle_stop(&steering->turn);
+    uv_close((uv_handle_t *)&steering->look, on_timer_closed);
 }

@@ -69,6 +69,10 @@ static bool put_order(struct steering *steering, const struct steering_key *key,
         record->unconfirmed = steering_is_unconfirmed(steering);
     tell_drain(steering->agent, record, order);
     uv_mutex_lock(&steering->lock);
+    if (order->kind == STEERING_ORDER_DRAIN && !order->drained)
+        record->question = progress_ask(steering);
+    else if (record->order && record->order->kind == STEERING_ORDER_DRAIN)
+        progress_soon(steering);
     bool put = steering_record_order(record, order);
     steering_tidy(steering, record);
     uv_mutex_unlock(&steering->lock);
@@ -128,6 +132,7 @@ static const struct order_kind kinds[] = {
 
 static const struct orders_type type = {
     .file = "orders",
+    .object = "real-server",
     .area = AREA_STEERING,
     .kinds = kinds,
     .hold = hold,

@@ -393,6 +393,7 @@ void serving_unfollow(struct agent *agent, struct serving_follower *follower)
 bool serving_open(struct steering *steering)
 {
     static const struct orders_type type = {.file = "serving-orders",
+                                            .object = "virtual-server",
                                             .area = AREA_STEERING,
                                             .kinds = kinds,
                                             .unit = UNIT,

@@ -1,9 +1,10 @@
 /*
  * Shares operators' orders, such as drains, between the members of a device group. The group
- * channel RING_ORDERS carries two messages:
+ * channel RING_ORDERS carries three messages:
  *
  *     {"slots": [...], "serial": N}   changed orders; without a serial, all that the sender has
  *     {"stored": N, "for": MEMBER}    the orders of message N are in force, and stored if possible
+ *     {"progress": {...}}             the sender's unfinished drains (progress.c)
  */
 #include "agent/steering/shared.h"
 
@@ -169,8 +170,13 @@ static void on_transaction(void *arg, const struct change_set *changes)
 void shared_orders_turn(struct steering *steering)
 {
     struct shared_orders *shared = steering->shared;
-    if (shared && shared->waiting && shared->retry)
+    if (!shared)
+        return;
+    if (shared->waiting && shared->retry)
         settle_all(shared, NULL);
+    json_t *report = progress_turn(steering);
+    if (report)
+        send_json(shared, json_pack("{sO}", "progress", report));
 }
 
 /* Adding this node's operators' orders to the group's record of orders. */
@@ -457,6 +463,8 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     json_t *message = sender == self ? NULL : json_loadb(data, size, 0, NULL);
     if (json_object_get(message, "slots"))
         take_pages(shared, sender, message);
+    else if (json_object_get(message, "progress"))
+        progress_take(shared->steering, sender, json_object_get(message, "progress"));
     else if (json_integer_value(json_object_get(message, "for")) == self)
         take_answer(shared, sender, message);
     json_decref(message);
@@ -477,6 +485,7 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
     if (count > 1 && order_book_to_json(&shared->book, slots) && json_array_size(slots))
         send_json(shared, json_pack("{sO}", "slots", slots));
     json_decref(slots);
+    progress_meet(shared->steering);
     if (count && count == group_members(shared->steering->agent->group, members))
         uv_timer_start(&shared->prune, prune, TOGETHER_MS, PRUNE_MS);
     else

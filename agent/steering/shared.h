@@ -40,7 +40,8 @@ void shared_orders_close(struct steering *steering);
 
 /**
  * Apply the other members' orders, such as drains, that were waiting for their real servers to be
- * configured on this node. Call it once per iteration of the event loop.
+ * configured on this node, and report the progress of drains. Call it once per iteration of the
+ * event loop.
  */
 void shared_orders_turn(struct steering *steering);
 

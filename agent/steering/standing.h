@@ -51,6 +51,28 @@ enum standing_role {
     STANDING_BACKUP,  /**< The node does not own the virtual addresses. */
 };
 
+/**
+ * The enum standing_takeover of the named replicated resource. It is published for each resource
+ * that the cluster manager moves.
+ */
+#define STANDING_TAKEOVER "volume-takeover"
+
+/** Whether the cluster manager could make this node primary, and if not, why. */
+enum standing_takeover {
+    TAKEOVER_POSSIBLE,
+    TAKEOVER_UNKNOWN,
+    TAKEOVER_STOPPED, /**< The cluster manager does not run on this node. */
+    TAKEOVER_JOINING, /**< The node is not online, or lacks quorum. */
+    TAKEOVER_NO_VOTE, /**< Without the quorum device, the loss of a node costs the quorum. */
+    TAKEOVER_NO_RESOURCE,
+    TAKEOVER_NO_INSTANCE, /**< The promotable clone does not run on this node. */
+    TAKEOVER_FAILED,      /**< A resource may not start on this node after its failure. */
+    TAKEOVER_OUTDATED,    /**< DRBD's handler has banned this node. */
+    TAKEOVER_RESTING,     /**< The node is in standby or in maintenance. */
+    TAKEOVER_UNMANAGED,   /**< The cluster is not to run or to move the resource. */
+    TAKEOVER_BANNED,
+};
+
 /** A subscriber to changes of the values that standing_set() publishes, such as VRRP roles. */
 struct standing_follower {
     void (*changed)(void *arg, const char *kind, const char *name);

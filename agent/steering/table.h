@@ -30,8 +30,9 @@ struct steering_record {
     struct steering_order *order; /**< An order such as an operator's drain, or NULL. Owned. */
     /** During a drain, the remaining connections; -1 until they are counted. */
     int64_t connections;
-    uint64_t told; /**< When the drain's progress was last reported, from uv_hrtime(). */
-    bool ended;    /**< The drain has ended, and that has been reported. */
+    int64_t question; /**< The drain's question to the other members (progress_ask()). */
+    uint64_t told;    /**< When the drain's progress was last reported, from uv_hrtime(). */
+    bool ended;       /**< The drain has ended, and that has been reported. */
 };
 
 /**

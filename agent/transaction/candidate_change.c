@@ -54,8 +54,8 @@ enum outcome candidate_check_change(struct agent *agent, const struct change_mak
         struct snapshot *target = candidate_is_private(candidate)
                                       ? candidate_edits_on_running(agent, &all)
                                       : snapshot_ref(change.edited);
-        outcome =
-            running_check(agent, &(struct change_maker){make_given, target, NULL}, &allowed, err);
+        outcome = running_check(agent, &(struct change_maker){.make = make_given, .arg = target},
+                                &allowed, err);
         snapshot_unref(target);
         candidate_edits_clear(&all);
     }
@@ -135,7 +135,7 @@ enum outcome candidate_check(struct agent *agent, struct candidate *candidate,
                              const struct origin *origin, struct error *err)
 {
     struct commit commit = {.agent = agent, .candidate = candidate, .origin = *origin};
-    const struct change_maker maker = {make_merged, &commit, NULL};
+    const struct change_maker maker = {.make = make_merged, .arg = &commit};
     candidate_get(candidate, &commit.edits);
     commit.origin.rollback = commit.edits.rollback;
     enum outcome outcome = running_check(agent, &maker, &commit.origin, err);
@@ -149,7 +149,7 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
     const uint32_t session = origin->session;
     struct candidate *candidate = candidate_of(agent, session);
     struct commit commit = {.agent = agent, .candidate = candidate, .origin = *origin};
-    const struct change_maker maker = {make_merged, &commit, NULL};
+    const struct change_maker maker = {.make = make_merged, .arg = &commit};
     enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, session, err);
     if (outcome == DONE && candidate_is_private(candidate))
         outcome = private_candidate_check_aware(agent, session, err);

@@ -86,10 +86,17 @@ void transactions_enqueue(struct transactions *queue, struct transaction_request
 
 /**
  * Return the parameters, such as the member name, from which this node's effective configuration
- * (effective.h) is computed. The member name and the sharing rules in them never change, so any
+ * (effective.h) is computed. The member name changes only by transactions_rename(), and the
+ * sharing rules never do, so any
  * thread may read those two fields.
  */
 const struct effective_view *transactions_view(const struct transactions *queue);
+
+/**
+ * Give this node another member name, unless that could change its effective configuration.
+ * @return false if the node is in a device group, or has per-member overrides.
+ */
+bool transactions_rename(struct transactions *queue, const char *member);
 
 /**
  * Compute the configuration that applies on this node: the running configuration with this node's

@@ -102,7 +102,7 @@ struct transactions {
     uv_sem_t turn;
     struct entry_indexes indexes, effective_indexes;
     struct sharing sharing;
-    char member[65]; /**< The node's name in the device group, as of the agent's start. */
+    char member[65]; /**< The node's name in the device group. */
     struct effective_view view;
     /** A reference to `newest` with this node's per-member overrides applied. */
     struct snapshot *newest_effective;

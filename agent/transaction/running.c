@@ -92,6 +92,8 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
         if (outcome == REFUSED && maker->edit)
             access_hide_presence(&access, maker->edit, err);
     }
+    if (outcome == DONE && !access.all && (maker->replaces || edit_replaces(maker->edit)))
+        outcome = access_keep_unread(&access, agent->schema, maker->edit, base, target, err);
     if (outcome == DONE)
         outcome = access_check_changes(&access, base, *target, err);
     if (outcome == DONE)
@@ -178,7 +180,7 @@ enum outcome running_lock(struct agent *agent, const struct origin *origin, stru
 {
     struct confirmed_part part = {
         .confirmed = agent->confirmed, .session = origin->session, .locks = true};
-    struct change_maker maker = {make_same, NULL, NULL};
+    struct change_maker maker = {.make = make_same};
     enum outcome outcome = locks_check_free(agent->locks, DATASTORE_RUNNING, err);
     return outcome == DONE ? change_until_fresh(agent, &maker, origin, &part, err) : outcome;
 }

@@ -16,6 +16,8 @@ struct change_maker {
                          struct snapshot **target, struct error *err);
     const void *arg;
     const struct lyd_node *edit; /**< The edit tree if the change is an edit, and otherwise NULL. */
+    /** The change replaces the whole configuration by one that the user has read or written. */
+    bool replaces;
 };
 
 /**

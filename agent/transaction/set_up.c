@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "agent/datastore/member_rows.h"
 #include "agent/transaction/internal.h"
 #include "agent/transaction/named_files.h"
 #include "base/clock.h"
@@ -116,6 +117,14 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
     error_clear(&cause);
     queue->newest_effective = snapshot_ref(agent->running);
     return DONE;
+}
+
+bool transactions_rename(struct transactions *queue, const char *member)
+{
+    if (queue->view.grouped || member_rows_exist(queue->agent->schema, queue->newest))
+        return false;
+    snprintf(queue->member, sizeof(queue->member), "%s", member);
+    return true;
 }
 
 /* One transaction. */

@@ -4,6 +4,7 @@
 #include "agent/access/access.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/history.h"
+#include "agent/datastore/lookup.h"
 #include "agent/datastore/stored.h"
 #include "agent/event/notices.h"
 #include "agent/transaction/candidate_change.h"
@@ -76,7 +77,7 @@ static enum outcome validate_snapshot(struct agent *agent, const struct snapshot
                                       struct error *err)
 {
     struct error own = {0};
-    struct change_maker maker = {make_given, snapshot, NULL};
+    const struct change_maker maker = {.make = make_given, .arg = snapshot};
     return only_refusals(running_check(agent, &maker, &validator, &own), &own, err);
 }
 
@@ -159,6 +160,7 @@ static enum outcome store_startup(struct agent *agent, const struct change_maker
         outcome = DONE; /* also where what is there cannot be read any more */
     else if (outcome == DONE)
         outcome = running_make_target(agent, maker, origin, before, &stored, err);
+    snapshot = stored ? stored : snapshot;
     if (outcome == DONE)
         outcome = write_startup(agent, origin, snapshot, err);
     if (outcome == DONE)
@@ -168,12 +170,45 @@ static enum outcome store_startup(struct agent *agent, const struct change_maker
     return outcome;
 }
 
+/* A stored configuration to which a datastore returns. */
+struct earlier {
+    const struct agent *agent;
+    const struct snapshot *snapshot;
+};
+
+/* Make the earlier configuration, but with the present entries of lists that outlive a rollback. */
+static enum outcome make_earlier(const struct schema *schema, const struct snapshot *base,
+                                 const void *arg, struct snapshot **target, struct error *err)
+{
+    const struct earlier *earlier = arg;
+    *target = snapshot_ref(earlier->snapshot);
+    for (size_t i = 0; i < earlier->agent->backend_count && *target; i++) {
+        const char *list = earlier->agent->backends[i].ops->outlives_rollback;
+        if (!list)
+            continue;
+        struct snapshot *former = *target;
+        const struct entry_list now = lookup_list(schema, base, list),
+                                then = lookup_list(schema, former, list);
+        *target = snapshot_with(former, now.entries, now.count,
+                                (const struct entry *const *)then.entries, then.count);
+        snapshot_unref(former);
+    }
+    return *target ? DONE : fail_memory(err);
+}
+
+/* Where the content of a whole datastore comes from. */
+enum source { FROM_CLIENT, FROM_STARTUP, FROM_HISTORY };
+
 /* Startup takes what is valid only. */
 static enum outcome store_snapshot(struct agent *agent, enum datastore target,
                                    const struct origin *origin, struct snapshot *snapshot,
-                                   struct error *err)
+                                   enum source source, struct error *err)
 {
-    struct change_maker maker = {make_given, snapshot, NULL};
+    const struct earlier earlier = {agent, snapshot};
+    const struct change_maker maker = {.make = source == FROM_CLIENT ? make_given : make_earlier,
+                                       .arg = source == FROM_CLIENT ? (const void *)snapshot
+                                                                    : &earlier,
+                                       .replaces = source != FROM_HISTORY};
     enum outcome outcome =
         locks_check(locks_of(agent, target, origin->session), target, origin->session, err);
     if (outcome != DONE)
@@ -211,7 +246,7 @@ enum outcome datastore_replace(struct agent *agent, enum datastore target,
         return datastore_edit(agent, target, origin, config, DEFAULT_REPLACE, false, err);
     enum outcome outcome = datastore_fetch_config(agent, config, &snapshot, err);
     if (outcome == DONE)
-        outcome = store_snapshot(agent, target, origin, snapshot, err);
+        outcome = store_snapshot(agent, target, origin, snapshot, FROM_CLIENT, err);
     snapshot_unref(snapshot);
     return outcome;
 }
@@ -228,7 +263,8 @@ enum outcome datastore_copy(struct agent *agent, enum datastore target, enum dat
     allowed.recovery |= source == DATASTORE_RUNNING && target == DATASTORE_STARTUP;
     enum outcome outcome = datastore_fetch_visible(agent, source, &allowed, &snapshot, err);
     if (outcome == DONE)
-        outcome = store_snapshot(agent, target, &allowed, snapshot, err);
+        outcome = store_snapshot(agent, target, &allowed, snapshot,
+                                 source == DATASTORE_STARTUP ? FROM_STARTUP : FROM_CLIENT, err);
     snapshot_unref(snapshot);
     return outcome;
 }
@@ -260,7 +296,7 @@ enum outcome datastore_roll_back(struct agent *agent, enum datastore target, uin
     enum outcome outcome =
         history_read(agent->schema, agent->options.state_dir, revision, &snapshot, err);
     if (outcome == DONE)
-        outcome = store_snapshot(agent, target, &marked, snapshot, err);
+        outcome = store_snapshot(agent, target, &marked, snapshot, FROM_HISTORY, err);
     snapshot_unref(snapshot);
     return outcome;
 }

@@ -124,6 +124,17 @@ void cluster_watch(struct cluster *cluster, const struct snapshot *running)
     }
 }
 
+/* A commit that changes only volumes has no plan here, but may put a volume under the cluster. */
+static void on_transaction(void *arg, const struct change_set *changes)
+{
+    for (size_t i = 0; changes && i < changes->count; i++) {
+        if (!strcmp(changes->changes[i].unit->path, CLUSTER_VOLUME)) {
+            cluster_observe(arg);
+            return;
+        }
+    }
+}
+
 static enum outcome cluster_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
 {
@@ -143,6 +154,8 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
         return fail_memory(err);
     backend_report_up(backend);
     cluster_founding_open(cluster, running);
+    cluster->follower = (struct transactions_follower){.ended = on_transaction, .arg = cluster};
+    transactions_follow(backend->agent->transactions, &cluster->follower);
     cluster_watch(cluster, running);
     cluster_observe(cluster);
     cluster_undo_open(cluster);
@@ -166,6 +179,7 @@ static void cluster_stop(struct backend *backend)
     cluster->ending = true;
     cluster->closing += 4; /* The four timers that are closed below. */
     readiness_unfollow(backend->agent, &cluster->maintenance.follower);
+    transactions_unfollow(backend->agent->transactions, &cluster->follower);
     cluster_founding_close(cluster);
     cluster_restoring_close(cluster);
     cluster_undo_close(cluster);

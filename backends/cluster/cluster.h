@@ -15,6 +15,7 @@
 #include "backends/cluster/founding.h"
 #include "backends/cluster/maintenance.h"
 #include "backends/cluster/model/engine.h"
+#include "backends/cluster/model/pace.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/orders.h"
 #include "backends/cluster/restoring.h"
@@ -37,6 +38,7 @@ struct cluster_seat {
 /** The state of drift detection, which compares the cluster with the configuration. */
 struct cluster_drift {
     uv_timer_t due; /**< The timer for the next comparison. */
+    struct pace pace;
     /**
      * The number of commits in progress. During a commit, the cluster may have changes that the
      * running configuration does not show yet.
@@ -88,6 +90,7 @@ struct cluster {
     struct cluster_founding founding;
     struct cluster_restoring restoring;
     struct cluster_waiting waiting;
+    struct transactions_follower follower; /**< Hears of the commits that change volumes. */
     /** Used by the transaction that is being prepared, to wait for a fresh cluster state. */
     struct cluster_waiter preparing;
     uv_timer_t due;  /**< The timer for the next periodic cluster_observe(). */

@@ -96,7 +96,7 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
              "commit again; to remove them, stop them before you take it back: 'noria call "
              "cluster resource %s stop'.",
              changes->kept, changes->kept);
-    if (cluster->state && !cluster->state->engine &&
+    if (cluster->state && !cluster_state_runs(cluster->state) &&
         !cluster_has_nodes(cluster, step->changes->before))
         cluster->is_new = cluster_has_nodes(cluster, step->changes->after);
     if (changes->defers_resources) {

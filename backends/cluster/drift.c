@@ -29,8 +29,9 @@ static void on_due(uv_timer_t *timer)
 
 static void look_soon(struct cluster_drift *drift)
 {
-    if (!uv_is_active((uv_handle_t *)&drift->due) || uv_timer_get_due_in(&drift->due) > GATHER_MS)
-        uv_timer_start(&drift->due, on_due, GATHER_MS, 0);
+    const uint64_t wait = pace_wait(&drift->pace, GATHER_MS);
+    if (!uv_is_active((uv_handle_t *)&drift->due) || uv_timer_get_due_in(&drift->due) > wait)
+        uv_timer_start(&drift->due, on_due, wait, 0);
 }
 
 static void publish(struct cluster *cluster, const char *differences, const char *failure)
@@ -46,8 +47,9 @@ static void on_compared(void *arg, enum outcome outcome, const char *differences
     struct cluster *cluster = arg;
     struct cluster_drift *drift = &cluster->drift;
     drift->busy = false;
+    pace_end(&drift->pace);
     const bool soon = drift->again || drift->outdated || cluster->restoring.next == RESTORE_NODE;
-    uv_timer_start(&drift->due, on_due, soon ? GATHER_MS : AGAIN_MS, 0);
+    uv_timer_start(&drift->due, on_due, soon ? pace_wait(&drift->pace, GATHER_MS) : AGAIN_MS, 0);
     if (drift->outdated)
         return;
     if (outcome == DONE)
@@ -73,6 +75,7 @@ static void compare(struct cluster *cluster)
     const struct cluster_seat *seat = cluster_engine_of(cluster, running);
     cluster_gaps_clear(&drift->gaps);
     drift->busy = true;
+    pace_begin(&drift->pace);
     drift->again = drift->outdated = false;
     if (outcome == DONE)
         seat->engine->compare(seat->watcher, &check);

@@ -60,7 +60,8 @@ enum outcome cluster_founding_plan(struct backend_step *step)
     for (size_t i = 0; nodes.count > 1 && i < nodes.count; i++)
         if (!replica_reaches(agent, leaf_value(nodes.entries[i]->node, "name")))
             unreached = leaf_value(nodes.entries[i]->node, "name");
-    if (cluster->state->engine && (unreached || step->unconfirmed || !is_half_built(cluster, plan)))
+    if (cluster_state_runs(cluster->state) &&
+        (unreached || step->unconfirmed || !is_half_built(cluster, plan)))
         return DONE;
     plan->peers.founds = plan->peers.spares_manager = true;
     if (!unreached && !step->unconfirmed)

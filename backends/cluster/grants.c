@@ -14,6 +14,7 @@ static const struct granted_program programs[] = {
     {.name = "cibadmin"},
     {.name = "corosync"},
     {.name = "corosync-cfgtool"},
+    {.name = "corosync-cmapctl"},
     {.name = "corosync-quorumtool"},
     {.name = "crm_attribute"},
     {.name = "crm_mon"},

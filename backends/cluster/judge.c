@@ -101,6 +101,7 @@ static const struct condition_kind kinds[] = {
     [KIND_STOP_ORDERED] = {"cluster-stop", "stopped", ORDERED},
     [KIND_DEMOTION_ORDERED] = {"cluster-demotion", "unpromoted", ORDERED},
     [KIND_UNMANAGED_ORDERED] = {"cluster-unmanaged", "unmanaged", ORDERED},
+    [KIND_BAN_ORDERED] = {"cluster-ban", "banned", ORDERED},
     [KIND_DRIFT] = {"drift", "drift", ALARM(ALARM_MINOR), .topic = TOPIC_DRIFT,
                     .advice = "Change the configuration, or the cluster."},
     [KIND_NOT_COMPARED] = {"cluster-not-compared", "not compared", .severity = ALARM_WARNING,
@@ -111,6 +112,7 @@ static const struct condition_kind kinds[] = {
     [KIND_NO_MONITOR] = {"cluster-resource-unmonitored", "no monitor", GAP, .advice = TAKE_ADVICE},
     [KIND_SHORT_TIMEOUT] = {"cluster-resource-timeout", "short time-out", GAP,
                             .advice = TAKE_ADVICE},
+    [KIND_MOVE_ORDERED] = {"cluster-move", "moved", ORDERED, .topic = TOPIC_DRIFT},
 };
 
 const struct condition_table cluster_conditions = CONDITION_TABLE(kinds);
@@ -179,7 +181,9 @@ static void judge_offline(const struct cluster_facts *facts, const struct cluste
                       node->fenced ? ", and was fenced" : "");
         return;
     }
-    judgement_add(judgement, KIND_NODE_STOPPED, NODE(node->name),
+    const size_t index = (size_t)(node - facts->state->nodes);
+    const bool rests = index < 64 && facts->resting >> index & 1;
+    judgement_add(judgement, rests ? KIND_MAINTENANCE : KIND_NODE_STOPPED, NODE(node->name),
                   "The cluster is stopped on node %s.", node->name);
     add_inactive(facts, node->name, "stopped", judgement);
 }
@@ -307,7 +311,8 @@ static void judge_lost_quorum(const struct cluster_facts *facts, struct judgemen
     const unsigned delay = facts->is_new ? FOUNDING_S : usual;
     if (state->votes_needed && state->votes_total >= state->votes_needed)
         judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
-                      "The cluster waits for all nodes after its start. Start it on the others.")
+                      "The cluster waits for all nodes after its start. Start it on the others. "
+                      "If they cannot return, 'man noria-alarms' says how to go on.")
             ->delay = delay;
     else
         judgement_add(judgement, KIND_QUORUM_LOST, CLUSTER_TOP,
@@ -331,7 +336,8 @@ static void judge_membership(const struct cluster_facts *facts, struct judgement
         judgement_saw(judgement, device);
     if (strcmp(vote, "voting") != 0)
         judgement_add(judgement, KIND_DEVICE_DOWN, CLUSTER_TOP,
-                      "The quorum device does not vote for this part of the cluster: it is %s.",
+                      "The quorum device does not vote for this part of the cluster: it is %s. "
+                      "Check its server. Until then, stop or reboot no node.",
                       vote);
     if (facts->exposed_key)
         judgement_add(judgement, KIND_KEY_EXPOSED, CLUSTER_TOP,
@@ -388,23 +394,11 @@ static bool is_leaving(const struct cluster_state *state)
     return false;
 }
 
-/* The package of corosync starts this cluster, and a device group needs that package. */
-static bool is_sample(const struct cluster_facts *facts)
-{
-    const struct cluster_state *state = facts->state;
-    return state->name && !strcmp(state->name, "debian") && state->node_count == 1 &&
-           has_node(state, "node1") && !cluster_is_configured(facts->schema, facts->configuration);
-}
-
 static void judge_manager(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
     if (state->manager == CLUSTER_SERVICE_RUNNING)
         judge_running_manager(facts, judgement);
-    else if (state->manager == CLUSTER_SERVICE_STOPPED && is_sample(facts))
-        judgement_add(judgement, KIND_SAMPLE, CLUSTER_TOP,
-                      "corosync runs its sample cluster, which a device group does not need. "
-                      "Run: systemctl disable --now corosync");
     else if (state->manager == CLUSTER_SERVICE_STOPPED)
         judgement_add(judgement, KIND_MANAGER_DOWN, CLUSTER_TOP,
                       "corosync runs on this node, and pacemaker does not.");
@@ -438,6 +432,10 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
     if (!state || !state->engine) {
         if (!configured && device_of(facts)) /* A quorum device has no effect without nodes. */
             judgement_saw(judgement, device_of(facts));
+    } else if (state->sample && !configured) {
+        judgement_add(judgement, KIND_SAMPLE, CLUSTER_TOP,
+                      "corosync runs its sample cluster, which a device group does not need. "
+                      "Configure a cluster, or run: systemctl disable --now corosync");
     } else if (state->membership == CLUSTER_SERVICE_RUNNING) {
         judge_membership(facts, judgement);
         judge_manager(facts, judgement);
@@ -463,7 +461,8 @@ void cluster_judge_gaps(const struct cluster_gaps *gaps, struct judgement *judge
 {
     static const int rows[] = {[CLUSTER_GAP_PARAMETER] = KIND_WRONG_PARAMETER,
                                [CLUSTER_GAP_MONITOR] = KIND_NO_MONITOR,
-                               [CLUSTER_GAP_TIMEOUT] = KIND_SHORT_TIMEOUT};
+                               [CLUSTER_GAP_TIMEOUT] = KIND_SHORT_TIMEOUT,
+                               [CLUSTER_GAP_MOVE] = KIND_MOVE_ORDERED};
     for (size_t i = 0; i < gaps->count; i++) {
         const struct cluster_gap *gap = &gaps->list[i];
         judgement_add(judgement, rows[gap->kind],

@@ -56,12 +56,14 @@ enum cluster_kind {
     KIND_STOP_ORDERED,
     KIND_DEMOTION_ORDERED,
     KIND_UNMANAGED_ORDERED,
+    KIND_BAN_ORDERED,
     /* The remaining kinds come from the drift detection in drift.c. */
     KIND_DRIFT,
     KIND_NOT_COMPARED,
     KIND_WRONG_PARAMETER,
     KIND_NO_MONITOR,
     KIND_SHORT_TIMEOUT,
+    KIND_MOVE_ORDERED,
 };
 
 /** All kinds of conditions of a cluster. */
@@ -87,6 +89,8 @@ struct cluster_facts {
     const char *exposed_key;
     /** The name of a node in standby, if the cluster manager does not report that itself. */
     const char *standby;
+    /** Bit i is set if state->nodes[i] is a member of the device group that is in maintenance. */
+    uint64_t resting;
     bool elects;     /**< The cluster manager needs an elected coordinator. */
     bool had_quorum; /**< The node has had quorum since the cluster manager started. */
     bool is_new;     /**< The agent has just started a new cluster. */

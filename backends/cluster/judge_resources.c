@@ -64,6 +64,13 @@ unsigned cluster_inactive_delay(const struct cluster_facts *facts)
         3600);
 }
 
+bool cluster_constraint_is_mandatory(const struct lyd_node *constraint)
+{
+    const char *score = leaf_value_or(constraint, "score", "INFINITY");
+    return !strcmp(score + (*score == '+'), "INFINITY") &&
+           !strcmp(leaf_value_or(constraint, "kind", "Mandatory"), "Mandatory");
+}
+
 /* Finding resources. */
 
 /*
@@ -213,20 +220,12 @@ static bool inherit(struct subject *subject, const struct subject *needed)
     return disabled || changing;
 }
 
-/* Return whether a constraint is mandatory, so that it makes one resource depend on another. */
-static bool is_mandatory(const struct lyd_node *constraint)
-{
-    const char *score = leaf_value_or(constraint, "score", "INFINITY");
-    return !strcmp(score + (*score == '+'), "INFINITY") &&
-           !strcmp(leaf_value_or(constraint, "kind", "Mandatory"), "Mandatory");
-}
-
 static bool inherit_by(struct look *look, const char *list, const char *needs, const char *needed)
 {
     bool news = false;
     EACH_ENTRY(look->facts->schema, look->facts->configuration, list, entry) {
         const char *one = leaf_value(entry->node, needs), *other = leaf_value(entry->node, needed);
-        if (one && other && is_mandatory(entry->node))
+        if (one && other && cluster_constraint_is_mandatory(entry->node))
             news |= inherit(find(look, one, false), find(look, other, true));
     }
     return news;
@@ -377,7 +376,8 @@ static void judge_primaries(struct look *look, const struct subject *subject)
                       "Resource %s has only %zu of %zu primaries.", name, promoted, wanted);
     else if (!promoted && !explain(look, subject, KIND_DEMOTION_ORDERED))
         judgement_add(look->judgement, KIND_PRIMARY_MISSING, RESOURCE(name),
-                      "Resource %s has no primary.", name);
+                      "Resource %s has no primary.", name)
+            ->outage = true;
 }
 
 static bool is_colocated(const struct look *look, const char *name)
@@ -420,16 +420,20 @@ static const struct cluster_failure *failure_of(const struct cluster_state *stat
     return NULL;
 }
 
-static void add_failed(struct look *look, const char *name, const struct cluster_failure *failure)
+static void add_failed(struct look *look, const struct cluster_resource *resource)
 {
-    if (failure)
-        judgement_add(look->judgement, KIND_RESOURCE_FAILED, RESOURCE(name),
-                      "Resource %s has failed by %s on node %s: %s%s%s.", name, failure->operation,
-                      failure->node, failure->result ? failure->result : "unknown",
-                      failure->reason ? ": " : "", failure->reason ? failure->reason : "");
-    else
-        judgement_add(look->judgement, KIND_RESOURCE_FAILED, RESOURCE(name),
-                      "Resource %s has failed.", name);
+    const char *name = resource->name;
+    const struct cluster_failure *failure = failure_of(look->state, name);
+    struct condition *condition =
+        failure ? judgement_add(look->judgement, KIND_RESOURCE_FAILED, RESOURCE(name),
+                                "Resource %s has failed by %s on node %s: %s%s%s.", name,
+                                failure->operation, failure->node,
+                                failure->result ? failure->result : "unknown",
+                                failure->reason ? ": " : "", failure->reason ? failure->reason : "")
+                : judgement_add(look->judgement, KIND_RESOURCE_FAILED, RESOURCE(name),
+                                "Resource %s has failed.", name);
+    condition->outage = !count_places(resource, CLUSTER_RESOURCE_STARTED) &&
+                        !count_places(resource, CLUSTER_RESOURCE_PROMOTED);
 }
 
 /*
@@ -440,14 +444,14 @@ static void add_failed(struct look *look, const char *name, const struct cluster
 static void judge_stopped(struct look *look, const struct subject *subject)
 {
     const char *name = subject->resource->name;
-    const struct cluster_failure *failure = failure_of(look->state, name);
     if (subject->resource->disabled)
         judgement_add(look->judgement, KIND_STOP_ORDERED, RESOURCE(name), "Stopped by order.");
-    else if (failure && !subject->disabled)
-        add_failed(look, name, failure);
+    else if (failure_of(look->state, name) && !subject->disabled)
+        add_failed(look, subject->resource);
     else if (!explain(look, subject, KIND_STOP_ORDERED))
         judgement_add(look->judgement, KIND_RESOURCE_STOPPED, RESOURCE(name),
-                      "Resource %s is to run, and does not.", name);
+                      "Resource %s is to run, and does not.", name)
+            ->outage = true;
 }
 
 static void judge_state(struct look *look, const struct subject *subject)
@@ -456,7 +460,7 @@ static void judge_state(struct look *look, const struct subject *subject)
     const char *name = resource->name;
     struct judgement *judgement = look->judgement;
     if (resource->failed) {
-        add_failed(look, name, failure_of(look->state, name));
+        add_failed(look, resource);
     } else if (resource->state == CLUSTER_RESOURCE_UNKNOWN ||
                count_places(resource, CLUSTER_RESOURCE_UNKNOWN)) {
         judgement_add(judgement, KIND_RESOURCE_UNKNOWN, RESOURCE(name),
@@ -511,7 +515,8 @@ static bool may_have_resource(const struct look *look, const char *volume)
 {
     for (size_t i = 0; i < look->state->resource_count; i++) {
         const struct subject *subject = &look->subjects[i];
-        if (!subject->resource->agent || strcmp(subject->resource->agent, "ocf:noria:volume") != 0)
+        if (!subject->resource->agent ||
+            strcmp(subject->resource->agent, CLUSTER_VOLUME_AGENT) != 0)
             continue;
         const char *name =
             cluster_volume_of(look->facts->schema, look->facts->configuration, subject->configured);
@@ -538,6 +543,19 @@ static void judge_volumes(struct look *look)
     }
 }
 
+static void judge_bans(struct look *look)
+{
+    for (size_t i = 0; i < look->state->ban_count; i++) {
+        const struct cluster_ban *ban = &look->state->bans[i];
+        if (!ban->ordered)
+            continue;
+        judgement_add(look->judgement, KIND_BAN_ORDERED, RESOURCE(ban->resource),
+                      "Banned from %s. 'noria call cluster resource %s clear' ends that.",
+                      ban->node, ban->resource);
+        judgement_qualify(look->judgement, ban->node);
+    }
+}
+
 static void judge_all(struct look *look)
 {
     const size_t count = look->state->resource_count;
@@ -554,6 +572,7 @@ static void judge_all(struct look *look)
     find_causes(look);
     for (size_t i = 0; i < count; i++)
         judge_resource(look, &look->subjects[i]);
+    judge_bans(look);
     judge_volumes(look);
 }
 

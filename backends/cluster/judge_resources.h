@@ -33,6 +33,9 @@ struct status_path cluster_status_path(const char *list, const char *name);
  */
 unsigned cluster_inactive_delay(const struct cluster_facts *facts);
 
+/** Return whether a configured order or colocation makes one resource depend on another. */
+bool cluster_constraint_is_mandatory(const struct lyd_node *constraint);
+
 /**
  * Add the status conditions, such as faults, of the configured resources and of the resources that
  * the running resource manager reports.

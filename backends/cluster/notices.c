@@ -5,12 +5,23 @@
 
 #include "agent/core/agent.h"
 #include "agent/event/builder.h"
+#include "agent/readiness/readiness.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
 
 static struct lyd_node *begin(const struct cluster *cluster, const char *name)
 {
     return notice_new(cluster->backend->agent, "noria-cluster", name);
+}
+
+/* A node in maintenance may leave and return. It also learns the whole cluster anew then. */
+static void emit_change(const struct cluster *cluster, struct lyd_node *notice)
+{
+    struct agent *agent = cluster->backend->agent;
+    const char *node = leaf_value(notice, "node");
+    event_emit_planned(agent, notice,
+                       readiness_in_maintenance(agent) ||
+                           (node && readiness_member_in_maintenance(agent, node)));
 }
 
 /*
@@ -32,7 +43,7 @@ static void notify_membership(struct cluster *cluster, const struct cluster_stat
     }
     if (now->quorate != CLUSTER_UNTOLD)
         notice_add_flag(notice, "quorate", now->quorate == CLUSTER_YES);
-    event_emit(cluster->backend->agent, notice);
+    emit_change(cluster, notice);
 }
 
 static void notify_link(struct cluster *cluster, const struct cluster_node *node,
@@ -44,7 +55,7 @@ static void notify_link(struct cluster *cluster, const struct cluster_node *node
     notice_add(notice, "node", node->name);
     notice_add_number(notice, "link", link->number);
     notice_add_flag(notice, "connected", link->connected);
-    event_emit(cluster->backend->agent, notice);
+    emit_change(cluster, notice);
 }
 
 static void notify_links(struct cluster *cluster, const struct cluster_node *before,
@@ -92,7 +103,7 @@ static void notify_nodes(struct cluster *cluster, const struct cluster_state *be
         notice_add(notice, "node", node->name);
         notice_add(notice, "state", cluster_node_state_name(node->state));
         notice_add(notice, "former-state", cluster_node_state_name(former));
-        event_emit(cluster->backend->agent, notice);
+        emit_change(cluster, notice);
     }
 }
 
@@ -106,7 +117,7 @@ static void notify_resource(struct cluster *cluster, const char *resource, const
     notice_add(notice, "node", node);
     notice_add(notice, "state", cluster_resource_state_name(state));
     notice_add(notice, "former-state", cluster_resource_state_name(former));
-    event_emit(cluster->backend->agent, notice);
+    emit_change(cluster, notice);
 }
 
 /*

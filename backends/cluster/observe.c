@@ -10,8 +10,10 @@
 
 #include "agent/core/agent.h"
 #include "agent/event/conditions.h"
+#include "agent/readiness/readiness.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/judge.h"
+#include "backends/cluster/takeover.h"
 #include "base/milliseconds.h"
 
 #define AGAIN_MS 25000
@@ -70,6 +72,16 @@ static int64_t find_fresh_until(struct cluster *cluster)
     return 0;
 }
 
+static uint64_t find_resting(const struct cluster *cluster)
+{
+    const struct cluster_state *state = cluster->state;
+    uint64_t resting = 0;
+    for (size_t i = 0; state && i < state->node_count && i < 64; i++)
+        if (readiness_member_in_maintenance(cluster->backend->agent, state->nodes[i].name))
+            resting |= UINT64_C(1) << i;
+    return resting;
+}
+
 void cluster_observe(struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
@@ -79,10 +91,12 @@ void cluster_observe(struct cluster *cluster)
     struct snapshot *running =
         cluster->applied ? snapshot_ref(cluster->applied) : agent_running(cluster->backend->agent);
     cluster->configured = cluster_is_configured(cluster->backend->schema, running);
-    cluster->had_quorum = runs && (cluster->had_quorum || state->quorate == CLUSTER_YES);
+    cluster->had_quorum =
+        runs && !state->sample && (cluster->had_quorum || state->quorate == CLUSTER_YES);
     cluster->is_new = cluster->is_new && !cluster->had_quorum;
     const struct cluster_facts facts = {.schema = cluster->backend->schema,
                                         .configuration = running,
+                                        .resting = find_resting(cluster),
                                         .state = state,
                                         .rival = cluster->rival,
                                         .exposed_key = runs ? find_exposed_key(cluster) : NULL,
@@ -96,6 +110,7 @@ void cluster_observe(struct cluster *cluster)
                                   .fresh_until = find_fresh_until(cluster)};
     cluster_judge(&facts, &judgement);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
+    cluster_takeover_publish(cluster->backend->agent, &facts);
     snapshot_unref(running);
     if (!runs)
         uv_timer_stop(&cluster->due);

@@ -219,8 +219,9 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
     return true;
 }
 
-#define BOOK(FILE, KINDS, LIST)                                                                    \
+#define BOOK(FILE, OBJECT, KINDS, LIST)                                                            \
     {.file = (FILE),                                                                               \
+     .object = (OBJECT),                                                                           \
      .area = AREA_CLUSTER,                                                                         \
      .kinds = (KINDS),                                                                             \
      .list = (LIST),                                                                               \
@@ -229,11 +230,13 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
      .end = end_order}
 
 static const struct orders_type types[CLUSTER_BOOKS] = {
-    [CLUSTER_BOOK_STANDBY] = BOOK("cluster-node-orders", node_kinds, NODE),
-    [CLUSTER_BOOK_MAINTENANCE] = BOOK("cluster-maintenance-orders", node_kinds, NODE),
-    [CLUSTER_BOOK_STOP] = BOOK("cluster-resource-orders", resource_kinds, RESOURCE),
-    [CLUSTER_BOOK_MOVE] = BOOK("cluster-move-orders", resource_kinds, RESOURCE),
-    [CLUSTER_BOOK_BAN] = BOOK("cluster-ban-orders", resource_kinds, RESOURCE),
+    [CLUSTER_BOOK_STANDBY] = BOOK("cluster-node-orders", "cluster-node", node_kinds, NODE),
+    [CLUSTER_BOOK_MAINTENANCE] =
+        BOOK("cluster-maintenance-orders", "cluster-node", node_kinds, NODE),
+    [CLUSTER_BOOK_STOP] =
+        BOOK("cluster-resource-orders", "cluster-resource", resource_kinds, RESOURCE),
+    [CLUSTER_BOOK_MOVE] = BOOK("cluster-move-orders", "cluster-resource", resource_kinds, RESOURCE),
+    [CLUSTER_BOOK_BAN] = BOOK("cluster-ban-orders", "cluster-resource", resource_kinds, RESOURCE),
 };
 
 bool cluster_orders_open(struct cluster *cluster)

@@ -19,8 +19,8 @@
  */
 static bool has_current_copy(const struct cluster *cluster)
 {
-    return cluster_manager_runs(cluster) && cluster->state->coordinator &&
-           cluster->state->quorate != CLUSTER_NO;
+    return cluster_manager_runs(cluster) && !cluster->state->sample &&
+           cluster->state->coordinator && cluster->state->quorate != CLUSTER_NO;
 }
 
 static bool reaches_all_nodes(const struct backend *backend, const struct snapshot *after)
@@ -76,6 +76,10 @@ struct cluster_peers cluster_peers_find(const struct backend_step *step)
 {
     const struct agent *agent = step->backend->agent;
     const struct snapshot *after = step->changes->after;
+    if (replica_joins(agent))
+        return (struct cluster_peers){.grouped = true,
+                                      .catches_up = true,
+                                      .spares_manager = !has_current_copy(step->backend->data)};
     if (!replica_in_group(agent))
         return (struct cluster_peers){0};
     return (struct cluster_peers){

@@ -311,7 +311,10 @@ static bool passes(void *arg)
     const struct change_set *changes = &((const struct cluster_changes *)step->plan)->set;
     if (!cluster_is_for_manager(changes) || cluster_leaves_engine(step) ||
         cluster_engine_of(cluster, changes->after)->engine->by_files)
-        return cluster->state->membership != CLUSTER_SERVICE_UNKNOWN;
+        /* Only pacemaker's answer tells whether a single node is corosync's sample. */
+        return cluster->state->membership != CLUSTER_SERVICE_UNKNOWN &&
+               (cluster->state->node_count != 1 ||
+                cluster->state->manager != CLUSTER_SERVICE_UNKNOWN);
     return cluster_manager_runs(cluster) && (step->rollback || !find_removed(step, changes));
 }
 

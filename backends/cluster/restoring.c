@@ -136,7 +136,7 @@ void cluster_restoring_follow(struct cluster *cluster)
      * match the configuration. In both cases the machine is not new, and a stopped cluster may have
      * been stopped on purpose.
      */
-    if (state->engine || !cluster->drift.differs)
+    if (cluster_state_runs(state) || !cluster->drift.differs)
         cluster_restoring_plan(cluster, RESTORE_RESOURCES);
     if (!cluster_has_nodes(cluster, agent->running) || state->resource_count ||
         (restoring->next == RESTORE_RESOURCES && seat->engine->by_files))

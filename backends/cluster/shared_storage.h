@@ -10,9 +10,6 @@
 #include "agent/datastore/snapshot.h"
 #include "backends/cluster/model/peers.h"
 
-/** The YANG container that holds the volume groups. */
-#define CLUSTER_STORAGE "/noria-storage:storage"
-
 /** The lock manager's resource, on which all other storage resources depend. */
 #define CLUSTER_STORAGE_DLM "storage-dlm"
 

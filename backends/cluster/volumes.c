@@ -83,6 +83,14 @@ static bool is_rival(struct search *search, const struct lyd_node *primitive)
     return primitive != search->like && has_same_volume(search, primitive);
 }
 
+const struct lyd_node *cluster_volumes_find_mover(const struct schema *schema,
+                                                  const struct snapshot *configuration,
+                                                  const char *volume)
+{
+    return find(&(struct search){
+        .schema = schema, .configuration = configuration, .matches = is_rival, .volume = volume});
+}
+
 static enum mistake find_mistake(const struct search *of, const struct lyd_node *primitive)
 {
     const struct lyd_node *volume =
@@ -225,12 +233,8 @@ const struct lyd_node *cluster_volumes_find_interrupted(const struct schema *sch
     if (strcmp(change->unit->path, CLUSTER_VOLUME) != 0 || !change->before || !change->after)
         return NULL;
     const struct lyd_node *former = change->before->node, *wanted = change->after->node;
-    struct search search = {.schema = schema,
-                            .configuration = after,
-                            .matches = is_rival,
-                            .volume = leaf_value(wanted, "name")};
     return cluster_volume_loses_mount(former, wanted) ||
                    cluster_volume_loses_service(former, wanted)
-               ? find(&search)
+               ? cluster_volumes_find_mover(schema, after, leaf_value(wanted, "name"))
                : NULL;
 }

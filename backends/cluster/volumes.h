@@ -11,6 +11,9 @@
 #define CLUSTER_VOLUMES "/noria-volume:volumes"
 #define CLUSTER_VOLUME CLUSTER_VOLUMES "/resource"
 
+/** The resource agent of replicated volumes, as the cluster's state names it. */
+#define CLUSTER_VOLUME_AGENT "ocf:noria:volume"
+
 /** A change of the cluster or of volumes. All pointers are borrowed. */
 struct cluster_volumes_change {
     const struct schema *schema;
@@ -35,6 +38,11 @@ const char *cluster_volume_of(const struct schema *schema, const struct snapshot
 const struct lyd_node *cluster_volumes_find_resource(const struct schema *schema,
                                                      const struct snapshot *configuration,
                                                      const char *name);
+
+/** Return the configured primitive that manages the named volume, or NULL. */
+const struct lyd_node *cluster_volumes_find_mover(const struct schema *schema,
+                                                  const struct snapshot *configuration,
+                                                  const char *volume);
 
 /**
  * Reject a change after which a resource cannot use its volume. Mistakes that existed before the

@@ -123,11 +123,12 @@ static void send_number(struct health_child *child, enum child_message kind, uin
 }
 
 /* Encode a check into child->message. */
-static void write_check(struct health_child *child, const struct child_check *check)
+static void write_check(struct health_child *child, const struct child_check *check,
+                        uint64_t interval, const char *config)
 {
     const struct check_job *job = check->job;
     const struct check_target *target = job->target;
-    uint64_t late = check->interval / CHILD_LATE_PART;
+    uint64_t late = interval / CHILD_LATE_PART;
     unsigned milliseconds = (unsigned)((late < CHILD_LATE_MAX ? late : CHILD_LATE_MAX) / HEALTH_MS);
     char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", numbers[4][16];
     if (target->source.any.sa_family != AF_UNSPEC)
@@ -136,11 +137,15 @@ static void write_check(struct health_child *child, const struct child_check *ch
     snprintf(numbers[1], sizeof(numbers[1]), "%" PRIu16, check_address_port(&target->source));
     snprintf(numbers[2], sizeof(numbers[2]), "%" PRIu32, job->timeout);
     snprintf(numbers[3], sizeof(numbers[3]), "%u", milliseconds);
-    const char *texts[] = {job->checker->name, check_address_text(&target->address, address),
-                           numbers[0],         source,
-                           numbers[1],         target->interface,
-                           numbers[2],         numbers[3],
-                           check->config};
+    const char *texts[] = {job->checker->name,
+                           check_address_text(&target->address, address),
+                           numbers[0],
+                           source,
+                           numbers[1],
+                           target->interface,
+                           numbers[2],
+                           numbers[3],
+                           config};
     ipc_begin(&child->message, CHILD_CHECK, check->number);
     for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
         ipc_add(&child->message, texts[i]);
@@ -348,11 +353,9 @@ static bool give_number(struct health_child *child, struct child_check *check)
     return true;
 }
 
-bool health_child_add(struct health_child *child, struct child_check *check, struct check_job *job,
-                      uint64_t interval, const char *config)
+bool health_child_add(struct health_child *child, struct child_check *check, const char *config)
 {
-    *check = (struct child_check){
-        .child = child, .awaited = true, .job = job, .interval = interval, .config = config};
+    *check = (struct child_check){.child = child, .awaited = true};
     if (strlen(config) > CONFIG_MAX || !start_process(child) || !give_number(child, check)) {
         *check = (struct child_check){0};
         return false;
@@ -372,17 +375,19 @@ void health_child_remove(struct child_check *check)
     check->number = 0;
 }
 
-void health_child_start(struct child_check *check)
+void health_child_start(struct child_check *check, struct check_job *job, uint64_t interval,
+                        const char *config)
 {
     struct health_child *child = check->child;
     char text[32];
+    check->job = job;
     check->running = true;
     check->lost = false;
     check->latency = 0;
     check->run = ++child->run;
     if (check->known != child->life + 1) {
         send_runs(child);
-        write_check(child, check);
+        write_check(child, check, interval, config);
         send_message(child, &child->message);
         /* the texts may hold passwords */
         explicit_bzero(child->message.texts, child->message.length);

@@ -56,9 +56,7 @@ struct child_check {
     bool lost;
     uint64_t latency; /**< The duration in nanoseconds of the run being reported, otherwise 0. */
     struct health_child *child;
-    struct check_job *job;
-    uint64_t interval;  /**< The time between runs, in nanoseconds. */
-    const char *config; /**< The checker's container as XML. Borrowed. */
+    struct check_job *job; /**< Of the last run. Borrowed while that is running. */
 };
 
 /** Create the object, but do not start the process yet. Return NULL if out of memory. */
@@ -75,19 +73,22 @@ bool health_child_may_run(const struct probe_wish *wish);
 
 /**
  * Register a check to run in the child.
- * @param interval The time between runs, in nanoseconds.
- * @param config The checker's container as XML. It must stay valid until the check is removed.
+ * @param config The checker's container as XML.
  * @return false if out of memory, if the check is too long to send, or if the process cannot be
  *     started. The check must then run in the agent.
  */
-bool health_child_add(struct health_child *child, struct child_check *check, struct check_job *job,
-                      uint64_t interval, const char *config);
+bool health_child_add(struct health_child *child, struct child_check *check, const char *config);
 
 /** Remove a check that is not running. Does nothing if the check was never added. */
 void health_child_remove(struct child_check *check);
 
-/** Start a run. Its result is delivered later, through job->runner->ended(). */
-void health_child_start(struct child_check *check);
+/**
+ * Start a run. Its result is delivered later, through job->runner->ended().
+ * @param interval The time between runs, in nanoseconds.
+ * @param config The same text as for health_child_add().
+ */
+void health_child_start(struct child_check *check, struct check_job *job, uint64_t interval,
+                        const char *config);
 
 /** Cancel a run. No result is delivered. */
 void health_child_cancel(struct child_check *check);

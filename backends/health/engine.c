@@ -12,6 +12,7 @@
 #include "backends/health/fifo.h"
 #include "backends/health/io/area.h"
 #include "backends/health/io/silence.h"
+#include "backends/health/probe.h"
 #include "backends/health/source.h"
 #include "backends/health/watch.h"
 
@@ -96,7 +97,9 @@ void health_engine_free(struct health_engine *engine)
     health_sources_free(engine->sources);
     health_child_free(engine->child);
     hooks_free(engine->hooks);
+    probe_free_ended_runs(engine);
     hash_table_clear(&engine->probes);
+    hash_table_clear(&engine->probe_settings);
     hash_table_clear(&engine->services);
     uv_mutex_destroy(&engine->lock);
     free(engine);

@@ -84,7 +84,9 @@ struct health_engine {
     struct notify_fifos *fifos; /**< Owned. NULL until the backend has started. */
     /** The running checks (probes), keyed by all that describes the check. */
     struct hash_table probes;
-    struct hash_table services; /**< Keyed by name. Guarded by `lock`. */
+    struct hash_table probe_settings; /**< What probes share (probe_internal.h). */
+    struct probe_run *ended_runs;     /**< The runs that probe_free_ended_runs() will free. */
+    struct hash_table services;       /**< Keyed by name. Guarded by `lock`. */
     /** The start-up configuration has been loaded, so further changes come from commits. */
     bool begun;
     uv_mutex_t lock;

@@ -12,9 +12,14 @@
  */
 #define FIRST_CHECKS 15
 
+/* How long the checks of a resumed real server may take to call it up, if none of them fails. */
+#define RESUME_SECONDS 300
+
 static const struct condition_kind kinds[] = {
     [HEALTH_KIND_DOWN] = {"real-server-down", "down", .severity = ALARM_MAJOR, .alarm = true,
-                          .over = "It is not down any more, or not checked."},
+                          .wait = WAIT_PENDING,
+                          .over =
+                              "It is not down any more, not checked, or taken out by an order."},
     [HEALTH_KIND_FLAPPING] = {"flapping", "flapping", .severity = ALARM_MINOR, .alarm = true,
                               .over = "Its checks are steady, or flaps are not damped any more."},
     [HEALTH_KIND_QUORUM_LOST] = {"quorum-lost", "quorum lost", .severity = ALARM_CRITICAL,
@@ -55,6 +60,8 @@ static struct condition *add(const struct health_observation *observation,
 
 static const char *explain_down(const struct health_real_observation *real)
 {
+    if (real->resumed)
+        return "Its checks have not passed since its order ended.";
     if (real->error)
         return real->error;
     if (real->flapping)
@@ -65,14 +72,18 @@ static const char *explain_down(const struct health_real_observation *real)
 
 /*
  * Derive the conditions of a real server. While its checks are suspended, as on a standby director,
- * it is not reported as down: the result may be stale, and no client depends on it.
+ * it is not reported as down: the result may be stale, and no client depends on it. A server that
+ * an operator has taken out may be stopped.
  */
 static void judge_state(const struct health_observation *observation, struct judgement *judgement)
 {
     const struct health_real_observation *real = &observation->real;
+    if (real->out)
+        return;
     if (real->health == STEERING_DOWN && !observation->suspended &&
         (!real->untried || real->alarmed))
-        add(observation, judgement, HEALTH_KIND_DOWN, explain_down(real));
+        add(observation, judgement, HEALTH_KIND_DOWN, explain_down(real))->delay =
+            real->resumed ? RESUME_SECONDS : 0;
     if (real->flapping)
         add(observation, judgement, HEALTH_KIND_FLAPPING,
             "It goes up and down, and is kept down until its checks are steady.");

@@ -38,6 +38,8 @@ struct health_real_observation {
     bool flapping;  /**< The server is kept down because it flaps. */
     bool alarmed;   /**< `untried` is set, and an earlier alarm for this server is still active. */
     bool inherited; /**< `health` has not changed since the agent started. */
+    bool out;       /**< An operator has taken the server out of service. */
+    bool resumed;   /**< That order has ended, and no check has failed since. */
     const char *error; /**< The error of the check that took the server down, or NULL. */
 };
 

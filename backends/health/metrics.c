@@ -56,7 +56,7 @@ static void set_latencies(double *row, const struct health_server *server)
         uint32_t most = 0;
         for (size_t c = 0; c < server->check_count; c++) {
             const struct probe_status *status = probe_status(server->checks[c].subscriber.probe);
-            uint32_t latency = status ? latency_percentile(&status->latency, shares[i]) : 0;
+            uint32_t latency = status ? latency_percentile(status->latency, shares[i]) : 0;
             most = latency > most ? latency : most;
         }
         if (most)
@@ -76,6 +76,8 @@ static void add_reals(struct metric_table *table, const struct health_service *s
             row[0] = metric_whole(server->health == STEERING_UP);
         if (row)
             set_latencies(row + 1, server);
+        if (row && server_is_out(server))
+            row[3] = 1;
     }
 }
 
@@ -91,7 +93,7 @@ static void add_latencies(struct metric_table *table, const struct health_servic
     for (size_t i = 0; i < service->server_count; i++) {
         const struct health_server *server = &service->servers[i];
         for (size_t c = 0; c < server->check_count; c++)
-            latency_sum_add(&sum, &probe_status(server->checks[c].subscriber.probe)->latency);
+            latency_sum_add(&sum, probe_status(server->checks[c].subscriber.probe)->latency);
     }
     double *row = sum.most ? metric_table_add(table, (const char *[]){service->name}) : NULL;
     if (row)
@@ -152,6 +154,8 @@ static const struct metric real_metrics[] = {
     {"check-median-seconds", "seconds", METRIC_GAUGE,
      "Half of the passed runs of its slowest check took no longer.", false},
     {"check-p99-seconds", "seconds", METRIC_GAUGE, "The same of 99 in 100 runs.", false},
+    {"taken-out", NULL, METRIC_GAUGE,
+     "1 while the real server is drained or forced down; else absent.", false},
     {0},
 };
 

@@ -64,7 +64,7 @@ void notice_server(const struct health_server *server, const struct health_occas
         notice_add_number(notice, "latency", result->latency / 1000);
     if (is_muted(server))
         notice_add_flag(notice, "mail", false);
-    event_emit(service->engine->backend->agent, notice);
+    event_emit_planned(service->engine->backend->agent, notice, occasion->planned);
 }
 
 void notice_quorum(struct health_service *service, const struct health_quorum *quorum)

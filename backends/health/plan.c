@@ -202,6 +202,13 @@ static enum outcome refuse_port(const struct lyd_node *check, struct error *err)
     return outcome;
 }
 
+/* Return a reference to a leaf's text in libyang's dictionary, or NULL if out of memory. */
+static const char *share_text(const struct lyd_node *node, const char *leaf)
+{
+    const char *text = NULL;
+    return lydict_insert(LYD_CTX(node), leaf_value(node, leaf), 0, &text) ? NULL : text;
+}
+
 static enum outcome add_check(struct health_server *server, const struct lyd_node *check,
                               const struct lyd_node *real, const struct defaults *defaults,
                               struct error *err)
@@ -242,7 +249,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
     };
     added->by_way = wish.target.toward.any.sa_family != AF_UNSPEC;
     server->by_way = server->by_way || added->by_way;
-    added->name = strdup(leaf_value(check, "name"));
+    added->name = share_text(check, "name");
     if (!added->name)
         return fail_memory(err);
     server->check_count++;
@@ -310,7 +317,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     const struct lyd_node *own = child_node(real, "health");
     const struct lyd_node *inherited =
         !leaf_is(own, "inherit-checks", "false") ? defaults->health : NULL;
-    server->address = strdup(leaf_value(real, "address"));
+    server->address = share_text(real, "address");
     server->port = (uint16_t)leaf_number(real, "port");
     server->weight = leaf_number_or(real, "weight", 1);
     server->inhibit = inhibits(own, server->service->inhibit);
@@ -370,7 +377,7 @@ static enum outcome fill_servers(struct health_service *service, const struct ly
     size_t count = 0;
     LY_LIST_FOR(lyd_child(node), real)
     count += is_enabled_server(real);
-    service->servers = calloc(count + 1, sizeof(*service->servers));
+    service->servers = calloc(count ? count : 1, sizeof(*service->servers));
     if (!service->servers)
         return fail_memory(err);
     enum outcome outcome = DONE;
@@ -494,7 +501,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
 
 static void clear_history(struct health_server *server)
 {
-    for (size_t i = 0; server->history && i < HEALTH_HISTORY; i++) {
+    for (size_t i = 0; server->history && server->history[i].time; i++) {
         free(server->history[i].check);
         free(server->history[i].error);
     }
@@ -505,18 +512,19 @@ void service_free(struct health_service *service)
 {
     if (!service)
         return;
+    const struct ly_ctx *ctx = service->engine->backend->schema->ctx;
     for (size_t i = 0; i < service->server_count; i++) {
         struct health_server *server = &service->servers[i];
         for (size_t c = 0; c < server->check_count; c++) {
             probe_release(server->checks[c].subscriber.probe);
-            free(server->checks[c].name);
+            lydict_remove(ctx, server->checks[c].name);
         }
         if (server->timer_reserved)
             health_timer_release(service->engine->timers);
         clear_history(server);
         free(server->checks);
         free(server->flap);
-        free(server->address);
+        lydict_remove(ctx, server->address);
         free(server->notify_up);
         free(server->notify_down);
     }

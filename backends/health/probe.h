@@ -57,8 +57,9 @@ struct probe_subscriber {
 
 /** Results of a probe, guarded by health_engine.lock. */
 struct probe_status {
-    int64_t last_run;       /**< In nanoseconds since 1970 UTC, or 0 before the first run. */
-    struct latency latency; /**< Covers only the runs that passed. */
+    int64_t last_run; /**< In nanoseconds since 1970 UTC, or 0 before the first run. */
+    /** Covers only the runs that passed, and is NULL before the first of them. Owned. */
+    struct latency *latency;
     uint64_t runs, failures;
     /** When `runs` and `failures` began to count, in nanoseconds since 1970 UTC. */
     int64_t counting_since;
@@ -107,6 +108,9 @@ void probe_unsubscribe(struct probe_subscriber *subscriber);
  * @return Whether the last result is recent enough.
  */
 bool probe_refresh(struct health_probe *probe, uint64_t since);
+
+/** Free the memory of runs that have ended. No checker's function may be on the stack. */
+void probe_free_ended_runs(struct health_engine *engine);
 
 /** Return a probe's results. Read them under health_engine.lock. */
 const struct probe_status *probe_status(const struct health_probe *probe);

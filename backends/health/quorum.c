@@ -75,6 +75,7 @@ bool service_read_orders(struct health_service *service)
     bool any = count;
     for (size_t i = 0; i < service->server_count; i++) {
         any = any || service->servers[i].order != STEERING_ORDER_NONE;
+        service->servers[i].was_out = server_is_out(&service->servers[i]);
         service->servers[i].order = STEERING_ORDER_NONE;
     }
     for (size_t i = 0; i < count; i++) {
@@ -126,6 +127,15 @@ void service_note_quorum(struct health_service *service)
     announce_quorum(service);
 }
 
+/* A deployment resumes a server as soon as it has started it, which the checks learn later. */
+static void follow_order(struct health_server *server)
+{
+    server->resumed = server->was_out && server->health == STEERING_DOWN;
+    for (size_t i = 0; server->resumed && i < server->check_count; i++)
+        probe_refresh(server->checks[i].subscriber.probe, uv_hrtime());
+    watch_server(server);
+}
+
 void service_note_orders(struct health_service *service)
 {
     uv_mutex_lock(&service->engine->lock);
@@ -135,6 +145,9 @@ void service_note_orders(struct health_service *service)
     uv_mutex_unlock(&service->engine->lock);
     if (!any)
         return;
+    for (size_t i = 0; i < service->server_count; i++)
+        if (service->servers[i].was_out != server_is_out(&service->servers[i]))
+            follow_order(&service->servers[i]);
     service_note_quorum(service);
     if (service->lost && !service->untold)
         watch_quorum(service);

@@ -55,7 +55,7 @@ static bool is_fresh(const struct health_server *server)
     size_t passed = 0;
     for (size_t i = 0; i < server->check_count; i++)
         passed += server->checks[i].verdict.state == STEERING_UP &&
-                  probe_status(server->checks[i].subscriber.probe)->latency.last;
+                  probe_status(server->checks[i].subscriber.probe)->latency;
     return server->health == STEERING_UP &&
            (passed == server->check_count || (needed && passed >= needed));
 }
@@ -83,18 +83,26 @@ void server_tell(struct health_server *server)
 static void remember(struct health_server *server, const struct health_occasion *occasion)
 {
     const struct probe_result *result = occasion->result;
-    if (!server->history)
-        server->history = calloc(HEALTH_HISTORY, sizeof(*server->history));
-    if (!server->history)
+    size_t kept = 0;
+    while (server->history && server->history[kept].time)
+        kept++;
+    if (kept == HEALTH_HISTORY) {
+        kept--;
+        free(server->history[kept].check);
+        free(server->history[kept].error);
+        server->history[kept] = (struct health_change){0};
+    }
+    struct health_change *history = reallocarray(server->history, kept + 2, sizeof(*history));
+    if (!history)
         return;
-    struct health_change *history = server->history;
-    free(history[HEALTH_HISTORY - 1].check);
-    free(history[HEALTH_HISTORY - 1].error);
-    memmove(history + 1, history, (HEALTH_HISTORY - 1) * sizeof(*history));
+    server->history = history;
+    memmove(history + 1, history, kept * sizeof(*history));
+    history[kept + 1] = (struct health_change){0};
     history[0] = (struct health_change){
         .time = server->since,
         .health = server->health,
         .cause = occasion->cause,
+        .planned = occasion->planned,
         .latency = result ? (uint32_t)(result->latency / 1000) : 0,
         .check = occasion->check ? strdup(occasion->check->name) : NULL,
         .error = result && result->error ? strdup(result->error) : NULL,
@@ -109,6 +117,10 @@ static void set_health(struct health_server *server, enum steering_health health
     struct health_occasion news = *occasion;
     if (health == server->health)
         return;
+    /* Whoever was told that the server is down is also told that it is up. */
+    news.planned = (server_is_out(server) || server->resumed) &&
+                   (health == STEERING_DOWN || !server->history || server->history->planned);
+    server->resumed = false;
     uv_mutex_lock(&service->engine->lock);
     service->weight_up -= server_weight_up(server);
     if (server->health == STEERING_DOWN) {
@@ -120,7 +132,7 @@ static void set_health(struct health_server *server, enum steering_health health
     server->health = health;
     server->since = clock_now();
     service->weight_up += server_weight_up(server);
-    remember(server, occasion);
+    remember(server, &news);
     news.health = health;
     news.first = !server->history || !server->history[1].time;
     uv_mutex_unlock(&service->engine->lock);
@@ -209,6 +221,10 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     struct verdict_check verdict = check->verdict;
     if (!passed && check->log_failures && verdict.state != STEERING_DOWN)
         notice_failure(check, result);
+    if (!passed && check->server->resumed) {
+        check->server->resumed = false;
+        watch_server(check->server);
+    }
     /* With alpha, the first failure changes no verdict, but ends the wait for one. */
     if (!passed && !check->server->since && probe_status(subscriber->probe)->failures == 1) {
         watch_server(check->server);

@@ -26,8 +26,8 @@
 struct health_check {
     struct probe_subscriber subscriber; /**< Holds a reference to the check's probe. */
     struct health_server *server;
-    char *name;      /**< Owned. */
-    uint32_t number; /**< Unique within the virtual server, and stable across commits. */
+    const char *name; /**< A reference in libyang's dictionary. */
+    uint32_t number;  /**< Unique within the virtual server, and stable across commits. */
     struct verdict_rule rule;
     struct verdict_check verdict;
     /** When the check result last changed, in nanoseconds since 1970 UTC, or 0 if unknown. */
@@ -54,6 +54,7 @@ struct health_occasion {
     const struct probe_result *result; /**< The result of the check's run, or NULL. */
     enum steering_health health;       /**< The new check result. */
     bool first;                        /**< This is the server's first check result. */
+    bool planned;                      /**< An operator's order explains the change. */
 };
 
 /** A change of a quorum. */
@@ -68,6 +69,7 @@ struct health_change {
     enum steering_health health;
     enum health_cause cause;
     uint32_t latency;    /**< The duration of the run in microseconds, or 0 if there was no run. */
+    bool planned;        /**< An operator's order explains the change. */
     char *check, *error; /**< Both are owned, and may be NULL. */
 };
 
@@ -76,11 +78,11 @@ struct announcement;
 /** A real server that is checked. */
 struct health_server {
     struct health_service *service;
-    char *address; /**< As configured. Owned. */
+    const char *address; /**< As configured. A reference in libyang's dictionary. */
+    uint32_t weight;     /**< As configured. */
     uint16_t port;
-    uint32_t weight; /**< As configured. */
-    bool inhibit;    /**< The server stays in the IPVS table while it is down. */
-    bool by_way;     /**< One of its checks is addressed to the virtual IP address. */
+    bool inhibit; /**< The server stays in the IPVS table while it is down. */
+    bool by_way;  /**< One of its checks is addressed to the virtual IP address. */
     /** The server's own hook commands, or NULL to use those of the service. Owned. */
     char *notify_up, *notify_down;
     size_t check_count;
@@ -90,16 +92,21 @@ struct health_server {
     enum steering_health health;
     enum steering_order_kind order; /**< An operator's override, such as a drain. */
     int32_t order_weight;           /**< The weight from the operator's override, if it sets one. */
-    int64_t since; /**< When `health` last changed, in nanoseconds since 1970 UTC. */
+    bool was_out;                   /**< server_is_out() before the orders were last read. */
+    bool resumed; /**< The server was down when its order ended, and no check has failed since. */
+    bool timer_reserved; /**< The engine's timers have room for `timer`. */
+    bool told_once;      /**< `told` is valid. */
+    int64_t since;       /**< When `health` last changed, in nanoseconds since 1970 UTC. */
     /** When the server came up, in uv_hrtime() time, for the slow start. 0 means long ago. */
     uint64_t up_at;
     struct verdict_flap *flap; /**< Owned. NULL if flap damping is off. */
     struct health_timer timer; /**< Fires for the next slow start step, or the end of flapping. */
-    bool timer_reserved;
-    /** The last HEALTH_HISTORY changes, newest first, or NULL if there are none. Owned. */
+    /**
+     * The last changes, newest first, or NULL if there are none. There are at most HEALTH_HISTORY,
+     * and an unused entry ends them. Owned.
+     */
     struct health_change *history;
     struct steering_verdict told; /**< The check result that was last passed to agent/steering. */
-    bool told_once;
 };
 
 /** A virtual server whose real servers are checked. */
@@ -211,6 +218,12 @@ int server_compare(const void *a, const void *b);
 static inline struct health_check *check_of(struct probe_subscriber *subscriber)
 {
     return (struct health_check *)((char *)subscriber - offsetof(struct health_check, subscriber));
+}
+
+/** Whether an operator has taken a real server out of service, so that it may be stopped. */
+static inline bool server_is_out(const struct health_server *server)
+{
+    return server->order == STEERING_ORDER_DRAIN || server->order == STEERING_ORDER_DOWN;
 }
 
 /** Process the result of a run. Implements probe_subscriber.noted. In server.c. */

@@ -24,7 +24,7 @@ static struct lyd_node *health_of(struct state_writer *writer, struct lyd_node *
 static void add_latency(struct state_writer *writer, struct lyd_node *node,
                         const struct latency *latency)
 {
-    if (!latency->last)
+    if (!latency)
         return;
     state_write_number(writer, node, "latency", latency->last);
     state_write_number(writer, node, "average-latency", latency->average);
@@ -45,7 +45,7 @@ static void add_check(struct state_writer *writer, struct lyd_node *status,
     if (check->by_way)
         state_write(writer, node, "via", "virtual-address");
     state_write_time(writer, node, "last-run", probe->last_run);
-    add_latency(writer, node, &probe->latency);
+    add_latency(writer, node, probe->latency);
     state_write(writer, node, "last-error", probe->error);
     state_write_time(writer, node, "since", check->since);
     state_write_time(writer, node, "discontinuity-time", probe->counting_since);
@@ -81,7 +81,7 @@ static void add_server(struct state_writer *writer, struct lyd_node *real,
         state_write_flag(writer, status, "flapping", server->flap->flapping);
     for (size_t i = 0; i < server->check_count; i++)
         add_check(writer, status, &server->checks[i]);
-    for (size_t i = 0; server->history && i < HEALTH_HISTORY && server->history[i].time; i++)
+    for (size_t i = 0; server->history && server->history[i].time; i++)
         add_change(writer, status, &server->history[i]);
 }
 

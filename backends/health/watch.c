@@ -64,6 +64,8 @@ void watch_server(const struct health_server *server)
     struct health_real_observation *real = &observation.real;
     char resource[HEALTH_RESOURCE_SIZE];
     real->health = server->health;
+    real->out = server_is_out(server);
+    real->resumed = server->resumed;
     real->flapping = server->flap && server->flap->flapping;
     if (server->health == STEERING_DOWN) {
         real->untried = is_untried(server);

@@ -165,7 +165,7 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
                           strerrordesc_np(server->route_error ? server->route_error : EINVAL))
             ->severity = ALARM_WARNING;
     else if (kind == FORWARDING_OFF)
-        add_forwarding(observation, first, judgement)->outage = all;
+        add_forwarding(observation, first, judgement)->outage = all && !server->standby;
     else if (!first || server->suspended || server->absent)
         return;
     else if (kind == NOT_ON_LINK)

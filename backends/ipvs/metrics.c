@@ -117,7 +117,7 @@ static struct ipvs_reading *read_engine(struct ipvs_engine *engine, const struct
         return NULL;
     struct ipvs_policy policy = ipvs_policy_of(engine->backend->schema, running, engine->name);
     uint64_t age = since ? uv_hrtime() - since : policy.statistics_age;
-    int error = ipvs_cache_read(engine->cache, age, &reading);
+    int error = ipvs_cache_read(engine->cache, uv_hrtime(), age, &reading);
     if (!error)
         return reading;
     log_warning(AREA_IPVS, "the metrics of director %s cannot be read: %s", engine->name,

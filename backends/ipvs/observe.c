@@ -126,7 +126,8 @@ static const struct ipvs_service *read_service(struct survey *survey, size_t *re
                                                struct ipvs_table *own)
 {
     if (!*reads_left && !survey->reading)
-        survey->error = ipvs_cache_read(survey->engine->cache, READING_AGE, &survey->reading);
+        survey->error =
+            ipvs_cache_read(survey->engine->cache, uv_hrtime(), READING_AGE, &survey->reading);
     if (survey->reading || survey->error)
         return survey->error ? NULL : ipvs_index_find(&survey->reading->index, id);
     --*reads_left;
@@ -410,7 +411,7 @@ static void begin_survey(struct survey *survey, size_t servers)
     survey->reads_all = servers <= READ_MOST;
     survey->members_left = survey->reads_all ? READ_MOST : 0;
     if (!survey->down && !survey->reads_all)
-        survey->reading = ipvs_cache_peek(engine->cache, READING_AGE);
+        survey->reading = ipvs_cache_peek(engine->cache, uv_hrtime(), READING_AGE);
 }
 
 static void observe_servers(struct survey *survey, const struct entry_list *servers)

@@ -324,15 +324,16 @@ static int read_kernel(struct reading *reading)
     struct ipvs_engine *engine = reading->engine;
     const struct ipvs_policy policy =
         ipvs_policy_of(engine->backend->schema, reading->request->running, engine->name);
+    const uint64_t asked = reading->request->begun;
     struct ipvs_service_id ids[FEW];
     size_t count;
     int error = 0;
     bool few = name_few(reading, ids, &count);
     reading->begun = uv_hrtime();
     if (few)
-        reading->shared = ipvs_cache_peek(engine->cache, policy.statistics_age);
+        reading->shared = ipvs_cache_peek(engine->cache, asked, policy.statistics_age);
     else
-        error = ipvs_cache_read(engine->cache, policy.statistics_age, &reading->shared);
+        error = ipvs_cache_read(engine->cache, asked, policy.statistics_age, &reading->shared);
     if (few && !reading->shared)
         error = read_few(reading, ids, count);
     if (reading->shared) {

@@ -156,6 +156,16 @@ static bool keep_data(struct storage_group *group, enum storage_removal removal)
     return any;
 }
 
+/*
+ * A join starts the node's cluster only after this backend's turn. So a group under dlm is left to
+ * the watcher, which sets it up as after a boot.
+ */
+static bool awaits_cluster(const struct backend_step *step, const struct change *change)
+{
+    return replica_joins(step->backend->agent) && !change->before &&
+           leaf_is(change->after->node, "lock-type", "dlm");
+}
+
 static bool add_parts(struct plan *plan, struct storage *storage)
 {
     const struct backend_step *step = plan->step;
@@ -163,7 +173,7 @@ static bool add_parts(struct plan *plan, struct storage *storage)
     plan->parts = calloc(changes->count + 1, sizeof(*plan->parts));
     for (size_t i = 0; plan->parts && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
-        if (strcmp(change->unit->path, STORAGE_GROUP) != 0)
+        if (strcmp(change->unit->path, STORAGE_GROUP) != 0 || awaits_cluster(step, change))
             continue;
         struct storage_part *part = &plan->parts[plan->count++];
         if (!storage_part_begin(part, read_group(storage, changes->before, change->before),
@@ -406,6 +416,7 @@ void storage_apply(struct backend *backend, struct backend_step *step)
         return;
     }
     storage_applied_set(backend->data, step->changes->after);
+    storage_runtimes_set(backend->data, step->changes->after);
     step_done(step, DONE);
 }
 

@@ -26,6 +26,7 @@ static const struct order_kind kinds[] = {
 
 static const struct orders_type type = {
     .file = "storage-orders",
+    .object = "volume-group",
     .area = AREA_STORAGE,
     .kinds = kinds,
     .unit = STORAGE_GROUP,

@@ -9,6 +9,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/program/shutdown.h"
 #include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
@@ -112,18 +113,6 @@ void storage_reconcile(struct storage *storage, const char *name, bool creates,
 
 /* Shutdown of the node. */
 
-/* Return whether systemd reports that the node is shutting down. */
-static bool is_ending(void)
-{
-    struct command tool = {0};
-    command_add(&tool, "systemctl", "is-system-running");
-    /* Ignore the exit status, which is not 0 during a shutdown. */
-    tool_run(&tool, TOOL_READS_MS, NULL);
-    const bool ending = tool.output && !strncmp(tool.output, "stopping", 8);
-    free(tool.output);
-    return ending;
-}
-
 /*
  * Unmount and deactivate a group's volumes, and release its locks. Continue after a failure, to
  * release as much as possible.
@@ -162,7 +151,7 @@ void storage_leave(struct storage *storage)
         storage_group_free(group);
         if (!ours)
             continue;
-        if (!ending && !(ending = is_ending()))
+        if (!ending && !(ending = shutdown_is_under_way()))
             break;
         leave(storage, running, entry->node);
     }

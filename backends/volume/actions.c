@@ -166,19 +166,19 @@ static void on_released(void *arg, const char *name, const char *fault)
 
 static void secondary(struct action *action)
 {
+    const bool confirmed = action_input(action, "confirm");
     if (!action_is_up(action))
         return;
     if (leaf_value(action->node, "vrrp-instance"))
         refuse_for_instance(action);
-    else if (volume_is_clustered(action->node) && drbd_is_primary(action->resource) &&
-             !action_input(action, "confirm"))
+    else if (volume_is_clustered(action->node) && drbd_is_primary(action->resource) && !confirmed)
         action_refuse(action, TAG_OPERATION_FAILED,
                       "pacemaker decides the role of %s, and would take this for a failure. Move "
                       "or stop its resource in the cluster. If it has none, or pacemaker does not "
                       "run here, call secondary with confirm bypass-cluster.",
                       action->name);
     else
-        volume_move(action->volume, action->name, VOLUME_RELEASE,
+        volume_move(action->volume, action->name, confirmed ? VOLUME_COMPEL : VOLUME_RELEASE,
                     &(struct volume_callback){.done = on_released, .arg = action});
 }
 

@@ -45,6 +45,8 @@ static void on_standing(void *arg, const char *kind, const char *name)
 {
     if (!strcmp(kind, STANDING_INSTANCE))
         volume_evaluate(arg, NULL);
+    else if (!strcmp(kind, STANDING_TAKEOVER))
+        volume_observe(arg, name);
 }
 
 static void on_readiness(void *arg)
@@ -99,10 +101,11 @@ static void on_closed(uv_handle_t *handle)
         volume_free(volume);
 }
 
-/* Stop the backend. The volumes keep running in the kernel. */
+/* Stop the backend. The volumes keep running in the kernel, unless the node shuts down. */
 static void volume_stop(struct backend *backend)
 {
     struct volume *volume = backend->data;
+    struct volume_job *leaving = volume_leave_plan(volume);
     standing_unfollow(backend->agent, &volume->standing);
     readiness_unfollow(backend->agent, &volume->readiness);
     atomic_store(&volume->ending, true);
@@ -113,6 +116,8 @@ static void volume_stop(struct backend *backend)
     orders_close(volume->orders);
     state_file_close(volume->verifications);
     state_file_close(volume->stored_state);
+    uv_timer_stop(&volume->tick);
+    volume_leave(volume, leaving);
     backend->data = NULL;
     uv_handle_t *const handles[] = {(uv_handle_t *)&volume->tick,
                                     (uv_handle_t *)&volume->refresh.timer,

@@ -250,6 +250,9 @@ static void judge_disk(const struct volume_observation *seen, const struct subje
     else if (as_ordered)
         judgement_add(judgement, ORDERED, volume->path, "The order keeps the disk %s.", state)
             ->readiness = READINESS_NOT;
+    else if (seen->maintenance && has_source && device && !is(state, "UpToDate"))
+        judgement_add(judgement, STARTING, volume->path, "The disk catches up.")->readiness =
+            READINESS_NOT_YET;
     else if (!is(state, device ? "UpToDate" : "Diskless") &&
              !excuse_start(seen, NOT_CURRENT, judgement))
         judgement_add(judgement, has_source ? SYNC_TARGET : NOT_CURRENT, volume->path,
@@ -299,6 +302,9 @@ static void judge_copy(const struct volume_observation *seen, const struct subje
         judgement_add(judgement, NOT_REDUNDANT, volume->path,
                       "%s has no disk for %s: changes are not replicated.", peer, volume->name)
             ->delay = alarm_delay(seen) > PASSING_SECONDS ? alarm_delay(seen) : PASSING_SECONDS;
+    else if (find_working(seen, peer, WORK_MAINTENANCE))
+        judgement_add(judgement, PEER_ORDERED, volume->path,
+                      "%s is in maintenance, and its disk is %s.", peer, disk);
     else
         judgement_add(judgement, drbd_known(disk) && drbd_known(flow) ? PEER_BEHIND : UNKNOWN,
                       volume->path, "The disk of %s is %s; replication is %s.", peer, disk, flow);
@@ -462,15 +468,12 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
 {
     const struct ledger *ledger = seen->runtime->ledger;
     const bool primary = drbd_is_primary(seen->resource);
-    const char *fault = NULL;
-    size_t configured = 0, running = 0;
-    CHILDREN(seen->node, "service", service)
-        configured++;
-    for (size_t i = 0; i < ledger->service_count; i++) {
+    const struct ledger_service *failed = ledger_find_failed(ledger);
+    const char *fault = failed ? failed->fault : NULL;
+    const size_t configured = lookup_count(seen->node, "service");
+    size_t running = 0;
+    for (size_t i = 0; i < ledger->service_count; i++)
         running += ledger->services[i].state == SERVICE_RUNNING;
-        if (!fault && ledger->services[i].state == SERVICE_FAILED)
-            fault = ledger->services[i].fault;
-    }
     /*
      * If the agent has not even tried to start a service, report the earlier fault that has
      * prevented it.
@@ -478,15 +481,35 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
     if (!ledger->service_count && configured && seen->wanted == STANDING_MASTER)
         fault = seen->runtime->faults[VOLUME_FAULT_ROLE];
     if (primary && fault)
+        judgement_add(judgement, SERVICE_DOWN, seen->path, "%s does not serve on %s, and %s. %s",
+                      seen->runtime->name, seen->own,
+                      failed && volume_is_clustered(seen->node) ? "pacemaker has to recover it"
+                                                                : "the agent tries again",
+                      fault);
+    else if (primary && seen->runtime->on_trial)
         judgement_add(judgement, SERVICE_DOWN, seen->path,
-                      "%s does not serve on %s, and the agent tries again. %s", seen->runtime->name,
-                      seen->own, fault);
+                      "A service of %s has failed on %s, and has not passed a check since its "
+                      "restart.",
+                      seen->runtime->name, seen->own);
     else if (primary ? running != configured : ledger->service_count)
         judgement_add(judgement, DRIFT, seen->path,
                       "The resource is %s, and %zu of %zu services run.", seen->resource->role,
                       running, configured);
     else if (primary && !judgement->count && seen->runtime->fault)
         judgement_add(judgement, ROLE_FAILED, seen->path, "%s", seen->runtime->fault);
+}
+
+/*
+ * Whether a resource should have a primary, and has none. DRBD alone can tell that only while all
+ * else is well. A running pacemaker knows whether the resource is to run, and reports it itself.
+ */
+static bool is_unserved(const struct volume_observation *seen, const struct judgement *judgement)
+{
+    if (judgement->count && !seen->unserved)
+        return false;
+    if (volume_is_clustered(seen->node) || seen->takeover != TAKEOVER_POSSIBLE)
+        return seen->takeover == TAKEOVER_STOPPED;
+    return child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance");
 }
 
 /* Report the faults of each connection, and then the faults that depend on all peers together. */
@@ -509,11 +532,10 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
     else if (runtime->bypass.primary_since)
         judgement_add(judgement, NOT_CURRENT, seen->path, "Another member is primary without %s.",
                       seen->own);
-    /* If pacemaker manages the resource, the cluster backend reports a missing primary. */
-    else if (!judgement->count && !volume_is_clustered(seen->node) &&
-             (child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance")))
+    if (is_unserved(seen, judgement))
         judgement_add(judgement, NO_PRIMARY, seen->path,
-                      "No node is primary, so %s does not serve.", runtime->name);
+                      "No node is primary, so %s does not serve.", runtime->name)
+            ->outage = true;
 }
 
 static void judge_up(const struct volume_observation *seen, struct judgement *judgement)
@@ -591,6 +613,7 @@ void volume_judge(const struct volume_observation *seen, struct judgement *judge
                       seen->tools_fault);
     if (*seen->runtime->service_lack && !drbd_is_primary(seen->resource))
         judgement_add(judgement, SERVICE_MISSING, seen->path, "%s", seen->runtime->service_lack);
+    volume_judge_takeover(seen, judgement);
     const bool fit = order->kind == VOLUME_ORDER_PAUSE_SYNC || drbd_is_primary(seen->resource);
     if (order->kind)
         judgement_add(judgement, ORDERED, seen->path, "The order '%s' of %s is in force%s%s.",

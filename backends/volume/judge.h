@@ -63,7 +63,12 @@ struct volume_observation {
     /** The result of volume_mounts(). Set only if the resource is primary and has a file system. */
     const char *mounts;
     const char *tools_fault; /**< Why DRBD's programs do not work, or NULL. */
-    int64_t now;             /**< Nanoseconds since 1970 UTC. */
+    enum standing_takeover
+        takeover;     /**< Whether a cluster manager could give this node the role. */
+    bool maintenance; /**< This node is in maintenance. */
+    /** All members of the device group that are present say that they are not primary. */
+    bool unserved;
+    int64_t now; /**< Nanoseconds since 1970 UTC. */
     /**
      * The peers that report an intentional interruption (enum volume_work). Empty outside a device
      * group.
@@ -83,5 +88,8 @@ extern const struct condition_kind *const volume_split_brain_kind, *const volume
 
 /** Check one DRBD resource, and add its faults and other conditions to `judgement`. */
 void volume_judge(const struct volume_observation *seen, struct judgement *judgement);
+
+/** The part of volume_judge() that says why a cluster manager could not promote this node. */
+void volume_judge_takeover(const struct volume_observation *seen, struct judgement *judgement);
 
 #endif

@@ -14,6 +14,9 @@
 
 #define EVERY_MS 5000
 
+/* A service that was restarted after a failure must be this old when it passes its check. */
+#define TRIAL_MS 3000
+
 /*
  * The dd block size, which is how much is read from the start of a disk. Every file system and
  * partition table writes something within these first 128 KiB.
@@ -143,6 +146,7 @@ static void take(struct volume *volume, struct look *look)
         look->service->state = SERVICE_FAILED;
         ledger_service_put(runtime->ledger, look->number, look->service);
         volume_service_failed(volume, runtime, look->service->fault);
+        volume_set_on_trial(volume, runtime, true);
     } else if (look->kind == LOOK_STANDBY &&
                !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name))) {
         log_warning(AREA_VOLUME, "%s: the unit %s runs without its volume, and is stopped",
@@ -158,11 +162,22 @@ static void take(struct volume *volume, struct look *look)
     }
 }
 
+/* End a resource's trial if its services have passed. A failed one has cleared `settled`. */
+static void end_trial(struct volume *volume, const struct look *look)
+{
+    struct volume_runtime *runtime = volume_runtime_find(volume, look->resource);
+    if (look->kind == LOOK_SERVICE && runtime && runtime->settled &&
+        runtime->turns == look->turns && volume->monitored_at >= runtime->moved_at + TRIAL_MS)
+        volume_set_on_trial(volume, runtime, false);
+}
+
 static void on_done(struct volume_job *job)
 {
     struct monitor *monitor = (struct monitor *)job;
-    for (size_t i = 0; i < monitor->count; i++) {
+    for (size_t i = 0; i < monitor->count; i++)
         take(job->volume, &monitor->looks[i]);
+    for (size_t i = 0; i < monitor->count; i++) {
+        end_trial(job->volume, &monitor->looks[i]);
         free(monitor->looks[i].service);
     }
     job->volume->monitoring = false;
@@ -210,7 +225,7 @@ static void add_services(struct monitor *monitor, struct volume_runtime *runtime
     struct ledger_service other;
     for (unsigned i = 0; i < runtime->ledger->service_count; i++) {
         const struct ledger_service *service = &runtime->ledger->services[i];
-        if (service->state == SERVICE_RUNNING && (*service->unit || *service->status))
+        if (service->state == SERVICE_RUNNING && ledger_service_has_check(service))
             add_service(monitor, LOOK_SERVICE, runtime, i, service);
     }
     unsigned count = 0;

@@ -5,6 +5,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/event/builder.h"
+#include "agent/readiness/readiness.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
 
@@ -83,6 +84,14 @@ static void log_change(const struct volume *volume, const struct drbd_change *ch
     }
 }
 
+/* A node in maintenance comes and goes with its disks. A disk that fails also raises an alarm. */
+static bool is_planned(const struct volume *volume, const struct drbd_change *change)
+{
+    struct agent *agent = volume->backend->agent;
+    return readiness_in_maintenance(agent) ||
+           readiness_member_in_maintenance(agent, peer_of(volume, change));
+}
+
 /*
  * Emit the event before logging, because logging can block on a slow disk or a slow reader of the
  * log.
@@ -127,6 +136,6 @@ void volume_notify_change(void *arg, const struct drbd_change *change)
     }
     notice_add(notice, "state", change->after);
     notice_add(notice, "former-state", change->before);
-    event_emit(volume->backend->agent, notice);
+    event_emit_planned(volume->backend->agent, notice, is_planned(volume, change));
     log_change(volume, change);
 }

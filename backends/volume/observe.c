@@ -89,6 +89,34 @@ static void read_peers_work(struct agent *agent, struct volume_observation *seen
     }
 }
 
+/* In maintenance, the node is not meant to take over. */
+static enum standing_takeover find_takeover(struct agent *agent,
+                                            const struct volume_observation *seen)
+{
+    if (readiness_in_maintenance(agent) || !leaf_flag(seen->node, "enabled"))
+        return TAKEOVER_POSSIBLE;
+    return standing_get(agent, STANDING_TAKEOVER, seen->runtime->name,
+                        volume_is_clustered(seen->node) ? TAKEOVER_UNKNOWN : TAKEOVER_POSSIBLE);
+}
+
+/*
+ * Record whether a primary has lost a service or a mount that the agent had set up. What a commit
+ * is still adding does not count, since a cluster manager would take the whole volume away for it.
+ */
+static void note_outage(struct volume *volume, struct volume_runtime *runtime,
+                        const struct volume_observation *seen)
+{
+    const struct ledger *ledger = runtime->ledger;
+    const bool serves = drbd_is_primary(seen->resource) && !seen->busy;
+    const struct ledger_service *failed = serves ? ledger_find_failed(ledger) : NULL;
+    uv_mutex_lock(&volume->lock);
+    volume_fail(runtime->outage, "%s", failed ? failed->fault : "");
+    for (size_t i = 0; serves && seen->mounts && i < ledger->mount_count; i++)
+        if (!volume_is_mounted(seen->mounts, ledger->mounts[i].minor, NULL))
+            volume_fail(runtime->outage, "%s is not mounted any more.", ledger->mounts[i].point);
+    uv_mutex_unlock(&volume->lock);
+}
+
 /*
  * Evaluate the health of one resource, and publish its conditions.
  * @param mounts Caches the node's mount list, so that the list is read once for all resources.
@@ -124,6 +152,12 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     seen.busy = volume_is_busy(volume, runtime->name);
     seen.wanted = volume_wanted_role(volume, seen.node);
     seen.age = runtime->came_up ? (now - runtime->came_up) / 1000 : UINT_MAX;
+    seen.takeover = find_takeover(volume->backend->agent, &seen);
+    seen.maintenance = readiness_in_maintenance(volume->backend->agent);
+    const struct service_peers peers =
+        readiness_peers(volume->backend->agent, SERVICE_VOLUME, runtime->name);
+    seen.unserved = (peers.present || peers.away) && !peers.serving && !peers.unknown;
+    note_outage(volume, runtime, &seen);
     volume_tell_work(volume, runtime);
     read_peers_work(volume->backend->agent, &seen);
     volume_judge(&seen, &judgement);

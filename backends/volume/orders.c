@@ -38,6 +38,7 @@ static const struct order_kind kinds[] = {[VOLUME_ORDER_NONE] = {.name = "none"}
 
 static const struct orders_type type = {
     .file = "volume-orders",
+    .object = "volume",
     .area = AREA_VOLUME,
     .kinds = kinds,
     .unit = VOLUME_RESOURCE,

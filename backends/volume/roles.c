@@ -21,7 +21,7 @@
 
 /*
  * When a resource's services have failed FAILURES_MOST times, each within FAILURES_MS of the
- * previous failure, the node yields its VRRP address for YIELD_MS to a peer that has current data.
+ * previous failure, the node yields its role for YIELD_MS to a peer that has current data.
  */
 #define FAILURES_MOST 3
 #define FAILURES_MS 600000
@@ -72,6 +72,13 @@ bool volume_use_of(const struct volume *volume, const struct volume_runtime *run
     return use->volumes;
 }
 
+void volume_set_on_trial(struct volume *volume, struct volume_runtime *runtime, bool on_trial)
+{
+    uv_mutex_lock(&volume->lock);
+    runtime->on_trial = on_trial;
+    uv_mutex_unlock(&volume->lock);
+}
+
 void volume_service_failed(struct volume *volume, struct volume_runtime *runtime, const char *fault)
 {
     const uint64_t now = uv_now(volume->backend->loop);
@@ -80,7 +87,10 @@ void volume_service_failed(struct volume *volume, struct volume_runtime *runtime
     runtime->settled = false;
     runtime->move_again = now + AGAIN_MOST_MS;
     volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, fault);
-    if (runtime->failures < FAILURES_MOST || !*runtime->instance || runtime->peer_behind)
+    const bool can_yield = *runtime->instance
+                               ? !runtime->peer_behind
+                               : volume_is_clustered(volume_node_of(volume, runtime->name));
+    if (runtime->failures < FAILURES_MOST || !can_yield)
         return;
     log_warning(AREA_VOLUME, "%s: its services have failed %u times: the peer is to take over",
                 runtime->name, runtime->failures);
@@ -88,10 +98,17 @@ void volume_service_failed(struct volume *volume, struct volume_runtime *runtime
     runtime->yields_until = now + YIELD_MS;
 }
 
+static bool has_checks(const struct ledger *ledger)
+{
+    for (size_t i = 0; i < ledger->service_count; i++)
+        if (ledger_service_has_check(&ledger->services[i]))
+            return true;
+    return false;
+}
+
 static void note_result(struct volume *volume, struct volume_runtime *runtime,
                         const struct move *move)
 {
-    const struct ledger *ledger = runtime->ledger;
     for (size_t i = 0; i < move->use.count; i++) {
         struct volume_disk *disk = volume_disk_find(runtime, move->use.volumes[i].number);
         if (disk && !disk->used && move->use.volumes[i].used) {
@@ -107,10 +124,11 @@ static void note_result(struct volume *volume, struct volume_runtime *runtime,
     runtime->settled = move->done && move->kind != VOLUME_RELEASE;
     runtime->attempts = move->done ? 0 : runtime->attempts + 1;
     const uint64_t rest = (uint64_t)runtime->attempts * AGAIN_MS;
-    runtime->move_again =
-        uv_now(volume->backend->loop) + (rest < AGAIN_MOST_MS ? rest : AGAIN_MOST_MS);
-    if (!move->done && ledger->service_count &&
-        ledger->services[ledger->service_count - 1].state == SERVICE_FAILED)
+    runtime->moved_at = uv_now(volume->backend->loop);
+    runtime->move_again = runtime->moved_at + (rest < AGAIN_MOST_MS ? rest : AGAIN_MOST_MS);
+    if (move->done && !has_checks(runtime->ledger))
+        volume_set_on_trial(volume, runtime, false);
+    if (!move->done && ledger_find_failed(runtime->ledger))
         volume_service_failed(volume, runtime, move->use.fault);
     else
         volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE,
@@ -158,13 +176,14 @@ void volume_move(struct volume *volume, const char *name, enum volume_move kind,
     move->waiter.fresh = on_fresh;
     move->running = snapshot_ref(volume->running);
     snprintf(move->name, sizeof(move->name), "%s", name);
-    move->kind = kind;
+    move->kind = kind == VOLUME_COMPEL ? VOLUME_RELEASE : kind;
     move->callback = *callback;
     move->use.whole = true;
+    move->use.compelled = kind == VOLUME_COMPEL;
     move->use.without_quorum =
         kind == VOLUME_FORCE &&
         volume_facts_of(drbd_resource_find(&volume->table, name)).quorum_lost;
-    runtime->releasing = kind == VOLUME_RELEASE;
+    runtime->releasing = move->kind == VOLUME_RELEASE;
     for (size_t i = 0; kind == VOLUME_FORCE && i < move->use.count; i++)
         move->use.volumes[i].forced = !move->use.volumes[i].current;
     volume_job_start(volume, &move->job);
@@ -241,6 +260,9 @@ static enum need find_role_need(struct volume *volume, struct volume_runtime *ru
     if (facts->up && wanted == STANDING_MASTER && volume_is_to_be_up(node, runtime)) {
         if (!facts->primary)
             return can_promote(volume, runtime, facts) ? NEEDS_SERVING : NEEDS_NOTHING;
+        /* The resource agent reports the failure, and the cluster manager decides what follows. */
+        if (facts->clustered && ledger_find_failed(runtime->ledger))
+            return NEEDS_NOTHING;
         runtime->settled = runtime->settled || !has_mounts_or_services(node, runtime);
         if (!runtime->settled)
             return NEEDS_SERVING;

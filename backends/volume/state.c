@@ -178,18 +178,20 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
 
 /* Resources. */
 
-static void add_services(struct state_writer *writer, struct lyd_node *node, struct ledger *ledger)
+static void add_services(struct state_writer *writer, struct lyd_node *node,
+                         const struct volume_runtime *runtime)
 {
     struct lyd_node *child;
     struct ledger_service service;
     LY_LIST_FOR(lyd_child(node), child)
     {
-        if (!strcmp(LYD_NAME(child), "service"))
-            state_write(
-                writer, child, "state",
-                ledger_state_name(ledger_service_get(ledger, leaf_value(child, "name"), &service)
-                                      ? service.state
-                                      : SERVICE_STOPPED));
+        if (strcmp(LYD_NAME(child), "service") != 0)
+            continue;
+        if (!ledger_service_get(runtime->ledger, leaf_value(child, "name"), &service))
+            service.state = SERVICE_STOPPED;
+        else if (service.state == SERVICE_RUNNING && runtime->on_trial)
+            service.state = SERVICE_STARTING;
+        state_write(writer, child, "state", ledger_state_name(service.state));
     }
 }
 
@@ -202,7 +204,8 @@ static void add_resource(struct state_writer *writer, struct lyd_node *node,
     state_write(writer, node, "role", resource ? resource->role : NULL);
     if (runtime) {
         state_write(writer, node, "fault", runtime->fault);
-        add_services(writer, node, runtime->ledger);
+        state_write(writer, node, "outage", *runtime->outage ? runtime->outage : NULL);
+        add_services(writer, node, runtime);
     }
     if (runtime && writer->outcome == DONE && runtime->order.kind)
         writer->outcome = order_add_state(&runtime->order, volume_order_name(runtime->order.kind),

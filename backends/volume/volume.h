@@ -199,6 +199,9 @@ struct volume_runtime {
     unsigned attempts;     /**< The number of consecutive failed role changes. */
     unsigned failures;     /**< The number of recent failures of services. */
     uint64_t move_again, failed_at, yields_until;
+    /** A service has ended, and the services have not passed a check since their new start. */
+    bool on_trial;
+    uint64_t moved_at; /**< When the last role change ended. */
 
     int64_t parted; /**< When replication to a peer last stopped, in nanoseconds since 1970. */
 
@@ -209,6 +212,8 @@ struct volume_runtime {
     /** The operator's order that is announced to the other members (enum volume_order). */
     unsigned told_order;
     uint64_t ordered_at; /**< When `told_order` was last in force. */
+    /** Why this primary has stopped serving, or "". A cluster manager's monitor reads it. */
+    char outage[VOLUME_FAULT_SIZE];
 
     /* State of negotiation.c. */
     /** The deadline for a disk to leave the state Negotiating. 0 if no disk is in that state. */
@@ -560,6 +565,7 @@ enum volume_move {
     /** Like VOLUME_SERVE, but a failed first mount of a file system does not count as an error. */
     VOLUME_ADAPT,
     VOLUME_RELEASE, /**< Stop the services, unmount, become secondary. */
+    VOLUME_COMPEL,  /**< Like VOLUME_RELEASE, for a cluster manager (see `compelled` in use.h). */
 };
 
 /**
@@ -582,17 +588,35 @@ void volume_move(struct volume *volume, const char *name, enum volume_move kind,
 enum standing_role volume_wanted_role(const struct volume *volume, const struct lyd_node *node);
 
 /**
- * Record that a service has failed. The service is restarted, or after repeated failures the VRRP
- * address is handed to the peer.
+ * Record that a service has failed. The agent restarts the service, unless a cluster manager
+ * decides that. After repeated failures, this node gives way to a peer.
  */
 void volume_service_failed(struct volume *volume, struct volume_runtime *runtime,
                            const char *fault);
+
+/** Set `runtime->on_trial`, which readers on other threads see. */
+void volume_set_on_trial(struct volume *volume, struct volume_runtime *runtime, bool on_trial);
 
 /**
  * Give resources the roles, mounts and services that they should have.
  * @param name The resource, or NULL for all.
  */
 void volume_roles_follow(struct volume *volume, const char *name);
+
+/* leave.c */
+
+/**
+ * If the node is shutting down, plan to stop the services, to unmount, and to take all resources
+ * down. Call it while volume->table is still valid.
+ * @return A list of jobs for volume_leave(), which frees them. NULL if there is nothing to do.
+ */
+struct volume_job *volume_leave_plan(const struct volume *volume);
+
+/**
+ * Run the jobs of volume_leave_plan(), and the event loop until they are done. Call it when all
+ * other work of the backend has ended.
+ */
+void volume_leave(struct volume *volume, struct volume_job *jobs);
 
 /* negotiation.c */
 

@@ -63,7 +63,8 @@ static const struct condition_kind kinds[] = {
     [PRIORITY_ORDERED] = {"vrrp-priority-ordered", "priority ordered", CONDITION_ORDERED},
     [SUCCESSOR_LOST] = {"noria-vrrp:vrrp-successor-lost", "no master", .severity = ALARM_CRITICAL,
                         .alarm = true,
-                        .advice = "Look at that node, or take the addresses back: 'noria resume'.",
+                        .advice = "Look at that node, or take the addresses back: 'noria resume', "
+                                  "or 'noria group take-back' in a maintenance.",
                         .readiness = READINESS_NOT_YET},
     [ADDRESSES_UNKNOWN] = {"vrrp-addresses-unknown", "unknown", CONDITION_UNKNOWN, ALARM_WARNING},
     [ADDRESS_MISSING] = {"noria-vrrp:vrrp-address-missing", "address missing",
@@ -89,7 +90,7 @@ static const struct condition_kind kinds[] = {
                         .readiness = READINESS_NOT},
     /* An operator who has moved the addresses away may stop the service without an alarm. */
     [TRACKED_FAILED_OFF_DUTY] = {"vrrp-tracked-failed-off-duty", "tracked failed",
-                                 .severity = ALARM_WARNING, .readiness = READINESS_NOT},
+                                 CONDITION_PENDING, .readiness = READINESS_NOT},
     /* The delay passes over short runs such as 'keepalived -t'. */
     [FOREIGN] = {"noria-vrrp:vrrp-foreign-keepalived", "second keepalived", .severity = ALARM_MAJOR,
                  .alarm = true, .delay = 2, .wait = WAIT_HIDDEN, .topic = VRRP_TOPIC_ENGINE,

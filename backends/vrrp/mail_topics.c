@@ -12,7 +12,8 @@ static void put_vrrp(FILE *stream, const struct lyd_node *event, const char *abo
 }
 
 const struct mail_topic vrrp_mail_topics[] = {
-    {.kind = MAIL_VRRP, .module = "noria-vrrp", .put = put_vrrp},
+    {.kind = MAIL_VRRP, .module = "noria-vrrp", .event = "vrrp-state-change", .put = put_vrrp},
+    {.kind = MAIL_VRRP, .module = "noria-vrrp", .event = "vrrp-protocol-error"},
     {.kind = MAIL_VRRP, .alarm = "vrrp-fault"},
     {.kind = MAIL_VRRP, .alarm = "vrrp-split-brain"},
     {.kind = 0},

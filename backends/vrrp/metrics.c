@@ -5,10 +5,19 @@
 
 #include "backends/vrrp/vrrp.h"
 
+/* An order makes keepalived give the addresses away by the state FAULT. */
+static bool is_handed_over(const struct vrrp_item *item)
+{
+    EACH_IN_SYNC_GROUP(item, member)
+        if (member->order.kind == VRRP_ORDER_FAIL_OVER)
+            return true;
+    return false;
+}
+
 static void set_values(double *row, const struct vrrp_item *item)
 {
     row[0] = metric_whole(item->state == VRRP_MASTER);
-    row[1] = metric_whole(item->state == VRRP_FAULT);
+    row[1] = metric_whole(item->state == VRRP_FAULT && !is_handed_over(item));
     if (item->priority >= 0 && item->state != VRRP_INITIALIZE)
         row[2] = metric_whole((uint64_t)item->priority);
     row[3] = metric_whole(item->to_master);
@@ -38,7 +47,8 @@ static enum outcome read_instances(struct backend *backend, const struct snapsho
 
 static const struct metric instance_metrics[] = {
     {"master", NULL, METRIC_GAUGE, "1 while this node is the instance's master, else 0.", false},
-    {"fault", NULL, METRIC_GAUGE, "1 while the instance cannot take part, else 0.", false},
+    {"fault", NULL, METRIC_GAUGE, "1 while a fault, and no order, keeps the instance out, else 0.",
+     false},
     {"priority", NULL, METRIC_GAUGE, "Priority in effect.", false},
     {"master-transitions", NULL, METRIC_COUNTER, "How often this node became master.", false},
     {"advertisements-sent", NULL, METRIC_COUNTER, "Advertisements sent.", false},

@@ -9,6 +9,7 @@
 #include "agent/event/builder.h"
 #include "agent/event/conditions.h"
 #include "agent/group/group.h"
+#include "agent/readiness/readiness.h"
 #include "backends/vrrp/cause.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
@@ -32,7 +33,8 @@ static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_stat
     if (leaf_is(node, "mail", "none") ||
         (item->state == VRRP_FAULT && leaf_is(node, "mail", "except-fault")))
         notice_add_flag(notice, "mail", false);
-    event_emit(agent, notice);
+    const bool ordered_out = item->state == VRRP_FAULT && !strcmp(cause->name, "order");
+    event_emit_planned(agent, notice, ordered_out || readiness_in_maintenance(agent));
 }
 
 void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_pass)
@@ -94,7 +96,7 @@ void vrrp_tell_renamed(struct vrrp *vrrp, const struct vrrp_item *item)
 {
     conditions_forget(vrrp->backend->agent, &vrrp_conditions, vrrp_item_path(item).text);
     if (!item->group)
-        group_set_role(vrrp->backend->agent->group, GROUP_STANDBY, item->name, false);
+        group_set_standby(vrrp->backend->agent->group, item->name, NULL);
 }
 
 void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item)

@@ -44,6 +44,7 @@ static void take_master(struct vrrp_states *states, const char *name, const char
     bool address = !strcmp(field, "Master router");
     if (!item || (!address && (strcmp(field, "Master priority") != 0 || strcmp(value, "0") != 0)))
         return;
+    item->due |= item->state == VRRP_BACKUP && strcmp(item->master, address ? value : "") != 0;
     memset(item->master, 0, sizeof(item->master));
     if (address)
         strncpy(item->master, value, sizeof(item->master) - 1);

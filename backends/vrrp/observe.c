@@ -106,9 +106,10 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
         *item->rival = '\0';
         item->rival_since = 0;
     }
+    const char *successor = succeeded && !seen.successor_silent ? item->successor : NULL;
     if (!item->group)
-        group_set_role(vrrp->backend->agent->group, GROUP_STANDBY, item->name,
-                       item->state == VRRP_BACKUP || (succeeded && !seen.successor_silent));
+        group_set_standby(vrrp->backend->agent->group, item->name,
+                          item->state == VRRP_BACKUP ? item->master : successor);
     item->due = false;
     item->unsettled = seen.node && (publish(vrrp, vrrp_item_path(item).text, &seen,
                                             &(struct judgement){.table = &vrrp_conditions}) ||

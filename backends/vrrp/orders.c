@@ -193,6 +193,7 @@ static const struct order_kind kinds[] = {[VRRP_ORDER_NONE] = {.name = "none"},
 
 static const struct orders_type type = {
     .file = "vrrp-orders",
+    .object = "vrrp-instance",
     .area = AREA_VRRP,
     .kinds = kinds,
     .unit = VRRP_INSTANCE,

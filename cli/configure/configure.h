@@ -8,6 +8,9 @@
 #include "cli/configure/candidate.h"
 #include "cli/grammar/line.h"
 
+/** The first line of a whole configuration that 'config --member' prints. */
+#define MEMBER_VIEW_COMMENT "# This is one member's view: its own values stand for the shared ones."
+
 /** Print the difference between two trees in colour. Return whether they differ. */
 bool configure_print_difference(const struct lyd_node *old, const struct lyd_node *new);
 

@@ -11,9 +11,11 @@
 #include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/withheld.h"
+#include "cli/group/group.h"
 #include "cli/progress.h"
 #include "cli/terminal.h"
 #include "importer/foreign_file.h"
+#include "view/data.h"
 
 struct load {
     struct session *session;
@@ -96,6 +98,16 @@ static void explain_foreign(const struct load *load, struct error *err)
            foreign->kind, foreign->advice);
 }
 
+/* Whether the file would give one member's own values to all members of a device group. */
+static bool shares_own_values(const struct load *load)
+{
+    struct lyd_node *data = NULL;
+    const bool shares = strstr(load->text, MEMBER_VIEW_COMMENT) &&
+                        data_count(group_read(load->session, &data), "member") > 1;
+    lyd_free_all(data);
+    return shares;
+}
+
 /*
  * Turn the file into an edit of the candidate.
  * @param[out] edit The caller frees it. NULL if there is nothing to do.
@@ -107,6 +119,11 @@ static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct 
     const bool deletes = lines && !load->replace && has_deletion(lines);
     if (!first) /* Refuse empty input, which may come from a failed program in a pipe. */
         return refuse(err, TAG_INVALID_VALUE, NULL, "%s is empty. Nothing was changed.",
+                      load->name);
+    if (shares_own_values(load))
+        return refuse(err, TAG_INVALID_VALUE, NULL,
+                      "%s is one member's view, and would give its own values to all members. "
+                      "Make the file by 'noria config' without --member. Nothing was changed.",
                       load->name);
     enum outcome outcome = lines ? read_lines(load, deletes, err)
                                  : read_data(load, first == '<' ? LYD_XML : LYD_JSON, err);

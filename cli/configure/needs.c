@@ -34,7 +34,7 @@ struct needs_methods needs_read_methods(struct session *session)
 static bool may_run_sample_cluster(const struct lyd_node *data)
 {
     const struct lyd_node *status = data_find(data_sibling(data, "cluster"), "status");
-    return data_is(status, "name", "debian") && data_is(status, "manager", "stopped");
+    return data_is(status, "name", "debian");
 }
 
 static enum status tell_member(struct session *session, const void *unused)

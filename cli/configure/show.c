@@ -71,6 +71,8 @@ enum status configure_config(struct session *session, int argc, char **argv)
     bool absent = outcome == DONE && path && !tree;
     if (outcome == DONE && end.leaf)
         named_leaf_keep(path, &end, &tree);
+    if (outcome == DONE && member && !path && !xml && !terminal.json)
+        puts(MEMBER_VIEW_COMMENT);
     if (outcome == DONE && (xml || terminal.json))
         print_data(tree, xml ? LYD_XML : LYD_JSON);
     else if (outcome == DONE)

@@ -72,6 +72,8 @@ static const struct event_sentence sentences[] = {
     {"alarm-notification", NULL, NULL,
      "The {perceived-severity} alarm {alarm-type-id}[ {alarm-type-qualifier}] was raised on "
      "{resource}[: {alarm-text}]"},
+    {"status-change", NULL, NULL, "The status is {status} now. {summary}"},
+    {"unexpected-restart", NULL, NULL, "The last run of the agent did not end in order"},
     {"backend-status-change", "name", "access", "The agent has started"},
     {"backend-status-change", NULL, NULL, "Backend {name} is {oper-status}[: {reason}]"},
     {"self-test", NULL, NULL, "A self-test was sent[: {message}]"},

@@ -94,6 +94,9 @@ enum status operate_backup(struct session *session, int argc, char **argv)
     if (outcome == DONE && !piped)
         terminal_print(PLAIN, "Saved in %s. It holds passwords and private keys: keep it safe.\n",
                        argv[1]);
+    if (outcome == DONE && data_find(reply, "unconfirmed"))
+        terminal_error("a commit waits to be confirmed: the backup has the configuration from "
+                       "before that commit");
     lyd_free_all(request);
     lyd_free_all(reply);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
@@ -132,15 +135,16 @@ static enum outcome read_identity(struct session *session, struct identity *iden
 
 /*
  * Send the restore RPC with the contents of a backup file.
- * @param option "test-only", "force" or NULL.
+ * @param[out] reply Gets a description of the backup, and nothing is restored. NULL restores it.
  */
-static enum outcome send_restore(struct session *session, const char *data, size_t size,
-                                 const char *option, struct lyd_node **reply, struct error *err)
+static enum outcome send_restore(struct session *session, const char *data, size_t size, bool force,
+                                 struct lyd_node **reply, struct error *err)
 {
     struct lyd_node *request;
     enum outcome outcome = begin_request(session, "restore", &request, err);
     if (outcome == DONE && (lyd_new_term_bin(request, NULL, "file", data, size, 0, NULL) ||
-                            (option && lyd_new_term(request, NULL, option, "", 0, NULL))))
+                            (reply && lyd_new_term(request, NULL, "test-only", "", 0, NULL)) ||
+                            (force && lyd_new_term(request, NULL, "force", "", 0, NULL))))
         outcome = fail_memory(err);
     if (outcome == DONE)
         outcome =
@@ -226,7 +230,7 @@ static enum outcome await_start(struct session *session, const struct lyd_node *
 static enum outcome restore(struct session *session, const char *data, size_t size,
                             const struct lyd_node *backup, bool force, struct error *err)
 {
-    enum outcome outcome = send_restore(session, data, size, force ? "force" : NULL, NULL, err);
+    enum outcome outcome = send_restore(session, data, size, force, NULL, err);
     /* A closed session is no error: the agent has restarted before it could reply. */
     if (outcome != DONE && session_is_open(session))
         return outcome;
@@ -250,7 +254,7 @@ enum status operate_restore(struct session *session, int argc, char **argv)
         terminal_error("cannot read %s: %s", argv[1], strerror(errno));
         return STATUS_UNKNOWN;
     }
-    enum outcome outcome = send_restore(session, data, size, "test-only", &backup, &err);
+    enum outcome outcome = send_restore(session, data, size, force, &backup, &err);
     if (outcome == DONE)
         outcome = show_difference(session, backup, &err);
     if (outcome == DONE && !yes && !is_confirmed())

@@ -45,10 +45,7 @@ struct target {
     struct format host_text; /* The buffer that `host` points to. */
     struct format server_text;
     struct format real_text; /* The real server as the user has named it, in one word. */
-    /*
-     * A description of another user's order (such as an earlier drain) that this drain replaces, or
-     * "".
-     */
+    /* A description of an earlier order that this drain replaces, or "". */
     char replaced[512];
     bool wait;
     /*
@@ -106,8 +103,8 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
 }
 
 /*
- * If this drain replaces an order that another user gave, such as an earlier drain, describe that
- * order in target->replaced.
+ * If this drain replaces another user's order, or drops the reason of an earlier order, describe
+ * that order in target->replaced.
  * @param order A node with the leaves owner, reason and since. May be NULL.
  */
 static void note_replaced(struct session *session, const struct lyd_node *order, const char *kind,
@@ -118,7 +115,7 @@ static void note_replaced(struct session *session, const struct lyd_node *order,
     if (!*owner || *target->replaced)
         return;
     company_read(session, &company);
-    if (!company.self || strcmp(company.self, owner) != 0)
+    if (!company.self || strcmp(company.self, owner) != 0 || (*reason && !target->reason))
         snprintf(target->replaced, sizeof(target->replaced),
                  "the %.20s that %.64s ordered %.20s ago%s%.255s%s", kind, owner,
                  format_age(data_text(order, "since")).text, *reason ? " (" : "", reason,
@@ -256,7 +253,18 @@ static char *make_request(const struct target *target, const char *name)
  */
 struct progress {
     uint64_t all, drained, connections;
+    bool goes_on; /* The drain goes on where the agent can see it. */
+    bool unheard; /* The agent does not hear some member of its device group. */
 };
+
+/* @param order A node with the leaves drained, draining-member and unheard-member. */
+static void note_members(const struct lyd_node *order, struct progress *progress)
+{
+    const bool unheard = data_find(order, "unheard-member");
+    progress->unheard |= unheard;
+    progress->goes_on |=
+        unheard ? data_find(order, "draining-member") != NULL : !data_is(order, "drained", "true");
+}
 
 static enum outcome read_host(struct session *session, const char *address,
                               struct progress *progress, struct error *err)
@@ -269,6 +277,7 @@ static enum outcome read_host(struct session *session, const char *address,
         progress->all = data_number(host, "real-servers");
         progress->drained = data_number(host, "drained-real-servers");
         progress->connections = data_number(host, "connections-left");
+        note_members(host, progress);
     }
     lyd_free_all(data);
     return outcome;
@@ -286,13 +295,19 @@ static enum outcome read_server(struct session *session, const struct target *ta
         progress->all++;
         progress->drained += data_is(real, "order/drained", "true");
         progress->connections += data_number(real, "order/connections-left");
+        note_members(data_find(real, "order"), progress);
     }
     lyd_free_all(server.data);
     return DONE;
 }
 
-/* Poll once a second until all real servers have drained, or until the drain has been cancelled. */
-static enum status wait_for_end(struct session *session, const struct target *target)
+/*
+ * Poll once a second until the drain has ended on all members that the agent hears, or until it has
+ * been cancelled.
+ * @param[out] end Gets the progress at the end.
+ */
+static enum status wait_for_end(struct session *session, const struct target *target,
+                                struct progress *end)
 {
     struct progress last = {.connections = UINT64_MAX};
     struct error err = {0};
@@ -308,7 +323,8 @@ static enum status wait_for_end(struct session *session, const struct target *ta
                      (char *[]){"log", "-n", "1", "--since", "1m", "taken back by", NULL});
             return STATUS_WARNING;
         }
-        if (now.drained == now.all)
+        *end = now;
+        if (!now.goes_on)
             break;
         if (now.connections != last.connections || now.drained != last.drained)
             terminal_print(PLAIN,
@@ -345,15 +361,25 @@ static enum status wait_for_member(struct session *session, const void *arg)
         return command_failed(&err);
     if (now.all)
         terminal_print(PLAIN, "Waiting for %s.\n", session_member(session));
-    return now.all ? wait_for_end(session, target) : STATUS_WELL;
+    return now.all ? wait_for_end(session, target, &now) : STATUS_WELL;
+}
+
+/* Agents before version 0.3.0 neither report their drains to other members, nor answer for them. */
+static bool answers_for_group(struct session *session)
+{
+    const struct ly_ctx *ctx = session_schema(session, NULL);
+    const struct lys_module *module =
+        ctx ? ly_ctx_get_module_implemented(ctx, "noria-operations") : NULL;
+    return module && module->revision && strcmp(module->revision, "2026-12-30") >= 0;
 }
 
 static enum status wait_for_all(struct session *session, const struct target *target)
 {
-    enum status status = wait_for_end(session, target);
-    if (status == STATUS_WELL)
+    struct progress end = {0};
+    enum status status = wait_for_end(session, target, &end);
+    if (status == STATUS_WELL && (end.unheard || !answers_for_group(session)))
         status = group_each_other(session, wait_for_member, target);
-    if (status == STATUS_WELL && target->lacking) {
+    if (status == STATUS_WELL && (target->lacking || end.drained < end.all)) {
         terminal_print(
             WARNING,
             "Drained on the members that have the order; others may still send clients.\n");

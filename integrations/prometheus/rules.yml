@@ -2,13 +2,17 @@
 #
 #     rule_files: [/usr/share/noria/prometheus/rules.yml]
 #
+# The group 'noria' tells of every fault, through the node's status. The two groups after it only
+# add the name of the object. No rule fires for a drain or a maintenance.
+#
 # 'exported_instance' is the VRRP instance: the label 'instance' is Prometheus' own, the node.
 # Where several pairs have a VRRP instance of one name, give the targets of each pair a label 'site'.
 groups:
   - name: noria
     rules:
       - alert: NoriaAgentDown
-        expr: up{job="noria"} == 0
+        # A member in maintenance may be down for an hour.
+        expr: up{job="noria"} == 0 unless last_over_time(noria_member_duty[1h]) == 2
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -22,12 +26,29 @@ groups:
           summary: "{{ $labels.instance }}: the backend {{ $labels.backend }} does not reach its engine"
           description: "'noria status' says why."
       - alert: NoriaNodeCritical
-        expr: noria_verdict_status == 2
+        # A failed scrape between two good ones does not start the wait anew.
+        expr: last_over_time(noria_verdict_status[2m]) == 2
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: something does not serve"
           description: "'noria status' says what, and why."
+      - alert: NoriaNodeWarning
+        # Neither does a short outage.
+        expr: >-
+          last_over_time(noria_verdict_status[2m]) >= 1
+          unless min_over_time(noria_verdict_status[2m]) == 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: something is down or needs attention"
+          description: "'noria status' says what, and why."
+      - alert: NoriaMaintenanceForgotten
+        expr: noria_member_off_duty_seconds > 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been out of service for {{ $value | humanizeDuration }}"
+          description: "Its services lack this standby. 'noria group take-back' ends that."
       - alert: NoriaAlarm
         expr: sum without (severity) (noria_alarms_active{severity=~"critical|major"}) > 0
         for: 1m
@@ -47,7 +68,8 @@ groups:
           description: "'noria servers {{ $labels.virtual_server }}' names those that are down."
       - alert: NoriaRealServersDown
         expr: >-
-          sum by (instance, address) (noria_real_server_up == bool 0) > 0
+          sum by (instance, address) (
+            (noria_real_server_up unless noria_real_server_taken_out) == bool 0) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -82,21 +104,21 @@ groups:
   - name: noria-storage-and-cluster
     rules:
       - alert: NoriaVolumePeerLost
-        expr: noria_volume_peer_connected == 0
+        expr: noria_volume_peer_connected == 0 and on (job, instance) noria_verdict_status > 0
         for: 5m
         labels: {severity: major}
         annotations:
           summary: "{{ $labels.instance }} has lost {{ $labels.peer }} for the volume {{ $labels.resource }}"
           description: "What is written now is on one node alone."
       - alert: NoriaVolumeOutdated
-        expr: noria_volume_up_to_date == 0
+        expr: noria_volume_up_to_date == 0 and on (job, instance) noria_verdict_status > 0
         for: 30m
         labels: {severity: major}
         annotations:
           summary: "{{ $labels.instance }} has no current copy of the volume {{ $labels.resource }}"
           description: "'noria volumes' says how far the synchronisation is, or why there is none."
       - alert: NoriaClusterWithoutQuorum
-        expr: noria_cluster_quorate == 0
+        expr: noria_cluster_quorate == 0 and on (job, instance) noria_verdict_status > 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -20,10 +20,11 @@ import subprocess
 import sys
 import time
 import xml.etree.ElementTree as ElementTree
+from html import escape  # that of xml.sax loads urllib, which slows each action down
 from typing import Callable, NamedTuple, NoReturn
-from xml.sax.saxutils import escape, quoteattr
 
-SUCCESS, GENERIC, ARGS, UNIMPLEMENTED, PERM, INSTALLED, CONFIGURED, NOT_RUNNING, PROMOTED = range(9)
+SUCCESS, GENERIC, ARGS, UNIMPLEMENTED, PERM, INSTALLED, CONFIGURED, NOT_RUNNING = range(8)
+PROMOTED, FAILED_PROMOTED = 8, 9
 
 BASE = "urn:ietf:params:xml:ns:netconf:base:1.0"
 YANG = "urn:ietf:params:xml:ns:yang:1"
@@ -314,24 +315,37 @@ class Volume:
             run_tool("drbdsetup", "events2", "--now", "all")
 
     def promote(self, session: Session, migrates: bool = False) -> None:
+        """A failed mount or service keeps the resource from this node, as a failed start does.
+
+        After any other status, pacemaker would try a promotion here again and again.
+        """
         self.read(session)
-        if self.values("role") != ["Primary"] or self.promoting:  # a mount may have failed
+        if self.values("role") != ["Primary"] or self.promoting:
             primaries = parameter("CRM_meta_promoted_max", parameter("CRM_meta_clone_max", "1"))
             if (primaries == "1" and not migrates and self.values("cluster-manager")
                     and "Primary" in self.values("peer/role")):
                 raise Refusal("in-use", f"{self.name} is primary on another node")
             self.promoting = True
-            session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<primary/>")
+            try:
+                session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<primary/>")
+            except Refusal as refusal:
+                self.read(session)
+                if self.values("role") == ["Primary"] and self.values("fault"):
+                    raise Failure(ARGS, str(refusal)) from refusal
+                raise
         self.marker.set()
 
     def demote(self) -> None:
         """Noria first ends a promotion that is under way. A secondary can do without Noria."""
         def ask(session: Session) -> None:
-            found = session.entries(self.MODULE, self.TOP, self.ENTRY, self.name)
-            clustered = found and "cluster-manager" in found[0]  # an earlier noriad has no word
-            word = "<confirm>bypass-cluster</confirm>" if clustered else ""
-            session.action(self.MODULE, self.TOP, self.ENTRY, self.name,
-                           f"<secondary>{word}</secondary>")
+            try:
+                session.action(self.MODULE, self.TOP, self.ENTRY, self.name,
+                               "<secondary><confirm>bypass-cluster</confirm></secondary>")
+            except Refusal as refusal:
+                if refusal.tag in PASSING:
+                    raise
+                # During an upgrade, an earlier noriad may not know the word.
+                session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<secondary/>")
         if not attempt(ask, deadline(0.7)) and self.is_primary_in_kernel():
             insist(ask)
 
@@ -365,8 +379,11 @@ class Volume:
             run_tool("env", f"DRBD_RESOURCE={self.name}", HANDLER, "unfence-peer",
                      "--unfence-only-if-owner-match", "--flock-required", "--flock-timeout", "0")
 
-    def monitor(self) -> int:
-        """A primary serves on while noriad is away, and keeps its score."""
+    def monitor(self, judges: bool) -> int:
+        """A primary serves on while noriad is away, and keeps its score.
+
+        Heartbeat only asks whether the node holds the resource, so it gets no failure.
+        """
         try:
             attempt(self.read, deadline(0.5))
         except Failure as failure:
@@ -385,6 +402,8 @@ class Volume:
                 self.lift_ban()
         except Failure as failure:  # the volume is well, and the next monitor tries again
             print(failure, file=sys.stderr)
+        if judges and self.values("outage"):
+            raise Failure(FAILED_PROMOTED if self.promotable else GENERIC, self.values("outage")[0])
         return PROMOTED if primary and self.promotable else SUCCESS
 
     def start_instance(self) -> None:
@@ -399,7 +418,7 @@ class Volume:
 
     def act(self, action: str) -> int:
         if action in ("monitor", "status"):
-            return self.monitor()
+            return self.monitor(judges=action == "monitor")
         if action in ("promote", "demote") and not self.promotable:
             return UNIMPLEMENTED
         if action == "start" and self.promotable:
@@ -480,7 +499,7 @@ def meta_data(name: str, kind: Kind) -> str:
         f'<parameter name="{one.name}" unique="0" required="{int(one.required)}">\n'
         f'<longdesc lang="en">{escape(one.text)}</longdesc>\n'
         f'<shortdesc lang="en">{escape(one.short)}</shortdesc>\n'
-        f'<content type="string"{f" default={quoteattr(one.default)}" if one.default else ""}/>\n'
+        f'<content type="string"{f" default={escape(one.default)!r}" if one.default else ""}/>\n'
         "</parameter>\n" for one in kind.parameters + COMMON)
     actions = "".join(f'<action name="{action}" {times}/>\n' for action, times in kind.actions)
     return ('<?xml version="1.0"?>\n<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">\n'

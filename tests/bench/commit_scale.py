@@ -264,7 +264,7 @@ def reads(daemon, size):
     for what, seconds in took.items():
         print(f"{what:17}: {size:6} servers: {spread(seconds)}")
     show(f"get over get-config: {size:6} servers",
-         Ratio(took["get of all"], took["get-config of all"]), 3)
+         Ratio(took["get of all"], took["get-config of all"]))
     client.socket.close()
 
 

@@ -134,7 +134,7 @@ def measure(network, large):
     survive(small)
     grow(network, small, SMALL)
     show("commit, three members, over a local one",
-         compare("three members", small, SMALL, alone), 6)
+         compare("three members", small, SMALL, alone))
     for member in small:
         member.stop()
 

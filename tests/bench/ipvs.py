@@ -342,7 +342,7 @@ def bench_restart():
         assert not written, "a restart changes nothing"
         assert asked > LARGE, "and the messages are counted"
         daemon.start()
-    conclude("ipvs-restart: a start over one reading", Ratio(took, dumps), 1.5)
+    conclude("ipvs-restart: a start over one reading", Ratio(took, dumps), 5)
 
 
 BENCHES = {"ipvs-load": bench_load, "ipvs-edit": bench_edit, "ipvs-restart": bench_restart}

@@ -1,4 +1,4 @@
-"""The processor time and the memory of a process together with all its descendants."""
+"""The processor time, the wake-ups and the memory of a process with all its descendants."""
 
 import collections
 import contextlib
@@ -25,6 +25,18 @@ def processor_time(pid: int) -> float:
         with contextlib.suppress(OSError):  # it has ended
             total += time.clock_gettime(~process << 3 | CPUCLOCK_SCHED)
     return total
+
+
+def wake_ups(pid: int) -> collections.Counter[str]:
+    """How often the threads of each program have gone to sleep. Ended threads do not count."""
+    found: collections.Counter[str] = collections.Counter()
+    for process in family(pid):
+        with contextlib.suppress(OSError):  # it has ended
+            name = pathlib.Path(f"/proc/{process}/comm").read_text(encoding="ascii").strip()
+            for thread in pathlib.Path(f"/proc/{process}/task").iterdir():
+                status = (thread / "status").read_text(encoding="ascii")
+                found[name] += int(status.split("\nvoluntary_ctxt_switches:")[1].split()[0])
+    return found
 
 
 def memory(pid: int, kind: str = "Pss") -> list[tuple[str, float]]:

@@ -154,6 +154,7 @@ class Day(LocalDay):
             self.send(own, part, signal.SIGSTOP)
             return
         if part != "bird":
+            own.member.forget_crashes()
             own.member.kill()
         if part != "agent":
             self.site.kill_daemons(name)

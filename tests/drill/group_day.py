@@ -382,6 +382,7 @@ class Day(Members, LocalDay):
     def kill(self, node: Node, then: str) -> None:
         need(not node.down)
         self.note(node, "(the agent is killed)")
+        node.member.forget_crashes()
         node.member.kill()
         node.down, node.hangs = True, False
 

@@ -87,6 +87,7 @@ class MemberSite(Site):
 
     def kill_agent(self) -> None:
         self.note("(the agent is killed)")
+        self.member.forget_crashes()
         self.member.kill()
 
     def start_agent(self) -> None:

@@ -125,6 +125,7 @@ class Day(LocalDay):
 
     def restart(self) -> None:
         self.note("(the agent is killed, and starts)")
+        self.agent.forget_crashes()
         self.agent.kill()
         self.agent.start()
 
@@ -243,6 +244,7 @@ class Day(LocalDay):
     def kill_agent(self) -> None:
         need(self.agent.process and not self.damaged)
         self.note("(the agent is killed)")
+        self.agent.forget_crashes()
         self.agent.kill()
 
     @step(6)

@@ -56,6 +56,10 @@ class UnitAgent:
             self.process, _, _ = struct.unpack(
                 "3i", probe.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))
 
+    @staticmethod
+    def forget_crashes() -> None:
+        Path(SOCKET).with_name("crashes").unlink(missing_ok=True)
+
     def kill(self) -> None:
         os.kill(self.process, signal.SIGKILL)
         wait_for(lambda: not Path(f"/proc/{self.process}").exists(), "the agent's end", PATIENCE)

@@ -165,6 +165,10 @@ class Machine:
         log = "agent" if name == "agent" else "programs"
         self.ask("spawn", name, command, str(self.folder / "logs" / f"{log}.{self.number}"))
 
+    def forget_crashes(self) -> None:
+        """The agent's next kill does not count, so that many kills raise no alarm."""
+        self.run("rm", "-f", f"{os.path.dirname(SOCKET)}/crashes")
+
     def kill(self, name: str, delay: float = 0) -> None:
         self.ask("kill", name, delay)
 

@@ -377,6 +377,7 @@ class World:
         node.note("(the agent is killed)")
         self.fault = "an agent was killed"
         node.managed = False
+        node.machine.forget_crashes()
         node.machine.kill("agent")
 
     def power_off(self, node: Node) -> None:

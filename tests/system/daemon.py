@@ -148,15 +148,20 @@ class Daemon:
         return self.log_file.read_text(errors="replace")
 
     def stop(self):
-        """A clean end; it must come soon and with status 0. Under sanitizers it takes far longer."""
+        """A clean end; it must come soon and with status 0. Sanitizers and qemu slow it down."""
         if not self.process:
             return
         self.process.send_signal(signal.SIGTERM)
-        status = self.process.wait(90 if BUILD.name in ("sanitize", "thread") else 30)
+        slow = BUILD.name in ("sanitize", "thread") or os.environ.get("LAB_KIND") == "qemu"
+        status = self.process.wait(90 if slow else 30)
         self.process = None
         assert status == 0, f"noriad ended with status {status}:\n{self.log()[-6000:]}"
         misspelt = self.log_file.exists() and re.search("no YANG module has the .*", self.log())
         assert not misspelt, misspelt[0]
+
+    def forget_crashes(self):
+        """The next kill does not count, so that many kills raise no alarm."""
+        (self.run / "crashes").unlink(missing_ok=True)
 
     def kill(self):
         """As a crash would."""

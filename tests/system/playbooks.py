@@ -2,6 +2,7 @@
 
 import json
 import os
+import pathlib
 import shutil
 import subprocess
 
@@ -9,6 +10,8 @@ import cli
 from daemon import SOURCE, USER
 
 PLAYBOOKS = SOURCE / "integrations" / "ansible"
+# The programs of a later ansible-core than Debian's, whose Python has paramiko.
+CURRENT = pathlib.Path(os.environ.get("NORIA_ANSIBLE") or "/var/cache/noria-ansible/bin")
 
 
 def ansible(folder, program, *arguments, prefix=(), status=0, programs=None, warnings=False,

@@ -3,8 +3,8 @@ A plug-in of pytest: what tools/check learns of each test. It also fails a test 
 sanitizer's report.
 
 Each line of the file that NORIA_RESULTS names has a word, the name of a test, and perhaps details,
-between tabs. The words are: begin, ok, FAIL, skip (with the reason), report (of a sanitizer), took
-(the test's cost, see spent()), and time (of a batch).
+between tabs. The words are: begin, ok, FAIL, why (where and how a test has failed), skip (with the
+reason), report (of a sanitizer), took (the test's cost, see spent()), and time (of a batch).
 """
 
 import os
@@ -67,6 +67,12 @@ def pytest_runtest_protocol(item, nextitem):
         shared_costs.clear()
 
 
+def describe_failure(item, failure):
+    """One line for the summary: the last line of the test's file that ran, and the error."""
+    lines = [f"line {entry.lineno + 1}: " for entry in failure.traceback if entry.path == item.path]
+    return "".join(lines[-1:]) + " ".join(failure.exconly().split())[:300]
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     """A sanitizer's report fails the test in which it came, even if the test noticed nothing."""
@@ -76,6 +82,8 @@ def pytest_runtest_makereport(item, call):
         record(item.config, "report", item.nodeid)
         report.outcome = "failed"
         report.longrepr = "\n\n".join([report.longreprtext, *reports])
+    if report.failed and call.excinfo:
+        record(item.config, "why", item.nodeid, describe_failure(item, call.excinfo))
     item.stash[FAILED] = report.when == "call" and report.failed
     if report.skipped:
         record(item.config, "skip", item.nodeid, str(call.excinfo.value))

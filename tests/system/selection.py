@@ -15,7 +15,7 @@ import work_queue
 NAMED_SHARE = 2
 # A function whose cases cost this much runs in the long tier with half of all seeds. That keeps CI
 # well within its 90 minutes.
-COSTLY = 20
+COSTLY = 10
 # One in so many test functions of each file runs under AddressSanitizer. A sanitized program takes
 # several times as long in a guest.
 SAMPLE = {"host": 5, "guests": 5, "lab": 12}
@@ -23,7 +23,7 @@ SAMPLE = {"host": 5, "guests": 5, "lab": 12}
 SANITIZED_IN_SHORT = "test_wires.py"
 # In these files, threads share most: the trees of libyang, snapshots, the journal.
 THREADED = {"test_edit.py", "test_operations.py", "test_confirmed.py", "test_storage.py",
-            "test_reading.py", "test_snmp.py"}
+            "test_reading.py", "test_snmp.py", "test_restconf.py", "test_restconf_credentials.py"}
 
 
 def pytest_addoption(parser):
@@ -93,7 +93,9 @@ def sits_out(item, seed):
 def is_meant(item, word):
     """A named test is meant only by the word of its marker, or by its whole name."""
     named = item.get_closest_marker("named")
-    return word in f"system/{item.nodeid}" and (not named or named.args == (word,) or "::" in word)
+    if named and "::" not in word:
+        return named.args == (word,)
+    return word in f"system/{item.nodeid}"
 
 
 def shares_fixtures(item):

@@ -13,7 +13,7 @@ from daemon import SOURCE, make_user
 from group import Network
 from group_sync import weight
 from netconf import AGENT, BASE, wait_for
-from playbooks import PLAYBOOKS, ansible, fleet_player, host, play_of
+from playbooks import CURRENT, PLAYBOOKS, ansible, fleet_player, host, play_of
 from test_readiness import ADDRESS, Director
 from vrrp import Node
 
@@ -23,9 +23,6 @@ pytestmark = [pytest.mark.needs("ansible"),
 
 # In this order their examples run. Those of the last need IPVS: see test_ansible_traffic.py.
 MODULES = ["member", "config", "facts", "backup", "restore", "maintenance", "status", "order"]
-
-# The folder with the programs of another ansible-core, whose Python has paramiko.
-OTHER = os.environ.get("NORIA_ANSIBLE")
 
 SHARED = yaml.safe_load(f"""
 virtual-server:
@@ -129,6 +126,18 @@ def change_members(play, machines, folder):
          harm=f"kill {alpha.service.pid}; sleep 2")
     assert (folder / "notes").read_text().splitlines()[2:] == ["alpha bravo"], "bravo is left alone"
     assert alpha.status().findtext("duty") == "maintenance" and alpha.answerer() == "bravo"
+    alpha.stop()
+    (folder / "repair.yml").write_text(json.dumps([{"ansible.builtin.raw": f"touch {folder}/up"}]))
+
+    def repair():
+        wait_for((folder / "up").exists, "the tasks", 120)
+        alpha.start_service()
+        alpha.start()
+    repairer = threading.Thread(target=repair)
+    repairer.start()
+    play(plays, "--limit", "alpha", rolling_tasks="repair.yml", rolling_hold=0)
+    repairer.join()
+    assert alpha.status().findtext("duty") == "in-service", "a member that was down is repaired"
 
 
 def try_collection(machines, folder, programs):
@@ -187,6 +196,6 @@ def test_the_collection_with_debians_ansible(machines, tmp_path):
 
 @pytest.mark.named("other_ansible")
 @pytest.mark.needs("another ansible-core")
-@pytest.mark.skipif(not OTHER, reason="NORIA_ANSIBLE does not name a folder of programs")
+@pytest.mark.skipif(not CURRENT.exists(), reason="needs 'tools/packages current_ansible'")
 def test_the_collection_with_some_other_ansible(machines, tmp_path):
-    try_collection(machines, tmp_path, OTHER)
+    try_collection(machines, tmp_path, CURRENT)

@@ -72,7 +72,7 @@ def pytest_in(folder, *arguments):
 def run(folder, tests):
     """Run a file of tests, and return the word of each line that tells of a result."""
     (folder / "test_one.py").write_text(tests)
-    return [word for word, *_ in pytest_in(folder, "test_one.py") if word != "took"]
+    return [word for word, *_ in pytest_in(folder, "test_one.py") if word not in ("took", "why")]
 
 
 def planned(folder, name, *options):
@@ -91,6 +91,12 @@ def planned(folder, name, *options):
 ], ids=["passes", "fails", "a child's report", "a report and a failure"])
 def test_a_report_of_a_sanitizer_fails_a_test_and_is_recorded(tmp_path, log, passes, recorded):
     assert set(run(tmp_path, TEST.format(log=log, passes=passes))) == {"begin", *recorded}
+
+
+def test_the_line_and_the_error_of_a_failure_are_recorded(tmp_path):
+    (tmp_path / "test_one.py").write_text("def test_one():\n    raise OSError('two\\nlines')\n")
+    assert [row[2] for row in pytest_in(tmp_path, "test_one.py") if row[0] == "why"] == [
+        "line 2: OSError: two lines"]
 
 
 def test_a_failed_test_does_not_fail_the_next_by_a_shared_fixture(tmp_path):

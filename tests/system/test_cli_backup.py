@@ -109,19 +109,16 @@ def test_cli_restore_names_a_file_that_the_node_lacks(new, tmp_path):
     assert "web" in do(new, "config")
 
 
-def test_cli_backup_is_refused_during_a_confirmed_commit(new, tmp_path):
+def test_cli_backup_during_a_confirmed_commit_has_what_was_confirmed(new, tmp_path):
     file = tmp_path / "backup"
-    do(new, f"backup {file}")
-    before = file.read_bytes()
+    do(new, "configure", text="set virtual-server old address 192.0.2.81:80\ncommit\n")
     do(new, "set virtual-server web address 192.0.2.80:80")
     do(new, "commit --confirm 600")
     done = noria(new, "backup", str(file))
-    assert done.status == 1 and "waits to be confirmed" in done.err
-    assert file.read_bytes() == before
-    do(new, "commit --cancel")
-    do(new, f"backup {file}")
-    do(new, f"restore --yes {file}")
-    assert "web" not in do(new, "config")
+    assert done.status == 0 and "waits to be confirmed" in done.err
+    do(new, "commit")
+    assert "- virtual-server web" in do(new, f"restore --yes {file}")
+    assert "web" not in do(new, "config") and "old" in do(new, "config")
 
 
 @pytest.mark.parametrize("call, number", [("renameat", 1), ("renameat", 2), ("fsync", 1)])

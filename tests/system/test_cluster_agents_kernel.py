@@ -28,21 +28,20 @@ def test_the_cluster_agent_of_virtual_servers_changes_the_kernel(agents, daemon_
 
 
 def test_the_cluster_agent_of_volumes_changes_the_role(agents, tmp_path):
-    """A volume in use stays primary, and the cluster is told: another node must not take it."""
+    """A stop ends the processes that use the volume, or the cluster would fence the node."""
     node = VolumeNode(tmp_path)
     node.start()
     node.add_volume()
 
     def act(action):
-        """In a guest an agent takes seconds to begin; of a stop that fails, this is the time."""
+        """In a guest an agent takes seconds to begin."""
         return run(agents, "volume", action, node.daemon, resource="r0",
-                   CRM_meta_timeout="15000")
+                   CRM_meta_timeout="60000")
     assert act("start").returncode == 0 and node.get("role") == ["Primary"]
-    with open("/dev/drbd0", "rb"):
-        done = act("stop")
-        assert done.returncode == 1 and "It is used by" in done.stderr, done.stderr
-        assert node.get("role") == ["Primary"]
+    with open("/dev/drbd0", "rb") as device:
+        user = subprocess.Popen(["sleep", "120"], stdin=device)
     assert act("stop").returncode == 0 and node.get("role") == ["Secondary"]
+    assert user.wait(10) < 0
     assert act("monitor").returncode == 7
     assert node.set(REMOVAL) == ""
     node.stop()

@@ -97,6 +97,7 @@ def remove_node(cluster, agents):
     commit_on(agents[:1], gone)
     wait_for(lambda: look(agents[0], "votes", "expected") == "1", "the votes of one node")
     assert look(agents[0], "quorate") == "true"
+    assert "WaitForAll" not in cluster.nodes[0].run("corosync-quorumtool", "-s")
     cluster.nodes[0].run("sh", "-c", advice_of(str(refused.value), "crm_node"))
     wait_for(lambda: not look(agents[0], "node", "node-2"), "pacemaker to forget the node")
 
@@ -124,7 +125,7 @@ def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
         with agents[0].session() as session:  # a change of timers is read by corosync as it runs
             session.set(f'<cluster xmlns="{CLUSTER}"><totem><token>2000</token></totem></cluster>')
         assert "2000" in cluster.nodes[0].run("corosync-cmapctl", "-g", "totem.token")
-        assert "wait_for_all: 1" in conf.read_text()
+        assert "WaitForAll" in cluster.nodes[0].run("corosync-quorumtool", "-s")
         change_key(cluster, agents)
         change_address(cluster, agents)
         remove_node(cluster, agents)
@@ -309,4 +310,32 @@ def test_files_of_others_and_foreign_nodes_stay_out_of_the_cluster(tmp_path, dae
         with agent.session() as session:
             session.set(f'<cluster xmlns="{CLUSTER}"><totem><token>5000</token></totem></cluster>')
         wait_for(lambda: not drift(agent), "the alarm to clear")
+        agent.stop()
+
+
+def test_the_sample_cluster_of_corosync_is_in_nobody_s_way(tmp_path, daemon_factory):
+    with Cluster(tmp_path, 1, start=False) as cluster:
+        node = cluster.nodes[0]
+        (node.folder / "etc" / "corosync.conf").write_text(COROSYNC.format(
+            name="debian", two=0, nodes="node {\nname: node1\nnodeid: 1\nring0_addr: 127.0.0.1\n}"))
+        node.run("corosync")
+        agent = daemon_factory(prefix=node.prefix)
+        with agent.session() as session:
+            wait_for(lambda: Verdict(session).find("cluster-sample"), "the sample to be seen")
+            session.set(nodes(1))
+        wait_for(lambda: look(agent, "coordinator"), "the cluster", 90)
+        assert look(agent, "name") == "shop"
+        agent.stop()
+
+
+@pytest.mark.parametrize("content, advice", [
+    ("<option><name>stonith-watchdog-timeout</name><value>30s</value></option>", "enable sbd"),
+    ("<quorum><device><host>10.98.0.254</host></device></quorum>", "tls off")], ids=["sbd", "tls"])
+def test_a_setting_that_a_node_of_the_cluster_cannot_bear_is_refused(tmp_path, daemon_factory,
+                                                                     content, advice):
+    with Cluster(tmp_path, 1, start=False) as cluster:
+        agent = daemon_factory(prefix=cluster.nodes[0].prefix)
+        with agent.session() as session, pytest.raises(RpcError, match=advice):
+            session.set(nodes(1, content))
+        assert not cluster.nodes[0].pids("corosync")
         agent.stop()

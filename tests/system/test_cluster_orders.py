@@ -13,6 +13,7 @@ from daemon import AGENT, PERMIT_ADMIN
 from manual import command_lines, fill_in
 from netconf import RpcError, wait_for
 from test_access import USERS
+from verdict import Verdict
 
 # Anywhere but on the second node it does not start.
 FRAIL = dummy("frail", '<instance_attributes id="frail-i"><nvpair id="frail-i-f" '
@@ -129,9 +130,12 @@ def test_a_resource_of_the_cluster_is_stopped_moved_and_banned(agent):
     order(agent, "move", resource="web", content=f"<node>{other}</node>")
     assert where(agent) == [other]
     assert look(agent, "resource", "web", "order", "kind") == "move"
-    order(agent, "ban", resource="web", content=f"<node>{other}</node>")
-    assert where(agent) == [node]
-    order(agent, "clear", resource="web")
+    with agent.session() as session:
+        wait_for(lambda: "cluster-move" in Verdict(session).kinds("ordered"), "the move's note")
+        order(agent, "ban", resource="web", content=f"<node>{other}</node>")
+        assert where(agent) == [node] and "cluster-ban" in Verdict(session).kinds("ordered")
+        order(agent, "clear", resource="web")
+        wait_for(lambda: not Verdict(session).kinds("ordered"), "the end of the orders")
     assert not look(agent, "resource", "web", "order")
 
 
@@ -291,6 +295,8 @@ def test_orders_on_what_the_cluster_lacks_are_refused(agent):
 def test_what_the_page_on_clusters_shows_can_be_applied(cluster, agent):
     for line, text in command_lines("docs/clusters.md"):
         if "engine heartbeat" in text:  # test_cluster_heartbeat_files.py applies it
+            continue
+        if "stonith-watchdog-timeout" in text:  # clusters-quorum.scene applies it, with sbd
             continue
         # A volume needs DRBD, so a dummy takes its place. clusters.scene has the real one.
         text = re.sub(r"^.* provider noria type volume .*\n", "", text, flags=re.M)

@@ -109,7 +109,7 @@ def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
         order(here, "online", node="node-2")
         order(here, "ban", resource="pg-clone", content="<node>node-2</node>")
         for agent in agents:
-            assert wait_until_well(agent) == set()
+            wait_for(lambda agent=agent: wait_until_well(agent) == {"cluster-ban"}, "the ban")
             assert alarms_so_far(agent) == []
 
 

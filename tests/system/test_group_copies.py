@@ -223,8 +223,7 @@ def test_group_clone_stays_out_and_leaves_alone(network, pair):
     on_node(clone, "sysctl", "net.ipv4.ip_nonlocal_bind=1")
     text = alarm(clone.start(), "group-transport-down")
     assert "copy of bravo" in text and "nothing more to do" in follow(clone, text)
-    assert "systemctl restart noriad" in refusal(clone, "group", "invite")
-    assert f"{clone.name} is in the group" in clone.restart().do("group", "invite")
+    assert f"{clone.name} is in the group" in clone.do("group", "invite")
     clone.stop()
     in_sync(*pair)
 
@@ -314,6 +313,23 @@ def test_group_renamed_member_keeps_its_values(pair):
     assert servers(bravo)["web"].findtext("description") == "of-bravo"
     on_node(bravo, "hostname", "bravo")
     no_alarm(bravo, "group-member-renamed")
+
+
+def test_group_member_takes_a_new_name_and_address_by_a_new_join(group_factory):
+    alpha, bravo = group_factory(2)
+    on_node(bravo, "hostname", "zulu")
+    bravo.restart()
+    bravo.node.ip(f"address delete {bravo.address}/24 dev eth0",
+                  "address add 192.0.2.99/24 dev eth0")
+    wait_for(lambda: f"address {bravo.address}." in " ".join(bravo.noria().out.split()),
+             "the cause")
+    bravo.do("group", "leave")
+    alpha.do("group", "remove", "bravo", "--alone")
+    bravo.name = "zulu"
+    bravo.join(alpha)
+    in_sync(alpha, bravo)
+    alpha.do("configure", text="set null item a\nset --member zulu null item a value own\ncommit\n")
+    assert "own" in bravo.do("show", "null")
 
 
 @pytest.mark.parametrize("words, address", [

@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
-from group_sync import (DELETE, SYNC, call, commit, edit, in_sync, item, items, no_server, running,
-                        server, servers, sync_status, weight)
+from group_sync import (DELETE, SYNC, call, commit, edit, in_sync, item, items, obey, no_server,
+                        running, server, servers, sync_status, weight)
 from netconf import wait_for
 
 
@@ -265,7 +265,12 @@ def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keep
     alpha.wait_for_present(charlie)
     alpha.do("group", "remove", "bravo")
     assert "<ok/>" in edit(alpha, item("since"))
-    charlie.do("restore", str(tmp_path / "backup"), "--yes")
+    refused = charlie.noria("restore", str(tmp_path / "backup"), "--yes")
+    assert refused.status == 1
+    obey(charlie, refused.err)
+    assert "- null item since" in charlie.do("compare")
+    charlie.do("discard")
+    charlie.do("restore", str(tmp_path / "backup"), "--yes", "--force")
     in_sync(alpha, charlie)
     assert "since" in items(charlie)
 

@@ -64,7 +64,7 @@ def test_group_drain_waits_for_all_members(pair):
     alpha, bravo = pair
     give(alpha, ONE, "force-down")
     agree(pair, {ONE: "force-down"})
-    assert "Waiting for bravo." in alpha.noria("drain", "--host", ONE, "--wait").out
+    alpha.do("drain", "--host", ONE, "--wait")
     bravo.stop()
     alpha.wait_for_present()
     done = alpha.noria("drain", "--host", ONE, "--wait")

@@ -15,7 +15,7 @@ import pytest
 from daemon import BUILD, SOURCE, YANG_DIRS
 from group import Network
 from group_sync import edit, in_sync, item, items, obey, sync_status
-from netconf import wait_for
+from netconf import SERVERS, wait_for
 from test_group_orders import agree
 from test_readiness import ADDRESS, Director, instance
 from vrrp import Node
@@ -142,6 +142,8 @@ def work_together(new, old):
         assert f"tried-on-{member.name}" in items(other)
         member.do("drain", "web", "127.0.0.2")
         agree([new, old], {"127.0.0.2": "drain"})
+        wait_for(lambda: new.read(f'<virtual-servers xmlns="{SERVERS}"/>').findtext(
+            ".//unheard-member") == old.name, "the member that reports no drains")
         other.do("resume", "web", "127.0.0.2")
         agree([new, old], {})
     for way in (["resolve", "--take", old.name], ["sync", "--yes", "--from", old.name]):

@@ -231,6 +231,16 @@ def test_history_and_statistics(daemon, session, listener):
         assert (newest["state"], newest["cause"]) == ("unchecked", "configuration")
 
 
+def test_the_history_keeps_the_last_eight_changes(session, listener):
+    states = ["up", "down"] * 5
+    for state in states:
+        kind = "<on/>" if state == "up" else "<off/>"
+        session.set(checked(QUICK + check("fixed", kind), listener.real()))
+        wait_state(session, listener, state)
+    changes = state_of(session, listener)["changes"]
+    assert [change["state"] for change in changes] == states[:-9:-1]
+
+
 def test_with_few_descriptors_checks_take_turns(daemon_factory):
     """More hang at once than there are descriptors: each is late, none is left out."""
     daemon = daemon_factory(null="all", prefix=["prlimit", "--nofile=300:300"])

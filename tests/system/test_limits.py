@@ -192,8 +192,9 @@ def test_the_last_way_in_is_not_closed_from_afar(daemon, session, case):
 def test_another_way_in_is_enough(daemon):
     group = (f'<nacm xmlns="{NACM}"><groups><group><name>admin</name><user-name>olga</user-name>'
              "</group></groups></nacm>")
-    with connect(daemon) as client:
-        client.edit_config(f'<config xmlns="{BASE}" xmlns:nc="{BASE}">{group}'
-                           f'{LAST["the last administrator"]}</config>', target="candidate")
-        client.commit()
+    client = connect(daemon)
+    client.edit_config(f'<config xmlns="{BASE}" xmlns:nc="{BASE}">{group}'
+                       f'{LAST["the last administrator"]}</config>', target="candidate")
+    client.commit()
+    wait_for(lambda: not client.connected, "the end of the deleted user's session")
     connect(daemon, "olga").close_session()

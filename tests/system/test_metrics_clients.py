@@ -159,6 +159,31 @@ def evaluate(folder, series, expected):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.mark.parametrize("off_duty, fires", [(86000, None), (87000, 1)])
+def test_a_rule_tells_of_a_forgotten_maintenance(tmp_path, off_duty, fires):
+    evaluate(tmp_path, {"noria_member_off_duty_seconds": off_duty},
+             {'count(ALERTS{alertstate="firing"})': fires})
+
+
+@pytest.mark.parametrize("duty, fires", [(0, 1), (1, 1), (2, None)])
+def test_only_a_member_in_maintenance_may_be_silent(tmp_path, duty, fires):
+    evaluate(tmp_path, {**silent("a"), 'noria_member_duty{job="noria",instance="a"}': duty},
+             {'count(ALERTS{alertstate="firing"})': fires})
+
+
+@pytest.mark.parametrize("values, alert", [("1 1 1 2 1 1 1 2 1", "Warning"),
+                                           ("2 stale 2 stale 2 stale 2 stale 2", "Critical")])
+def test_a_status_that_flickers_is_an_alert(tmp_path, values, alert):
+    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": [str(RULES)], "tests": [{
+        "interval": "1m", "input_series": [{"series": "noria_verdict_status", "values": values}],
+        "promql_expr_test": [{
+            "expr": 'count by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "8m",
+            "exp_samples": [{"labels": f'{{alertname="NoriaNode{alert}"}}', "value": 1}]}]}]}))
+    done = subprocess.run(["promtool", "test", "rules", tmp_path / "test.yml"],
+                          capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 def node_series(name, master=0, lost=0, quorate=1, engines=1):
     """The series of a node that answers."""
     own = f'job="noria",instance="{name}"'

@@ -86,7 +86,7 @@ def test_metrics_page_tells_what_is_down_and_why(session, port):
 def test_metrics_page_lists_the_real_servers(session, port):
     up = Listener()
     session.set(checked(QUICK + check("tcp"), up.real("<weight>7</weight>")))
-    wait_for(lambda: re.search(rf"127.0.0.1:{up.port} up weight 7 .*checked \d+ s ago",
+    wait_for(lambda: re.search(rf"127.0.0.1:{up.port} up .*weight 7 .*checked \d+ s ago",
                                Words(page(port)).text), "its row")
     assert '<details id="reals-web" open>' in page(port)
     session.set(servers(server("many", "".join(real(f"10.0.0.{n}", 80) for n in range(1, 61)),

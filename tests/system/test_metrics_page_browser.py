@@ -107,7 +107,8 @@ def test_metrics_page_follows_what_happens(browser, url, daemon, session):
     daemon.stop()
     wait_for(lambda: "does not answer" in browser.run(
         "return document.getElementById('live').innerText"), "the page to tell that it is old")
-    assert "late" in browser.run(TEXT)
+    assert "late" in browser.run(TEXT) and "All is well" not in browser.run(TEXT)
+    assert "does not answer since" in browser.run("return document.title")
     daemon.start()
     wait_for(lambda: browser.run("return document.getElementById('live').innerText") == "Live",
              "the page to go on")

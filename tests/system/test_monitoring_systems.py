@@ -91,8 +91,8 @@ def test_zabbix_from_the_import_to_the_trigger_of_a_dead_real_server(director, t
         assert not any("127.0.0.1" in name or "quorum" in name for name in problems())
 
         reals[0].close()
-        until(lambda: f"{names[0]} is down" in problems(), "the trigger of the real server")
-        assert f"{names[1]} is down" not in problems()
+        until(lambda: any("real-server-down" in name for name in problems()), "the alarm's trigger")
+        assert [f":{each.port}" in " ".join(problems()) for each in reals] == [True, False]
         until(lambda: "web" in (value("Noria: traps") or ""), "a trap")
         reals[1].close()
         until(lambda: "Noria: something does not serve" in problems(), "the verdict's trigger")

@@ -34,7 +34,7 @@ STORAGE = ('<storage xmlns="urn:noria:yang:noria-storage"><volume-group><name>da
            "<physical-volume><device>/dev/none</device></physical-volume><logical-volume>"
            "<name>web</name><size>100</size><file-system><type>gfs2</type></file-system>"
            "</logical-volume></volume-group></storage>")
-GRAPHS = {"health": 4, "volumes": 5}  # of others there are three
+GRAPHS = {"agent": 4, "health": 4, "volumes": 5}  # of others there are three
 
 
 def answering(daemon):
@@ -62,7 +62,8 @@ def test_each_plugin_has_a_value_for_each_field(node, plugin):
     for graph, attributes in described.items():
         labels = {name.removesuffix(".label") for name in attributes if name.endswith(".label")}
         assert labels, graph
-        assert labels == {name.removesuffix(".value") for name in values[graph]}, graph
+        assert labels == {name.removesuffix(".value") for name in values[graph]
+                          if not name.endswith(".extinfo")}, graph
         assert {"graph_title", "graph_vlabel", "graph_category"} <= attributes.keys()
         assert attributes["host_name"] == "127.0.0.1"
 
@@ -104,10 +105,7 @@ def test_names_limits_and_one_virtual_server(node):
 
 @pytest.mark.once
 def test_of_a_volume_that_is_down_nothing_is_known(node):
-    described, values = node.fields("volumes", "config"), node.fields("volumes")
-    limits = {name: value for graph in described.values() for name, value in graph.items()
-              if name.endswith(".critical")}
-    assert sorted(limits.values()) == ["0:0", "1:"]
+    values = node.fields("volumes")
     shown = [value for graph in values.values() for value in graph.values()]
     assert shown == ["U"] * GRAPHS["volumes"]
 
@@ -143,6 +141,8 @@ def test_what_checks_say_is_drawn(daemon_factory, tmp_path):
 def test_no_agent_is_no(node, tmp_path):
     other = Node(tmp_path / "other", free_port(socket.SOCK_DGRAM), "env.timeout 1\n").configure(1)
     assert other.run("agent", "autoconf").startswith("no ")
+    assert other.fields("agent")["noria_agent_status"]["status.value"] == "3"
+    assert other.fields("agent", "config")["noria_agent_status"]["status.critical"] == "0:1"
     with pytest.raises(AssertionError, match="No agent of Noria answers"):
         other.run("virtual_servers")
 

@@ -187,7 +187,7 @@ def test_readiness_is_tracked_only_by_the_setting(pair):
     alpha, bravo = pair
     alpha.stop_service()
     alpha.wait_until("not-ready")
-    wait_for(lambda: "not ready serves" in bravo.noria("group").out, "the warning", pause=1)
+    wait_for(lambda: "service-outage" in bravo.noria("group").out, "the outage", pause=1)
     assert Node(1, alpha).state() == "master"
     alpha.commit("set vrrp instance web track-readiness true preempt enabled false",
                  "set vrrp agent-hold-time 2")

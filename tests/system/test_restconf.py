@@ -415,6 +415,9 @@ def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tm
     assert judged.stdout == "judged", judged.stdout[:2000] + judged.stderr
     description = json.loads(text)
     paths = description["paths"]
+    names = [re.sub("[-_]", "", operation["operationId"]) for path in paths.values()
+             for method, operation in path.items() if method != "parameters"]
+    assert len(set(names)) == len(names)
     assert "post" in paths[f"/data{ALL}/virtual-server={{virtual-server-name}}/real-server="
                            "{real-server-address},{real-server-port}/noria-operations:drain"]
     for path, found in paths.items():

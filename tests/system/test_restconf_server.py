@@ -50,9 +50,13 @@ def fixture_agent(agent_factory):
 
 def status(client, method="GET", path=DATA + WEB, body=None, **headers):
     """Of one request on a new connection; None if the server is not there."""
-    with client, contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+    with client, contextlib.suppress(ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
         return client.ask(method, path, body, **headers).status
     return None
+
+
+def logs(agent, pattern):
+    return wait_for(lambda: re.search(pattern, agent.log()), f"a log line with '{pattern}'")
 
 
 def issue(path, name, days=90, issuer=None, authority=False):
@@ -123,6 +127,17 @@ def test_edits_and_the_certificate_outlast_a_start_from_startup(agent_factory):
     assert status(agent.client()) == 200
 
 
+def test_the_own_certificate_has_the_nodes_full_name(tmp_path):
+    (tmp_path / "hosts").write_text("127.0.1.1 alpha.example.org alpha\n")
+    agent = Server(tmp_path)
+    agent.prefix = ["unshare", "--mount", "--uts", "sh", "-ec",
+                    'hostname alpha; mount --bind "$0" /etc/hosts; exec "$@"', tmp_path / "hosts"]
+    agent.start().stop()
+    names = x509.load_pem_x509_certificate(agent.certificate.read_bytes()).extensions
+    assert names.get_extension_for_class(x509.SubjectAlternativeName).value.get_values_for_type(
+        x509.DNSName) == ["localhost", "alpha", "alpha.example.org"]
+
+
 def test_a_named_certificate_is_renewed_and_its_end_is_a_condition(agent, tmp_path):
     certificate, key = issue(tmp_path / "server", "localhost", 5)
     other = issue(tmp_path / "other", "localhost")
@@ -157,10 +172,12 @@ def test_a_client_certificate_logs_in_the_user_that_it_names(agent, tmp_path):
         session.set(settings(f"<tls><client-ca>{authority[0]}</client-ca></tls>"))
     assert status(agent.client(None, own=olga), "PUT", *WEIGHT) == 204
     assert status(agent.client(None, own=olga), "DELETE") == 403
-    for name, days, issuer in (("admin", 9, forged), ("admin", -1, authority),
-                               ("nobody", 9, authority), ("admin", 9, None)):
+    for name, days, issuer, reason in (
+            ("admin", 9, forged, "client-ca"), ("admin", -1, authority, "expired"),
+            ("nobody", 9, authority, "no user"), ("admin", 9, None, None)):
         own = issue(tmp_path / "bad", name, days, issuer)
         assert status(agent.client(None, own=own)) == 401, (name, days)
+        assert not reason or logs(agent, f"certificate of '{name}' failed: .*{reason}")
     assert status(agent.client()) == 200
     with agent.client(None, own=olga) as client:
         assert client.get(DATA + WEB)
@@ -192,11 +209,33 @@ def test_a_token_has_the_rights_of_its_user_until_it_ends_or_is_revoked(agent):
         assert [status(agent.client(authorization=basic(user, long)))
                 for user in ("olga", "admin")] == [200, 401]
         wait_for(lambda: by(short) == 401, "the end of the token")
+        assert logs(agent, "the token short failed: it expired")
         assert admin.ask("DELETE", f"{OWN}/token=long").status == 204
         assert (by(long), by(other)) == (401, 200)
         assert admin.ask("DELETE", f"{DATA}/noria-agent:netconf-server/user=olga").status == 204
         assert by(other) == 401
     assert other not in agent.log() + agent.running()
+
+
+def test_a_token_warns_before_it_expires(agent):
+    with agent.client() as admin, agent.session() as session:
+        for name, days in (("week", 3), ("month", 30), ("job", 1)):
+            assert admin.ask("POST", TOKENS, {"noria-restconf:input": {
+                "name": name, "user": "olga", "lifetime": days * 86400}}).status == 200
+        wait_for(lambda: Verdict(session).find("token-expires"), "the alarm")
+        assert [one.text.split()[2] for one in Verdict(session).conditions] == ["week"]
+        assert admin.ask("DELETE", f"{OWN}/token=week").status == 204
+        wait_until_well(session)
+
+
+def test_a_client_beyond_the_limit_of_connections_is_logged_and_counted(agent_factory):
+    agent = agent_factory("<max-connections>3</max-connections>")
+    with contextlib.ExitStack() as stack:
+        for _ in range(3):
+            assert stack.enter_context(agent.client()).get(DATA + WEB)
+        assert status(agent.client()) is None
+    assert logs(agent, "restconf: .*127.0.0.1: max-connections")
+    assert re.search("max-connections +1", noria(agent, "show", "netconf-server").out)
 
 
 def test_wrong_passwords_are_limited(agent_factory):

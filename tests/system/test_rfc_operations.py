@@ -77,6 +77,20 @@ def test_elements_of_a_filter_need_no_namespace(daemon, session):
     assert "<self-test" in session.receive()
 
 
+@pytest.mark.parametrize("count", [1, 2000])
+def test_ncclient_writes_back_the_identities_that_it_has_read(daemon, session, count):
+    """lxml drops the declaration of a prefix whose namespace is the default one, too."""
+    session.set(servers("".join(
+        server(f"web{n}", "<scheduler>mh</scheduler>", "192.0.2.80", n + 1) for n in range(count))))
+    with connect(daemon) as client:
+        before = client.get_config("running")
+        config = client.get_config("running").data_ele
+        config.tag = f"{{{BASE}}}config"
+        client.edit_config(config, target="running", default_operation="replace")
+        assert client.get_config("running").data_xml == before.data_xml
+    assert before.data_xml.count(":mh<") == count
+
+
 def test_elements_of_a_filter_may_have_the_namespace_of_the_request(session):
     """That is what is typed by hand, and no data has it."""
     session.set(WEB)
@@ -143,11 +157,9 @@ def test_who_may_run_copy_config_saves_all_of_running(daemon, session):
     with connect(daemon) as client:
         client.edit_config(f'<config xmlns="{BASE}">{WEB}</config>', target="running")
         client.copy_config("running", "startup")
-        for target, source in (("candidate", "startup"), ("startup", "candidate")):
-            with pytest.raises(RPCError) as refused:  # what he cannot read would be deleted
-                client.copy_config(source, target)
-            assert refused.value.tag == "access-denied"
-    assert session.data("startup") == session.data("running")
+        client.copy_config("startup", "candidate")  # these two keep what he cannot read
+        client.copy_config("candidate", "startup")
+    assert session.data("startup") == session.data("candidate") == session.data("running")
     assert "<password>" in session.data("startup") and "rule-list" in session.data("startup")
     daemon.stop()
     daemon.more = ["--from-startup"]

@@ -187,7 +187,7 @@ def test_sandbox_hooks_and_scripts_of_vrrp_run_as_the_script_user(node):
               "set vrrp instance other track-script alive",
               "set vrrp instance other notify-master /srv/hook")
     wait_for(lambda: node("cat", "/tmp/users") == "nobody", "the hook", pause=0.5)
-    assert node("cat", "/tmp/made").startswith("/tmp/tmp.")
+    wait_for(lambda: node("cat", "/tmp/made").startswith("/tmp/tmp."), "the script", pause=0.5)
     configure("set vrrp script-user root")
     node("chmod", "777", "/srv/hook")
     assert noria(SOCKET, "call", "vrrp", "instance", "other", "fail-over", "hold-time",

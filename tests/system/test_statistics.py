@@ -13,7 +13,7 @@ from test_directors import director, directors
 pytestmark = pytest.mark.kernel
 
 METRICS = "urn:noria:yang:noria-metrics"
-COUNT = 100
+COUNT = 201  # With fewer, the agent's own look at its status would read each from the kernel.
 
 
 def sample_metrics_seldom(session):
@@ -37,7 +37,7 @@ def sample_metrics_seldom(session):
 
 @pytest.fixture(name="loaded")
 def fixture_loaded(ipvs, daemon_factory):
-    """A daemon with a hundred virtual servers, whose statistics may be a minute old."""
+    """A daemon with many virtual servers, whose statistics may be a minute old."""
     daemon = daemon_factory()
     with daemon.session() as session:
         sample_metrics_seldom(session)

@@ -173,6 +173,7 @@ def test_a_commit_that_is_taken_back_minds_the_quorum_that_it_cost(daemon, sessi
 
 
 def test_ten_thousand_fail_at_once(daemon, session, ipvs):
+    session.socket.settimeout(300)  # a busy guest takes over a minute for so many
     begun = time.monotonic()
     session.set(servers("".join(
         server(f"s{i}", "".join(real(f"10.1.{j}.{i % 250 + 1}", 80) for j in range(4)),

@@ -203,6 +203,20 @@ def test_external_groups_can_be_turned_off(site):
         site.commit("delete nacm enable-external-groups")
 
 
+def test_a_session_ends_when_its_group_is_no_longer_admitted(site):
+    follower = subprocess.Popen(
+        [*site.alpha.as_system(), "setpriv", "--reuid", "olga", "--regid", "people",
+         "--init-groups", *COMMAND, "log", "--follow"], stdout=subprocess.PIPE)
+    with follower:
+        follower.stdout.readline()
+        site.commit("delete netconf-server system-group lb-operators")
+        try:
+            wait_for(lambda: "olga is no longer admitted" in site.alpha.log(), "the session's end")
+        finally:
+            follower.terminate()
+            site.commit("set netconf-server system-group lb-operators")
+
+
 def test_the_last_group_of_administrators_stays(site):
     refused = site.noria("anna", "--private configure",
                          "delete netconf-server system-group lb-admins\ncommit\n")

@@ -7,6 +7,7 @@ cluster, and so does 'tools/check virtual_machine'.
 import os
 import runpy
 import shutil
+import signal
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
@@ -15,12 +16,12 @@ import pytest
 from daemon import BUILD, SOURCE
 from volume import run
 from volume_host import fixture_host  # noqa: F401 (a fixture)
-from volume_host import OWN, change
+from volume_host import BASE, OWN, REMOVE, change, eventually, service
 
 AGENTS = SOURCE / "integrations" / "resource-agents"
 CLUSTERED = ("<cluster-manager>pacemaker</cluster-manager>"
              "<net-options><fencing>dont-care</fencing></net-options>")  # no cluster runs
-STOPPED, PROMOTED = 7, 8
+NOT_HERE, STOPPED, PROMOTED, FAILED_PROMOTED = 2, 7, 8, 9
 
 KIND = 'provider="noria" type="volume"'
 PARAMETER = '<instance_attributes><nvpair name="resource" value="r0"/></instance_attributes>'
@@ -103,8 +104,8 @@ def test_a_plain_resource_runs_on_the_primary(host, tmp_path):
     assert agent("monitor") == 0
     assert agent("migrate_to") == 1 and "allow-two-primaries" in agent.reason
     host.hold()
-    assert agent("stop", 3) == 1
-    host.release()
+    assert host.set(change("<when-busy>refuse</when-busy>")) == "" and agent("stop", 3) == 1
+    assert host.set(change(f"<when-busy {REMOVE}/>")) == ""
     assert agent("stop") == 0 and agent("monitor") == STOPPED and not host.mounts()
     assert agent("start") == 0 and host.files() == ["note"]
     assert not agent.scores()
@@ -130,6 +131,23 @@ def test_a_promotable_resource_has_the_score_of_its_data(host, tmp_path):
     host.until("cluster-score", "0")
     assert (agent("monitor"), agent.scores()) == (0, [])
     assert agent("stop") == 0 and agent("monitor") == STOPPED
+
+
+@pytest.mark.kernel
+def test_pacemaker_hears_of_each_failure_of_a_service(host, tmp_path):
+    host.serve(service("db"))
+    agent = Agent(host, tmp_path, promoted_max="1")
+    assert host.set(change(CLUSTERED)) == ""
+    assert agent("start") == 0 and agent("promote") == 0 and agent("monitor") == PROMOTED
+    host.calls()
+    os.kill(host.pid_of("db"), signal.SIGKILL)
+    eventually(lambda: agent("monitor") == FAILED_PROMOTED, "the monitor to fail")
+    assert "db" in agent.reason and host.calls() == [], "only pacemaker starts it again"
+    (BASE / "db.start.fails").touch()
+    assert agent("demote") == 0 and agent("promote") == NOT_HERE
+    (BASE / "db.start.fails").unlink()
+    assert agent("demote") == 0 and agent("promote") == 0 and agent("monitor") == PROMOTED
+    host.no_alarm("volume-service-down")
 
 
 @pytest.mark.guests

@@ -10,7 +10,7 @@ from netconf import wait_for
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from test_vrrp_status import ALARMS, pid_of
 from test_vrrp_tracking import with_path
-from verdict import Verdict, wait_until_not_well, wait_until_well
+from verdict import Verdict, wait_until_well
 from vrrp import instance
 
 OWN = "192.0.2.80"
@@ -89,7 +89,8 @@ def test_a_keepalived_that_hangs_is_not_well(nodes):
         os.kill(pid, signal.SIGSTOP)
     for node in both:
         with node.daemon.session() as session:
-            assert wait_until_not_well(session).kinds("unknown")
+            wait_for(lambda: "vrrp-silent" in Verdict(session).kinds("unknown"), "the condition")
+            assert Verdict(session).status == "warning"
     for pid in pids:
         os.kill(pid, signal.SIGCONT)
     for node in both:

@@ -2,28 +2,18 @@
 
 import argparse
 import concurrent.futures
-import json
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
-import threading
-import time
 from pathlib import Path
 
 import rule
 from events import EVENTS
 from kinds import KINDS
+from rigs import BUILD, TESTS, Run, install
 from sides import SIDES
-
-HERE = Path(__file__).resolve().parent
-TESTS = HERE.parent
-BUILD = Path(os.environ.get("NORIA_BUILD", TESTS.parent / "build" / "release"))
-# All that a rig has started ends with it, and the rig ends with this program.
-ISOLATED = ("setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--mount-proc",
-            "--kill-child")
-STAGGER = 8  # seconds between the starts of two rigs: a set-up needs most of a processor
 
 
 def parse_arguments():
@@ -64,48 +54,8 @@ def plan_rigs(words, most):
     return sorted(rigs, key=guess_length, reverse=True)
 
 
-def install(build, folder):
-    """The guests run a copy, so a new build does not disturb them."""
-    subprocess.run(["cmake", "--install", build], env={**os.environ, "DESTDIR": str(folder)},
-                   check=True, stdout=subprocess.DEVNULL, umask=0o022)
-
-
-class Run:
-    """The rigs of one run, and their results."""
-
-    def __init__(self, folder):
-        self.folder, self.results, self.turn = folder, {}, threading.Lock()
-        self.next_start = 0
-
-    def play_on_new_pair(self, kind, side, names):
-        """Returns the events that are left because an earlier one has spoilt the pair."""
-        with self.turn:
-            time.sleep(max(0, self.next_start - time.monotonic()))
-            self.next_start = time.monotonic() + STAGGER
-        folder = Path(tempfile.mkdtemp(prefix=f"{kind}.{side}.", dir=self.folder))
-        installation = self.folder / ("last" if EVENTS[names[0]].from_last_release else "this")
-        environment = {
-            **os.environ, "NORIA_BUILD": str(installation / "usr"),
-            "PYTHONPATH": ":".join(str(TESTS / one) for one in ("drill", "system", "bench"))}
-        with open(folder / "log", "wb") as log, subprocess.Popen(
-                [*ISOLATED, sys.executable, HERE / "play.py", folder, installation, kind, side,
-                 *names], env=environment, stdout=subprocess.PIPE, stderr=log) as rig:
-            lines = (self.note((kind, name, side), json.loads(line), folder)
-                     for name, line in zip(names, rig.stdout))
-            played = len(list(lines))
-        if rig.returncode and played < len(names):
-            self.note((kind, names[played], side), {"error": "the rig has crashed"}, folder)
-            played += 1
-        return names[played:]
-
-    def note(self, key, result, folder):
-        self.results[key] = result
-        print(f"{folder.name} {key[1]}: {json.dumps(result)}", file=sys.stderr, flush=True)
-
-    def play(self, rig):
-        kind, side, names = rig
-        while names:
-            names = self.play_on_new_pair(kind, side, names)
+def play(run, kind, side, names):
+    run.play("last" if EVENTS[names[0]].from_last_release else "this", [kind, side], names)
 
 
 def main():
@@ -119,14 +69,13 @@ def main():
     if any(EVENTS[names[0]].from_last_release for _, _, names in rigs):
         tree = subprocess.check_output([TESTS / "released" / "build", "last"], text=True).strip()
         install(Path(tree, "build", "release"), folder / "last")
-    run = Run(folder)
+    run = Run(folder, "play.py")
     # A proxy answers in the guest itself, so its clients notice each moment without a processor.
     for of_directors, at_once in ((True, arguments.rigs), (False, max(1, arguments.rigs // 2))):
         with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
-            list(threads.map(run.play, [rig for rig in rigs
-                                        if KINDS[rig[0]].is_director == of_directors]))
-    (folder / "results.json").write_text(json.dumps(
-        {" ".join(key): result for key, result in run.results.items()}, indent=1))
+            list(threads.map(lambda rig: play(run, *rig), [
+                rig for rig in rigs if KINDS[rig[0]].is_director == of_directors]))
+    run.save()
     holds = rule.report(run.results)
     if not holds:
         print(f"The logs are in {folder}.", file=sys.stderr)

@@ -21,6 +21,8 @@ FIND_SYSTEMD = "until [ -e /run/systemd/private ]; do sleep 0.2; done; pgrep -ox
 class Node(Machine):
     """The folder 'system' is its disk. Commands of sh() run beside its systemd."""
 
+    CARD = "depth=128"  # the options of a network card
+
     def __init__(self, folder, number, disks):
         super().__init__(folder, number, disks)
         self.name = ("alpha", "bravo")[number - 1]
@@ -30,7 +32,7 @@ class Node(Machine):
     def plug_disks(self, swapped=()):
         """The power switch gives these lines to the kernel. They add two network cards."""
         (self.folder / f"disks.{self.number}").write_text("".join(
-            f"vec{index}:transport=tap,ifname={link}{self.number},depth=128\n"
+            f"vec{index}:transport=tap,ifname={link}{self.number},{self.CARD}\n"
             for index, link in enumerate(LINKS, 1)))
 
     def write(self, path, text):

@@ -36,11 +36,11 @@ class Switch:
                 *(f"tuntap add {link}{number} mode tap\nlink set {link}{number} master {link} up"
                   for number in (1, 2))])
 
-    def separate_nodes(self, whether):
+    def separate_nodes(self, whether, links=LINKS):
         """The nodes do not hear each other, but both reach all other hosts."""
         run(self.inside, "bridge -batch -", [
             f"link set dev {link}{number} isolated {'on' if whether else 'off'}"
-            for link in LINKS for number in (1, 2)])
+            for link in links for number in (1, 2)])
 
     @contextlib.contextmanager
     def ring_closed(self, node):

@@ -8,13 +8,16 @@
  */
 #include "tests/unit/given.h"
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/heartbeat/status.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/pacemaker/document.h"
 #include "backends/cluster/pacemaker/status.h"
+#include "backends/cluster/takeover.h"
 #include "tests/unit/given_judgement.h"
 
 static char first_text[1024];    /* of the last judgement */
+static bool first_is_outage;     /* of the last judgement */
 static const char *volumes = ""; /* that are configured beside the cluster */
 
 #include <cmocka.h>
@@ -66,6 +69,7 @@ static const char *judge(struct cluster_state *state, const char *configuration)
     assert_false(judgement.failed);
     snprintf(first_text, sizeof(first_text), "%s",
              judgement.count ? judgement.conditions[0].text : "");
+    first_is_outage = judgement.count && judgement.conditions[0].outage;
     snprintf(kinds, sizeof(kinds), "%s", judgement_kinds(&judgement));
     for (char *prefix; (prefix = strstr(kinds, "cluster-"));)
         memmove(prefix, prefix + 8, strlen(prefix + 8) + 1);
@@ -281,7 +285,7 @@ static void judge_calls_what_follows_from_an_order_ordered(void **unused)
          "online='true' standby='true'"},
         {"standby node-inactive resource-stopped", NULL, STOPPED("web"), NULL,
          "online='true' standby='true'"},
-        {"node-offline resource-stopped", NULL, STOPPED("web"), BAN("cli-ban", "web", "a", ""),
+        {"node-offline resource-stopped ban", NULL, STOPPED("web"), BAN("cli-ban", "web", "a", ""),
          "expected_up='true'"},
         {"standby node-inactive", CONFIGURED_CLONE(""), CLONE(DB("Started", "a") STOPPED("db")),
          NULL, "online='true' standby='true'"},
@@ -317,6 +321,12 @@ static void judge_calls_only_an_active_heartbeat_well(void **unused)
     "<resource><name>disk</name><provider>noria</provider><type>volume</"                          \
     "type><parameter><name>resource</name><value>" VOLUME "</value></parameter></resource>"
 
+#define VOLUME                                                                                     \
+    "<volumes xmlns='urn:noria:yang:noria-volume'><resource><name>web</name>"                      \
+    "<cluster-manager>pacemaker</cluster-manager><node><name>a</name>"                             \
+    "<address>10.0.0.1</address><port>7788</port></node><volume><number>0</number>"                \
+    "<minor>0</minor><disk>/dev/sdb</disk></volume></resource></volumes>"
+
 static void judge_misses_the_resource_of_a_volume(void **unused)
 {
     static const struct scene scenes[] = {
@@ -325,12 +335,60 @@ static void judge_misses_the_resource_of_a_volume(void **unused)
         {"", CONFIGURED_DISK("web"), DISK},
         {"", NULL, DISK},
     };
-    volumes = "<volumes xmlns='urn:noria:yang:noria-volume'><resource><name>web</name>"
-              "<cluster-manager>pacemaker</cluster-manager><node><name>a</name>"
-              "<address>10.0.0.1</address><port>7788</port></node><volume><number>0</number>"
-              "<minor>0</minor><disk>/dev/sdb</disk></volume></resource></volumes>";
+    volumes = VOLUME;
     check(scenes, COUNT(scenes));
     volumes = "";
+}
+
+#define COPY(ROLE, NODES)                                                                          \
+    "<resource id='copy' resource_agent='ocf:noria:volume' managed='true' role='" ROLE "'>" NODES  \
+    "</resource>"
+#define COPIES CLONE(COPY("Promoted", ON("a")) COPY("Unpromoted", ON("b")))
+
+static void only_a_node_that_pacemaker_would_promote_can_take_over(void **unused)
+{
+    static const struct {
+        enum standing_takeover expected;
+        struct scene scene;
+    } cases[] = {
+        {TAKEOVER_POSSIBLE, {.resources = COPIES}},
+        {TAKEOVER_POSSIBLE, {.resources = COPIES, .bans = BAN("cli-ban-all-on-a", "all", "a", "")}},
+        {TAKEOVER_BANNED, {.resources = COPIES, .bans = BAN("cli-ban-all-on-b", "all", "b", "")}},
+        {TAKEOVER_OUTDATED, {.resources = COPIES, .bans = BAN("drbd-fence-by", "all", "b", "")}},
+        {TAKEOVER_RESTING, {.resources = COPIES, .b = "online='true' standby='true'"}},
+        {TAKEOVER_JOINING, {.resources = COPIES, .b = "online='true' pending='true'"}},
+        {TAKEOVER_UNMANAGED, {.resources = COPIES, .options = "maintenance-mode='true'"}},
+        {TAKEOVER_NO_INSTANCE, {.resources = CLONE(COPY("Promoted", ON("a")) COPY("Stopped", ""))}},
+        {TAKEOVER_NO_RESOURCE, {0}},
+    };
+    struct snapshot *snapshot = given_snapshot(NULL, VOLUME);
+    const struct lyd_node *volume =
+        lookup_node(schema, snapshot, "/noria-volume:volumes/resource", "web");
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct cluster_state *state = state_of(cases[i].scene);
+        const struct cluster_facts facts = {
+            .schema = schema, .configuration = snapshot, .state = state};
+        cluster_node(state, "b")->local = true;
+        assert_int_equal(cluster_takeover_find(&facts, volume), cases[i].expected);
+        state->manager = CLUSTER_SERVICE_STOPPED;
+        assert_int_equal(cluster_takeover_find(&facts, volume), TAKEOVER_STOPPED);
+        cluster_state_unref(state);
+    }
+    snapshot_unref(snapshot);
+}
+
+static void what_should_run_and_runs_nowhere_is_an_outage(void **unused)
+{
+    static const struct scene scenes[] = {
+        {"resource-stopped", .resources = STOPPED("web")},
+        {"primary-missing", .resources = CLONE(DB("Unpromoted", "a") DB("Unpromoted", "b"))},
+        {"resource-failed", .resources = RESOURCE("web", "Stopped", "failed='true'", "")},
+        {"stop", .resources = DISABLED("web")},
+    };
+    for (size_t i = 0; i < COUNT(scenes); i++) {
+        check(&scenes[i], 1);
+        assert_int_equal(first_is_outage, strcmp(scenes[i].kinds, "stop") != 0);
+    }
 }
 
 int main(void)
@@ -343,6 +401,8 @@ int main(void)
         cmocka_unit_test(judge_misses_only_a_configured_cluster),
         cmocka_unit_test(judge_finds_what_is_missing_or_too_much),
         cmocka_unit_test(judge_misses_the_resource_of_a_volume),
+        cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
+        cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
     };

@@ -138,9 +138,9 @@ static void confirmed_commits(void **state)
 
 static void own_events(void **state)
 {
-    event_backend_status(&agent, "ipvs", true, NULL);
+    event_backend_status(&agent, "ipvs", true, NULL, false);
     expect_valid(OWN("backend-status-change", "<name>ipvs</name><oper-status>up</oper-status>"));
-    event_backend_status(&agent, "ipvs", false, "a & b");
+    event_backend_status(&agent, "ipvs", false, "a & b", false);
     expect_valid(OWN("backend-status-change", "<name>ipvs</name><oper-status>down</oper-status>"
                                               "<reason>a &amp; b</reason>"));
     event_self_test(&agent, "hello");
@@ -301,7 +301,7 @@ static void without_the_service(void **state)
 {
     struct agent none = {.schema = schema};
     event_self_test(&none, "x");
-    event_backend_status(NULL, "ipvs", true, NULL);
+    event_backend_status(NULL, "ipvs", true, NULL, false);
     event_emit(&agent, NULL);
     event_unref(NULL);
     event_unsubscribe(NULL);

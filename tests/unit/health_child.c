@@ -49,11 +49,11 @@ static void on_ended(struct check_job *job, const struct check_result *result)
 }
 
 /* Begin a run. @return Its number, as the process is told it. */
-static unsigned start(struct child_check *check, uv_loop_t *loop)
+static unsigned start(struct child_check *check, struct check_job *job, uv_loop_t *loop)
 {
     static struct ipc_message message;
     unsigned number, run = 0;
-    health_child_start(check);
+    health_child_start(check, job, HEALTH_SECOND, "<http/>");
     uv_run(loop, UV_RUN_NOWAIT);
     do
         assert_int_equal(ipc_receive(ends[1], &message), 1);
@@ -92,12 +92,12 @@ static void a_result_is_not_that_of_the_next_check(void **state)
     struct health_child *child = health_child_new(&backend);
     assert_true(check_address_parse("127.0.0.1", 80, &target.address));
 
-    assert_true(health_child_add(child, &before, &job, HEALTH_SECOND, "<http/>"));
-    unsigned late = start(&before, &loop);
+    assert_true(health_child_add(child, &before, "<http/>"));
+    unsigned late = start(&before, &job, &loop);
     health_child_cancel(&before);
     health_child_remove(&before);
-    assert_true(health_child_add(child, &after, &job, HEALTH_SECOND, "<http/>"));
-    unsigned run = start(&after, &loop);
+    assert_true(health_child_add(child, &after, "<http/>"));
+    unsigned run = start(&after, &job, &loop);
     answer(&after, late, &loop);
     assert_int_equal(ended, 0);
     answer(&after, run, &loop);

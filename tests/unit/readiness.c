@@ -232,6 +232,40 @@ static int seconds_held(struct vrrp_hold hold, struct vrrp_hold_facts facts, int
     return seconds;
 }
 
+#define ROUTE(READINESS) "{'fitness':{'route':{'web':[" #READINESS "]}}"
+#define SERVES ",'serving':{'route':{'web':true}}"
+#define FAILS ",'outages':{'route':{'web':'It is full.'}}"
+
+static json_t *parse_report(const char *quoted)
+{
+    char text[256];
+    snprintf(text, sizeof(text), "%s}", quoted);
+    for (char *at = text; (at = strchr(at, '\''));)
+        *at = '"';
+    return json_loads(text, 0, NULL);
+}
+
+static void a_service_that_fails_its_clients_is_critical_on_each_member(void **state)
+{
+    static const char *const cases[][3] = {
+        {ROUTE(0), ROUTE(0) SERVES FAILS, "service-outage"},
+        {ROUTE(0) SERVES, ROUTE(0) SERVES FAILS, ""},
+        {ROUTE(2) FAILS, ROUTE(2) SERVES FAILS, ""}, /* its own fault says so */
+        {ROUTE(2), ROUTE(2), "service-unserved"},
+        {ROUTE(2), ROUTE(0) ",'orders':{'route':{'web':'Drained.'}}", "service-unserved"},
+        {ROUTE(0), ROUTE(0), ""},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        json_t *own = parse_report(cases[i][0]), *other = parse_report(cases[i][1]);
+        struct judgement judgement = {.table = &readiness_conditions};
+        readiness_judge(&(struct reports){{{"alpha", own}, {"bravo", other}}, 2}, &judgement);
+        assert_string_equal(judgement_kinds(&judgement), cases[i][2]);
+        judgement_free(&judgement);
+        json_decref(own);
+        json_decref(other);
+    }
+}
+
 static void a_backup_is_held_no_longer_than_needed(void **state)
 {
     const struct vrrp_hold learning = {.learning = true}, barred = {.barred = true};
@@ -275,6 +309,7 @@ int main(void)
         cmocka_unit_test(a_node_that_yields_again_waits_longer),
         cmocka_unit_test(a_node_yields_only_on_fresh_results),
         cmocka_unit_test(only_a_fault_of_the_standby_is_a_warning),
+        cmocka_unit_test(a_service_that_fails_its_clients_is_critical_on_each_member),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
         cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
     };

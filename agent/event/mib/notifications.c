@@ -1,5 +1,5 @@
 /*
- * NORIA-MIB: notifications of alarms.
+ * NORIA-MIB: notifications of alarms, and of the node's status.
  */
 #include "agent/event/mib/notifications.h"
 
@@ -16,5 +16,13 @@
 const struct snmp_notification alarm_notifications[] = {
     {9, "ietf-alarms", "alarm-notification", "perceived-severity", "!cleared", {ALARM}},
     {10, "ietf-alarms", "alarm-notification", "perceived-severity", "cleared", {ALARM}},
+    {14,
+     "noria-alarms",
+     "status-change",
+     NULL,
+     NULL,
+     {{NORIA_STATUS, KIND_ENUM, "status", NULL},
+      {NORIA_FORMER_STATUS, KIND_ENUM, "former-status", NULL},
+      {NORIA_REASON, KIND_STRING, "summary", NULL}}},
     {.module = NULL},
 };

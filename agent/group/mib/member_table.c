@@ -21,6 +21,8 @@ static const struct snmp_column columns[] = {
     {8, READ_ONLY, KIND_STRING, "summary", NULL, NULL},
     {9, READ_ONLY, KIND_GAUGE, "alarms", NULL, NULL},
     {10, READ_ONLY, KIND_STRING, "version", NULL, NULL},
+    {11, READ_ONLY, KIND_ENUM, "duty", NULL, NULL},
+    {12, READ_ONLY, KIND_TIME_SINCE, "maintenance/since", NULL, NULL},
 };
 
 static const struct snmp_table member_table = {
@@ -34,4 +36,19 @@ static const struct snmp_table member_table = {
     .column_count = sizeof(columns) / sizeof(*columns),
 };
 
-const struct snmp_table *const group_tables[] = {&member_table, NULL};
+static const struct snmp_column duty_columns[] = {
+    {13, READ_ONLY, KIND_ENUM, "duty", NULL, NULL},
+    {14, READ_ONLY, KIND_TIME_SINCE, "maintenance/since", NULL, NULL},
+};
+
+/* This node's duty is among the scalars of noriaAgent, since a node without a group has one too. */
+static const struct snmp_table duty_scalars = {
+    .name = "noriaAgentDuty",
+    .oid = {1, 1},
+    .oid_length = 2,
+    .row = "/noria-device-group:device-group/status",
+    .columns = duty_columns,
+    .column_count = sizeof(duty_columns) / sizeof(*duty_columns),
+};
+
+const struct snmp_table *const group_tables[] = {&member_table, &duty_scalars, NULL};

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "agent/netconf/operations/rpc.h"
-#include "agent/schema/libyang.h"
 #include "base/log.h"
 
 /*
@@ -49,12 +48,12 @@ static void write_ok(const struct ly_ctx *ctx, const struct lyd_node *envelope, 
 }
 
 /*
- * Print an empty reply, and put texts into it: libyang would read the XML that a node is given,
+ * Print an empty reply, and put a text into it: libyang would read the XML that a node is given,
  * which takes its time and loses what is empty.
- * @param parts Ended by NULL.
+ * @param content Is left empty.
  */
 static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelope,
-                         const char *const *parts, struct text *reply)
+                         struct text *content, struct text *reply)
 {
     struct text empty = {0};
     print(ctx, envelope, NULL, &empty);
@@ -63,12 +62,12 @@ static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelo
     } else {
         text_add(reply, empty.data, empty.length - 2); /* without "/>" */
         text_add_string(reply, ">");
-        for (; *parts; parts++)
-            text_add_string(reply, *parts);
+        text_join(reply, content);
         text_add_string(reply, "</");
         text_add(reply, empty.data + 1, strcspn(empty.data + 1, " />"));
         text_add_string(reply, ">");
     }
+    text_free(content);
     text_free(&empty);
 }
 
@@ -77,16 +76,27 @@ void reply_write_error(const struct ly_ctx *ctx, const struct lyd_node *envelope
 {
     struct text content = {0};
     rpc_error_write(ctx, err, protocol, RPC_ERROR_NETCONF, &content);
-    print_around(ctx, envelope, (const char *[]){content.data, NULL}, reply);
-    reply->failed |= content.failed;
-    text_free(&content);
+    print_around(ctx, envelope, &content, reply);
 }
 
-static void write_data(const struct rpc *rpc, const struct lysc_node *node,
-                       const struct lyd_node *envelope, struct text *reply)
+/* Takes rpc->data. The element declares its namespace unless it inherits it from the reply. */
+static void write_data(struct rpc *rpc, const struct lyd_node *envelope, struct text *reply)
 {
-    const char *parts[] = {"<data xmlns=\"", node->module->ns, "\">", rpc->data, "</data>", NULL};
-    print_around(rpc->agent->schema->ctx, envelope, parts, reply);
+    const struct ly_opaq_name *outer = &((const struct lyd_node_opaq *)envelope)->name;
+    const char *space = rpc->request->schema->module->ns;
+    const size_t length = strlen(rpc->data);
+    struct text element = {0}, data = {.data = rpc->data, .length = length, .capacity = length + 1};
+    rpc->data = NULL;
+    text_add_string(&element, "<data");
+    if (outer->prefix || strcmp(outer->module_ns, space) != 0) {
+        text_add_string(&element, " xmlns=\"");
+        text_add_string(&element, space);
+        text_add_string(&element, "\"");
+    }
+    text_add_string(&element, ">");
+    text_join(&element, &data);
+    text_add_string(&element, "</data>");
+    print_around(rpc->agent->schema->ctx, envelope, &element, reply);
 }
 
 /* An opaque node keeps a text as it is; libyang 3 would parse an anyxml that begins with '<'. */
@@ -100,39 +110,18 @@ static void write_text(const struct rpc *rpc, const struct lyd_node *envelope, s
         print(ctx, envelope, node, reply);
 }
 
-/* XML for a node that is not anydata. */
-static void write_value(struct rpc *rpc, const struct lyd_node *envelope, struct text *reply)
-{
-    struct lyd_node *node = NULL;
-    /* libyang's dictionary takes the text as it is, without a copy. */
-    if (lyd_dup_single(rpc->request, NULL, 0, &node) ||
-        libyang_add_any(node, "data", rpc->data, LYD_ANYDATA_XML)) {
-        reply->failed = true;
-    } else {
-        rpc->data = NULL;
-        print(rpc->agent->schema->ctx, envelope, lyd_child(node), reply);
-    }
-    lyd_free_tree(node);
-}
-
 void reply_write(struct rpc *rpc, enum outcome outcome, const struct lyd_node *envelope,
                  struct text *reply)
 {
     const struct ly_ctx *ctx = rpc->agent->schema->ctx;
-    const struct lysc_node *operation = rpc->request->schema;
     if (outcome != DONE) {
         reply_write_error(ctx, envelope, &rpc->error, rpc->protocol, reply);
     } else if (rpc->output) {
         print(ctx, envelope, lyd_child(rpc->output), reply);
+    } else if (rpc->data && rpc->data_is_text) {
+        write_text(rpc, envelope, reply);
     } else if (rpc->data) {
-        const struct lysc_node *node =
-            lys_find_child(operation, operation->module, "data", 0, 0, LYS_GETNEXT_OUTPUT);
-        if (rpc->data_is_text)
-            write_text(rpc, envelope, reply);
-        else if (node && node->nodetype == LYS_ANYDATA)
-            write_data(rpc, node, envelope, reply);
-        else
-            write_value(rpc, envelope, reply);
+        write_data(rpc, envelope, reply);
     } else {
         write_ok(ctx, envelope, reply);
     }

@@ -440,9 +440,8 @@ static bool parse_text(const struct session *session, const char *text, struct l
            *request;
 }
 
-/* @param[out] envelope, request To be freed, also if there is something wrong. */
-static bool parse(const struct session *session, const struct text *message,
-                  struct lyd_node **envelope, struct lyd_node **request)
+static bool parse_or_correct(const struct session *session, const struct text *message,
+                             struct lyd_node **envelope, struct lyd_node **request)
 {
     if (parse_text(session, message->data, envelope, request))
         return true;
@@ -458,6 +457,18 @@ static bool parse(const struct session *session, const struct text *message,
     ly_err_clean(session->server->agent->schema->ctx, NULL);
     bool parsed = parse_text(session, added, envelope, request);
     free(added);
+    return parsed;
+}
+
+/* @param[out] envelope, request To be freed, also if there is something wrong. */
+static bool parse(const struct session *session, const struct text *message,
+                  struct lyd_node **envelope, struct lyd_node **request)
+{
+    struct text declared = {0};
+    if (rpc_declare_prefixes(session->server->agent->schema->ctx, message, &declared))
+        message = &declared;
+    const bool parsed = parse_or_correct(session, message, envelope, request);
+    text_free(&declared);
     return parsed;
 }
 

@@ -9,6 +9,7 @@
 
 #include "agent/backup/folder.h"
 #include "agent/backup/restore.h"
+#include "agent/datastore/stored.h"
 #include "agent/netconf/operations/rpc.h"
 #include "agent/schema/libyang.h"
 #include "base/clock.h"
@@ -38,7 +39,9 @@ enum outcome rpc_backup(struct rpc *rpc)
     if (outcome == DONE)
         outcome = backup_write(&backup, &data, &size, &rpc->error);
     if (outcome == DONE && (lyd_dup_single(rpc->request, NULL, 0, &rpc->output) ||
-                            lyd_new_term_bin(rpc->output, NULL, "file", data, size, 1, NULL)))
+                            lyd_new_term_bin(rpc->output, NULL, "file", data, size, 1, NULL) ||
+                            (backup_find(&backup, STORED_CONFIRM) &&
+                             lyd_new_term(rpc->output, NULL, "unconfirmed", "", 1, NULL))))
         outcome = fail_memory(&rpc->error);
     if (outcome == DONE)
         log_notice(AREA_AGENT, "%s has made a backup", rpc->origin.user);
@@ -112,6 +115,8 @@ enum outcome rpc_restore(struct rpc *rpc)
                           "The operation lacks its element file.");
     LYD_VALUE_GET(&file->value, bytes);
     outcome = restore_begin(&restore, rpc->agent, bytes->data, bytes->size, &rpc->error);
+    if (outcome == DONE && !rpc_parameter(rpc, "force"))
+        outcome = restore_check_group(&restore, &rpc->error);
     if (outcome == DONE)
         outcome = print(rpc, &restore);
     if (outcome == DONE)

@@ -1,5 +1,6 @@
 #include "agent/netconf/operations/rpc_namespace.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "agent/netconf/operations/rpc.h"
@@ -19,6 +20,9 @@
  * which are not worth parsing a second time.
  */
 #define MESSAGE_MAX 65536
+
+/* Room for a module's prefix with the text around it. */
+#define PREFIX_SIZE 64
 
 #define PRIVATE_CANDIDATE "urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"
 
@@ -188,4 +192,50 @@ char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare
     text_free(&correction.text);
     lyd_free_all(tree);
     return corrected;
+}
+
+/* Whether a value begins with a prefix, and its own tag lacks the declaration. */
+static bool lacks_declaration(const struct text *message, const char *prefix,
+                              const char *declaration)
+{
+    const char *at = message->data, *end = at + message->length, *value;
+    char begin[PREFIX_SIZE];
+    snprintf(begin, sizeof(begin), ">%s:", prefix);
+    for (; (value = memmem(at, (size_t)(end - at), begin, strlen(begin))); at = value + 1) {
+        const char *tag = memrchr(at, '<', (size_t)(value - at));
+        if (tag && !memmem(tag, (size_t)(value - tag), declaration, strlen(declaration)))
+            return true;
+    }
+    return false;
+}
+
+bool rpc_declare_prefixes(const struct ly_ctx *ctx, const struct text *message,
+                          struct text *declared)
+{
+    const char *end = message->data + message->length, *root = xml_first_tag(message->data, end);
+    struct xml_tag found = {0};
+    const char *behind = root ? xml_behind_tag(root, end, &found) : NULL;
+    const struct lys_module *module;
+    uint32_t index = 0;
+    if (!found.whole || found.empty)
+        return false;
+    while ((module = ly_ctx_get_module_iter(ctx, &index))) {
+        char declaration[PREFIX_SIZE];
+        snprintf(declaration, sizeof(declaration), "xmlns:%s", module->prefix);
+        if (!module->implemented || !module->identities ||
+            memmem(root, (size_t)(behind - root), declaration, strlen(declaration)) ||
+            (declared->length && strstr(declared->data + (root - message->data), declaration)) ||
+            !lacks_declaration(message, module->prefix, declaration))
+            continue;
+        if (!declared->length)
+            text_add(declared, message->data, (size_t)(behind - 1 - message->data));
+        const char *const parts[] = {" ", declaration, "=\"", module->ns, "\""};
+        for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
+            text_add_string(declared, parts[i]);
+    }
+    if (declared->length)
+        text_add(declared, behind - 1, (size_t)(end - behind + 1));
+    if (declared->failed)
+        text_free(declared);
+    return declared->length > 0;
 }

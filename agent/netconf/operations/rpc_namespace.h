@@ -3,7 +3,8 @@
  *
  * ncclient puts every element that it builds into the NETCONF base namespace, including a
  * subscription's <filter> and an operation that is dispatched by name. It also sends the format of
- * get-schema without a prefix. The function is pure. Any thread.
+ * get-schema without a prefix. Its library lxml drops the declaration of an identity's prefix when
+ * a configuration is sent back. The functions are pure. Any thread.
  */
 #ifndef NORIA_NETCONF_RPC_NAMESPACE_H
 #define NORIA_NETCONF_RPC_NAMESPACE_H
@@ -19,5 +20,14 @@
  */
 char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare,
                              const struct text *message);
+
+/**
+ * Declare the modules' own prefixes on <rpc>, if values such as "nvs:mh" may lack the declaration.
+ * A declaration further inside still holds.
+ * @param[out] declared Zeroed by the caller. Gets the new request, which the caller frees.
+ * @return false if nothing needs declaring or if out of memory. `declared` is empty then.
+ */
+bool rpc_declare_prefixes(const struct ly_ctx *ctx, const struct text *message,
+                          struct text *declared);
 
 #endif

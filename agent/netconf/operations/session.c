@@ -41,6 +41,8 @@ static bool wait_for_request(struct session *session)
     for (;;) {
         struct pollfd ready[] = {{.fd = session->link->far}, /* hangs up */
                                  {.fd = session->link->bell, .events = POLLIN}};
+        if (!session_is_admitted(session))
+            return false;
         int sleep = shorter(subscription_work(session), SLEEP_MS);
         if (session->subscription)
             since = now;
@@ -59,7 +61,7 @@ static bool wait_for_request(struct session *session)
         if (count > 0)
             link_heard(session->link);
         if (count > 0 && link_waits(session->link))
-            return true;
+            return session_is_admitted(session);
         now = seconds_now();
     }
 }

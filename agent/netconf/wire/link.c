@@ -81,6 +81,11 @@ static void ring(int bell, struct link *link)
         link_cut(link);
 }
 
+void link_wake(struct link *link)
+{
+    ring(link->bell, link);
+}
+
 /* -- The hello messages, which libnetconf2 reads and writes ------------------------------------ */
 
 /* Take what the session has written. */
@@ -227,19 +232,6 @@ void link_input_end(struct link *link)
     advance(link);
 }
 
-/* Move a text behind another one. */
-static void move(struct text *to, struct text *from)
-{
-    if (to->length || to->failed) {
-        text_add(to, from->data, from->length);
-        text_free(from);
-    } else {
-        text_free(to);
-        *to = *from;
-        *from = (struct text){0};
-    }
-}
-
 /* Take what the session has said. @return Whether it waits for another message. */
 static bool take(struct link *link)
 {
@@ -252,7 +244,7 @@ static bool take(struct link *link)
         link->busy = link->done = false;
         link->greeted = true;
     }
-    move(&link->out, &link->said);
+    text_join(&link->out, &link->said);
     link->starved = false;
     pthread_mutex_unlock(&link->lock);
     if (link->out.failed)
@@ -326,7 +318,7 @@ void link_greeted(struct link *link, bool chunked)
 }
 
 /* Say a message, with its framing (RFC 6242, 4.2 and 4.3). */
-static void say(struct link *link, const struct text *xml, bool is_reply)
+static void say(struct link *link, struct text *xml, bool is_reply)
 {
     char line[32];
     if (xml->failed) {
@@ -339,7 +331,7 @@ static void say(struct link *link, const struct text *xml, bool is_reply)
         snprintf(line, sizeof(line), "\n#%zu\n", xml->length);
         text_add_string(said, line);
     }
-    text_add(said, xml->data, xml->length);
+    text_join(said, xml);
     text_add_string(said, link->chunked ? "\n##\n" : "]]>]]>");
     link->done |= is_reply;
     bool failed = said->failed;
@@ -350,7 +342,7 @@ static void say(struct link *link, const struct text *xml, bool is_reply)
         ring(link->wake, link);
 }
 
-void link_reply(struct link *link, const struct text *xml)
+void link_reply(struct link *link, struct text *xml)
 {
     say(link, xml, true);
 }
@@ -364,7 +356,7 @@ bool link_has_room(struct link *link)
     return room;
 }
 
-void link_notify(struct link *link, const struct text *xml)
+void link_notify(struct link *link, struct text *xml)
 {
     say(link, xml, false);
 }

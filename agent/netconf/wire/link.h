@@ -131,15 +131,18 @@ void link_greeted(struct link *link, bool chunked);
 
 /**
  * Send the reply to the current message, and finish with that message.
- * @param xml The complete reply.
+ * @param xml The complete reply. The link may take its memory; the caller still frees it.
  */
-void link_reply(struct link *link, const struct text *xml);
+void link_reply(struct link *link, struct text *xml);
 
 /** Whether there is room for a notification. If not, link->bell becomes readable once there is. */
 bool link_has_room(struct link *link);
 
-/** Send a notification to the client. `xml` is the complete message. */
-void link_notify(struct link *link, const struct text *xml);
+/** Send a notification to the client. `xml` is the complete message, as for link_reply(). */
+void link_notify(struct link *link, struct text *xml);
+
+/** Wake the session by link->bell. Any thread with a reference. */
+void link_wake(struct link *link);
 
 /** Clear link->bell after it has woken the session. */
 void link_heard(struct link *link);

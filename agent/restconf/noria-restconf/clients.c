@@ -37,6 +37,15 @@ bool clients_make_room(struct clients *clients)
     return chosen;
 }
 
+const char *client_host(const struct sockaddr *address, char host[INET6_ADDRSTRLEN])
+{
+    const struct sockaddr_in *narrow = (const void *)address;
+    const struct sockaddr_in6 *wide = (const void *)address;
+    return address->sa_family == AF_INET
+               ? inet_ntop(AF_INET, &narrow->sin_addr, host, INET6_ADDRSTRLEN)
+               : inet_ntop(AF_INET6, &wide->sin6_addr, host, INET6_ADDRSTRLEN);
+}
+
 struct client *client_add(struct clients *clients, int socket, const struct sockaddr *address)
 {
     struct client *client = calloc(1, sizeof(*client));
@@ -45,13 +54,7 @@ struct client *client_add(struct clients *clients, int socket, const struct sock
     *client = (struct client){.next = clients->first,
                               .socket = socket,
                               .login_deadline = milliseconds_now() + clients->login_ms};
-    if (address->sa_family == AF_INET)
-        inet_ntop(AF_INET, &((const struct sockaddr_in *)(const void *)address)->sin_addr,
-                  client->host, sizeof(client->host));
-    else
-        inet_ntop(AF_INET6, &((const struct sockaddr_in6 *)(const void *)address)->sin6_addr,
-                  client->host, sizeof(client->host));
-    for (const char *at = client->host; *at; at++)
+    for (const char *at = client_host(address, client->host); *at; at++)
         client->bucket = (unsigned char)(client->bucket * 31 + *at);
     clients->first = client;
     clients->count++;

@@ -152,6 +152,17 @@ static bool hear_agent(void)
 
 /* Clients. */
 
+static void turn_away(int socket, const struct sockaddr *address)
+{
+    static struct ipc_message message;
+    char host[INET6_ADDRSTRLEN];
+    close(socket);
+    ipc_begin(&message, RESTCONF_FULL, 0);
+    ipc_add(&message, client_host(address, host));
+    if (server.daemon)
+        ipc_send(server.relay.agent, &message);
+}
+
 static void accept_clients(void)
 {
     for (size_t i = 0; i < TURN_MAX && server.listener >= 0; i++) {
@@ -169,7 +180,7 @@ static void accept_clients(void)
         if (server.daemon && clients_make_room(&server.clients))
             MHD_add_connection(server.daemon, socket, (struct sockaddr *)&address, size);
         else
-            close(socket);
+            turn_away(socket, (struct sockaddr *)&address);
     }
 }
 

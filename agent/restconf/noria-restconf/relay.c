@@ -110,13 +110,15 @@ static bool send_request(const struct relay *relay, const struct relayed *reques
     char name[NAME_SIZE], length[24];
     const union MHD_ConnectionInfo *tls =
         MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
-    identity_name_client(relay->clients->identity, tls->tls_session, name, sizeof(name));
+    const char *distrust =
+        identity_name_client(relay->clients->identity, tls->tls_session, name, sizeof(name));
     snprintf(length, sizeof(length), "%llu", (unsigned long long)request->length);
     const char *texts[ASK_TEXTS] = {
         [ASK_METHOD] = request->method,
         [ASK_URI] = request->uri,
         [ASK_HOST] = request->client->host,
         [ASK_CERTIFIED] = name,
+        [ASK_DISTRUST] = distrust,
         [ASK_LENGTH] = length,
         [ASK_BODY] = request->body.length ? request->body.data : "",
     };

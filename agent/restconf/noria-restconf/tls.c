@@ -68,33 +68,55 @@ struct identity *identity_attach(struct identity *identity, gnutls_session_t ses
     return identity;
 }
 
-static bool is_trusted(const struct identity *identity, gnutls_x509_crt_t *chain, unsigned length)
+/* Return why a chain of certificates does not identify a client, or NULL if it does. */
+static const char *find_fault(const struct identity *identity, gnutls_x509_crt_t *chain,
+                              unsigned length)
 {
+    static const struct {
+        unsigned bit;
+        const char *text;
+    } reasons[] = {{GNUTLS_CERT_SIGNER_NOT_FOUND, "its issuer is not in client-ca"},
+                   {GNUTLS_CERT_EXPIRED, "it or its issuer has expired"},
+                   {GNUTLS_CERT_NOT_ACTIVATED, "it is not valid yet"},
+                   {GNUTLS_CERT_PURPOSE_MISMATCH, "its purpose is not clientAuth"},
+                   {GNUTLS_CERT_INSECURE_ALGORITHM, "its algorithm is not safe"}};
     gnutls_typed_vdata_st purpose = {.type = GNUTLS_DT_KEY_PURPOSE_OID,
                                      .data = (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT};
     gnutls_x509_trust_list_t issuers;
     unsigned faults = GNUTLS_CERT_INVALID;
     gnutls_certificate_get_trust_list(identity->credentials, &issuers);
-    return !gnutls_x509_trust_list_verify_crt2(issuers, chain, length, &purpose, 1, 0, &faults,
-                                               NULL) &&
-           !faults;
+    if (!gnutls_x509_trust_list_verify_crt2(issuers, chain, length, &purpose, 1, 0, &faults,
+                                            NULL) &&
+        !faults)
+        return NULL;
+    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+        if (faults & reasons[i].bit)
+            return reasons[i].text;
+    return "it does not verify against client-ca";
 }
 
-void identity_name_client(const struct identity *identity, gnutls_session_t session, char *name,
-                          size_t size)
+const char *identity_name_client(const struct identity *identity, gnutls_session_t session,
+                                 char *name, size_t size)
 {
     gnutls_x509_crt_t chain[CHAIN_MAX];
     unsigned length = 0, made = 0;
     const gnutls_datum_t *given = gnutls_certificate_get_peers(session, &length);
-    bool valid = given && *identity->client_ca && length && length <= CHAIN_MAX;
+    *name = '\0';
+    if (!given || !length || !*identity->client_ca)
+        return "";
+    bool valid = length <= CHAIN_MAX;
     while (valid && made < length && (valid = !gnutls_x509_crt_init(&chain[made]))) {
         valid = !gnutls_x509_crt_import(chain[made], &given[made], GNUTLS_X509_FMT_DER);
         made++;
     }
-    if (!valid || !is_trusted(identity, chain, length) ||
+    const char *fault = valid ? find_fault(identity, chain, length) : "its chain cannot be read";
+    if (!valid ||
         gnutls_x509_crt_get_dn_by_oid(chain[0], GNUTLS_OID_X520_COMMON_NAME, 0, 0, name, &size) ||
-        strlen(name) != size)
+        strlen(name) != size) {
         *name = '\0';
+        fault = fault ? fault : "it has no usable common name";
+    }
     while (made)
         gnutls_x509_crt_deinit(chain[--made]);
+    return fault ? fault : "";
 }

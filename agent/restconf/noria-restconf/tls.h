@@ -37,10 +37,11 @@ void identity_unref(struct identity *identity);
 struct identity *identity_attach(struct identity *identity, gnutls_session_t session);
 
 /**
- * Write the common name of the client's certificate to `name` if the certificate verifies now
- * against the client CAs. Otherwise write "".
+ * Write the common name of the client's certificate to `name`, or "" if there is none.
+ * @return Why the certificate does not verify now against the client CAs, as a static string. It
+ *     is "" if the certificate verifies, or if the client has sent none.
  */
-void identity_name_client(const struct identity *identity, gnutls_session_t session, char *name,
-                          size_t size);
+const char *identity_name_client(const struct identity *identity, gnutls_session_t session,
+                                 char *name, size_t size);
 
 #endif

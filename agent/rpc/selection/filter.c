@@ -356,6 +356,21 @@ static char *asked_within(const struct lysc_node *container, const struct lyd_no
     return within;
 }
 
+/* Note the nodes that an element can select or compare, of a node that it names. */
+static void want_parts(struct entry_choice *unit, const struct lyd_node_opaq *element,
+                       const struct lysc_node *node)
+{
+    bool others = false;
+    for (const struct lyd_node *item = element->child; item; item = item->next) {
+        others |= !is_content_match(as_element(item));
+        for (const struct lysc_node *child = NULL; (child = lys_getnext(child, node, NULL, 0));)
+            if (same_name(as_element(item), child))
+                want_parts(unit, as_element(item), child);
+    }
+    if (!others)
+        entry_choice_add_part(unit, node);
+}
+
 static void want_by_top(struct filter *filter, const struct unit *unit,
                         const struct lyd_node_opaq *top)
 {
@@ -374,11 +389,15 @@ static void want_by_top(struct filter *filter, const struct unit *unit,
         if (is_content_match(as_element(item)))
             continue;
         others = true;
-        if (unit->list && same_name(as_element(item), unit->list))
+        if (unit->list && same_name(as_element(item), unit->list)) {
             want_asked(wanted, as_element(item), unit->list);
+            want_parts(wanted, as_element(item), unit->list);
+        }
     }
     if (!others)
         want_all(wanted);
+    if (!others && unit->list)
+        entry_choice_add_part(wanted, unit->list);
 }
 
 static void find_units(struct filter *filter)
@@ -442,6 +461,13 @@ enum outcome filter_read_xpath(const struct schema *schema, const char *expressi
 {
     if (begin(schema, filter, err) != DONE)
         return FAILED;
+    filter->message = filter_xpath_as_subtree(schema, expression);
+    if (filter->message) {
+        filter->kind = FILTER_SUBTREE;
+        filter->first = filter->message;
+        find_units(filter);
+        return DONE;
+    }
     filter->kind = FILTER_XPATH;
     filter->xpath = strdup(expression);
     return filter->xpath ? filter_xpath_units(filter, err) : fail_memory(err);

@@ -18,7 +18,7 @@ enum selection { SELECT_NOTHING, SELECT_PART, SELECT_ALL };
 struct filter {
     const struct schema *schema;
     enum { FILTER_NONE, FILTER_SUBTREE, FILTER_XPATH, FILTER_PATH } kind;
-    struct lyd_node *message;     /**< The parsed request, if this is a subtree filter. Owned. */
+    struct lyd_node *message;     /**< The tree that holds a subtree filter's elements. Owned. */
     const struct lyd_node *first; /**< The first element of the subtree filter, or NULL. */
     char *xpath; /**< The XPath expression, with module names as prefixes. Owned. */
     /**
@@ -67,6 +67,16 @@ enum outcome filter_read_xpath(const struct schema *schema, const char *expressi
 enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
                               const struct lyd_node *tree, struct filter *filter,
                               struct error *err);
+
+/**
+ * Note that a path filter needs a node with its subtree. Call it for each such node, and then
+ * filter_narrow().
+ */
+void filter_want_part(struct filter *filter, const struct lysc_node *node);
+
+/** Make a path filter read only the nodes that filter_want_part() was given, and their ancestors.
+ */
+void filter_narrow(struct filter *filter);
 
 /**
  * Return whether the filter may match a node. A default value that nobody has set is matched only
@@ -125,6 +135,13 @@ enum selection filter_select(const struct filter *filter, const struct lyd_node 
 void filter_set_free(struct filter_set *set);
 
 /* XPath filters (filter_xpath.c): */
+
+/**
+ * Return the elements of a subtree filter that selects the same as an expression, if that is only a
+ * path of data nodes such as "/module:top/list/leaf". Otherwise return NULL. A subtree filter looks
+ * at one entry at a time, while XPath needs them all in one tree. The caller frees the result.
+ */
+struct lyd_node *filter_xpath_as_subtree(const struct schema *schema, const char *expression);
 
 /**
  * Determine which configuration entries the filter's XPath expression can match, and record them in

@@ -60,3 +60,21 @@ enum outcome filter_read_path(const struct schema *schema, const struct lysc_nod
     }
     return DONE;
 }
+
+void filter_want_part(struct filter *filter, const struct lysc_node *node)
+{
+    for (size_t i = 0; i < filter->schema->unit_count; i++) {
+        const struct unit *unit = &filter->schema->units[i];
+        if (node == unit->top || schema_is_within(node, unit->list ? unit->list : unit->top))
+            entry_choice_add_part(&filter->units[i], node);
+    }
+}
+
+void filter_narrow(struct filter *filter)
+{
+    for (size_t i = 0; i < filter->schema->unit_count; i++) {
+        struct entry_choice *choice = &filter->units[i];
+        if (!choice->part_count)
+            choice->wanted = choice->all = false;
+    }
+}

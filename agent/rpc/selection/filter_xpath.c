@@ -68,6 +68,44 @@ static const char *read_step(const char *at, struct step *step)
     return step->keys ? at : NULL;
 }
 
+/* Read a step without predicates. Return its node below `parent` and go on, or return NULL. */
+static const struct lysc_node *read_node(const struct ly_ctx *ctx, const struct lysc_node *parent,
+                                         const char **at)
+{
+    const struct lys_module *module = parent ? parent->module : NULL;
+    if (**at != '/')
+        return NULL;
+    const char *name = *at + 1;
+    size_t length = name_length(name);
+    if (name[length] == ':') {
+        char *prefix = strndup(name, length);
+        module = prefix ? ly_ctx_get_module_implemented(ctx, prefix) : NULL;
+        free(prefix);
+        name += length + 1;
+        length = name_length(name);
+    }
+    *at = name + length;
+    return module && length ? lys_find_child(parent, module, name, length,
+                                             LYS_CONTAINER | LYS_LIST | LYD_NODE_TERM, 0)
+                            : NULL;
+}
+
+struct lyd_node *filter_xpath_as_subtree(const struct schema *schema, const char *expression)
+{
+    const struct lysc_node *node = NULL;
+    struct lyd_node *top = NULL, *element = NULL;
+    for (const char *at = expression; *at;) {
+        node = read_node(schema->ctx, node, &at);
+        if (!node || lyd_new_opaq2(element, schema->ctx, node->name, NULL, NULL, node->module->ns,
+                                   &element)) {
+            lyd_free_all(top);
+            return NULL;
+        }
+        top = top ? top : element;
+    }
+    return top;
+}
+
 /* Whether the rest of an expression stays below the node that its first steps led to. */
 static bool stays_below(const char *rest)
 {

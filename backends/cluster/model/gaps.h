@@ -9,7 +9,12 @@
 #include <stddef.h>
 
 /** What a resource lacks. */
-enum cluster_gap_kind { CLUSTER_GAP_PARAMETER, CLUSTER_GAP_MONITOR, CLUSTER_GAP_TIMEOUT };
+enum cluster_gap_kind {
+    CLUSTER_GAP_PARAMETER,
+    CLUSTER_GAP_MONITOR,
+    CLUSTER_GAP_TIMEOUT,
+    CLUSTER_GAP_MOVE, /**< Its free choice of a node. Only the CIB shows an operator's move. */
+};
 
 /** One shortcoming of a resource's configuration. The struct owns its strings. */
 struct cluster_gap {

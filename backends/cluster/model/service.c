@@ -5,6 +5,8 @@
 
 #include <sys/stat.h>
 
+const struct program_variable service_variables[] = {{"SYSTEMCTL_SKIP_SYSV", "1"}, {NULL, NULL}};
+
 char *const *service_command(char *const *systemd, char *const *alone)
 {
     struct stat status;

@@ -236,3 +236,8 @@ const char *cluster_resource_state_name(enum cluster_resource_state state)
                                         "unpromoted", "promoted", "changing", "stopping"};
     return names[state];
 }
+
+bool cluster_state_runs(const struct cluster_state *state)
+{
+    return state->engine && !state->sample;
+}

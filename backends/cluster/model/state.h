@@ -116,6 +116,7 @@ struct cluster_ban {
     const char *resource, *node;
     bool primary_only; /**< The resource may run on the node, but not as the primary. */
     bool ordered;      /**< The constraint comes from an operator's ban or move. */
+    bool by_drbd;      /**< DRBD's handler has added the constraint, as the node's data are old. */
 };
 
 /** A fencing attempt. Every field except target may be NULL. */
@@ -142,6 +143,11 @@ struct cluster_state {
     const char *device_state;
     const char *coordinator; /**< The coordinating node, or NULL. */
     enum cluster_truth maintenance, fencing;
+    /**
+     * corosync runs the sample cluster of its package: one node on the loopback interface, without
+     * resources. The first commit of nodes replaces it.
+     */
+    bool sample;
     bool stops_all; /**< All resources are to be stopped. */
     bool opt_in;    /**< Resources run only where a constraint allows it. */
     struct cluster_ban *bans;
@@ -201,6 +207,9 @@ const struct cluster_resource *cluster_resource_find(const struct cluster_state 
                                                      const char *name);
 const struct cluster_place *cluster_place_find(const struct cluster_resource *resource,
                                                const char *node);
+
+/** Return whether a cluster manager runs on this node, and not merely corosync's sample. */
+bool cluster_state_runs(const struct cluster_state *state);
 
 /* These functions return the name that a value has in the YANG module, as a static string. */
 const char *cluster_service_name(enum cluster_service state);

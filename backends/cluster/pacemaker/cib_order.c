@@ -143,6 +143,23 @@ static const char *node_of(const xmlNode *constraint)
                         expression ? xml_value_or(expression, "value", "") : "");
 }
 
+bool cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gaps *gaps)
+{
+    CIB_EACH(constraint, xml_find(cib->configuration, "constraints")) {
+        const char *resource = xml_value(constraint, "rsc");
+        char text[2 * CIB_ID_SIZE];
+        if (!resource || strncmp(xml_value_or(constraint, "id", ""), PREFER, strlen(PREFER)) != 0 ||
+            ends_by(constraint, now))
+            continue;
+        snprintf(text, sizeof(text),
+                 "Told to run on %s. 'noria call cluster resource %s clear' ends that.",
+                 node_of(constraint), resource);
+        if (!cluster_gaps_add(gaps, CLUSTER_GAP_MOVE, resource, text))
+            return false;
+    }
+    return true;
+}
+
 /*
  * Return whether an operator's new command (move, ban or clear) replaces or cancels the constraint
  * of an earlier move or ban on the same resource.

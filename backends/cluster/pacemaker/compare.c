@@ -12,9 +12,11 @@
 #include "backends/cluster/pacemaker/cib_advice.h"
 #include "backends/cluster/pacemaker/cib_expired_orders.h"
 #include "backends/cluster/pacemaker/cib_fencing.h"
+#include "backends/cluster/pacemaker/cib_order.h"
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
 
@@ -51,6 +53,9 @@ static void compare_conf(struct comparison *comparison)
     if (!wanted)
         return;
     char *text = file_read_at(AT_FDCWD, COROSYNC_CONF, CONF_MAX, NULL);
+    corosync_conf_drop_implied(wanted);
+    if (text)
+        corosync_conf_drop_implied(text);
     if (!text || strcmp(text, wanted) != 0)
         note(comparison, COROSYNC_CONF, "");
     if (nodes_lack_key(comparison->schema, comparison->check.wanted))
@@ -81,8 +86,9 @@ static enum outcome compare_cib(void *arg, struct cib *cib, struct error *err)
     const struct cib_fencing fencing = cib_fencing_of(cib);
     comparison->watchdog = fencing.enabled && fencing.watchdog;
     comparison->first_end = cib_end_expired_orders(cib, 0);
-    return cib_differences(cib, comparison->schema, comparison->check.wanted, note_entry,
-                           comparison)
+    return cib_order_list_moves(cib, clock_now(), comparison->check.gaps) &&
+                   cib_differences(cib, comparison->schema, comparison->check.wanted, note_entry,
+                                   comparison)
                ? DONE
                : fail_memory(err);
 }
@@ -99,20 +105,8 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
         comparison->check.done(comparison->check.arg, outcome, comparison->text, err);
 }
 
-/* Return whether the configuration has any entries that belong in the CIB. */
-static bool has_elements(const struct comparison *comparison)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < comparison->schema->unit_count && !count; i++) {
-        const struct unit *unit = &comparison->schema->units[i];
-        if (unit->config && cib_has(unit))
-            snapshot_range(comparison->check.wanted, unit, &count);
-    }
-    return count;
-}
-
 void compare_begin(struct comparison *comparison, const struct schema *schema,
-                   struct cib_live *live, const struct cluster_check *check, bool always)
+                   struct cib_live *live, const struct cluster_check *check)
 {
     struct error err = {0};
     *comparison = (struct comparison){.schema = schema,
@@ -122,7 +116,7 @@ void compare_begin(struct comparison *comparison, const struct schema *schema,
                                       .watchdog = live && comparison->watchdog};
     snapshot_ref(check->wanted);
     compare_conf(comparison);
-    if (live && (always || has_elements(comparison)))
+    if (live)
         cib_live_request(live, &(struct cib_request){CIB_LOOK, compare_cib, on_done, comparison});
     else
         on_done(comparison, DONE, false, &err);

@@ -32,9 +32,8 @@ struct comparison {
  * Start a comparison. This implements compare() of struct cluster_engine. Ending the struct
  * cib_live aborts the comparison.
  * @param live NULL if pacemaker does not run on this node. The CIB is then not compared.
- * @param always Read the CIB even if the configuration has nothing that belongs in it.
  */
 void compare_begin(struct comparison *comparison, const struct schema *schema,
-                   struct cib_live *live, const struct cluster_check *check, bool always);
+                   struct cib_live *live, const struct cluster_check *check);
 
 #endif

@@ -351,6 +351,14 @@ enum outcome corosync_change_check(const struct corosync_change *change, struct 
         outcome = check_node(change, &present.nodes[i], find_node(&wanted, &present.nodes[i]), err);
     if (outcome == DONE && change->members && change->members->quorate == CLUSTER_YES)
         outcome = check_votes(change, &present, &wanted, err);
+    /* The other nodes have the change already, and may serve: they must not be stopped. */
+    if (outcome == REFUSED && change->peers.catches_up) {
+        error_clear(err);
+        refuse(err, TAG_IN_USE, CLUSTER_TOP,
+               "The cluster that runs on this node cannot take the group's settings. Stop it on "
+               "this node alone, by '%s'. The agent then starts it with those settings.",
+               change->stop);
+    }
     conf_clear(&present);
     conf_clear(&wanted);
     return outcome;
@@ -371,4 +379,13 @@ enum cluster_truth corosync_change_quorum(const struct corosync_change *change, 
     conf_clear(&present);
     conf_clear(&wanted);
     return quorate;
+}
+
+bool corosync_conf_is_loopback(const char *text)
+{
+    struct conf conf = {0};
+    const bool loopback = read_conf(text, &conf) && conf.count == 1 && conf.nodes->addresses[0] &&
+                          !strcmp(conf.nodes->addresses[0], "127.0.0.1");
+    conf_clear(&conf);
+    return loopback;
 }

@@ -39,4 +39,7 @@ enum outcome corosync_change_check(const struct corosync_change *change, struct 
 enum cluster_truth corosync_change_quorum(const struct corosync_change *change,
                                           const char *without);
 
+/** Return whether the text of a corosync.conf has one node, and that on the loopback interface. */
+bool corosync_conf_is_loopback(const char *text);
+
 #endif

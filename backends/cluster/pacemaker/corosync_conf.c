@@ -75,21 +75,36 @@ static void put_device(FILE *stream, const struct lyd_node *device)
     fputs("    }\n  }\n", stream);
 }
 
+bool corosync_conf_waits(const struct lyd_node *top)
+{
+    /* two_node implies wait_for_all (see votequorum(5)). */
+    return leaf_is(
+        top, leaf_value(top, "quorum/wait-for-all") ? "quorum/wait-for-all" : "quorum/two-node",
+        "true");
+}
+
+void corosync_conf_drop_implied(char *text)
+{
+    static const char *const pairs[] = {"two_node: 0\n  wait_for_all: 0\n",
+                                        "two_node: 1\n  wait_for_all: 1\n"};
+    for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
+        char *found = strstr(text, pairs[i]);
+        const char *rest = found ? found + strlen(pairs[i]) : NULL;
+        if (found)
+            memmove(strchr(found, '\n') + 1, rest, strlen(rest) + 1);
+    }
+}
+
+/* A running corosync changes wait_for_all along with two_node, but only if its file is silent. */
 static void put_quorum(FILE *stream, const struct lyd_node *top)
 {
-    static const char *const names[][2] = {{"quorum/two-node", "two_node"},
-                                           {"quorum/wait-for-all", "wait_for_all"},
-                                           {"quorum/auto-tie-breaker", "auto_tie_breaker"},
-                                           {"quorum/last-man-standing", "last_man_standing"}};
-    fputs("quorum {\n  provider: corosync_votequorum\n", stream);
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
-        /*
-         * Of these leaves, only wait-for-all can be unset. It then takes the value of two-node,
-         * because two_node implies wait_for_all (see votequorum(5)).
-         */
-        const char *leaf = leaf_value(top, names[i][0]) ? names[i][0] : "quorum/two-node";
-        fprintf(stream, "  %s: %d\n", names[i][1], leaf_is(top, leaf, "true"));
-    }
+    fprintf(stream, "quorum {\n  provider: corosync_votequorum\n  two_node: %d\n",
+            leaf_is(top, "quorum/two-node", "true"));
+    if (leaf_value(top, "quorum/wait-for-all"))
+        fprintf(stream, "  wait_for_all: %d\n", corosync_conf_waits(top));
+    fprintf(stream, "  auto_tie_breaker: %d\n  last_man_standing: %d\n",
+            leaf_is(top, "quorum/auto-tie-breaker", "true"),
+            leaf_is(top, "quorum/last-man-standing", "true"));
     if (corosync_conf_device(top))
         put_device(stream, corosync_conf_device(top));
     fputs("}\n", stream);

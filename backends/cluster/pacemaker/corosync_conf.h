@@ -36,4 +36,10 @@ const struct lyd_node *corosync_conf_device(const struct lyd_node *top);
 char *corosync_conf_make(const struct schema *schema, const struct snapshot *snapshot,
                          const char *key_file);
 
+/** Remove a line wait_for_all that only repeats two_node. Earlier releases always wrote it. */
+void corosync_conf_drop_implied(char *text);
+
+/** Return whether a node waits for all others after a start. `top` may be NULL. */
+bool corosync_conf_waits(const struct lyd_node *top);
+
 #endif

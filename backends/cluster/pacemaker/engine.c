@@ -14,6 +14,7 @@
 
 #include "agent/program/program.h"
 #include "backends/cluster/model/area.h"
+#include "backends/cluster/model/pace.h"
 #include "backends/cluster/pacemaker/adopt.h"
 #include "backends/cluster/pacemaker/cib_expired_orders.h"
 #include "backends/cluster/pacemaker/compare.h"
@@ -23,6 +24,7 @@
 #include "backends/cluster/pacemaker/nodes.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
 #include "backends/cluster/pacemaker/preview.h"
+#include "backends/cluster/pacemaker/requirements.h"
 #include "backends/cluster/pacemaker/schema.h"
 #include "backends/cluster/pacemaker/status.h"
 #include "base/clock.h"
@@ -73,7 +75,9 @@ struct pacemaker {
     /** The earliest time to restart the long-running crm_mon, on the clock of uv_now(). */
     uint64_t watch_due;
     struct program *query; /**< The one-shot crm_mon that queries the state, or NULL. */
+    struct pace pace;      /**< Of the queries that the long-running crm_mon causes. */
     unsigned queries;      /**< The number of queries started so far. */
+    bool awaited;          /**< The next query must not wait for the pause. */
     bool stale;            /**< Something has changed since the latest query started. */
     bool routine;          /**< The latest query is a periodic poll, and not caused by an event. */
     int64_t last_change;   /**< When the cluster state last changed, from clock_now(). */
@@ -94,14 +98,9 @@ struct pacemaker {
     struct comparison comparison;
     /** The caller's request for the running comparison of the CIB with the configuration. */
     struct cluster_check check;
-    bool lacks_device; /**< No fencing device is running. */
     bool by_watchdog; /**< The latest check of the CIB found that watchdog fencing is configured. */
+    bool sample;      /**< corosync runs the sample cluster of its package. */
     bool quorate;     /**< The cluster has quorum and a coordinator. */
-    /**
-     * A node or a resource may be under an operator's override that expires, such as a timed
-     * standby.
-     */
-    bool ordered;
     struct program *manager; /**< A pacemakerd that the agent has started itself, or NULL. */
     struct nodes_undo undo;
     unsigned handles;
@@ -112,16 +111,6 @@ struct pacemaker {
  * variables that could point the tools to another CIB.
  */
 static const struct program_variable variables[] = {{"TZ", "UTC"}, {"LC_ALL", "C"}, {NULL, NULL}};
-
-static bool shows_orders(const struct cluster_state *state)
-{
-    bool found = false;
-    for (size_t i = 0; i < state->node_count; i++)
-        found = found || state->nodes[i].state != CLUSTER_NODE_ONLINE;
-    for (size_t i = 0; i < state->resource_count; i++)
-        found = found || state->resources[i].disabled;
-    return found;
-}
 
 /*
  * Combine what is known about corosync and pacemaker into a new state, and pass it to the backend.
@@ -137,9 +126,8 @@ static void publish_state(struct pacemaker *pacemaker)
         state->engine = pacemaker_engine.name;
     if (state->membership == CLUSTER_SERVICE_RUNNING) {
         status_add(pacemaker->result, state);
-        pacemaker->lacks_device = state->fencing == CLUSTER_NO;
         /* crm_mon does not report watchdog fencing. */
-        if (pacemaker->lacks_device && pacemaker->by_watchdog)
+        if (state->fencing == CLUSTER_NO && pacemaker->by_watchdog)
             state->fencing = CLUSTER_YES;
         if (!pacemaker->result && pacemaker->answered)
             state->manager = CLUSTER_SERVICE_STOPPED;
@@ -148,8 +136,10 @@ static void publish_state(struct pacemaker *pacemaker)
     } else if (state->membership == CLUSTER_SERVICE_STOPPED) {
         state->manager = CLUSTER_SERVICE_STOPPED;
     }
+    pacemaker->sample = state->sample = state->membership == CLUSTER_SERVICE_RUNNING &&
+                                        pacemaker->answered && state->node_count == 1 &&
+                                        !state->resource_count && nodes_file_is_sample();
     pacemaker->quorate = state->quorate == CLUSTER_YES && state->coordinator;
-    pacemaker->ordered = shows_orders(state);
     if (!pacemaker->routine || pacemaker->stale || !pacemaker->result)
         pacemaker->last_change = clock_now();
     state->last_change = pacemaker->last_change;
@@ -194,7 +184,7 @@ static void take_answer(struct pacemaker *pacemaker, const struct program_result
     publish_state(pacemaker);
     pacemaker->routine = false;
     if (pacemaker->stale)
-        ask_in(pacemaker, GATHER_MS);
+        ask_in(pacemaker, pacemaker->awaited ? GATHER_MS : pace_wait(&pacemaker->pace, GATHER_MS));
     else if (!pacemaker->answered)
         ask_in(pacemaker, RETRY_MS);
     else if (pacemaker->result && pacemaker->subscribed > now)
@@ -205,6 +195,7 @@ static void on_answer(void *arg, const struct program_result *result)
 {
     struct pacemaker *pacemaker = arg;
     pacemaker->query = NULL;
+    pace_end(&pacemaker->pace);
     if (pacemaker->corosync == CLUSTER_SERVICE_RUNNING)
         take_answer(pacemaker, result);
     pacemaker_commands_answer(&pacemaker->commands, pacemaker->queries);
@@ -219,8 +210,9 @@ static void start_query(struct pacemaker *pacemaker)
                                       .limit_ms = LIMIT_MS,
                                       .done = on_answer,
                                       .arg = pacemaker};
-    pacemaker->stale = false;
+    pacemaker->stale = pacemaker->awaited = false;
     pacemaker->queries++;
+    pace_begin(&pacemaker->pace);
     pacemaker->query = program_start(pacemaker->host->loop, &options);
 }
 
@@ -238,7 +230,7 @@ static void on_line(void *arg, const char *line)
         return;
     pacemaker->stale = pacemaker->live.stale = true;
     if (!pacemaker->query)
-        ask_in(pacemaker, GATHER_MS);
+        ask_in(pacemaker, pace_wait(&pacemaker->pace, GATHER_MS));
 }
 
 static void on_watch_end(void *arg, const struct program_result *result)
@@ -316,7 +308,7 @@ static void on_membership(void *arg)
         forget(pacemaker);
         pacemaker_commands_answer(&pacemaker->commands, UINT_MAX);
     } else if (pacemaker->corosync == CLUSTER_SERVICE_RUNNING) {
-        pacemaker->stale = true;
+        pacemaker->stale = pacemaker->awaited = true;
         if (!pacemaker->query)
             ask_in(pacemaker, 0);
     }
@@ -330,7 +322,7 @@ static void on_membership(void *arg)
 static unsigned on_command(void *arg)
 {
     struct pacemaker *pacemaker = arg;
-    pacemaker->stale = true;
+    pacemaker->stale = pacemaker->awaited = true;
     if (pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
         return 0;
     if (!pacemaker->query)
@@ -364,11 +356,15 @@ static enum outcome pacemaker_check(const struct schema *schema, const struct ch
     return outcome == DONE ? cib_check(changes, err) : outcome;
 }
 
-/* Return a new reference to corosync's view of the nodes, or NULL if corosync is not running. */
+static bool has_cluster(const struct pacemaker *pacemaker)
+{
+    return pacemaker->corosync == CLUSTER_SERVICE_RUNNING && !pacemaker->sample;
+}
+
+/* Return a new reference to corosync's view of the nodes, or NULL if no cluster is running. */
 static struct cluster_state *take_members(const struct pacemaker *pacemaker)
 {
-    const bool runs = pacemaker->corosync == CLUSTER_SERVICE_RUNNING;
-    return runs ? membership_take(pacemaker->membership) : NULL;
+    return has_cluster(pacemaker) ? membership_take(pacemaker->membership) : NULL;
 }
 
 static void pacemaker_review(void *engine, const struct cluster_review *review)
@@ -381,7 +377,10 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
         outcome =
             nodes_review(pacemaker->host->schema, review->changes, members, review->peers, &err);
     cluster_state_unref(members);
-    if (outcome == DONE && review->unconfirmed && pacemaker->corosync != CLUSTER_SERVICE_RUNNING)
+    if (outcome == DONE && review->guarded)
+        outcome = requirements_check(pacemaker->host->schema, review->changes,
+                                     !has_cluster(pacemaker), &err);
+    if (outcome == DONE && review->unconfirmed && !has_cluster(pacemaker))
         outcome = nodes_review_unconfirmed(pacemaker->host->schema, review->changes, &err);
     if (outcome == DONE)
         cib_review(&pacemaker->commits, review);
@@ -494,7 +493,8 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
                   .changes = changes,
                   .back = back,
                   .peers = peers,
-                  .running = pacemaker->corosync == CLUSTER_SERVICE_RUNNING,
+                  .running = has_cluster(pacemaker),
+                  .sample = pacemaker->sample,
                   .interrupted = !back && pacemaker->commits.reviewed.interrupted,
                   .manager = &pacemaker->manager,
                   .undo = &pacemaker->undo,
@@ -570,8 +570,7 @@ static void pacemaker_compare(void *engine, const struct cluster_check *check)
     const struct cluster_check own = {check->wanted, on_compared, pacemaker, check->gaps};
     pacemaker->check = *check;
     compare_begin(&pacemaker->comparison, pacemaker->host->schema,
-                  pacemaker->result ? &pacemaker->live : NULL, &own,
-                  pacemaker->lacks_device || pacemaker->ordered);
+                  pacemaker->result ? &pacemaker->live : NULL, &own);
 }
 
 static void *pacemaker_open(struct cluster_host *host)

@@ -22,6 +22,7 @@
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
 #include "base/file.h"
+#include "base/text.h"
 
 #define FOLDER NODES_FOLDER
 #define FILE_NAME NODES_CONF
@@ -43,13 +44,24 @@
 #define FILE_MAX ((size_t)1 << 20)
 
 /* The stages of a change, in the order in which they run. */
-enum stage { STAGE_TRY, STAGE_RELOAD, STAGE_START, STAGE_DEVICE };
+enum stage {
+    STAGE_TRY,
+    STAGE_RELOAD,
+    STAGE_END_WAITING, /* A reload does not apply wait_for_all. */
+    STAGE_START,
+    STAGE_ENABLE,
+    STAGE_DEVICE,
+    STAGE_ENABLE_DEVICE,
+    STAGES
+};
 
 struct nodes {
     struct nodes_change change;
     const struct snapshot *wanted;
     /** The action for the quorum device's daemon, "stop" or "restart". NULL leaves it alone. */
     const char *device;
+    bool first;        /**< The change configures the first nodes. */
+    bool ends_waiting; /**< The change turns wait-for-all off. */
     enum stage stage;
     unsigned tries; /**< The number of failed attempts at STAGE_DEVICE. */
     /**
@@ -71,18 +83,30 @@ static bool concerns(const struct schema *schema, const struct change_set *chang
     return false;
 }
 
+static bool has_own_mark(const char *text)
+{
+    return text && !strncmp(text, COROSYNC_CONF_MARK, strlen(COROSYNC_CONF_MARK));
+}
+
 /* Return whether a corosync.conf exists that Noria has not written. */
 static bool is_foreign(void)
 {
     char *text = NULL;
     size_t size;
     int fd = open(FOLDER "/" FILE_NAME, O_RDONLY | O_CLOEXEC);
-    bool foreign = fd >= 0 && (!file_read(fd, FILE_MAX, &text, &size) ||
-                               strncmp(text, COROSYNC_CONF_MARK, strlen(COROSYNC_CONF_MARK)) != 0);
+    bool foreign = fd >= 0 && (!file_read(fd, FILE_MAX, &text, &size) || !has_own_mark(text));
     if (fd >= 0)
         close(fd);
     free(text);
     return foreign;
+}
+
+bool nodes_file_is_sample(void)
+{
+    char *text = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
+    const bool sample = text && !has_own_mark(text) && corosync_conf_is_loopback(text);
+    free(text);
+    return sample;
 }
 
 enum outcome nodes_check(const struct schema *schema, const struct change_set *changes,
@@ -100,7 +124,7 @@ enum outcome nodes_check(const struct schema *schema, const struct change_set *c
         return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                       "This node, %s, is none of them: give the nodes their host names.",
                       node.nodename);
-    if (is_foreign() && !leaf_flag(top, "adopt"))
+    if (is_foreign() && !leaf_flag(top, "adopt") && !nodes_file_is_sample())
         return refuse(err, TAG_DATA_EXISTS, CLUSTER_TOP "/node",
                       "Somebody else has written " FOLDER "/" FILE_NAME ": set adopt to true to "
                       "have it replaced.");
@@ -137,14 +161,34 @@ bool nodes_lack_key(const struct schema *schema, const struct snapshot *snapshot
     return is_other_key(key_of(schema, snapshot), key_of(schema, snapshot));
 }
 
-static enum outcome review(const struct schema *schema, const struct snapshot *former,
-                           const struct snapshot *wanted, const struct cluster_state *members,
-                           struct cluster_peers peers, struct error *err)
+/*
+ * Write the commands that stop the cluster on a node. The agent's own mounts under dlm must go
+ * first, or the stop hangs until the node is fenced.
+ */
+static void write_stop(const struct schema *schema, const struct snapshot *configuration,
+                       struct text *out)
 {
     static char *all[] = {"systemctl stop pacemaker corosync", NULL};
     static char *alone[] = {"while pacemakerd --shutdown; do sleep 1; done; "
                             "while corosync-cfgtool -H; do sleep 1; done",
                             NULL};
+    const struct lyd_node *storage = lookup_container(schema, configuration, CLUSTER_STORAGE);
+    EACH_ENTRY(schema, configuration, CLUSTER_STORAGE "/volume-group", entry) {
+        if (!leaf_is(entry->node, "lock-type", "dlm") || child_node(storage, "cluster-resources"))
+            continue;
+        text_add_string(out, "noria call storage volume-group ");
+        text_add_string(out, leaf_value(entry->node, "name"));
+        text_add_string(out, " stop && ");
+    }
+    text_add_string(out, *service_command(all, alone));
+}
+
+static enum outcome review(const struct schema *schema, const struct snapshot *former,
+                           const struct snapshot *wanted, const struct cluster_state *members,
+                           struct cluster_peers peers, struct error *err)
+{
+    struct text stop = {0};
+    write_stop(schema, former, &stop);
     char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
     char *text = corosync_conf_make(schema, wanted, NULL);
     const struct corosync_change change = {
@@ -154,10 +198,11 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
         .adopts = is_foreign(),
         .members = members,
         .peers = peers,
-        .stop = *service_command(all, alone)};
-    enum outcome outcome = !text     ? fail_memory(err)
-                           : present ? corosync_change_check(&change, err)
-                                     : DONE;
+        .stop = stop.data};
+    enum outcome outcome = !text || stop.failed ? fail_memory(err)
+                           : present            ? corosync_change_check(&change, err)
+                                                : DONE;
+    text_free(&stop);
     free(text);
     free(present);
     return outcome;
@@ -355,10 +400,34 @@ static bool try_again(struct nodes *nodes)
 }
 
 /*
- * Start the next stage after the previous one has succeeded. A corosync reload makes all nodes read
- * their files. If all nodes must apply a change together, only the last node to apply the commit
- * triggers the reload. A rollback cannot do the same, because the nodes roll back in no fixed
- * order.
+ * Return whether a change needs a stage. A corosync reload makes all nodes read their files. If all
+ * nodes must apply a change together, only the last node to apply the commit triggers the reload.
+ */
+static bool needs(const struct nodes *nodes, enum stage stage)
+{
+    const bool running = nodes->change.running;
+    const bool systemd = service_command(start_all, start_alone) == start_all;
+    if (nodes->change.interrupted && !running)
+        return false;
+    switch (stage) {
+    case STAGE_RELOAD:
+        return running && (!nodes->joint || !nodes->change.peers.after);
+    case STAGE_END_WAITING:
+        return running && nodes->ends_waiting;
+    case STAGE_START:
+        return !running;
+    case STAGE_ENABLE:
+        return systemd && !running && nodes->first;
+    case STAGE_ENABLE_DEVICE:
+        return systemd && nodes->device;
+    default:
+        return nodes->device;
+    }
+}
+
+/*
+ * Start the next stage after the previous one has succeeded. The rollback of a joint change cannot
+ * reload corosync, because the nodes roll back in no fixed order.
  */
 static void go_on(struct nodes *nodes)
 {
@@ -372,19 +441,33 @@ static void go_on(struct nodes *nodes)
                &err);
         return;
     }
-    const bool stays_stopped = nodes->change.interrupted && !nodes->change.running;
-    if (!stays_stopped && nodes->stage == STAGE_TRY && (!nodes->joint || last))
-        run(nodes, nodes->change.running ? STAGE_RELOAD : STAGE_START);
-    else if (!stays_stopped && nodes->stage != STAGE_DEVICE && nodes->device)
-        run(nodes, STAGE_DEVICE);
+    enum stage next = nodes->stage + 1;
+    while (next < STAGES && !needs(nodes, next))
+        next++;
+    if (next < STAGES)
+        run(nodes, next);
     else
         finish(nodes, DONE, &err);
 }
 
+/* corosync has accepted the new files, and no sample cluster runs. */
+static void on_cleared(void *arg, enum outcome outcome, struct error *err)
+{
+    struct nodes *nodes = arg;
+    nodes->written = outcome == DONE;
+    if (outcome == DONE)
+        outcome = write_files(nodes, FILE_NAME, KEY, err);
+    if (outcome == DONE)
+        go_on(nodes);
+    else
+        finish(nodes, outcome, err);
+}
+
 static void on_done(void *arg, const struct program_result *result)
 {
-    static const char *const names[] = {"corosync -t", "corosync-cfgtool", "the start of corosync",
-                                        "service corosync-qdevice"};
+    static const char *const names[STAGES] = {
+        "corosync -t", "corosync-cfgtool",         "corosync-cmapctl", "the start of corosync",
+        "systemctl",   "service corosync-qdevice", "systemctl"};
     struct nodes *nodes = arg;
     struct error err = {0};
     enum outcome outcome = DONE;
@@ -393,15 +476,16 @@ static void on_done(void *arg, const struct program_result *result)
         return;
     if (result->fault || result->status)
         outcome = command_fail(&err, CLUSTER_TOP "/node", names[nodes->stage], result);
-    else if (nodes->stage == STAGE_TRY) {
-        nodes->written = true;
-        outcome = write_files(nodes, FILE_NAME, KEY, &err);
-    } else if (nodes->stage == STAGE_START)
+    else if (nodes->stage == STAGE_START)
         outcome = follow_start(nodes, &err);
     if (outcome != DONE)
         finish(nodes, outcome, &err);
-    else
+    else if (nodes->stage != STAGE_TRY)
         go_on(nodes);
+    else if (nodes->change.sample && !nodes->change.back)
+        nodes_stop(nodes->change.loop, nodes->change.manager, on_cleared, nodes);
+    else
+        on_cleared(nodes, DONE, &err);
 }
 
 static void run(struct nodes *nodes, enum stage stage)
@@ -409,10 +493,25 @@ static void run(struct nodes *nodes, enum stage stage)
     static char tried[] = FOLDER "/" TRIED;
     char *try[] = {"corosync", "-t", "-c", tried, NULL};
     char *reload[] = {"corosync-cfgtool", "-R", NULL};
+    char *end_waiting[] = {"corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1", NULL};
+    char *enable[] = {"systemctl", "enable", "corosync.service", "pacemaker.service", NULL};
     char *device[] = {"service", "corosync-qdevice", (char *)nodes->device, NULL};
-    char *const *const arguments[] = {try, reload, service_command(start_all, start_alone), device};
-    struct program_options options = {
-        .arguments = arguments[stage], .limit_ms = LIMIT_MS, .done = on_done, .arg = nodes};
+    /* The device's daemon ends with corosync, so it also has to start with corosync. */
+    char *tie[] = {"systemctl", "add-wants", "corosync.service", "corosync-qdevice.service", NULL};
+    char *untie[] = {"systemctl", "disable", "corosync-qdevice.service", NULL};
+    const bool drops_device = nodes->device && !strcmp(nodes->device, "stop");
+    char *const *const arguments[STAGES] = {try,
+                                            reload,
+                                            end_waiting,
+                                            service_command(start_all, start_alone),
+                                            enable,
+                                            device,
+                                            drops_device ? untie : tie};
+    struct program_options options = {.arguments = arguments[stage],
+                                      .variables = service_variables,
+                                      .limit_ms = LIMIT_MS,
+                                      .done = on_done,
+                                      .arg = nodes};
     nodes->stage = stage;
     command_start(nodes->change.loop, options, NULL);
 }
@@ -461,12 +560,17 @@ void nodes_configure(const struct nodes_change *change)
     nodes->change = *change;
     nodes->wanted = wanted;
     nodes->device = next_of_device(change->schema, former, wanted);
+    nodes->first = !others;
+    nodes->ends_waiting = corosync_conf_waits(corosync_conf_top(change->schema, former)) &&
+                          !corosync_conf_waits(corosync_conf_top(change->schema, wanted));
     nodes->joint =
         change->running && change->peers.together &&
         review(change->schema, former, wanted, NULL, (struct cluster_peers){0}, NULL) == REFUSED &&
         review(change->schema, former, wanted, NULL, change->peers, NULL) == DONE;
-    if (!change->back && !others)
+    if (!change->back && !others) {
         nodes_undo_note(change->undo);
+        change->undo->stopped_sample = change->sample;
+    }
     const enum outcome outcome = write_files(nodes, TRIED, KEY_TRIED, &err);
     if (outcome == DONE) {
         run(nodes, STAGE_TRY);

@@ -21,7 +21,8 @@ struct nodes_change {
     const struct schema *schema;
     const struct change_set *changes;
     bool back;    /**< Roll the change back. */
-    bool running; /**< corosync is running on this node. */
+    bool running; /**< corosync is running on this node, and not merely its sample. */
+    bool sample;  /**< corosync's sample cluster is running, and has to be stopped first. */
     /**
      * The change rolls back a commit that was interrupted in an earlier run of the agent (see
      * struct cluster_review).
@@ -35,6 +36,10 @@ struct nodes_change {
     void (*done)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
 };
+
+/** Return whether corosync.conf is somebody else's, and has only a node on the loopback interface.
+ */
+bool nodes_file_is_sample(void);
 
 /**
  * Check that this host is one of the configured nodes, and that the agent may overwrite

@@ -35,7 +35,7 @@
 #define SETTLE_MS 2000
 
 struct undoing {
-    struct nodes_undo *undo;
+    bool stops, reloads; /* what is to be done with the cluster */
     uv_loop_t *loop;
     struct program **manager;
     void (*done)(void *arg, enum outcome outcome, struct error *err);
@@ -74,7 +74,6 @@ static enum outcome put_all_back(const struct nodes_undo *undo, struct error *er
 
 static void finish(struct undoing *undoing, enum outcome outcome, struct error *err)
 {
-    nodes_undo_clear(undoing->undo);
     undoing->done(undoing->arg, outcome, err);
     error_clear(err);
     free(undoing);
@@ -106,8 +105,8 @@ static struct step step_of(const struct undoing *undoing)
     static char *manager[] = {"pacemakerd", "--shutdown", NULL};
     static char *corosync[] = {"corosync-cfgtool", "-H", NULL};
     static char *reload[] = {"corosync-cfgtool", "-R", NULL};
-    if (!undoing->undo->started)
-        return (struct step){undoing->step || !undoing->undo->conf.data ? NULL : reload, false};
+    if (!undoing->stops)
+        return (struct step){undoing->reloads && !undoing->step ? reload : NULL, false};
     char *const *stop = undoing->step ? corosync : manager, *const *chosen =
                                                                 service_command(all, stop);
     if (undoing->step > (chosen == stop))
@@ -133,12 +132,12 @@ static void on_done(void *arg, const struct program_result *result)
     }
     if (step.until_gone && !result->fault)
         fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP "/node",
-             "The cluster that the change has configured does not end, though '%s %s' was run %u "
+             "The cluster on this node does not end, though '%s %s' was run %u "
              "times: see its log.",
              step.arguments[0], step.arguments[1], undoing->tries);
     else
         fail(&err, TAG_OPERATION_FAILED, CLUSTER_TOP "/node",
-             "The cluster that the change has configured does not end: %s %s: %s",
+             "The cluster on this node does not end: %s %s: %s",
              step.arguments ? *step.arguments : "", program_ending(result, ending),
              result->output.text);
     finish(undoing, FAILED, &err);
@@ -156,20 +155,42 @@ static void run(struct undoing *undoing)
         command_start(undoing->loop, options, NULL);
 }
 
-void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **manager,
-                    void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+static void begin(const struct undoing *wanted)
 {
-    struct undoing *undoing = calloc(1, sizeof(*undoing));
+    struct undoing *undoing = malloc(sizeof(*undoing));
     struct error err = {0};
     if (!undoing) {
-        done(arg, fail_memory(&err), &err);
+        wanted->done(wanted->arg, fail_memory(&err), &err);
         error_clear(&err);
         return;
     }
-    *undoing =
-        (struct undoing){.undo = undo, .loop = loop, .manager = manager, .done = done, .arg = arg};
-    if (put_all_back(undo, &err) != DONE)
-        finish(undoing, FAILED, &err);
-    else if (!undo->started || !call_later(loop, SETTLE_MS, run_again, undoing))
+    *undoing = *wanted;
+    if (!undoing->stops || !call_later(undoing->loop, SETTLE_MS, run_again, undoing))
         run(undoing);
+}
+
+void nodes_stop(uv_loop_t *loop, struct program **manager,
+                void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+{
+    begin(&(struct undoing){
+        .stops = true, .loop = loop, .manager = manager, .done = done, .arg = arg});
+}
+
+void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **manager,
+                    void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+{
+    const struct undoing undoing = {.stops = undo->started,
+                                    .reloads = undo->conf.data && !undo->stopped_sample,
+                                    .loop = loop,
+                                    .manager = manager,
+                                    .done = done,
+                                    .arg = arg};
+    struct error err = {0};
+    const enum outcome outcome = put_all_back(undo, &err);
+    nodes_undo_clear(undo);
+    if (outcome == DONE)
+        begin(&undoing);
+    else
+        done(arg, outcome, &err);
+    error_clear(&err);
 }

@@ -29,7 +29,9 @@ struct program;
  * all zero if nothing was saved.
  */
 struct nodes_undo {
-    bool started; /**< The commit has started corosync. */
+    bool started;        /**< The commit has started corosync. */
+    bool stopped_sample; /**< The commit has stopped corosync's sample cluster, which stays stopped.
+                          */
     struct saved_file conf, key, kept;
 };
 
@@ -43,6 +45,10 @@ void nodes_undo_note(struct nodes_undo *undo);
  */
 void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **manager,
                     void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
+
+/** Stop pacemaker and corosync on this node. The arguments are those of nodes_undo_run(). */
+void nodes_stop(uv_loop_t *loop, struct program **manager,
+                void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
 
 /** Free the saved files. */
 void nodes_undo_clear(struct nodes_undo *undo);

@@ -330,7 +330,7 @@ static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
         if (ban)
             *ban = (struct cluster_ban){resource, node,
                                         says_either(element, "promoted-only", "master_only"),
-                                        !strncmp(id, "cli-", 4)};
+                                        !strncmp(id, "cli-", 4), !strncmp(id, "drbd-fence-", 11)};
     }
 }
 

@@ -46,7 +46,7 @@ void latency_note(struct latency *latency, uint64_t microseconds)
 
 void latency_sum_add(struct latency_sum *sum, const struct latency *latency)
 {
-    if (!latency->last)
+    if (!latency || !latency->last)
         return;
     if (!sum->least || latency->least < sum->least)
         sum->least = latency->least;

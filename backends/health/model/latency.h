@@ -28,7 +28,7 @@ struct latency_sum {
     uint64_t classes[LATENCY_CLASSES];
 };
 
-/** Add the latencies of one check to a sum. */
+/** Add the latencies of one check to a sum. NULL stands for none, here and below. */
 void latency_sum_add(struct latency_sum *sum, const struct latency *latency);
 
 /** Like latency_percentile(), for the combined latencies. */

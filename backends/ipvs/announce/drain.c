@@ -348,6 +348,7 @@ bool ipvs_director_drains_begin(struct ipvs_directors *directors)
     static const struct order_kind kinds[] = {
         [DIRECTOR_NONE] = {.name = "none"}, [DIRECTOR_DRAIN] = {.name = "drain"}, {0}};
     static const struct orders_type type = {.file = "director-orders",
+                                            .object = "director",
                                             .area = AREA_IPVS,
                                             .kinds = kinds,
                                             .list = DIRECTORS,

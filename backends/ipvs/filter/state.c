@@ -48,7 +48,8 @@ struct reader {
      * configured cache age applies.
      */
     uint64_t since;
-    bool locked; /* This request has locked the cached counters, and they are fresh enough. */
+    uint64_t asked; /* That age counts until this time. */
+    bool locked;    /* This request has locked the cached counters, and they are fresh enough. */
 };
 
 /* The cached counters that all readers share. */
@@ -112,7 +113,7 @@ static const struct filter_counters *counters_of(struct reader *reader)
     uv_mutex_lock(&reading->lock);
     reader->locked = true;
     if (reading->generation != reader->filter->generation ||
-        (reader->since ? reading->begun < reader->since : reading->expires <= uv_hrtime()))
+        (reader->since ? reading->begun < reader->since : reading->expires <= reader->asked))
         read_anew(reader->filter);
     return &reading->counters;
 }
@@ -121,7 +122,7 @@ static const struct filter_counters *counters_of(struct reader *reader)
 static bool begin_reader(struct reader *reader, struct backend *backend, uint64_t since)
 {
     struct ipvs_filter *filter = ((struct ipvs_directors *)backend->data)->filter;
-    *reader = (struct reader){.filter = filter, .since = since};
+    *reader = (struct reader){.filter = filter, .since = since, .asked = uv_hrtime()};
     uv_mutex_lock(&filter->lock);
     const bool any = filter->tables;
     uv_mutex_unlock(&filter->lock);
@@ -201,6 +202,7 @@ enum outcome ipvs_filter_state(struct backend *backend, const struct state_reque
     enum outcome outcome = DONE;
     if (!begin_reader(&reader, backend, 0))
         return DONE;
+    reader.asked = request->begun;
     for (size_t i = 0; i < request->count && outcome == DONE; i++) {
         const struct entry *entry = request->entries[i];
         if (entry->unit->list && !strcmp(entry->unit->list->name, "virtual-server") &&

@@ -60,15 +60,12 @@ static struct ipvs_reading *reading_ref(struct ipvs_reading *reading)
     return reading;
 }
 
-/* Give up what is held, too: who has it may go on, and nobody else will want it. */
+/* The reading stays, for a large read that began before it. */
 void ipvs_cache_expire(struct ipvs_cache *cache)
 {
     uv_mutex_lock(&cache->lock);
     cache->generation++;
-    struct ipvs_reading *last = cache->last;
-    cache->last = NULL;
     uv_mutex_unlock(&cache->lock);
-    ipvs_reading_unref(last);
 }
 
 static int read_all(struct ipvs_cache *cache, struct ipvs_reading *reading)
@@ -84,28 +81,32 @@ static int read_all(struct ipvs_cache *cache, struct ipvs_reading *reading)
     return error;
 }
 
-/* What is held, if it may be used. The lock is held. */
-static struct ipvs_reading *usable(struct ipvs_cache *cache, uint64_t limit)
+/*
+ * What is held, if it may be used. What was begun after the question is new enough, however long it
+ * took. The lock is held.
+ */
+static struct ipvs_reading *usable(struct ipvs_cache *cache, uint64_t asked, uint64_t limit)
 {
     struct ipvs_reading *last = cache->last;
-    bool fresh = last && last->generation == cache->generation && uv_hrtime() - last->time <= limit;
+    bool fresh = last && (last->time > asked ||
+                          (last->generation == cache->generation && asked - last->time <= limit));
     return fresh ? reading_ref(last) : NULL;
 }
 
-struct ipvs_reading *ipvs_cache_peek(struct ipvs_cache *cache, uint64_t limit)
+struct ipvs_reading *ipvs_cache_peek(struct ipvs_cache *cache, uint64_t asked, uint64_t limit)
 {
     uv_mutex_lock(&cache->lock);
-    struct ipvs_reading *reading = usable(cache, limit);
+    struct ipvs_reading *reading = usable(cache, asked, limit);
     uv_mutex_unlock(&cache->lock);
     return reading;
 }
 
-/* Keep a new reading for others, unless the table was changed while it was made. */
+/* Keep a new reading for others. */
 static void keep(struct ipvs_cache *cache, struct ipvs_reading *reading)
 {
     struct ipvs_reading *old = NULL;
     uv_mutex_lock(&cache->lock);
-    if (reading && reading->generation == cache->generation) {
+    if (reading) {
         old = cache->last;
         cache->last = reading_ref(reading);
     }
@@ -115,12 +116,11 @@ static void keep(struct ipvs_cache *cache, struct ipvs_reading *reading)
     ipvs_reading_unref(old);
 }
 
-int ipvs_cache_read(struct ipvs_cache *cache, uint64_t limit, struct ipvs_reading **reading)
+int ipvs_cache_read(struct ipvs_cache *cache, uint64_t asked, uint64_t limit,
+                    struct ipvs_reading **reading)
 {
-    uint64_t asked = uv_hrtime();
     uv_mutex_lock(&cache->lock);
-    /* What is begun after the question is new enough, however long it takes. */
-    while (!(*reading = usable(cache, limit + (uv_hrtime() - asked))) && cache->busy)
+    while (!(*reading = usable(cache, asked, limit)) && cache->busy)
         uv_cond_wait(&cache->ended, &cache->lock);
     if (*reading) {
         uv_mutex_unlock(&cache->lock);

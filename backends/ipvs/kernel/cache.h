@@ -37,15 +37,18 @@ void ipvs_cache_free(struct ipvs_cache *cache);
 void ipvs_cache_expire(struct ipvs_cache *cache);
 
 /**
- * Get a reading that is no older than `limit`, and read the kernel if the cache has none.
+ * Get a reading that was no older than `limit` when it was asked for, or has begun since. Read the
+ * kernel if the cache has none.
+ * @param asked By uv_hrtime().
  * @param limit In nanoseconds.
  * @param[out] reading To be released with ipvs_reading_unref().
  * @return 0, or an errno from ipvs_pool_take() or ipvs_read_services().
  */
-int ipvs_cache_read(struct ipvs_cache *cache, uint64_t limit, struct ipvs_reading **reading);
+int ipvs_cache_read(struct ipvs_cache *cache, uint64_t asked, uint64_t limit,
+                    struct ipvs_reading **reading);
 
-/** Return the cached reading if it is no older than `limit`, or NULL. Never reads the kernel. */
-struct ipvs_reading *ipvs_cache_peek(struct ipvs_cache *cache, uint64_t limit);
+/** Like ipvs_cache_read(), but return NULL instead of reading the kernel. */
+struct ipvs_reading *ipvs_cache_peek(struct ipvs_cache *cache, uint64_t asked, uint64_t limit);
 
 /** Release a reading, which may be NULL. */
 void ipvs_reading_unref(struct ipvs_reading *reading);

@@ -42,6 +42,8 @@ static const struct snmp_column columns[] = {
     {30, READ_ONLY, KIND_ENDPOINT, "address", NULL, NULL},
     {31, READ_ONLY, KIND_STRING, "description", NULL, NULL},
     {32, READ_ONLY, KIND_ENUM, "health/status/state", NULL, NULL},
+    {33, READ_ONLY, KIND_ENUM, "order/kind", NULL, NULL},
+    {34, READ_ONLY, KIND_TIME_SINCE, "order/since", NULL, NULL},
 };
 
 const struct snmp_table real_server_table = {

@@ -105,6 +105,8 @@ enum volume_score policy_score(const struct volume_facts *facts)
     const enum volume_fitness fitness = policy_fitness(facts);
     if (fitness == VOLUME_UNFIT || (!facts->primary && policy_obstacle(facts) != OBSTACLE_NONE))
         return SCORE_NONE;
+    if (facts->failing)
+        return SCORE_FAILING;
     if (fitness == VOLUME_BORROWS)
         return SCORE_BORROWS;
     return facts->primary || facts->peers.replicating == facts->peers.all ? SCORE_FULL

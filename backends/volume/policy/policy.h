@@ -42,6 +42,7 @@ enum volume_obstacle policy_obstacle(const struct volume_facts *facts);
 /** Promotion scores for a cluster manager. The values are those of ocf:linbit:drbd. */
 enum volume_score {
     SCORE_NONE = 0,     /**< The node must not be primary. */
+    SCORE_FAILING = 5,  /**< The node's services have failed repeatedly. */
     SCORE_BORROWS = 10, /**< The node can serve only from a peer's disk. */
     /** The node is a secondary with current data, but a peer is not replicating. */
     SCORE_APART = 1000,

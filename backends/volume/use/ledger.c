@@ -178,6 +178,19 @@ bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger
     return room;
 }
 
+bool ledger_service_has_check(const struct ledger_service *service)
+{
+    return *service->unit || *service->status;
+}
+
+const struct ledger_service *ledger_find_failed(const struct ledger *ledger)
+{
+    for (size_t i = 0; i < ledger->service_count; i++)
+        if (ledger->services[i].state == SERVICE_FAILED)
+            return &ledger->services[i];
+    return NULL;
+}
+
 void ledger_service_drop(struct ledger *ledger)
 {
     uv_mutex_lock(&ledger->lock);

@@ -81,6 +81,12 @@ void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount)
  */
 bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service);
 
+/** Whether the agent can find out that a service has ended. Any thread. */
+bool ledger_service_has_check(const struct ledger_service *service);
+
+/** Return the first service that has failed, or NULL. */
+const struct ledger_service *ledger_find_failed(const struct ledger *ledger);
+
 /** Remove the last service from `ledger->services`. */
 void ledger_service_drop(struct ledger *ledger);
 

@@ -1,6 +1,7 @@
 #include "backends/volume/use/services.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,9 @@
 #include "base/path_probe.h"
 
 #define STATUS_SECONDS 20
+
+/* pacemaker gives a unit of systemd the same time before it calls the start a success. */
+#define CONFIRM_MS 2000
 
 /* Run "systemctl VERB" on a service's unit, or the given command if the service has no unit. */
 static bool run(const struct ledger_service *service, const char *verb, const char *command,
@@ -64,8 +68,7 @@ bool service_has_ended(const struct ledger_service *service, const atomic_bool *
 static bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
 {
     struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
-    return (*service->unit || *service->status) &&
-           run(service, "is-active", service->status, &tool);
+    return ledger_service_has_check(service) && run(service, "is-active", service->status, &tool);
 }
 
 /*
@@ -221,6 +224,25 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
             ledger_service_put(ledger, index, &service);
         else if (!start(ledger, &service, fault))
             return false;
+    }
+    return true;
+}
+
+bool services_confirm(struct ledger *ledger, size_t first, char fault[VOLUME_FAULT_SIZE])
+{
+    bool waited = false;
+    for (size_t i = first; i < ledger->service_count; i++) {
+        struct ledger_service service = ledger->services[i];
+        if (!ledger_service_has_check(&service))
+            continue;
+        if (!waited)
+            poll(NULL, 0, CONFIRM_MS);
+        waited = true;
+        if (service_has_ended(&service, ledger->hurry, service.fault)) {
+            service.state = SERVICE_FAILED;
+            ledger_service_put(ledger, i, &service);
+            return volume_fail(fault, "%s", service.fault);
+        }
     }
     return true;
 }

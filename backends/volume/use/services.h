@@ -32,6 +32,13 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
                     char fault[VOLUME_FAULT_SIZE]);
 
 /**
+ * Wait two seconds, and check that the services from the index `first` on still run. A start cannot
+ * tell that for a program that ends at once, as in a unit of Type=simple.
+ * @return false if a service has ended, with its error in `fault`.
+ */
+bool services_confirm(struct ledger *ledger, size_t first, char fault[VOLUME_FAULT_SIZE]);
+
+/**
  * Check that the user or program named by a leaf of a service exists on this node. The check runs
  * no program. Any thread.
  * @return "user" or "program", whichever is missing, or NULL if nothing is missing.

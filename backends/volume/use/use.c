@@ -38,17 +38,25 @@ static bool run(struct use *use, bool outside, const char *const *arguments)
     return volume_tool_run(&tool, arguments) || volume_fail(use->fault, "%s", tool.text);
 }
 
+/* A value of when-busy that somebody has set always holds. */
+static bool ends_processes(const struct use *use)
+{
+    const struct lyd_node *when_busy = use->node ? child_node(use->node, "when-busy") : NULL;
+    if (!when_busy || when_busy->flags & LYD_DEFAULT)
+        return use->compelled;
+    return !strcmp(lyd_get_value(when_busy), "end-processes");
+}
+
 /*
- * Run a command that fails while a volume is in use, and retry it once. Before the retry, kill the
- * processes that use the volume if the setting when-busy is "end-processes".
+ * Run a command that fails while a volume is in use, and retry it once. Before the retry, end the
+ * processes that use the volume, if that is allowed.
  */
 static bool run_when_free(struct use *use, unsigned minor, bool outside,
                           const char *const *arguments)
 {
-    const char *when_busy = use->node ? leaf_value(use->node, "when-busy") : NULL;
     if (run(use, outside, arguments))
         return true;
-    if (when_busy && !strcmp(when_busy, "end-processes"))
+    if (ends_processes(use))
         volume_users_end(use->ledger->resource, minor, use->ledger->hurry);
     poll(NULL, 0, MOMENT_MS);
     if (run(use, outside, arguments))
@@ -178,11 +186,13 @@ static bool unmount(struct use *use, const bool *chosen)
         free(mounts);
         if (!found)
             break;
-        if (covered)
+        const bool recursive = use->compelled && ends_processes(use);
+        if (covered && !recursive)
             return volume_fail(use->fault,
                                "Another file system is mounted over it at %s. Unmount that.",
                                mount.point);
-        if (!run_when_free(use, mount.minor, true, ARGUMENTS("umount", mount.point)))
+        if (!run_when_free(use, mount.minor, true,
+                           ARGUMENTS("umount", mount.point, recursive ? "--recursive" : NULL)))
             return false;
         use->disturbed = true;
     }
@@ -423,8 +433,10 @@ bool use_begin(struct use *use)
     bool *chosen = calloc(use->count + 1, sizeof(*chosen));
     if (!chosen)
         return volume_fail(use->fault, "The agent has no memory.");
-    const bool fine = promote(use) && withdraw(use, choose_misplaced(use, chosen), chosen) &&
-                      mount_all(use, chosen) && services_start(use->ledger, use->node, use->fault);
+    const bool mounted = promote(use) && withdraw(use, choose_misplaced(use, chosen), chosen) &&
+                         mount_all(use, chosen);
+    const size_t running = use->ledger->service_count;
     free(chosen);
-    return fine;
+    return mounted && services_start(use->ledger, use->node, use->fault) &&
+           (!volume_is_clustered(use->node) || services_confirm(use->ledger, running, use->fault));
 }

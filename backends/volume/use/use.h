@@ -38,6 +38,11 @@ struct use {
     bool without_quorum;
     /** use_end() applies to the whole resource, and not only to the volumes with `leaves` set. */
     bool whole;
+    /**
+     * The caller cannot take a refusal: a cluster manager would fence the node, and a shutdown goes
+     * on anyway. Processes and mounts that are in the way are then ended.
+     */
+    bool compelled;
     struct use_volume *volumes;
     size_t count;
 

@@ -22,6 +22,8 @@ static const struct snmp_column instances[] = {
     {16, READ_ONLY, KIND_TIME_STAMP, "statistics/discontinuity-time", NULL, NULL},
     {17, READ_ONLY, KIND_STRING, "order/owner", NULL, NULL},
     {18, READ_ONLY, KIND_STRING, "order/reason", NULL, NULL},
+    {19, READ_ONLY, KIND_ENUM, "order/kind", NULL, NULL},
+    {20, READ_ONLY, KIND_TIME_SINCE, "order/since", NULL, NULL},
 };
 
 const struct snmp_table vrrp_instance_table = {

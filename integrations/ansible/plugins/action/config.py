@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ..modules.config import DOCUMENTATION
 from ..plugin_utils import configuration
+from ..plugin_utils.play import check_agreement
 from ..plugin_utils.session import Failure
 from ..plugin_utils.task import Options, Task
 
@@ -24,6 +25,7 @@ class ActionModule(Task):
             if state == "gathered":
                 return {"changed": False, "gathered": configuration.gather(
                     session, options["config"], options["show_secrets"])}
+            check_agreement(self, session, options)
             if options["xml"] is not None:
                 return configuration.apply_xml(session, "".join(options["xml"]), False, terms)
             return configuration.apply(session, options["config"], state, options["member"], terms)

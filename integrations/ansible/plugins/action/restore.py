@@ -6,6 +6,7 @@ import pathlib
 
 from ..modules.restore import DOCUMENTATION
 from ..plugin_utils import configuration
+from ..plugin_utils.play import check_agreement
 from ..plugin_utils.session import Failure
 from ..plugin_utils.task import Options, Task
 
@@ -20,4 +21,5 @@ class ActionModule(Task):
         except (OSError, UnicodeError) as error:
             raise Failure(f"Cannot read {path}: {error}") from None
         with self.connect() as session:
+            check_agreement(self, session, options)
             return configuration.apply_xml(session, text, True, terms)

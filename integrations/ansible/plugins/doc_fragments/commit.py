@@ -22,7 +22,9 @@ options:
     type: int
     default: 10
   status:
-    description: With I(confirm), the worst status that is good. C(critical) watches nothing.
+    description:
+      - With I(confirm), the worst status that is good. C(critical) watches nothing.
+      - A fault from before the change does not count, unless it gets worse.
     type: str
     choices: [well, warning, critical]
     default: well

@@ -9,7 +9,8 @@ description:
   - Takes any setting that the node's YANG modules have, with the names and spellings of
     C(noria set). C(man noria.conf) lists them.
   - A change is one transaction, and never commits or drops the draft of another user. In a device
-    group it is committed once, however many members run the task.
+    group it is committed once, however many members run the task. If the hosts of one group state
+    different values for a shared setting, the task fails. Use I(member) for such values.
   - Check mode validates the change, and returns its preview.
 extends_documentation_fragment: noria.noria.commit
 options:
@@ -23,10 +24,11 @@ options:
     description:
       - C(merged) sets what is named, and leaves all else.
       - C(replaced) makes each named entry exactly as stated. Other entries stay, and so do secrets
-        that are not stated.
+        that are not stated, and all that the user cannot read. Ordered lists get the stated order.
       - C(overridden) also deletes the other entries of each named list.
       - C(deleted) deletes the innermost things that are named. An entry with only its keys goes as
-        a whole. An empty list names nothing.
+        a whole. An entry that is stated with values stays, and the task warns. An empty list names
+        nothing.
       - C(gathered) reads the entries that are named, or all of the configuration.
     type: str
     choices: [merged, replaced, overridden, deleted, gathered]

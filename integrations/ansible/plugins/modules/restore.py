@@ -7,7 +7,8 @@ version_added: 1.0.0
 short_description: Bring back the configuration of a Noria node from a file
 description:
   - Replaces all of the configuration by a file of M(noria.noria.backup), in one transaction.
-  - In a device group, the shared part holds on all members.
+  - In a device group, the shared part holds on all members. The task fails if the files of
+    two members differ in it. Choose one by C(--limit).
 extends_documentation_fragment: noria.noria.commit
 options:
   src:

@@ -28,6 +28,15 @@ options:
     description: Also judge the other members of the node's device group.
     type: bool
     default: true
+  known:
+    description: The C(faults) of an earlier result. They do not count, unless they have got worse.
+    type: dict
+  may_be_away:
+    description:
+      - If the agent does not answer, ask another host of the play. Its group must have this host
+        as a member that is away, and must serve all services without it.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -47,6 +56,14 @@ reasons:
   returned: if the agent answers
   type: list
   elements: str
+faults:
+  description: The reasons of each node, in the form that I(known) takes.
+  returned: if the agent answers
+  type: dict
+away:
+  description: True, as another member has answered.
+  returned: if I(may_be_away) was needed
+  type: bool
 pending:
   description: What is under way.
   returned: if the agent answers

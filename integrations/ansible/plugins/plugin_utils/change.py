@@ -17,7 +17,7 @@ from typing import Any
 from . import files, group
 from .session import (BASE, PRIVATE, Failure, Refusal, Session, leaves, noria, parse, patiently,
                       ticks)
-from .tree import Tree, difference, find, from_xml, to_data, unreadable
+from .tree import Tree, difference, find, from_xml, leaves_by_path, to_data, unreadable
 from .yang import Node, descend
 
 # Elements with entries that may stay on one member of a group (docs/group.md).
@@ -52,6 +52,8 @@ class Change:
         self.beside_draft = False  # the shared candidate has changes of others
         self.config = ""
         self.lines: list[str] = []
+        self.warnings: list[str] = []
+        self.old = self.new = Tree(root)  # the candidate before and after the edit
 
     def lock(self, target: str, option: str = "") -> None:
         self.session.call(f"<lock><target><{target}/></target>{option}</lock>")
@@ -109,9 +111,26 @@ class Change:
         self.session.call(self.edit("candidate"))
         after = self.session.configuration("candidate", self.subtree)
         new = old if after == before else from_xml(self.root, parse(after)[0])
+        self.old, self.new = old, new
         self.lines = list(difference(old, new)) or list(unreadable(
             from_xml(self.root, parse(f'<edit xmlns:nc="{BASE}">{self.config}</edit>')[0]), new))
         return bool(self.lines)
+
+    def hidden_writes(self) -> Iterator[str]:
+        """A warning for each changed leaf that has a member value in the edited candidate."""
+        if not find(self.root, "group-sync"):
+            return
+        rows = parse(self.session.configuration("candidate", noria(
+            "group-sync", "group-sync", "<member-value/>"))).findall("*/*/member-value")
+        if not rows:
+            return
+        changed = {path: name for path, name, _ in
+                   set(leaves_by_path(self.old)) ^ set(leaves_by_path(self.new))}
+        for row in rows:
+            name, member = changed.get(row.findtext("path", "")), row.findtext("member")
+            if name:
+                yield (f"The change of {name} has no effect on {member}, which has a member value. "
+                       f"Change or delete that value by a task with 'member: {member}'.")
 
     def preview(self) -> dict[str, Any]:
         """What the engines would stop or move."""
@@ -132,7 +151,8 @@ class Change:
         """The task's result."""
         terms, preview = self.terms, {}
         with self.candidate():
-            if self.prepare() and terms.check:
+            hidden = list(self.hidden_writes()) if self.prepare() else []
+            if self.lines and terms.check:
                 self.validate()
                 preview = self.preview()
         if self.lines and not terms.check:
@@ -142,7 +162,9 @@ class Change:
                 self.lines = second.lines
         if terms.save and not terms.check:
             self.session.copy("running", "startup")
-        return {"changed": bool(self.lines), "changes": self.lines, "preview": preview}
+        warnings = self.warnings + hidden
+        return {"changed": bool(self.lines), "changes": self.lines, "preview": preview,
+                **({"warnings": warnings} if warnings else {})}
 
     def run_locked(self) -> dict[str, Any]:
         """Commit what is still to change. Returns the preview.
@@ -170,10 +192,14 @@ class Change:
         if not terms.confirm:
             self.session.call(f"<commit>{comment}</commit>")
             return
+        known = None
+        if terms.status != "critical":
+            with group.everybody(self.session) as members:
+                known = group.node_status(members).faults
         self.session.call(f"<commit><confirmed/><confirm-timeout>{terms.confirm}</confirm-timeout>"
                           f"{comment}</commit>")
         try:
-            self.judge()
+            self.judge(known)
             self.session.call("<commit/>")
         except Failure as failure:
             outcome = f"goes back within {terms.confirm} s"
@@ -183,13 +209,13 @@ class Change:
             raise Failure(f"{self.session.name} does not keep the change, which {outcome}: "
                           f"{failure}", changes=self.lines) from None
 
-    def judge(self) -> None:
-        """Raise Failure unless a confirmed commit is to stay."""
+    def judge(self, known: group.Faults | None) -> None:
+        """Raise Failure unless a confirmed commit is to stay. The known faults are older."""
         terms, began = self.terms, time.monotonic()
         limit = terms.confirm / 2
         with self.session.another() as fresh, group.everybody(fresh) as members:
             for _ in ticks(limit if terms.status != "critical" else 0):
-                found = group.node_status(members)
+                found = group.node_status(members, known)
                 good = found.is_within(terms.status)
                 if not good and not found.only_unknown:  # a new object is unknown at first
                     break

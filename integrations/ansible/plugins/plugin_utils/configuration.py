@@ -11,6 +11,7 @@ from .change import Change, Terms
 from .files import as_config
 from .session import Failure, Session, parse
 from .tree import Tree, from_xml, to_data, to_xml
+from .yang import Node
 
 
 def gather(session: Session, named: Mapping[Any, Any] | None, secrets: bool) -> dict[str, Any]:
@@ -29,10 +30,15 @@ def gather(session: Session, named: Mapping[Any, Any] | None, secrets: bool) -> 
 def apply(session: Session, stated: Mapping[Any, Any], state: str, member: str | None,
           terms: Terms) -> dict[str, Any]:
     """Bring the node into a state. Returns the task's result."""
-    root = schema.load(session)
-    deletes, whole_lists = state == "deleted", state == "overridden"
-    if member is not None and not deletes and member not in group.names(session):
+    if member is not None and state != "deleted" and member not in group.names(session):
         raise Failure(f"'{member}' is no member of this node's group.")
+    return plan(session, schema.load(session), stated, state, member, terms).run()
+
+
+def plan(session: Session, root: Node, stated: Mapping[Any, Any], state: str, member: str | None,
+         terms: Terms) -> Change:
+    """The change that brings the node into a state."""
+    deletes, whole_lists = state == "deleted", state == "overridden"
 
     def read() -> Tree:
         wanted = settings.read(root, stated, naming=deletes)
@@ -51,19 +57,31 @@ def apply(session: Session, stated: Mapping[Any, Any], state: str, member: str |
         edit = read()
         passwords.make(session, edit, held)
         if deletes:
+            change.warnings = [
+                f"{name} stays: it is stated with values, so only those settings are deleted. To "
+                "delete all of it, state nothing but its name or keys."
+                for name in dict.fromkeys(edits.survivors(edit, held))]
             edit = edits.deletion(edit, held)
             if member is not None:
                 edits.drop_empty_placements(edit, held)
-        elif state != "merged":
-            edits.replace(edit, held, whole_lists)
+        else:
+            if state != "merged":
+                edits.replace(edit, held, whole_lists)
+            edits.arrange(edit, held, moves=state != "merged")
         return f"<config>{to_xml(root, edit)}</config>"
 
     subtree = to_xml(root, edits.selection(read(), whole_lists=whole_lists))
-    return Change(session, root, subtree, make, terms).run()
+    change = Change(session, root, subtree, make, terms)
+    return change
 
 
 def apply_xml(session: Session, text: str, whole: bool, terms: Terms) -> dict[str, Any]:
     """Make an edit of NETCONF; 'whole': it is all of the configuration."""
+    return plan_xml(session, schema.load(session), text, whole, terms).run()
+
+
+def plan_xml(session: Session, root: Node, text: str, whole: bool, terms: Terms) -> Change:
+    """The change that an edit of NETCONF makes."""
     config = as_config(text)
     try:
         element = parse(config)
@@ -71,7 +89,5 @@ def apply_xml(session: Session, text: str, whole: bool, terms: Terms) -> dict[st
         raise Failure(f"The XML is not well-formed: {error}.") from None
     if element.tag != "config" or whole and not len(element):
         raise Failure("The XML needs the element <config> around a configuration.")
-    root = schema.load(session)
     subtree = None if whole else to_xml(root, edits.selection(from_xml(root, element)))
-    return Change(session, root, subtree, lambda _: config, terms,
-                  "replace" if whole else "merge").run()
+    return Change(session, root, subtree, lambda _: config, terms, "replace" if whole else "merge")

@@ -7,9 +7,10 @@ in a section, so it reads no others.
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 
 from .session import Failure
-from .tree import Tree, find
+from .tree import Key, Tree, find, onward, path_step, predicates
 from .yang import Node
 
 MANY = 100  # a filter with more entries of one list asks for all of the list
@@ -49,40 +50,66 @@ def selection(wanted: Tree, exact: bool = False, whole_lists: bool = False) -> T
     return chosen
 
 
-def keep_secrets(wanted: Tree, held: Tree) -> None:
-    """Copy the secrets that are not stated, in nodes that are."""
-    for key, child in held.children.items():
-        if key in wanted.children:
-            keep_secrets(wanted.children[key], child)
-        elif child.node.get("secret") and child.node["kind"] == "leaf":
-            wanted.add(child)
+def replace(wanted: Tree, held: Tree | None, whole_lists: bool, exact: bool = False) -> None:
+    """Add the removals by which a merge replaces a section's named entries, and its own settings.
 
-
-def drop_removals(wanted: Tree) -> None:
-    """Within a replacement, to leave a node out is to remove it."""
-    wanted.children = {key: child for key, child in wanted.children.items() if not child.operation}
-    for child in wanted.children.values():
-        drop_removals(child)
-
-
-def replace(wanted: Tree, held: Tree | None, whole_lists: bool) -> None:
-    """Make an edit of a section that replaces its named entries, and its own settings if any."""
-    held = held or Tree(wanted.node)
+    'exact': the node is no section, so all that is not stated in it goes. NETCONF's own 'replace'
+    is of no use: with earlier agents, it also deletes what the user cannot read.
+    """
+    if not held:
+        return
     has_own = wanted.node["name"] and any(is_own(each.node) for each in wanted.children.values())
-    for key, child in wanted.children.items():
-        if child.operation or "type" in child.node:
-            continue
-        if is_section(child.node):
-            replace(child, held.children.get(key), whole_lists)
-            continue
-        drop_removals(child)
-        keep_secrets(child, held.children.get(key) or Tree(child.node))
-        child.operation = "replace"
+    removals = {}
     for key, child in held.children.items():
-        unnamed = whole_lists and any(child.node is node for node in wanted.lists)
-        if key not in wanted.children and (
-                unnamed or has_own and is_own(child.node) and not child.node.get("secret")):
-            wanted.add(child.stub("remove"))
+        node = child.node
+        if key in wanted.children:
+            if not wanted.children[key].operation:
+                replace(wanted.children[key], child, whole_lists, exact or not is_section(node))
+        elif whole_lists and any(node is each for each in wanted.lists) or not node.get(
+                "secret") and (exact or has_own and is_own(node)):
+            removals[key] = child.stub("remove")
+    # Removals come first, as the agent may find that a stated key is a held one in another form.
+    keys = {key: each for key, each in wanted.children.items()
+            if key[1] in wanted.node.get("keys", ())}
+    wanted.children = {**keys, **removals, **wanted.children}
+
+
+def arrange(wanted: Tree, held: Tree, moves: bool) -> None:
+    """Give new entries of ordered lists their stated places; 'moves': also the held ones.
+
+    An entry goes directly before the first held entry that is stated after it. So the entries that
+    are not stated, or cannot be read, keep their places.
+    """
+    places = {key: place for place, key in enumerate(held.children)}
+    lists: dict[Key, list[Tree]] = {}
+    for key, child in wanted.children.items():
+        if child.node.get("ordered") and not child.operation:
+            lists.setdefault(key[:2], []).append(child)
+        if key in places and not child.operation:
+            arrange(child, held.children[key], moves)
+    for entries in lists.values():
+        anchor = None
+        for entry in reversed(entries):
+            if entry.key in places and (not anchor or places[entry.key] < places[anchor.key]):
+                anchor = entry
+            elif anchor and (moves or entry.key not in places):
+                if any("'" in key and '"' in key for key in anchor.keys):
+                    raise Failure(f"No {entry.node['name']} can be put before one whose name has "
+                                  "both kinds of quotes. Rename that one.")
+                entry.insert = {"insert": "before", **(
+                    {"key": predicates(anchor)} if anchor.keys else {"value": anchor.value})}
+
+
+def survivors(wanted: Tree, held: Tree, way: Key = (), entry: str = "") -> Iterator[str]:
+    """The entries that a deletion leaves, although the task states them with values."""
+    for key, child in wanted.children.items():
+        if child.ignored:
+            yield entry or " ".join(way)
+        elif key in held.children or child.node["kind"] == "container":
+            inner = onward(way, wanted, child)
+            name = " ".join(inner) if child.node["kind"] == "list" else entry
+            if name or key in held.children:
+                yield from survivors(child, held.children.get(key) or child.stub(), inner, name)
 
 
 def deletion(wanted: Tree, held: Tree) -> Tree:
@@ -110,16 +137,13 @@ def member_rows(root: Node, wanted: Tree, member: str) -> dict[str, list[dict[st
             node = child.node
             if child.password or node.get("secret") or child.operation:
                 raise Failure(f"'{node['name']}' cannot be set for one member alone.")
-            step = ":".join(child.key[:2]).removeprefix(f"{tree.node['module']}:")
-            for name, value in zip(node.get("keys", ["."]), child.key[2:]):
-                step += f'[{name}="{value}"]' if "'" in value else f"[{name}='{value}']"
+            inner = path + path_step(tree, child)
             if node["kind"] == "leaf":
-                rows["member-value"].append(
-                    {"path": f"{path}/{step}", "member": member, "value": child.value})
+                rows["member-value"].append({"path": inner, "member": member, "value": child.value})
             elif child.settings():
-                walk(child, f"{path}/{step}")
+                walk(child, inner)
             elif node["kind"] != "container" or node.get("presence"):
-                rows["placement"].append({"path": f"{path}/{step}", "member": [member]})
+                rows["placement"].append({"path": inner, "member": [member]})
     if not find(root, "group-sync"):
         raise Failure("This agent has no device groups.")
     walk(wanted, "")

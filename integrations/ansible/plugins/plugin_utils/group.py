@@ -12,6 +12,7 @@ from xml.etree.ElementTree import Element
 from .session import Failure, Session, Unreachable, noria, ticks
 
 STATUSES = ("well", "warning", "critical")
+Faults = dict[str, list[str]]  # by node, each as 'STATUS KIND RESOURCE'
 
 
 def status(session: Session) -> Element:
@@ -22,6 +23,24 @@ def status(session: Session) -> Element:
 
 def names(session: Session) -> list[str]:
     return [each.findtext("name", "") for each in status(session).iterfind("member")]
+
+
+def is_called(member: Element, *words: str) -> bool:
+    """Whether one of these host names or addresses is that of a member in the group's status."""
+    name = member.findtext("name", "")
+    addresses = {each.text for each in member.iterfind("link/address")}
+    return any(word in addresses or f"{word}.".startswith(f"{name}.") or name.startswith(f"{word}.")
+               for word in words)
+
+
+def serves_without(session: Session, *words: str) -> bool:
+    """Whether the member with one of these names is away, and others serve all services."""
+    found = status(session)
+    away = {each.findtext("name") for each in found.iterfind("member[state='away']")
+            if is_called(each, *words)}
+    return bool(away) and all(
+        {each.findtext("name") for each in service.iterfind("member[serves='true']")} - away
+        for service in found.iterfind("service"))
 
 
 def others(session: Session) -> list[str]:
@@ -42,33 +61,61 @@ class NodeStatus:
     status: str  # the worst one
     reasons: list[str]
     pending: list[str]  # starts and changes that are under way
-    only_unknown: bool  # no reason is a fault
+    faults: Faults
+    new_status: str = "well"  # the worst one of the reasons that were not known
+    only_unknown: bool = False  # there are such reasons, and none of them is a fault
 
     def is_within(self, worst: str) -> bool:
-        return STATUSES.index(self.status) <= STATUSES.index(worst)
+        return STATUSES.index(self.new_status) <= STATUSES.index(worst)
 
     def __str__(self) -> str:
         return f"The status is {self.status}. {' '.join(self.reasons[:5])}".strip()
 
 
-def node_status(sessions: list[Session]) -> NodeStatus:
-    """The statuses of some nodes as one."""
-    result = NodeStatus("well", [], [], True)
+def read_verdict(session: Session) -> tuple[Element, list[Element]]:
+    """A node's verdict, and all its reasons. A user who may not read those gets the areas."""
+    verdict = session.get(noria("alarms", "verdict")).find("verdict")
+    if verdict is None or verdict.findtext("status") not in STATUSES:
+        raise Failure(f"{session.name} gives no status: its agent is too old, or this user "
+                      "may not read noria-alarms.")
+    reasons = verdict.findall("reason")
+    if 0 < len(reasons) < int(verdict.findtext("number-of-reasons", "0")):
+        reasons = [each for each in session.get(noria("alarms", "conditions")).iter("condition")
+                   if each.findtext("status") != "well"] or reasons
+    if verdict.findtext("status") != "well":
+        reasons = reasons or verdict.findall("area") or [verdict]
+    return verdict, reasons
+
+
+def node_status(sessions: list[Session], known: Faults | None = None) -> NodeStatus:
+    """The statuses of some nodes as one. The reasons that are not known come first.
+
+    A node that the known faults lack was away. It may have the faults that the others had.
+    """
+    result, known = NodeStatus("well", [], [], {}), known or {}
+    older, natures = [], set()
     for session in sessions:
-        data = session.get(noria("alarms", "verdict"))
-        found = data.findtext("verdict/status", "")
-        if found not in STATUSES:
-            raise Failure(f"{session.name} gives no status: its agent is too old, or this user "
-                          "may not read noria-alarms.")
-        result.status = max(result.status, found, key=STATUSES.index)
-        for each in (*data.iterfind("verdict/reason"), *data.iterfind("verdict/note")):
-            line = f"{session.name}: {each.findtext('resource')}: {each.findtext('text')}"
-            if each.tag == "reason":
-                result.reasons.append(line)
-                result.only_unknown &= each.findtext("nature") == "unknown"
-            elif each.findtext("nature") == "pending":
-                result.pending.append(line)
-    result.only_unknown &= bool(result.reasons)
+        def line(each: Element) -> str:
+            return ": ".join(filter(None, (session.name, *map(
+                each.findtext, ("name", "resource", "text")))))
+
+        verdict, reasons = read_verdict(session)
+        result.status = max(result.status, verdict.findtext("status", ""), key=STATUSES.index)
+        result.pending += map(line, verdict.iterfind("note[nature='pending']"))
+        before = set(known.get(session.name, [one for each in known.values() for one in each]))
+        faults = result.faults[session.name] = []
+        for each in reasons:
+            weight = each.findtext("status", "critical")
+            what = " ".join(filter(None, map(each.findtext, ("name", "kind", "resource"))))
+            faults.append(f"{weight} {what}")
+            if before & {faults[-1], f"critical {what}"}:
+                older.append(line(each))
+            else:
+                result.reasons.append(line(each))
+                result.new_status = max(result.new_status, weight, key=STATUSES.index)
+                natures.add(each.findtext("nature"))
+    result.reasons += older
+    result.only_unknown = natures == {"unknown"}
     return result
 
 
@@ -76,8 +123,9 @@ def watch(members: list[Session], options: dict[str, Any], deadline: float) -> d
     """Wait for a good status of these nodes."""
     since = time.monotonic()
     for _ in ticks(max(deadline - since, 0) + options["hold"]):
-        found, now = node_status(members), time.monotonic()
-        result = {"status": found.status, "reasons": found.reasons, "pending": found.pending}
+        found, now = node_status(members, options.get("known")), time.monotonic()
+        result = {"status": found.status, "reasons": found.reasons, "pending": found.pending,
+                  "faults": found.faults}
         if found.is_within(options["status"]) and not (options["settled"] and found.pending):
             if now - since >= options["hold"]:
                 return {"changed": False, **result}

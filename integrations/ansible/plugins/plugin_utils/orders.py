@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 from xml.etree.ElementTree import Element
 
 from . import group, schema, settings
-from .session import Failure, Session, action, leaves, noria, ticks
+from .session import Failure, Session, Unreachable, action, leaves, noria, ticks
 from .tree import Tree
 from .values import read
 from .yang import descend
 
 ORDER = noria("operations", "order")
 CHECKS = noria("health", "health", "<status><state/><check><runs/><failures/></check></status>")
+GROUP_PROGRESS = "2026-12-30"  # from this revision of noria-operations, a drain answers for all
 
 
 @dataclass
@@ -68,24 +71,59 @@ def check_others_serve(members: list[Session], reals: dict[tuple[str, ...], Elem
             if not any(real.findtext("oper-status") == "active" and key not in reals
                        for key, real in everyone.items()):
                 raise Failure(f"No other real server of {name} serves on {member.name}. "
-                              "Nothing was ordered.")
+                              "Nothing was ordered. Bring another real server back first.")
 
 
-def wait_until_drained(members: list[Session], target: Target, seconds: int) -> None:
+def answers_for_group(session: Session) -> bool:
+    """Whether the agent reports the progress of a drain on all members."""
+    return session.get(f'<modules-state xmlns="{schema.LIBRARY}"><module><name>noria-operations'
+                       "</name></module></modules-state>").findtext(
+                           "*/module/revision", "") >= GROUP_PROGRESS
+
+
+def named(reals: Iterable[Element], leaf_list: str) -> set[str]:
+    """The members that the orders of some real servers name."""
+    return {each.text or "" for real in reals for each in real.iterfind(f"order/{leaf_list}")}
+
+
+def connections_left(reals: dict[tuple[str, ...], Element]) -> str:
+    """Their number in words. Of the answers that are for the whole group, only one counts."""
+    counts: dict[tuple[str, ...], int] = {}
+    for key, real in reals.items():
+        which = key[1:] if named([real], "draining-member") else key
+        for count in real.iterfind("order/connections-left"):
+            counts[which] = max(counts.get(which, 0), int(count.text or 0))
+    return f"{sum(counts.values()) if counts else 'an unknown number of'} connections"
+
+
+def wait_until_drained(members: list[Session], target: Target, seconds: int) -> set[str]:
+    """Ask the first member, and those that it does not answer for. Returns who has gone away."""
+    first, gone = members[0], set()
+    for_group = answers_for_group(first)
+    own_name = group.status(first).findtext("member[local='true']/name", "")
     for _ in ticks(seconds):
-        reals = list(target.look(members, ORDER).values())
+        reals = target.look([first] if for_group else members, ORDER)
+        for member in members[1:] if for_group else []:
+            if member.name in named(reals.values(), "unheard-member"):
+                gone.add(member.name)
+                with suppress(Unreachable):
+                    reals.update(target.look([member], ORDER))
+                    gone.remove(member.name)
         if not reals or any(real.findtext("order/kind") not in ("drain", "force-down")
-                            for real in reals):
+                            for real in reals.values()):
             raise Failure(f"The drain of {target} has ended: another order has taken its place, "
                           "or the real server is gone.")
-        if all(real.findtext("order/drained") == "true"
-               or real.findtext("order/kind") == "force-down" for real in reals):
-            return
-    counts = [int(count.text or 0) for real in reals
-              for count in real.iterfind("order/connections-left")]
-    left = f"{sum(counts)} connections" if counts else "an unknown number of connections"
-    raise Failure(f"{target} still has {left} after {seconds} s. The drain goes on until "
-                  "'resume'.")
+        waiting = [real for real in reals.values() if real.findtext("order/kind") == "drain"
+                   and real.findtext("order/drained") != "true"]
+        busy = any(named([real], "draining-member") or not named([real], "unheard-member")
+                   for real in waiting)
+        unheard = named(waiting, "unheard-member") - {own_name} - (
+            {member.name for member in members[1:]} - gone)
+        if not busy and not unheard:
+            return gone
+    what = (f"{target} still has {connections_left(reals)}" if busy else
+            f"{', '.join(sorted(unheard))} cannot be heard, and may still send clients to {target}")
+    raise Failure(f"{what} after {seconds} s. The drain goes on until 'resume'.")
 
 
 def wait_until_healthy(members: list[Session], target: Target, seconds: int) -> None:
@@ -173,6 +211,8 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
         else:
             changed = (held is None) == (kind == "drain") or bool(
                 held is not None and options["cut"] and held.findtext("drained") != "true")
+        if held is not None:  # to cut a drain short does not make it ours
+            options = {**options, "reason": held.findtext("reason")}
         if changed and options["keep_serving"] and kind in ("drain", "force-down"):
             check_others_serve(members, reals)
         if changed and not check and kind == "resume" and options["wait_for_health"]:
@@ -182,8 +222,10 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
             reply = session.call(request(target, options))
             lacking = [each.text or "" for each in reply.iterfind("lacking-member")]
         if kind == "drain" and options["wait"] and not check:
-            wait_until_drained([member for member in members if member.name not in lacking],
-                               target, seconds + (10 if options["cut"] else 0))
+            gone = wait_until_drained(
+                [session, *(member for member in members[1:] if member.name not in lacking)],
+                target, seconds + (10 if options["cut"] else 0))
+            members = [member for member in members if member.name not in gone]
             if set(lacking) & {member.name for member in members}:
                 raise Failure(f"{', '.join(lacking)} did not get the order, and may still send "
                               f"clients to {target}.")

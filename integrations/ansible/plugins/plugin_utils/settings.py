@@ -168,7 +168,8 @@ class Reader:
             self.put_container(parent, node, value)
         elif self.naming and (value is None or node["kind"] == "leaf"
                               and node["name"] not in parent.node.get("keys", ())):
-            parent.add(Tree(node)).bare = True
+            named = parent.add(Tree(node))
+            named.bare, named.ignored = True, value not in (None, "", {}, [])
         elif node["type"]["base"] == "empty":
             if is_switch(value) is None:
                 raise self.wrong(node, "is true or false")

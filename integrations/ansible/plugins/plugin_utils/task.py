@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 from typing import Any
 
 import yaml
 from ansible import constants
+from ansible.context import CLIARGS
 from ansible.module_utils.urls import open_url
 from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import connection_loader
 
 from ..doc_fragments.commit import ModuleDocFragment
 from .change import Terms
@@ -19,6 +22,13 @@ Options = dict[str, Any]
 SPECIFYING = ("type", "required", "default", "choices", "elements")
 # Without one of these options a task affects more, or something else. So none may be empty.
 NARROWING = ("address", "virtual_server", "member")
+
+
+def ssh_setting(name: str) -> str:
+    """An option of the connection ssh from the command line, the environment or ansible.cfg."""
+    connection_loader.get("ssh", class_only=True)  # defines the options
+    return str(CLIARGS.get(name) or constants.config.get_config_value(
+        name, plugin_type="connection", plugin_name="ssh") or "")
 
 
 class Task(ActionBase):  # type: ignore[misc]
@@ -51,18 +61,25 @@ class Task(ActionBase):  # type: ignore[misc]
             result["diff"] = {"prepared": "\n".join(result["changes"]) + "\n"}
         return result
 
-    def login(self, host: str | None = None) -> Login:
-        """How to reach a host of the inventory; without a name, the task's own."""
-        variables = self.variables
+    def login(self, host: str | None = None, others: Options | None = None) -> Login:
+        """How to reach a host of the inventory; without a name, the task's own.
+
+        'others' are the task's variables on another host of the play.
+        """
+        variables = others or self.variables
         if host is None and self._task.delegate_to:
             host = self._task.delegate_to
             variables = variables.get("ansible_delegated_vars", {}).get(host) or {}
         elif host is not None and host != variables["inventory_hostname"]:
-            if host not in variables["hostvars"]:
+            hostvars = variables["hostvars"]
+            if host not in hostvars:
                 raise Failure(f"The inventory has no host {host}.")
-            play = {name: value for name, value in variables.items() if name.startswith("noria_")
-                    and name not in variables["hostvars"][variables["inventory_hostname"]]}
-            variables = {**play, **variables["hostvars"][host]}
+            # Raw variables are evaluated only when they are needed, and then can use hostvars.
+            own_names = hostvars.raw_get(variables["inventory_hostname"])
+            play = {name: variables[name] for name in variables
+                    if name.startswith("noria_") and name not in own_names}
+            variables = {**play, **hostvars.raw_get(host), "hostvars": hostvars}
+        variables = {"hostvars": self.variables["hostvars"], **variables}
         templar = self._templar.copy_with_new_env(available_variables=variables)
 
         def first(*names: str) -> Any:
@@ -96,7 +113,9 @@ class Task(ActionBase):  # type: ignore[misc]
             checks_host_key=checks.lower() not in ("false", "no", "off", "0"),
             proxy_command=text("noria_proxy_command", "ansible_netconf_proxy_command"),
             ssh_config={"true": "~/.ssh/config", "false": None}.get(config.lower(), config),
-            timeout=number(120, "noria_timeout", "ansible_command_timeout"))
+            timeout=number(120, "noria_timeout", "ansible_command_timeout"),
+            ssh_arguments=" ".join(text(f"ansible_{name}") or ssh_setting(name) for name in (
+                "ssh_args", "ssh_common_args", "ssh_extra_args")))
 
     def connect(self, host: str | None = None, seconds: int = 0) -> Session:
         """A new session. An agent that does not answer is tried again for some seconds."""
@@ -106,6 +125,11 @@ class Task(ActionBase):  # type: ignore[misc]
             with contextlib.suppress(Unreachable):
                 return Session(lambda: Channel(login), name)
         return Session(lambda: Channel(login), name)
+
+    def visit(self, login: Login, name: str) -> Session:
+        """A session for a short question to another host, which may be down."""
+        brief = dataclasses.replace(login, timeout=min(login.timeout, 10))
+        return Session(lambda: Channel(brief), name)
 
     def terms(self, options: Options) -> Terms:
         """The options of the fragment 'commit'."""

@@ -7,13 +7,14 @@ import shlex
 from collections.abc import Iterator
 from typing import Any
 from xml.etree.ElementTree import Element
-from xml.sax.saxutils import escape
+from xml.sax.saxutils import escape, quoteattr
 
 from .session import BASE
 from .values import is_number, plain
 from .yang import Node, Type
 
 HIDDEN = "(secret)"
+YANG = "urn:ietf:params:xml:ns:yang:1"
 Key = tuple[str, ...]
 
 
@@ -50,7 +51,9 @@ class Tree:
         self.node, self.value, self.keys = node, value, keys
         self.children: dict[Key, Tree] = {}
         self.operation = ""  # of an edit
+        self.insert: dict[str, str] = {}  # an edit's attributes for the place in an ordered list
         self.bare = False  # a task has named the node, and nothing in it
+        self.ignored = False  # a task has given a value where only the name counts
         self.lists: list[Node] = []  # the lists in it that a task has named, also as empty
         self.password: str | None = None  # in clear text, until its hash or keys are made
 
@@ -100,10 +103,11 @@ def from_xml(root: Node, element: Element, node: Node | None = None) -> Tree:
                                        in element.items() if name.startswith("xmlns:")}}
         if "type" in node:
             tree.value = element.text or ""
-            prefix, colon, name = tree.value.partition(":")
+            prefix, _, name = tree.value.partition(":")
             if is_path(node["type"]):
                 tree.value = requalify(tree.value, prefixes, False)
-            elif colon and prefix in prefixes and node["type"]["base"] in ("identityref", "union"):
+            elif prefix and name and prefix in prefixes and node["type"]["base"] in (
+                    "identityref", "union"):
                 tree.value = f"{prefixes[prefix]}:{name}"
         for number, each in enumerate(element):
             known, module = find(node, each.tag), modules.get(each.get("xmlns", ""))
@@ -133,6 +137,9 @@ def to_xml(root: Node, tree: Tree) -> str:
             tag += f' xmlns="{namespaces[node["module"]]}"'
         if child.operation:
             tag += f' nc:operation="{child.operation}"'
+        if child.insert:
+            tag += f' xmlns:yang="{YANG}"' + "".join(
+                f" yang:{name}={quoteattr(text)}" for name, text in child.insert.items())
         if ":" in value:
             value = requalify(value, {}, True) if is_path(node["type"]) else value
             tag += "".join(f' xmlns:{name}="{namespaces[name]}"' for name in sorted(
@@ -140,6 +147,33 @@ def to_xml(root: Node, tree: Tree) -> str:
         content = escape(value, {"\r": "&#13;"}) if value else to_xml(root, child)
         parts.append(f"<{tag}>{content}</{node['name']}>")
     return "".join(parts)
+
+
+def predicates(tree: Tree) -> str:
+    """What follows the name of an entry in a path."""
+    return "".join(f'[{name}="{value}"]' if "'" in value else f"[{name}='{value}']"
+                   for name, value in zip(tree.node.get("keys", ["."]), tree.key[2:]))
+
+
+def path_step(parent: Tree, child: Tree) -> str:
+    """A step of a path, as member values and placements have it."""
+    name = ":".join(child.key[:2]).removeprefix(f"{parent.node['module']}:")
+    return f"/{name}{predicates(child)}"
+
+
+def leaves_by_path(tree: Tree, path: str = "", way: Key = ()) -> Iterator[tuple[str, str, str]]:
+    """The path, the name in words, and the value of each leaf."""
+    for child in tree.settings():
+        inner = path + path_step(tree, child)
+        if child.node["kind"] == "leaf":
+            yield inner, " ".join((*way, child.node["name"])), child.value
+        else:
+            yield from leaves_by_path(child, inner, onward(way, tree, child))
+
+
+def onward(way: Key, parent: Tree, child: Tree) -> Key:
+    """The words that lead to a child, given those that lead to its parent."""
+    return (*(() if len(way) == 1 and is_short(parent.node, child.node) else way), words(child))
 
 
 def is_short(container: Node, child: Node) -> bool:

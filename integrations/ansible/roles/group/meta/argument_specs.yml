@@ -3,7 +3,7 @@ argument_specs:
     short_description: From empty machines to a device group
     description:
       - Installs and starts the agent with a user for Ansible, joins the play's hosts to one group, configures the
-        group, and waits until it is well. A second run changes nothing.
+        group, and waits until it is well. A second run changes nothing, and accepts the faults from before it.
     options:
       group_install:
         description: Whether to install and start the agent. The default is true unless the connection is NETCONF.
@@ -32,7 +32,7 @@ argument_specs:
         type: str
         choices: [both, group, node]
       group_config:
-        description: Settings to merge, as M(noria.noria.config) takes them.
+        description: Settings to merge, as M(noria.noria.config) takes them. The hosts have to agree on shared ones.
         type: dict
         default: {}
       group_member_config:

@@ -36,11 +36,11 @@
   changed_when: false
   check_mode: false
 
+- name: Note the agent's name for known_hosts
+  ansible.builtin.set_fact:
+    group_known_name: "[{{ noria_host | default(ansible_host) | default(inventory_hostname) }}]:{{ noria_port | default(830) }}"
+
 - name: Trust the host key on the controller
-  vars:
-    group_node: "{{ hostvars[inventory_hostname] }}"
-    group_known_name: "[{{ group_node.noria_host | default(group_node.ansible_host) | default(inventory_hostname) }}]:{{
-      group_node.noria_port | default(830) }}"
   ansible.builtin.known_hosts:
     path: "{{ lookup('ansible.builtin.env', 'HOME') }}/.ssh/known_hosts"
     name: "{{ group_known_name }}"

@@ -3,7 +3,7 @@ argument_specs:
     short_description: A rolling change of real servers or members
     description:
       - Takes the play's host out of service, runs your tasks, and brings it back. The play needs C(serial) of 1.
-      - The first status that is not well ends the play. A host whose tasks fail stays out of service.
+      - A new fault ends the play. A host whose tasks fail stays out of service, until a later run succeeds.
     options:
       rolling_tasks:
         description: The file with your tasks, beside the playbook or with its whole path.
@@ -27,11 +27,15 @@ argument_specs:
         description: Seconds to wait for connections or services to leave.
         type: int
         default: 300
+      rolling_cut:
+        description: Cut off the connections that a real server has left after C(rolling_drain_timeout), and go on.
+        type: bool
+        default: false
       rolling_timeout:
         description: Seconds to wait for the health checks and for the status after your tasks.
         type: int
         default: 300
       rolling_hold:
-        description: Seconds for which the status has to stay well before the next host.
+        description: Seconds for which no new fault may appear before the next host.
         type: int
         default: 2

@@ -1,9 +1,10 @@
 - name: Drain the real server
   noria.noria.order:
     order: drain
-    address: "{{ rolling_address }}"
+    address: "{{ rolling_real_server }}"
     reason: "{{ rolling_reason }}"
     timeout: "{{ rolling_drain_timeout }}"
+    cut: "{{ rolling_cut }}"
     keep_serving: true
   delegate_to: "{{ rolling_director }}"
   loop: "{{ rolling_directors }}"
@@ -20,7 +21,7 @@
 - name: Bring the real server back when it passes its checks
   noria.noria.order:
     order: resume
-    address: "{{ rolling_address }}"
+    address: "{{ rolling_real_server }}"
     wait_for_health: true
     timeout: "{{ rolling_timeout }}"
   delegate_to: "{{ rolling_drain.rolling_director }}"

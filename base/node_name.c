@@ -1,4 +1,4 @@
-#include "agent/mail/node_name.h"
+#include "base/node_name.h"
 
 #include <netdb.h>
 #include <stdio.h>
@@ -8,9 +8,6 @@
 
 #include "base/offload.h"
 
-/* Long enough to reach the third name server if the first two do not answer. */
-#define RESOLVER_MS 15000
-
 /*
  * Whether a host name has a real domain. "localhost.localdomain" does not count, since it is only a
  * placeholder in the /etc/hosts of an unnamed host.
@@ -19,7 +16,7 @@ static bool has_domain(const char *name)
 {
     const char *dot = strchr(name, '.');
     return dot && dot[1] && strncmp(name, "localhost.", strlen("localhost.")) != 0 &&
-           strlen(name) < MAIL_NODE_NAME_SIZE;
+           strlen(name) < NODE_NAME_SIZE;
 }
 
 /* Replace a host name with its canonical name if that has a domain. Runs on a helper thread. */
@@ -30,16 +27,16 @@ static void add_domain(const char *subject, void *name)
     if (getaddrinfo(name, NULL, &hints, &found))
         return;
     if (found && found->ai_canonname && has_domain(found->ai_canonname))
-        snprintf(name, MAIL_NODE_NAME_SIZE, "%s", found->ai_canonname);
+        snprintf(name, NODE_NAME_SIZE, "%s", found->ai_canonname);
     freeaddrinfo(found);
 }
 
-bool mail_node_name(char name[MAIL_NODE_NAME_SIZE], const atomic_bool *hurry)
+bool node_name_find(char name[NODE_NAME_SIZE], unsigned limit_ms, const atomic_bool *hurry)
 {
-    const struct offload_call call = {"the resolver", add_domain, name, MAIL_NODE_NAME_SIZE};
-    snprintf(name, MAIL_NODE_NAME_SIZE, "localhost");
-    gethostname(name, MAIL_NODE_NAME_SIZE - 1);
+    const struct offload_call call = {"the resolver", add_domain, name, NODE_NAME_SIZE};
+    snprintf(name, NODE_NAME_SIZE, "localhost");
+    gethostname(name, NODE_NAME_SIZE - 1);
     if (!has_domain(name))
-        offload_wait(&call, RESOLVER_MS, hurry);
+        offload_wait(&call, limit_ms, hurry);
     return has_domain(name);
 }

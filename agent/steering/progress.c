@@ -1,0 +1,218 @@
+/*
+ * A report lists the sender's unfinished drains with their connections:
+ *
+ *     {"reals": {TARGET: N}, "hosts": {ADDRESS: N}, "question": N, "answers": {MEMBER: N}}
+ *
+ * A drain that a report lacks has either ended, or not begun yet. So each drain that begins raises
+ * the sender's question, and a report counts for that drain only if it answers the question. The
+ * order itself has reached the other member by then, because the ring keeps the order of messages.
+ */
+#include "agent/steering/progress.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/orders/term.h"
+#include "agent/steering/internal.h"
+
+/* The first version that reports. */
+#define REPORTS_SINCE "0.3.0"
+
+/* How often the connections and the members are looked at, while there is any drain. */
+#define LOOK_MS 1000
+
+static const char *const keys[ORDER_SCOPES] = {
+    [ORDER_ON_HOST] = "hosts", [ORDER_ON_REAL] = "reals"};
+
+void progress_soon(struct steering *steering)
+{
+    steering->progress.due = true;
+    steering_soon(steering);
+}
+
+int64_t progress_ask(struct steering *steering)
+{
+    progress_soon(steering);
+    return ++steering->progress.question;
+}
+
+void progress_meet(struct steering *steering)
+{
+    json_decref(steering->progress.sent);
+    steering->progress.sent = NULL;
+    progress_soon(steering);
+}
+
+static struct progress_peer *find_peer(struct group_progress *progress, uint32_t id)
+{
+    for (size_t i = 0; i < progress->peer_count; i++)
+        if (progress->peers[i].member.id == id)
+            return &progress->peers[i];
+    return NULL;
+}
+
+static void forget_reports(struct group_progress *progress)
+{
+    for (size_t i = 0; i < progress->peer_count; i++)
+        json_decref(progress->peers[i].report);
+    progress->peer_count = 0;
+}
+
+static void follow_members(struct steering *steering)
+{
+    struct group_progress *progress = &steering->progress;
+    struct group *group = steering->agent->group;
+    struct group_member members[GROUP_MEMBERS_MAX];
+    struct progress_peer peers[GROUP_MEMBERS_MAX];
+    const size_t all = group ? group_members(group, members) : 0;
+    const char *self = "";
+    size_t count = 0;
+    for (const struct group_member *member = members; member < members + all; member++) {
+        const struct progress_peer *known = find_peer(progress, member->id);
+        const char *version = group_member_version(group, member->id);
+        const bool silent = !member->present || group_member_hangs(group, member->id);
+        if (member->id == group_self(group))
+            self = member->name;
+        else
+            peers[count++] = (struct progress_peer){
+                .member = *member,
+                .heard = !silent && (!version || strverscmp(version, REPORTS_SINCE) >= 0),
+                .may_forward = silent && group_has_unheard_master(group),
+                .report = known ? json_incref(known->report) : NULL,
+                .answered = known ? known->answered : 0};
+    }
+    uv_mutex_lock(&steering->lock);
+    forget_reports(progress);
+    memcpy(progress->peers, peers, count * sizeof(*peers));
+    progress->peer_count = count;
+    snprintf(progress->self, sizeof(progress->self), "%s", self);
+    uv_mutex_unlock(&steering->lock);
+}
+
+/* Reporting. */
+
+/* Add the real servers that drain. Return whether any has a drain, even a finished one. */
+static bool list_reals(const struct steering *steering, json_t *reals)
+{
+    const struct steering_record *record = NULL;
+    char target[ORDER_TARGET_SIZE];
+    bool any = false;
+    while ((record = hash_table_next(&steering->table.records, record))) {
+        const struct steering_key key = steering_record_key(record);
+        if (!record->order || record->order->kind != STEERING_ORDER_DRAIN)
+            continue;
+        any = true;
+        steering_target_of_key(&key, target);
+        if (!record->order->drained)
+            json_object_set_new(reals, target, json_integer(record->connections));
+    }
+    return any;
+}
+
+static json_t *list_answers(const struct group_progress *progress)
+{
+    json_t *answers = json_object();
+    for (size_t i = 0; i < progress->peer_count; i++)
+        json_object_set(answers, progress->peers[i].member.name,
+                        json_object_get(progress->peers[i].report, "question"));
+    return answers;
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    progress_soon(timer->data);
+}
+
+json_t *progress_turn(struct steering *steering)
+{
+    struct group_progress *progress = &steering->progress;
+    if (!progress->due)
+        return NULL;
+    progress->due = false;
+    follow_members(steering);
+    if (!progress->peer_count)
+        return NULL;
+    json_t *reals = json_object();
+    if (list_reals(steering, reals) || steering->hosts.count)
+        uv_timer_start(&steering->look, on_timer, LOOK_MS, 0);
+    json_t *report = json_pack("{so so sI so}", keys[ORDER_ON_REAL], reals, keys[ORDER_ON_HOST],
+                               hosts_list_draining(steering), "question",
+                               (json_int_t)progress->question, "answers", list_answers(progress));
+    const bool same = json_equal(report, progress->sent);
+    json_decref(progress->sent);
+    progress->sent = report;
+    return same ? NULL : report;
+}
+
+void progress_take(struct steering *steering, uint32_t sender, json_t *report)
+{
+    struct group_progress *progress = &steering->progress;
+    follow_members(steering);
+    struct progress_peer *peer = find_peer(progress, sender);
+    const int64_t answered =
+        json_integer_value(json_object_get(json_object_get(report, "answers"), progress->self));
+    if (!peer)
+        return;
+    uv_mutex_lock(&steering->lock);
+    json_decref(peer->report);
+    peer->report = json_incref(report);
+    peer->answered = answered > peer->answered ? answered : peer->answered;
+    uv_mutex_unlock(&steering->lock);
+    progress_soon(steering);
+}
+
+void progress_clear(struct group_progress *progress)
+{
+    forget_reports(progress);
+    json_decref(progress->sent);
+}
+
+/* Reading. */
+
+void progress_of_group(const struct steering *steering, enum order_scope scope, const char *target,
+                       int64_t question, bool overdue, struct drain_progress *progress)
+{
+    progress->draining_here = !progress->drained && steering->progress.peer_count;
+    for (size_t i = 0; i < steering->progress.peer_count; i++) {
+        const struct progress_peer *peer = &steering->progress.peers[i];
+        const json_t *left = json_object_get(json_object_get(peer->report, keys[scope]), target);
+        if (!left && peer->answered && peer->answered >= question)
+            continue;
+        *(peer->heard ? &progress->draining : &progress->unheard) |= UINT32_C(1) << i;
+        if (peer->heard || (peer->may_forward && !overdue))
+            progress->drained = false;
+        /* A sum would count the copies of a connection that the sync daemon has made. */
+        if (peer->heard && left && json_integer_value(left) > progress->connections)
+            progress->connections = json_integer_value(left);
+    }
+}
+
+struct drain_progress progress_of_real(const struct steering *steering,
+                                       const struct steering_record *record)
+{
+    const struct steering_key key = steering_record_key(record);
+    const struct steering_order *order = record->order;
+    const bool drains = steering_drains(order);
+    struct drain_progress progress = {!drains, .connections = drains ? record->connections : -1};
+    char target[ORDER_TARGET_SIZE];
+    steering_target_of_key(&key, target);
+    if (order->kind == STEERING_ORDER_DRAIN)
+        progress_of_group(steering, ORDER_ON_REAL, target, record->question,
+                          !term_rest(order->since, order->until), &progress);
+    return progress;
+}
+
+enum outcome progress_add_members(const struct steering *steering,
+                                  const struct drain_progress *progress, struct lyd_node *parent,
+                                  struct error *err)
+{
+    enum outcome outcome = progress->draining_here
+                               ? state_add(parent, "draining-member", steering->progress.self, err)
+                               : DONE;
+    for (size_t i = 0; i < steering->progress.peer_count && outcome == DONE; i++)
+        if ((progress->draining | progress->unheard) >> i & 1)
+            outcome =
+                state_add(parent, progress->unheard >> i & 1 ? "unheard-member" : "draining-member",
+                          steering->progress.peers[i].member.name, err);
+    return outcome;
+}

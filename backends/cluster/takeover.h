@@ -1,0 +1,22 @@
+/*
+ * Finds out whether the cluster manager could make this node the primary of a replicated volume.
+ * The volume backend turns the answer into the node's readiness.
+ */
+#ifndef NORIA_CLUSTER_TAKEOVER_H
+#define NORIA_CLUSTER_TAKEOVER_H
+
+#include "agent/steering/standing.h"
+#include "backends/cluster/judge.h"
+
+/**
+ * Return what keeps this node from taking a volume over. A pure function. Any thread.
+ * @param volume The volume's configuration.
+ * @return TAKEOVER_POSSIBLE also for a volume that the cluster does not move.
+ */
+enum standing_takeover cluster_takeover_find(const struct cluster_facts *facts,
+                                             const struct lyd_node *volume);
+
+/** Publish STANDING_TAKEOVER for all configured volumes. Core thread. */
+void cluster_takeover_publish(struct agent *agent, const struct cluster_facts *facts);
+
+#endif

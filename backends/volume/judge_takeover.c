@@ -1,0 +1,37 @@
+/*
+ * A secondary is not ready for a volume that its cluster manager would not give to it.
+ */
+#include "backends/volume/judge.h"
+#include "backends/volume/judge_kinds.h"
+
+/* The time that a node takes to join its cluster, and to start its resources. */
+#define JOINING_SECONDS 90
+
+static const struct {
+    int kind;
+    const char *reason;
+} obstacles[] = {
+    [TAKEOVER_UNKNOWN] = {NO_TAKEOVER, "the state of the cluster is unknown"},
+    [TAKEOVER_STOPPED] = {NO_TAKEOVER, "the cluster does not run there"},
+    [TAKEOVER_JOINING] = {NO_TAKEOVER, "the node has not joined a cluster with quorum"},
+    [TAKEOVER_NO_VOTE] = {NO_TAKEOVER, "it would lack quorum, as the quorum device does not vote"},
+    [TAKEOVER_NO_RESOURCE] = {NO_TAKEOVER, "the cluster has no resource for the volume"},
+    [TAKEOVER_NO_INSTANCE] = {NO_TAKEOVER, "its instance of the cluster's resource does not run"},
+    [TAKEOVER_FAILED] = {NO_TAKEOVER, "a resource has failed there, and needs a cleanup"},
+    [TAKEOVER_OUTDATED] = {NO_TAKEOVER, "DRBD has banned the node until it has caught up"},
+    [TAKEOVER_RESTING] = {TAKEOVER_BARRED, "the node is in standby or maintenance of the cluster"},
+    [TAKEOVER_UNMANAGED] = {TAKEOVER_BARRED, "the cluster's resource is stopped or unmanaged"},
+    [TAKEOVER_BANNED] = {TAKEOVER_BARRED, "a ban or a location keeps a resource off the node"},
+};
+
+void volume_judge_takeover(const struct volume_observation *seen, struct judgement *judgement)
+{
+    const enum standing_takeover takeover = seen->takeover;
+    if (takeover == TAKEOVER_POSSIBLE || drbd_is_primary(seen->resource))
+        return;
+    struct condition *condition =
+        judgement_add(judgement, obstacles[takeover].kind, seen->path, "%s cannot take over: %s.",
+                      seen->own, obstacles[takeover].reason);
+    if (takeover == TAKEOVER_JOINING || takeover == TAKEOVER_NO_RESOURCE)
+        condition->delay = JOINING_SECONDS;
+}

@@ -1,0 +1,82 @@
+"""Any member of a group answers for a drain on all members, with real connections."""
+
+import pytest
+
+from ecmp import REALS, Site, shell
+from group import wait_until_whole
+from netconf import stays, wait_for
+from verdict import Verdict
+from vrrp import Node
+
+pytestmark = pytest.mark.kernel
+
+SHARED, REAL = "192.0.2.80", REALS[0]
+WEB = f"""set virtual-server web address {SHARED}:80 forwarding-method dr real-server {REAL}:80
+set vrrp instance web interface eth0 virtual-router-id 51 virtual-address {SHARED}/24
+set --member bravo vrrp instance web priority 200
+commit
+"""
+
+
+@pytest.fixture(name="site", scope="module")
+def fixture_site(tmp_path_factory):
+    """bravo is the master."""
+    with Site(tmp_path_factory.mktemp("site"), 2) as site:
+        alpha, bravo = site.directors
+        site.reals[0].ip(f"address add {SHARED}/32 dev lo")
+        bravo.join(alpha)
+        alpha.do("configure", text=WEB)
+        wait_for(lambda: [Node(one.number, one).state() for one in site.directors]
+                 == ["backup", "master"], "the master")
+        shell(site.router, "ip neigh flush all")
+        yield site
+        for one in site.directors:
+            one.stop()
+            Node(one.number, one).kill_keepalived()
+
+
+def progress(member, host=False):
+    """Whether it has drained, the connections, and the members that drain or are not heard."""
+    order = (member.read('<host-orders xmlns="urn:noria:yang:noria-operations"/>').find("*/host")
+             if host else member.read(
+                 '<virtual-servers xmlns="urn:noria:yang:noria-virtual-server"/>').find(".//order"))
+    return (order.findtext("drained") == "true", int(order.findtext("connections-left", "0")),
+            *([one.text for one in order.iter(f"{kind}-member")]
+              for kind in ("draining", "unheard")))
+
+
+def kinds_of_drains(member):
+    """The conditions, which 'noria' and the page show."""
+    with member.session() as session:
+        return [kind for kind in Verdict(session).kinds() if kind.startswith("real-server-drain")]
+
+
+@pytest.mark.parametrize("target", [["web", REAL], ["--host", REAL]], ids=["real", "host"])
+def test_group_drain_ends_when_it_has_ended_on_all(site, target):
+    alpha, _ = site.directors
+    host = "--host" in target
+    held, = site.connect(1, SHARED)
+    alpha.do("drain", *target)
+    stays(lambda: not progress(alpha, host)[0] and not progress(alpha)[0], "the drain", 2, pause=0)
+    wait_for(lambda: progress(alpha, host) == (False, 1, ["bravo"], []), "bravo's connection")
+    assert kinds_of_drains(alpha) == ["real-server-draining"]
+    held.close()
+    assert alpha.noria("drain", *target, "--wait").status == 0
+    assert progress(alpha, host) == (True, 0, [], [])
+    assert kinds_of_drains(alpha) == ["real-server-drained"]
+    alpha.do("resume", *target)
+
+
+def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
+    alpha, bravo = site.directors
+    site.connect(1, SHARED)
+    bravo.kill()
+    alpha.wait_for_present()
+    assert alpha.noria("drain", "web", REAL, "--wait").status == 1
+    assert progress(alpha) == (False, 0, [], ["bravo"])
+    Node(bravo.number, bravo).kill_keepalived()
+    wait_for(lambda: progress(alpha) == (True, 0, [], ["bravo"]), "the fail-over")
+    bravo.start()
+    wait_until_whole(alpha, bravo)
+    wait_for(lambda: progress(alpha) == (False, 1, ["bravo"], []), "bravo's report")
+    alpha.do("resume", "web", REAL)

@@ -1,0 +1,106 @@
+"""Plays the same events on a cluster with the stock resource agents and on one with Noria."""
+
+import argparse
+import concurrent.futures
+import os
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+from rigs import BUILD, TESTS, Run, install
+
+sys.path += [str(TESTS / one) for one in ("drill", "system", "bench")]
+
+from cluster_events import EVENTS  # noqa: E402
+from cluster_sides import SIDES  # noqa: E402
+
+SLACK = 1.2
+SLOWER = "the client is unserved for longer"
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("words", nargs="*", metavar="WORD", default=os.getenv("ONLY", "").split(),
+                        help="play only these: " + ", ".join([*SIDES, *EVENTS]))
+    parser.add_argument("--rigs", type=int, default=max(len(os.sched_getaffinity(0)) // 4, 1),
+                        help="how many clusters of each side run at once (one for four processors)")
+    parser.add_argument("--logs", type=Path, help="keep the logs and results.json in this folder")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.words) - {*SIDES, *EVENTS}:
+        parser.error(f"no side or event is named {', '.join(unknown)}; see --help")
+    return arguments
+
+
+def find_breaches(own, stock):
+    """How Noria's result breaks the rule. Without the stock's result, only lost records count."""
+    if errors := [one["error"] for one in (own, stock) if "error" in one]:
+        return errors
+    breaches = ["acknowledged records are lost"] if own.get("lost") else []
+    if own and stock and own["unserved"] > SLACK * stock["unserved"]:
+        breaches.append(SLOWER)
+    if own and stock and own["fenced"] > stock["fenced"]:
+        breaches.append("more nodes are fenced")
+    return breaches
+
+
+def format_cell(result):
+    if not result or "error" in result:
+        return "failed" if result else "-"
+    return f"{result['unserved']:5.1f} s {result['lost']:3} {result['fenced']:2}"
+
+
+def report(results):
+    """Print the table, the breaches and the ratio; whether the rule holds."""
+    rows = {name: [results.get((name, side), {}) for side in SIDES] for name in EVENTS}
+    breaches = {name: found for name, (stock, own) in rows.items()
+                if (found := find_breaches(own, stock))}
+    print("Each side has: unserved seconds, lost records, fenced nodes. '!' breaks the rule.\n")
+    print(f"{'event':22}" + "".join(f"{side:>16}" for side in SIDES))
+    for name, row in rows.items():
+        if any(row):
+            print(f"{name:22}" + "".join(f"{format_cell(one):>16}" for one in row)
+                  + " !" * (name in breaches))
+    print()
+    for name, found in breaches.items():
+        print(f"{name}: {'; '.join(found)}")
+    compared = [row for row in rows.values() if all("unserved" in one for one in row)]
+    if total := sum(stock["unserved"] for stock, _ in compared):
+        print(f"ratio {sum(own['unserved'] for _, own in compared) / total:.2f}")
+    return not breaches
+
+
+def replay_slower(run):
+    """The sides share the processors, so one may have slowed the other. Play each alone."""
+    names = [name for name in EVENTS if find_breaches(
+        run.results.get((name, "noria"), {}), run.results.get((name, "stock"), {})) == [SLOWER]]
+    if names:
+        print(f"Played again, one side at a time: {', '.join(names)}.", flush=True)
+    for side in SIDES:
+        run.play("this", [side], names)
+
+
+def main():
+    arguments = parse_arguments()
+    sides, names = ([name for name in all_names if name in arguments.words] or list(all_names)
+                    for all_names in (SIDES, EVENTS))
+    folder = (arguments.logs or Path(tempfile.mkdtemp(prefix="noria-twin."))).resolve()
+    folder.mkdir(parents=True, exist_ok=True)
+    install(BUILD, folder / "this")
+    run = Run(folder, "cluster_play.py")
+    rigs = [([side], names[first::arguments.rigs]) for first in range(arguments.rigs)
+            for side in sides]
+    with concurrent.futures.ThreadPoolExecutor(len(rigs)) as threads:
+        list(threads.map(lambda rig: run.play("this", *rig), rigs))
+    replay_slower(run)
+    run.save()
+    holds = report(run.results)
+    if not holds:
+        print(f"The logs are in {folder}.", file=sys.stderr)
+    elif not arguments.logs:
+        shutil.rmtree(folder)
+    return not holds
+
+
+if __name__ == "__main__":
+    sys.exit(main())
