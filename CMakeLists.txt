@@ -51,6 +51,14 @@ if(NORIA_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
+# The pieces of base/ that need no library. Every program links those that it calls.
+set(base_sources alloc array cleanup hash_table ip_address number string_match text)
+list(TRANSFORM base_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/base/\\0.c")
+add_library(noria_base STATIC ${base_sources})
+target_include_directories(noria_base PUBLIC ${CMAKE_SOURCE_DIR})
+target_compile_definitions(noria_base PRIVATE _GNU_SOURCE)
+link_libraries(noria_base)
+
 # The daemon is a library and a page of main.c: tests and benchmarks link the real thing.
 add_executable(noriad agent/main.c)
 target_link_libraries(noriad PRIVATE noria)
@@ -67,7 +75,7 @@ if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$" OR NOT CMAKE_SIZEOF_V
 endif()
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS base/*.c privilege/*.c agent/*.c backends/*.c)
-list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c)
+list(REMOVE_ITEM sources ${CMAKE_SOURCE_DIR}/agent/main.c ${base_sources})
 noria_drop_left_out(sources)
 foreach(array backend_registry named_files_registry left_out_engines)
   list(APPEND sources ${CMAKE_BINARY_DIR}/registry/${array}.c)

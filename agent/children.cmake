@@ -27,7 +27,7 @@ install(TARGETS noria-http DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
 pkg_check_modules(TLS REQUIRED IMPORTED_TARGET gnutls)
 file(GLOB restconf_sources CONFIGURE_DEPENDS agent/restconf/noria-restconf/*.c)
 add_executable(noria-restconf ${restconf_sources} base/sandbox.c base/descriptor_limit.c base/message.c
-  base/ipc.c base/text.c)
+  base/ipc.c)
 target_include_directories(noria-restconf PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria-restconf PRIVATE PkgConfig::HTTP PkgConfig::TLS PkgConfig::SECCOMP)
 target_compile_definitions(noria-restconf PRIVATE _GNU_SOURCE)

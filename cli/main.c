@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
 #include "cli/command.h"
 #include "cli/configure/complete.h"
 #include "cli/group/group.h"
@@ -228,6 +229,7 @@ static int run(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
+    alloc_set_exit_status(STATUS_UNKNOWN);
     fill_descriptors();
     terminal_begin();
     int status = run(argc, argv);

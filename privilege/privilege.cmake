@@ -5,7 +5,7 @@ list(REMOVE_ITEM shared_sources ${CMAKE_SOURCE_DIR}/privilege/client.c
   ${CMAKE_SOURCE_DIR}/privilege/root.c ${CMAKE_SOURCE_DIR}/privilege/address.c)
 list(FILTER shared_sources EXCLUDE REGEX "main\\.c$")
 list(FILTER sources EXCLUDE REGEX "/privilege/[a-z_]*main\\.c$")
-foreach(name array file log log_queue message namespace process stall task thread)
+foreach(name file log log_queue message namespace process stall task thread)
   list(APPEND shared_sources ${CMAKE_SOURCE_DIR}/base/${name}.c)
 endforeach()
 noria_engine_files(grants grants.c ${engines})

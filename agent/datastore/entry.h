@@ -14,6 +14,7 @@
 #include <stdint.h>
 
 #include "agent/schema/schema.h"
+#include "base/cleanup.h"
 
 /**
  * The number assigned to one list instance (a "row") inside a configuration entry, such as a real
@@ -153,6 +154,15 @@ struct entry *entry_ref(const struct entry *entry);
 
 /** Release a reference. The argument may be NULL. */
 void entry_unref(struct entry *entry);
+
+/** For a local reference to entry_unref() at the end of its scope (base/cleanup.h). */
+#define AUTO_ENTRY CLEANUP(cleanup_entry)
+
+/** The function behind AUTO_ENTRY. */
+static inline void cleanup_entry(struct entry *const *variable)
+{
+    entry_unref(*variable);
+}
 
 /**
  * Whether two entries hold the same configuration. The numbers assigned to the entries and to their

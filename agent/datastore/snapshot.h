@@ -11,6 +11,7 @@
 #define NORIA_DATASTORE_SNAPSHOT_H
 
 #include "agent/datastore/entry.h"
+#include "base/cleanup.h"
 
 /** The configuration at one moment. Other code may read the fields, but must not change them. */
 struct snapshot {
@@ -63,6 +64,15 @@ struct snapshot *snapshot_ref(const struct snapshot *snapshot);
 
 /** Release a reference; the last one frees the snapshot. The argument may be NULL. */
 void snapshot_unref(struct snapshot *snapshot);
+
+/** For a local reference to snapshot_unref() at the end of its scope (base/cleanup.h). */
+#define AUTO_SNAPSHOT CLEANUP(cleanup_snapshot)
+
+/** The function behind AUTO_SNAPSHOT. */
+static inline void cleanup_snapshot(struct snapshot *const *variable)
+{
+    snapshot_unref(*variable);
+}
 
 /**
  * Return the configuration entry with the given kind (`unit`) and key, or NULL. The key of a

@@ -28,7 +28,7 @@
 
 /* The actions of Heartbeat's ResourceManager that stop and start a group. */
 #define GIVE "givegroup"
-#define TAKE "takegroup"
+#define TAKE_GROUP "takegroup"
 
 /*
  * The timeout of each command. It is generous, because resources can take a long time to start and
@@ -396,7 +396,7 @@ static void add_groups(struct configuration *configuration, bool takes)
             heartbeat_holds(configuration->watch, groups->groups[i].node))
             command_queue_add(
                 configuration->queues[takes ? START_GROUPS : STOP_GROUPS], groups->groups[i].key,
-                ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE : GIVE, groups->groups[i].key));
+                ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE_GROUP : GIVE, groups->groups[i].key));
 }
 
 /*
