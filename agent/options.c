@@ -81,7 +81,7 @@ static bool set_level(const char *name)
                   {"notice", LOG_LEVEL_NOTICE},
                   {"info", LOG_LEVEL_INFO},
                   {"debug", LOG_LEVEL_DEBUG}};
-    for (size_t i = 0; i < sizeof(levels) / sizeof(*levels); i++) {
+    for (size_t i = 0; i < COUNT(levels); i++) {
         if (!strcmp(levels[i].name, name)) {
             log_set_level(levels[i].level);
             return true;

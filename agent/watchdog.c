@@ -203,7 +203,7 @@ static int start_thread(void)
     uv_async_init(&own.loop, &own.wake, on_wake);
     uv_timer_init(&own.loop, &own.timer);
     uv_timer_start(&own.timer, on_timer, 0, 0);
-    for (size_t i = 0; i < sizeof(stop_signals) / sizeof(*stop_signals); i++) {
+    for (size_t i = 0; i < COUNT(stop_signals); i++) {
         uv_signal_init(&own.loop, &own.signals[i]);
         uv_signal_start(&own.signals[i], on_signal, stop_signals[i]);
     }

@@ -5,13 +5,15 @@
  * again; the engines serve meanwhile. Use these functions for everything of a small or fixed size.
  * If a client, a file or a peer chooses the size, call malloc(3), and refuse the request cleanly.
  *
- * The caller frees each result with free(). Any thread.
+ * The caller frees each result, with free() or AUTO_FREE. Any thread.
  */
 #ifndef NORIA_ALLOC_H
 #define NORIA_ALLOC_H
 
 #include <stdarg.h>
 #include <stddef.h>
+
+#include "base/cleanup.h"
 
 /** Say on standard error that memory has run out, and end the process at once. */
 _Noreturn void out_of_memory(void);

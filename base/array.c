@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "base/alloc.h"
-
 /* Elements that the first room is for. */
 #define FIRST_ROOM 4
 

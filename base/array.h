@@ -7,6 +7,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/alloc.h"
+
 /** The number of elements of an array whose size the compiler knows. */
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 

@@ -13,6 +13,8 @@
 
 #include <stdint.h>
 
+#include "base/alloc.h"
+
 /** The result of a request. */
 enum outcome {
     DONE = 0, /**< The request has succeeded. */

@@ -14,6 +14,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 /*
  * Sanitizer builds keep all system calls, because a sanitizer reads /proc and starts its own
  * threads.
@@ -23,8 +25,6 @@
 #else
 #define SANITIZED false
 #endif
-
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 /*
  * These lists of system calls are for amd64 and arm64. libseccomp ignores a call that the

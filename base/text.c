@@ -7,8 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
-
 static bool reserve(struct text *text, size_t more)
 {
     size_t needed = text->length + more + 1;

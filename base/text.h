@@ -12,6 +12,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/alloc.h"
+
 /** A growable text buffer. */
 struct text {
     char *data; /**< NUL-terminated unless `length` is 0. Owned. */

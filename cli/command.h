@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 
+#include "base/array.h"
 #include "cli/session.h"
 #include "view/format.h"
 

@@ -51,7 +51,7 @@ void import_command(struct import *import, struct place place, const char *keywo
     /* A program without a whole path is refused below. A shell would search for it. */
     if (*words[0] == '/' && !fits_leaf_list(words + 1, count - 1)) {
         char *shell[] = {"/bin/sh", "-c", write_script(words + 1, count - 1, told), words[0]};
-        import_command(import, place, keyword, command, shell, sizeof(shell) / sizeof(*shell),
+        import_command(import, place, keyword, command, shell, COUNT(shell),
                        told ? IMPORT_TOLD_LAST : told);
         free(shell[2]);
         return;

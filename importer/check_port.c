@@ -13,7 +13,7 @@ static bool is_port(const struct lyd_node *port)
 static bool needs_port(const struct lyd_node *check)
 {
     static const char *const portless[] = {"ping", "command", "file", "bfd"};
-    for (size_t i = 0; i < sizeof(portless) / sizeof(*portless); i++)
+    for (size_t i = 0; i < COUNT(portless); i++)
         if (import_find(check, portless[i]))
             return false;
     return !import_find(check, "connect-port");

@@ -4,6 +4,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define CONVERT(FORMAT) "convert it with 'noria-import " FORMAT " FILE | noria load -'", FORMAT
 #define BY_HAND "noria-import does not convert it, and noria.conf(5) has Noria's settings"
 
@@ -69,7 +71,7 @@ static bool has_sign(const char *text, const char *sign)
 const struct foreign_file *foreign_file_of(const char *text, const char *expected)
 {
     const struct foreign_file *found = NULL;
-    for (size_t i = 0; i < sizeof(foreign_files) / sizeof(*foreign_files); i++) {
+    for (size_t i = 0; i < COUNT(foreign_files); i++) {
         const struct foreign_file *file = &foreign_files[i];
         const bool is_expected = expected && file->format && !strcmp(file->format, expected);
         if ((found && !is_expected) || !has_sign(text, file->sign))

@@ -15,6 +15,7 @@
 #include <stddef.h>
 
 #include "agent/schema/schema.h"
+#include "base/array.h"
 #include "base/outcome.h"
 
 /** A position in an imported file. */

@@ -149,7 +149,7 @@ static int read_options(int argc, char **argv, struct options *options)
     }
     if (optind == argc)
         return wrong("name the format of the file that is to be imported", "");
-    for (size_t i = 0; i < sizeof(formats) / sizeof(*formats); i++)
+    for (size_t i = 0; i < COUNT(formats); i++)
         if (!strcmp(argv[optind], formats[i].name))
             options->format = &formats[i];
     if (!options->format)

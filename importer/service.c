@@ -159,7 +159,7 @@ const char *service_scheduler_flag(const char *flag)
         {"flag-2", "port"},     {"sh-port", "port"},         {"mh-port", "port"},
         {"flag-3", "flag-3"},
     };
-    for (size_t i = 0; i < sizeof(flags) / sizeof(*flags); i++)
+    for (size_t i = 0; i < COUNT(flags); i++)
         if (!strcmp(flag, flags[i][0]))
             return flags[i][1];
     return NULL;

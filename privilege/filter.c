@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/file.h"
 #include "privilege/filter_message.h"
 #include "privilege/operations.h"
@@ -92,7 +93,7 @@ static int listen_to_others(const struct filter *filter)
         BPF_STMT(BPF_RET | BPF_K, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
     };
-    const struct sock_fprog program = {.len = sizeof code / sizeof *code, .filter = code};
+    const struct sock_fprog program = {.len = COUNT(code), .filter = code};
     if (setsockopt(filter->listener, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) ||
         setsockopt(filter->listener, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &group, sizeof group))
         return errno;

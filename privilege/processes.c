@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/pidfd.h"
 #include "privilege/operations.h"
 
@@ -79,7 +80,7 @@ bool operation_uses_volume(pid_t pid, unsigned minor)
 {
     static const char *const links[] = {"cwd", "root", "exe"};
     char path[64];
-    for (size_t i = 0; i < sizeof(links) / sizeof(*links); i++) {
+    for (size_t i = 0; i < COUNT(links); i++) {
         snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, links[i]);
         if (leads_to(minor, path))
             return true;

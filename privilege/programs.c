@@ -232,7 +232,7 @@ int operation_signal_daemon(pid_t pid, int number)
 {
     const int numbers[] = {SIGHUP, SIGTERM, SIGKILL, SIGUSR1, SIGRTMIN + 2};
     bool known = false;
-    for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
+    for (size_t i = 0; i < COUNT(numbers); i++)
         known = known || numbers[i] == number;
     /*
      * The pidfd ensures that the signal cannot reach another process that reuses the PID after the

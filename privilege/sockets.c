@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "privilege/operations.h"
 
 /* ICMP_FILTER of linux/icmp.h, which cannot be included beside the C library's headers. */
@@ -119,7 +120,7 @@ int operation_open_probes(bool is_v6)
         BPF_STMT(BPF_RET, UINT16_MAX),
         BPF_STMT(BPF_RET, 0),
     };
-    const struct sock_fprog filter = {sizeof(steps) / sizeof(*steps), steps};
+    const struct sock_fprog filter = {COUNT(steps), steps};
     const int fd =
         socket(is_v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_UDP);
     if (fd < 0 || (!setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) &&

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "privilege/operations.h"
 
 #define FOLDER "/proc/sys/net/ipv4/"
@@ -71,7 +72,7 @@ static const struct parameter parameters[] = {
 static const struct parameter *find(const struct privilege_sysctl *sysctl)
 {
     bool named = sysctl->interface && privilege_is_interface(sysctl->interface);
-    for (size_t i = 0; i < sizeof(parameters) / sizeof(*parameters); i++)
+    for (size_t i = 0; i < COUNT(parameters); i++)
         if (!strcmp(parameters[i].name, sysctl->name))
             return !strstr(sysctl->name, "%s") || named ? &parameters[i] : NULL;
     return NULL;

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 
+#include "base/array.h"
 #include "privilege/operations.h"
 
 static const char *const paths[] = {
@@ -31,7 +32,7 @@ static int open_file(void *arg)
 
 int operation_open_table(const char *namespace, enum privilege_table table)
 {
-    if (table >= sizeof(paths) / sizeof(*paths))
+    if (table >= COUNT(paths))
         return privilege_refuse(EPERM, "open table %d of the kernel", (int)table);
     struct opening opening = {.path = paths[table]};
     errno = privilege_visit(namespace, open_file, &opening);

@@ -20,6 +20,7 @@
 
 #include <stdio.h>
 
+#include "base/array.h"
 #include "view/node_status.h"
 
 /** What happens to a column's text if the terminal is too narrow for the table. */

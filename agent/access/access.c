@@ -231,9 +231,8 @@ static bool executes_by_default(const struct access *access, const struct lysc_n
     if (is_secret(operation) || !access->rules->exec_default)
         return false;
     return !strncmp(operation->module->name, "noria-", strlen("noria-")) ||
-           is_among(operation->name, harmless, sizeof(harmless) / sizeof(*harmless)) ||
-           (is_among(operation->name, shared, sizeof(shared) / sizeof(*shared)) &&
-            is_writer(access));
+           is_among(operation->name, harmless, COUNT(harmless)) ||
+           (is_among(operation->name, shared, COUNT(shared)) && is_writer(access));
 }
 
 bool access_executes(const struct access *access, const struct lyd_node *operation)

@@ -116,7 +116,7 @@ static unsigned int read_rights(const char *text)
     if (!strcmp(text, "*"))
         return ACCESS_ANY;
     for (; *text; text += strcspn(text, " "), text += *text == ' ')
-        for (size_t i = 0; i < sizeof(bits) / sizeof(*bits); i++)
+        for (size_t i = 0; i < COUNT(bits); i++)
             if (strcspn(text, " ") == strlen(bits[i].name) &&
                 !strncmp(text, bits[i].name, strlen(bits[i].name)))
                 rights |= bits[i].right;

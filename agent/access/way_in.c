@@ -70,7 +70,7 @@ enum outcome access_check_way_in(const struct schema *schema, const struct snaps
     static const char *const paths[] = {LISTEN, USERS, RULES, SERVER};
     const char *changed = NULL;
     bool had, has;
-    for (size_t i = 0; i < sizeof(paths) / sizeof(*paths) && !changed; i++)
+    for (size_t i = 0; i < COUNT(paths) && !changed; i++)
         if (!is_same(schema, paths[i], before, after))
             changed = paths[i];
     if (!changed)

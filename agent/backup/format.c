@@ -26,7 +26,7 @@ bool backup_holds(const char *name)
         strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-/") !=
             length)
         return false;
-    for (size_t i = 0; i < sizeof(held) / sizeof(*held); i++)
+    for (size_t i = 0; i < COUNT(held); i++)
         if (!fnmatch(held[i], name, FNM_PATHNAME | FNM_PERIOD))
             return true;
     return false;

@@ -144,7 +144,7 @@ static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, 
     struct entry *entry = NULL;
     alone->length = 0;
     const char *const start[] = {"<", unit->top->name, " xmlns='", unit->top->module->ns, "'>"};
-    for (size_t i = 0; i < sizeof(start) / sizeof(*start); i++)
+    for (size_t i = 0; i < COUNT(start); i++)
         text_add_string(alone, start[i]);
     text_add(alone, xml, (size_t)(behind - xml));
     text_add_string(alone, "</");

@@ -95,7 +95,7 @@ enum outcome edit_check_order(const struct lyd_node *edit, struct error *err)
 {
     static const char *const names[] = {"insert", "key", "value"};
     bool ordered = lysc_is_userordered(edit->schema);
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         bool fits = ordered && (!i || !strcmp(names[i], anchor_attribute(edit)));
         if (fits || !edit_attribute(edit, "yang", names[i]))
             continue;

@@ -20,7 +20,7 @@ static enum edit_operation operation_named(const char *name, enum edit_operation
         enum edit_operation operation;
     } operations[] = {{"merge", EDIT_MERGE},   {"replace", EDIT_REPLACE}, {"create", EDIT_CREATE},
                       {"delete", EDIT_DELETE}, {"remove", EDIT_REMOVE},   {"none", EDIT_NONE}};
-    for (size_t i = 0; i < sizeof(operations) / sizeof(*operations); i++)
+    for (size_t i = 0; i < COUNT(operations); i++)
         if (!strcmp(operations[i].name, name))
             return operations[i].operation;
     return inherited;

@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #include "agent/schema/schema.h"
-#include "base/cleanup.h"
+#include "base/array.h"
 
 /**
  * The number assigned to one list instance (a "row") inside a configuration entry, such as a real

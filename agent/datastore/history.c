@@ -242,7 +242,7 @@ static void read_note(struct revision *revision)
     const char **words[] = {&revision->user, &revision->protocol, &revision->host,
                             &revision->comment};
     char *rest = revision->note;
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         const char *word = rest ? strsep(&rest, "\t") : NULL;
         *words[i] = word ? word : "";
     }

@@ -11,7 +11,6 @@
 #define NORIA_DATASTORE_SNAPSHOT_H
 
 #include "agent/datastore/entry.h"
-#include "base/cleanup.h"
 
 /** The configuration at one moment. Other code may read the fields, but must not change them. */
 struct snapshot {

@@ -64,7 +64,7 @@ static int64_t age_of(const struct lyd_node *older)
         int64_t seconds;
     } units[] = {
         {"seconds", 1}, {"minutes", 60}, {"hours", 3600}, {"days", 86400}, {"weeks", 604800}};
-    for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++) {
+    for (size_t i = 0; i < COUNT(units); i++) {
         const char *value = leaf_value(older, units[i].leaf);
         if (value)
             return strtoll(value, NULL, 10) * units[i].seconds * INT64_C(1000000000);

@@ -16,6 +16,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/array.h"
+
 struct lyd_node;
 
 /** The severity of an alarm (RFC 8632, severity). */
@@ -144,7 +146,7 @@ struct condition_table {
 };
 
 /** The initialiser of a table, from an array of kinds. */
-#define CONDITION_TABLE(KINDS) {KINDS, sizeof(KINDS) / sizeof(*(KINDS))}
+#define CONDITION_TABLE(KINDS) {KINDS, COUNT(KINDS)}
 
 /**
  * One abnormal fact about an object, such as a fault. After adding a condition, the caller may

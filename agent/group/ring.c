@@ -316,7 +316,7 @@ static void on_message(void *arg, enum ring_channel channel, uint32_t sender, co
  */
 static void set_ring(struct group *group, const uint32_t *ids, size_t count)
 {
-    const size_t room = sizeof(group->in_ring) / sizeof(*group->in_ring);
+    const size_t room = COUNT(group->in_ring);
     const bool was_up = group->up;
     if (!count)
         group->stability.size = 0;

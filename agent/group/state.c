@@ -50,7 +50,7 @@ static void add_summary(struct state_writer *writer, struct lyd_node *row,
         return;
     if (!summary && clock_restated(peer->heard) > clock_restated(peer->since))
         state_write(writer, row, "summary", "Its agent has stopped answering.");
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
+    for (size_t i = 0; i < COUNT(leaves); i++) {
         const json_t *value = json_object_get(summary, leaves[i]);
         if (json_is_integer(value))
             state_write_number(writer, row, leaves[i], (uint64_t)json_integer_value(value));

@@ -117,7 +117,7 @@ const struct snmp_table keepalived_mail_scalars = {
     .row = "/noria-mail:mail",
     .look = keepalived_mail_look,
     .columns = scalars,
-    .column_count = sizeof(scalars) / sizeof(*scalars),
+    .column_count = COUNT(scalars),
 };
 
 /* --- addresses --- */
@@ -152,5 +152,5 @@ const struct snmp_table keepalived_email_table = {
     .row = "/noria-mail:mail/recipient/address",
     .number = number,
     .columns = addresses,
-    .column_count = sizeof(addresses) / sizeof(*addresses),
+    .column_count = COUNT(addresses),
 };

@@ -29,7 +29,7 @@ static const struct {
 
 static unsigned kind_of(const char *name)
 {
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+    for (size_t i = 0; i < COUNT(kinds); i++)
         if (!strcmp(kinds[i].name, name))
             return kinds[i].kind;
     return 0;

@@ -44,7 +44,7 @@ static enum outcome add_archives(struct agent *agent, const struct snapshot *run
 {
     const struct entry_list list = lookup_list(agent->schema, running, HISTORY "/archive");
     unsigned finest = 0, last = 0;
-    for (size_t i = 0; !list.count && i < sizeof(usual) / sizeof(*usual); i++)
+    for (size_t i = 0; !list.count && i < COUNT(usual); i++)
         add(words, "--archive=%u:%u", usual[i][0], usual[i][1]);
     for (size_t turn = 0; turn < list.count; turn++) {
         const struct lyd_node *next = NULL;

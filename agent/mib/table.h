@@ -13,6 +13,7 @@
 
 #include "agent/datastore/snapshot.h"
 #include "agent/mib/value.h"
+#include "base/array.h"
 
 /** What managers may do with a column (MAX-ACCESS). */
 enum snmp_access { READ_ONLY, READ_WRITE, READ_CREATE };

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "agent/node/metrics.h"
+#include "base/array.h"
 #include "privilege/privilege.h"
 
 static int add_interface(struct nl_msg *message, void *arg)
@@ -42,7 +43,7 @@ static int add_interface(struct nl_msg *message, void *arg)
         counts.rx_dropped,
         counts.tx_dropped,
     };
-    for (size_t i = 0; i < sizeof(values) / sizeof(*values); i++)
+    for (size_t i = 0; i < COUNT(values); i++)
         row[i] = metric_whole(values[i]);
     return NL_OK;
 }

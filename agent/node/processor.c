@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agent/node/metrics.h"
+#include "base/array.h"
 
 #define KIB 1024
 #define MICROSECONDS 1e6
@@ -82,7 +83,7 @@ static enum outcome read_cpu(struct backend *backend, const struct snapshot *run
     char *text = proc_file_read("/proc/stat");
     double ticks = (double)sysconf(_SC_CLK_TCK);
     char *at = text && !strncmp(text, "cpu ", 4) ? text + 4 : NULL;
-    for (size_t i = 0; at && i < sizeof(modes) / sizeof(*modes); i++) {
+    for (size_t i = 0; at && i < COUNT(modes); i++) {
         double *row = metric_table_add(table, &modes[i]);
         if (row)
             row[0] = (double)strtoull(at, &at, 10) / ticks;
@@ -99,7 +100,7 @@ static enum outcome read_memory(struct backend *backend, const struct snapshot *
         "\nCached:",   "\nSwapTotal:",    "\nSwapFree:"};
     char *text = proc_file_read("/proc/meminfo");
     double *row = text ? metric_table_add(table, NULL) : NULL;
-    for (size_t i = 0; row && i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; row && i < COUNT(names); i++) {
         /* The first line has no newline before it. */
         const char *name = i ? names[i] : names[i] + 1, *line = strstr(text, name);
         if (line)
@@ -123,7 +124,7 @@ static enum outcome read_pressure(struct backend *backend, const struct snapshot
                                   struct metric_table *table, struct error *err)
 {
     static const char *const kinds[] = {"cpu", "memory", "io"};
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+    for (size_t i = 0; i < COUNT(kinds); i++) {
         char path[32];
         snprintf(path, sizeof(path), "/proc/pressure/%s", kinds[i]);
         char *text = proc_file_read(path);

@@ -16,7 +16,7 @@
 #define COMPARED_MOST 500 /* the most alarms that are searched for duplicates */
 
 static const char *const severities[] = {"critical", "major", "minor", "warning", "indeterminate"};
-#define SEVERITIES (sizeof(severities) / sizeof(*severities))
+#define SEVERITIES COUNT(severities)
 
 static void put_name(struct page_writer *page, const char *resource, const char *qualifier)
 {

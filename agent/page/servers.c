@@ -71,7 +71,7 @@ static void put_real(struct page_writer *page, const struct view_row *real)
                                           "checked {health/status/check/last-run:age} ago|"};
     page_put_text(page, "<li><span>%s</span> ", real, "{:endpoint}");
     page_put_state(page, real, "{*}");
-    for (size_t i = 0; i < sizeof(figures) / sizeof(*figures); i++) {
+    for (size_t i = 0; i < COUNT(figures); i++) {
         text_add_string(&page->body, " <span class=\"about\">");
         page_put_text(page, "%s", real, figures[i]);
         text_add_string(&page->body, "</span>");

@@ -8,6 +8,7 @@
 
 #include "agent/program/child_watch.h"
 #include "agent/program/program.h"
+#include "base/array.h"
 #include "base/task.h"
 
 /* A helper process runs as the first of these users that exists on the node. */
@@ -97,7 +98,7 @@ static struct program_user *find_user(void)
 {
     struct program_user *user = NULL;
     const char *missing;
-    for (size_t i = 0; i < sizeof(users) / sizeof(*users) && !user && !geteuid(); i++)
+    for (size_t i = 0; i < COUNT(users) && !user && !geteuid(); i++)
         user = program_user_new(users[i], NULL, &missing);
     /* a name service timeout must not make the companion run as root */
     if (!user && !geteuid() && errno == ETIMEDOUT)

@@ -25,7 +25,7 @@ static const struct outline {
      "  container streams; }"},
 };
 
-#define OUTLINES (sizeof(outlines) / sizeof(*outlines))
+#define OUTLINES COUNT(outlines)
 
 static const char *const capabilities[] = {
     "defaults:1.0?basic-mode=explicit", "depth:1.0",       "fields:1.0",    "with-defaults:1.0",
@@ -55,7 +55,7 @@ struct lyd_node *api_state_new(const struct ly_ctx *own)
     struct lyd_node *state = NULL;
     bool good =
         !lyd_new_path(NULL, own, "/ietf-restconf-monitoring:restconf-state", NULL, 0, &state);
-    for (size_t i = 0; good && i < sizeof(capabilities) / sizeof(*capabilities); i++) {
+    for (size_t i = 0; good && i < COUNT(capabilities); i++) {
         char uri[128];
         snprintf(uri, sizeof(uri), CAPABILITY "%s", capabilities[i]);
         good = !lyd_new_path(state, NULL, "capabilities/capability", uri, 0, NULL);

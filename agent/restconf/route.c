@@ -16,7 +16,7 @@
 /* The names of the methods, in the order of the bits of enum method. */
 static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"};
 
-#define METHODS (sizeof(methods) / sizeof(*methods))
+#define METHODS COUNT(methods)
 
 /* Resources that can only be read. */
 static const struct document {
@@ -248,7 +248,7 @@ enum outcome request_serve(struct request *request)
     if (!query)
         return fail_memory(&request->rpc.error);
     char *path = strsep(&query, "?");
-    for (size_t i = 0; i < sizeof(documents) / sizeof(*documents); i++)
+    for (size_t i = 0; i < COUNT(documents); i++)
         if ((rest = behind(path, documents[i].path)) && (!*rest || !rest[1]))
             return serve_document(request, &documents[i], query);
     if (!request->acceptable)

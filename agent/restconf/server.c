@@ -210,7 +210,7 @@ void restconf_server_catch_up(struct restconf_server *server)
     if (server->told || server->terms.socket < 0)
         return;
     ipc_begin(&message, RESTCONF_SERVE, 0);
-    for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+    for (size_t i = 0; i < COUNT(numbers); i++) {
         char text[16];
         snprintf(text, sizeof(text), "%u", numbers[i]);
         ipc_add(&message, text);

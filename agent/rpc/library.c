@@ -39,7 +39,7 @@ static uint64_t hash_module(uint64_t hash, const struct lys_module *module)
 /* What has a schema here; it is the same for all. */
 static const char *const datastores[] = {"running", "candidate", "startup", "intended",
                                          "operational"};
-#define DATASTORES (sizeof(datastores) / sizeof(*datastores))
+#define DATASTORES COUNT(datastores)
 
 char *library_content_id(void *agent)
 {

@@ -26,7 +26,7 @@ static const struct operation {
 
 static const struct operation *find_operation(const struct lysc_node *node)
 {
-    for (size_t i = 0; i < sizeof(operations) / sizeof(*operations); i++)
+    for (size_t i = 0; i < COUNT(operations); i++)
         if (!strcmp(operations[i].name, node->name) &&
             !strcmp(operations[i].module, node->module->name))
             return &operations[i];

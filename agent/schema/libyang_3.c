@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang.h"
 #include "agent/schema/yang_log.h"
+#include "base/array.h"
 #include "base/text.h"
 #include "base/xml_scan.h"
 
@@ -114,7 +115,7 @@ static const char *find_content(const char *xml, const char *end, enum lyd_type 
     if (tag && type == LYD_TYPE_RPC_NETCONF) /* Skip <rpc>. */
         tag = xml_first_tag(xml_behind_tag(tag, end, &(struct xml_tag){0}), end);
     bool known = false;
-    for (size_t i = 0; tag && i < sizeof(operations) / sizeof(*operations); i++)
+    for (size_t i = 0; tag && i < COUNT(operations); i++)
         known |= xml_is_named(tag, end, operations[i]);
     while (known && tag && !xml_is_named(tag, end, "config") && !xml_is_named(tag, end, "filter"))
         tag = xml_first_tag(xml_behind_tag(tag, end, &(struct xml_tag){0}), end);

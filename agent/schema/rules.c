@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/schema/schema.h"
+#include "base/array.h"
 #include "base/log.h"
 
 /* The search through a module: its state, for libyang's walk. */
@@ -46,7 +47,7 @@ static void bind_whole(struct search *search, const struct unit *unit, const str
 static bool has_far_reach(const char *expression)
 {
     static const char *const words[] = {"sibling::", "preceding::", "following::", "deref("};
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+    for (size_t i = 0; i < COUNT(words); i++)
         if (strstr(expression, words[i]))
             return true;
     return false;

@@ -10,6 +10,7 @@
 #include "agent/schema/libyang.h"
 #include "agent/schema/modules.h"
 #include "agent/schema/sample.h"
+#include "base/array.h"
 #include "base/log.h"
 #include "distribution.h"
 
@@ -83,7 +84,7 @@ static enum outcome add_units_of(struct schema *schema, const struct lysc_node *
 static bool is_ours(const struct lys_module *module)
 {
     static const char *const standard[] = {"ietf-netconf-acm", "ietf-alarms"};
-    for (size_t i = 0; i < sizeof(standard) / sizeof(*standard); i++)
+    for (size_t i = 0; i < COUNT(standard); i++)
         if (module->implemented && !strcmp(module->name, standard[i]))
             return true;
     return module->implemented && !strncmp(module->name, "noria-", 6);
@@ -130,7 +131,7 @@ static enum outcome load_modules(struct schema *schema, const struct yang_module
                                  struct error *err)
 {
     for (const struct yang_module *module = modules; module->name; module++) {
-        const char *features[sizeof(module->features) / sizeof(*module->features)];
+        const char *features[COUNT(module->features)];
         memcpy(features, module->features, sizeof(features));
         if (!ly_ctx_load_module(schema->ctx, module->name, NULL, features))
             return fail(err, TAG_OPERATION_FAILED, NULL,
@@ -358,7 +359,7 @@ static bool is_about_structure(const char *message)
         "Mandatory node \"",     "Mandatory choice \"", "Too few \"",
         "Too many \"",           "When condition \"",   "Must condition \"",
         "Data for both cases \""};
-    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++)
+    for (size_t i = 0; i < COUNT(beginnings); i++)
         if (!strncmp(message, beginnings[i], strlen(beginnings[i])))
             return true;
     return false;

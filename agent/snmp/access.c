@@ -102,7 +102,7 @@ static bool is_below(const struct view_parameters *view, const oid *root, size_t
 static bool may_write(const struct manager *manager, const struct view_parameters *view)
 {
     static const oid noria[] = {NORIA_ARC};
-    size_t length = sizeof(noria) / sizeof(oid);
+    size_t length = COUNT(noria);
 
     return manager->writer &&
            (is_below(view, noria, length) || is_below(view, keepalived_mib, KEEPALIVED_MIB_LENGTH));
@@ -173,7 +173,7 @@ static int check(int major, int minor, void *serverarg, void *clientarg)
 
 void snmp_access_forget(struct snmp_settings *const *settings)
 {
-    for (size_t i = 0; i < sizeof(checks) / sizeof(*checks); i++)
+    for (size_t i = 0; i < COUNT(checks); i++)
         snmp_unregister_callback(SNMP_CALLBACK_APPLICATION, checks[i], check, (void *)settings, 1);
 }
 
@@ -205,7 +205,7 @@ void snmp_access_register(struct snmp_settings *const *settings)
 {
     snmp_register_callback(SNMP_CALLBACK_LIBRARY, SNMP_CALLBACK_PRE_READ_CONFIG, add_placeholder,
                            NULL);
-    for (size_t i = 0; i < sizeof(checks) / sizeof(*checks); i++) {
+    for (size_t i = 0; i < COUNT(checks); i++) {
         unregister_checks(checks[i]);
         snmp_register_callback(SNMP_CALLBACK_APPLICATION, checks[i], check, (void *)settings);
     }

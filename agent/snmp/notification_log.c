@@ -282,7 +282,7 @@ static bool find_next(struct snmp_log *log, bool variables, const oid *suffix, s
 /* --- Net-SNMP --- */
 
 static const oid mib[] = {1, 3, 6, 1, 2, 1, 92, 1};
-#define MIB_LENGTH (sizeof(mib) / sizeof(oid))
+#define MIB_LENGTH COUNT(mib)
 #define TABLE_LENGTH (MIB_LENGTH + 2)
 
 static void send_cell(struct snmp_log *log, bool variables, const struct cell *cell,
@@ -315,7 +315,7 @@ static void answer_next(struct snmp_log *log, netsnmp_handler_registration *tabl
     const oid suffix[SUFFIX_MAX] = {1, cell.column, 0, entry_at(log, cell.place)->number,
                                     cell.variable};
     memcpy(name + TABLE_LENGTH, suffix, sizeof(suffix));
-    snmp_set_var_objid(to, name, sizeof(name) / sizeof(oid) - !variables);
+    snmp_set_var_objid(to, name, COUNT(name) - !variables);
     send_cell(log, variables, &cell, to);
 }
 

@@ -99,8 +99,7 @@ static void send_all(struct snmp_notifier *notifier, netsnmp_variable_list *vari
     netsnmp_variable_list *whole = NULL;
     if (notifier->subagent)
         send_v2trap(variables);
-    snmp_varlist_add_variable(&whole, up_time, sizeof(up_time) / sizeof(oid), ASN_TIMETICKS, &now,
-                              sizeof(now));
+    snmp_varlist_add_variable(&whole, up_time, COUNT(up_time), ASN_TIMETICKS, &now, sizeof(now));
     if (whole) {
         whole->next_variable = variables;
         if (notifier->count)
@@ -114,17 +113,17 @@ static void send_all(struct snmp_notifier *notifier, netsnmp_variable_list *vari
 static netsnmp_variable_list *begin(const oid *name, size_t length)
 {
     netsnmp_variable_list *variables = NULL;
-    snmp_varlist_add_variable(&variables, trap_oid, sizeof(trap_oid) / sizeof(oid), ASN_OBJECT_ID,
-                              name, length * sizeof(oid));
+    snmp_varlist_add_variable(&variables, trap_oid, COUNT(trap_oid), ASN_OBJECT_ID, name,
+                              length * sizeof(oid));
     return variables;
 }
 
 static netsnmp_variable_list *begin_own(unsigned id)
 {
-    oid name[sizeof(notifications) / sizeof(oid) + 1];
+    oid name[COUNT(notifications) + 1];
     memcpy(name, notifications, sizeof(notifications));
-    name[sizeof(notifications) / sizeof(oid)] = id;
-    return begin(name, sizeof(name) / sizeof(oid));
+    name[COUNT(notifications)] = id;
+    return begin(name, COUNT(name));
 }
 
 static void add_named(netsnmp_variable_list **variables, const oid *name, size_t length,
@@ -142,8 +141,8 @@ static void add_named(netsnmp_variable_list **variables, const oid *name, size_t
 static void add(netsnmp_variable_list **variables, unsigned id, enum snmp_kind kind,
                 const struct snmp_value *value)
 {
-    size_t length = sizeof(objects) / sizeof(oid);
-    oid name[sizeof(objects) / sizeof(oid) + 2];
+    size_t length = COUNT(objects);
+    oid name[COUNT(objects) + 2];
     memcpy(name, objects, sizeof(objects));
     name[length++] = id;
     name[length++] = 0;
@@ -352,7 +351,7 @@ void snmp_notifier_open(struct snmp_notifier *notifier, const struct snmp_settin
     notifier->started = true;
     if (readiness_in_maintenance(notifier->agent))
         return;
-    netsnmp_variable_list *variables = begin(cold_start, sizeof(cold_start) / sizeof(oid));
+    netsnmp_variable_list *variables = begin(cold_start, COUNT(cold_start));
     if (variables)
         send_all(notifier, variables);
 }

@@ -108,7 +108,7 @@ static int handle(netsnmp_mib_handler *handler, netsnmp_handler_registration *re
 /* --- snmpEngine (RFC 3411) --- */
 
 static const oid engine_group[] = {1, 3, 6, 1, 6, 3, 10, 2, 1};
-#define ENGINE_LENGTH (sizeof(engine_group) / sizeof(oid))
+#define ENGINE_LENGTH COUNT(engine_group)
 enum { ENGINE_ID = 1, ENGINE_BOOTS, ENGINE_TIME, ENGINE_MESSAGE_SIZE };
 
 /* snmpEngineMaxMessageSize: as Net-SNMP has it. */
@@ -181,7 +181,7 @@ static void look(const struct sysORTable *row, void *arg)
 
 void snmp_system_register_mibs(bool subagent)
 {
-    for (size_t i = 0; i < sizeof(mibs) / sizeof(*mibs); i++) {
+    for (size_t i = 0; i < COUNT(mibs); i++) {
         const struct mib *missing = !subagent || mibs[i].by_subagent ? &mibs[i] : NULL;
         netsnmp_sysORTable_foreach(look, &missing);
         if (missing)

@@ -359,7 +359,7 @@ static enum outcome register_table(struct registered_table *table, struct error 
     const struct snmp_table *data = table->table;
     enum outcome outcome = DONE;
 
-    table->root_length = data->root ? data->root_length : sizeof(noria_mib) / sizeof(oid);
+    table->root_length = data->root ? data->root_length : COUNT(noria_mib);
     memcpy(table->root, data->root ? data->root : noria_mib, table->root_length * sizeof(oid));
     for (size_t i = 0; i < data->oid_length; i++)
         table->root[table->root_length++] = data->oid[i];

@@ -57,7 +57,7 @@ static int auth_type(const char *hash)
                  {"sha256", NETSNMP_USMAUTH_HMAC192SHA256},
                  {"sha384", NETSNMP_USMAUTH_HMAC256SHA384},
                  {"sha512", NETSNMP_USMAUTH_HMAC384SHA512}};
-    for (size_t i = 0; hash && i < sizeof(types) / sizeof(*types); i++)
+    for (size_t i = 0; hash && i < COUNT(types); i++)
         if (!strcmp(types[i].name, hash))
             return types[i].type;
     return NETSNMP_USMAUTH_NOAUTH;
@@ -71,7 +71,7 @@ static bool set_protocol(oid **to, size_t *to_length, oid family, oid protocol)
 {
     const oid name[] = {1, 3, 6, 1, 6, 3, 10, 1, family, protocol};
     free(*to);
-    *to_length = sizeof(name) / sizeof(*name);
+    *to_length = COUNT(name);
     *to = snmp_duplicate_objid(name, *to_length);
     return *to;
 }

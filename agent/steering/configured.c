@@ -91,7 +91,7 @@ static enum steering_order_kind kind_of(const char *name)
 {
     static const enum steering_order_kind kinds[] = {STEERING_ORDER_UP, STEERING_ORDER_DOWN,
                                                      STEERING_ORDER_DRAIN};
-    for (size_t i = 0; name && i < sizeof(kinds) / sizeof(*kinds); i++)
+    for (size_t i = 0; name && i < COUNT(kinds); i++)
         if (!strcmp(name, steering_order_name(kinds[i])))
             return kinds[i];
     return STEERING_ORDER_NONE;

@@ -38,7 +38,7 @@ struct director_setup connection_sync_setup(const struct schema *schema,
 const char *connection_sync_parameter(const struct director_setup *setup, const char *name)
 {
     const char *value = leaf_value(child_node(setup->director, "parameters"), name);
-    for (size_t i = 0; !value && setup->keeper && i < sizeof implied / sizeof *implied; i++)
+    for (size_t i = 0; !value && setup->keeper && i < COUNT(implied); i++)
         if (!strcmp(implied[i].name, name))
             value = implied[i].value;
     return value;

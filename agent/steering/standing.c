@@ -119,7 +119,7 @@ static void copy_fact(struct steering *steering, const char *kind, const struct 
 static void freeze_limits(struct standing *standing, const struct rename *rename)
 {
     static const char *const kinds[] = {STANDING_PRIORITY_LIMIT, STANDING_GIVES_WAY};
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+    for (size_t i = 0; i < COUNT(kinds); i++) {
         struct standing_fact *fact = find(standing, kinds[i], rename->from);
         if (fact)
             fact->frozen = rename->phase == RENAME_APPLIES;
@@ -136,7 +136,7 @@ void standing_rename_instance(struct steering *steering, const struct rename *re
         readiness_set_serving(steering->agent, SERVICE_INSTANCE, gone, false);
         group_set_role(steering->agent->group, GROUP_MASTER, gone, false);
     }
-    for (size_t i = 0; i < sizeof(instance_kinds) / sizeof(*instance_kinds); i++) {
+    for (size_t i = 0; i < COUNT(instance_kinds); i++) {
         if (gone)
             drop(&steering->standing, instance_kinds[i], gone);
         else if (rename->phase != RENAME_REVERTS)

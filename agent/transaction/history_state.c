@@ -34,7 +34,7 @@ static enum outcome add_revision(struct lyd_node *history, const struct revision
         return fail_memory(err);
     char time[CLOCK_TEXT_SIZE]; /* Show the time as stored, even if the clock has been set since. */
     enum outcome outcome = state_add(node, "committed", clock_text(revision->committed, time), err);
-    for (size_t i = 0; i < sizeof(texts) / sizeof(*texts) && outcome == DONE; i++)
+    for (size_t i = 0; i < COUNT(texts) && outcome == DONE; i++)
         if (*texts[i].value)
             outcome = state_add(node, texts[i].name, texts[i].value, err);
     return outcome;

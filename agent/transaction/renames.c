@@ -148,7 +148,7 @@ static size_t join_unit(struct change_set *joined, size_t first)
         deletes |= !changes[count].after;
         creates |= !changes[count].before;
     }
-    for (size_t i = 0; deletes && creates && i < sizeof(identities) / sizeof(*identities); i++)
+    for (size_t i = 0; deletes && creates && i < COUNT(identities); i++)
         if (!strcmp(identities[i].unit, changes->unit->path) &&
             !pair(&identities[i], joined, changes, count))
             return 0;

@@ -131,7 +131,7 @@ static const char *const lists[] = {CLUSTER_TOP "/node", CLUSTER_TOP "/resource"
 
 bool cluster_is_configured(const struct schema *schema, const struct snapshot *configuration)
 {
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         if (lookup_list(schema, configuration, lists[i]).count)
             return true;
     return false;

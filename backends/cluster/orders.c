@@ -131,7 +131,7 @@ static bool is_configured_stopped(const struct cluster *cluster, const char *tar
                                         CLUSTER_TOP "/clone"};
     struct snapshot *running = agent_running(cluster->backend->agent);
     bool found = false;
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
+    for (size_t i = 0; i < COUNT(lists); i++) {
         const struct entry_list list = lookup_list(cluster->backend->schema, running, lists[i]);
         for (size_t j = 0; j < list.count && !found; j++)
             found = configures_stop(list.entries[j]->node, target);

@@ -64,7 +64,7 @@ static void put(struct lyd_node *row, const char *leaf, const char *value)
 static bool interrupts(const struct cluster *cluster, const struct cluster_move *move)
 {
     static const char *const harmless[] = {"start", "promote", "reload", "migrate"};
-    for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++)
+    for (size_t i = 0; i < COUNT(harmless); i++)
         if (!strcmp(move->action, harmless[i]))
             return false;
     const struct cluster_resource *resource =

@@ -51,7 +51,7 @@ static const struct lyd_node *find(struct search *search)
     static const char *const lists[] = {CLUSTER_TOP "/resource", CLUSTER_TOP "/group",
                                         CLUSTER_TOP "/clone"};
     const struct lyd_node *found;
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         EACH_ENTRY(search->schema, search->configuration, lists[i], entry)
             if ((found = find_in(search, entry)))
                 return found;

@@ -306,7 +306,7 @@ static bool changes_pool(const struct schema *schema, const struct snapshot *a,
                          const struct snapshot *b)
 {
     static const char *const units[] = {COMPUTE_TOP, COMPUTE_TOP "/node", COMPUTE_TOP "/partition"};
-    for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++) {
+    for (size_t i = 0; i < COUNT(units); i++) {
         const struct unit *unit = schema_unit_find(schema, units[i]);
         size_t count = 0, other = 0;
         size_t first = snapshot_range(a, unit, &count), second = snapshot_range(b, unit, &other);

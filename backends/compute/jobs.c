@@ -28,7 +28,7 @@ struct asking {
 static const char *const leaves[] = {"id",   "user",  "partition", "state", "elapsed",
                                      "cpus", "nodes", "reason",    "name"};
 #define FORMAT "%i|%u|%P|%T|%M|%C|%N|%r|%j"
-#define LEAVES (sizeof(leaves) / sizeof(*leaves))
+#define LEAVES COUNT(leaves)
 
 static void on_job(void *arg, const char *line)
 {
@@ -162,7 +162,7 @@ void compute_show_jobs(struct backend *backend, struct backend_call *call)
                    {"state", "--states"}};
     char *arguments[16] = {"squeue", "--noheader", "--all", "--format", FORMAT};
     size_t count = 5;
-    for (size_t i = 0; i < sizeof(filters) / sizeof(*filters); i++) {
+    for (size_t i = 0; i < COUNT(filters); i++) {
         const char *value = leaf_value(call->request, filters[i].leaf);
         if (!value)
             continue;

@@ -108,7 +108,7 @@ static const char *plain_sharing(const char *value)
 static const char *plain_preemption(const char *value)
 {
     static const char *const modes[] = {"CANCEL", "REQUEUE", "SUSPEND"};
-    for (size_t i = 0; i < sizeof(modes) / sizeof(*modes); i++)
+    for (size_t i = 0; i < COUNT(modes); i++)
         if (strcasestr(value, modes[i]))
             return modes[i];
     return strcasecmp(value, "ON") ? "OFF" : "SUSPEND";

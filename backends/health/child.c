@@ -147,7 +147,7 @@ static void write_check(struct health_child *child, const struct child_check *ch
                            numbers[3],
                            config};
     ipc_begin(&child->message, CHILD_CHECK, check->number);
-    for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+    for (size_t i = 0; i < COUNT(texts); i++)
         ipc_add(&child->message, texts[i]);
 }
 

@@ -52,7 +52,7 @@ static void add_virtual(struct metric_table *table, const struct health_service 
 static void set_latencies(double *row, const struct health_server *server)
 {
     static const unsigned shares[] = {50, 99};
-    for (size_t i = 0; i < sizeof(shares) / sizeof(*shares); i++) {
+    for (size_t i = 0; i < COUNT(shares); i++) {
         uint32_t most = 0;
         for (size_t c = 0; c < server->check_count; c++) {
             const struct probe_status *status = probe_status(server->checks[c].subscriber.probe);

@@ -105,7 +105,7 @@ static enum outcome target_of(const struct lyd_node *check, const struct lyd_nod
     const struct lyd_node *nodes[] = {check, child_node(real, "health")};
     const char *address = NULL, *port = NULL, *source = NULL, *interface = NULL, *mark = NULL;
     const char *from = NULL;
-    for (size_t i = 0; i < sizeof(nodes) / sizeof(*nodes); i++) {
+    for (size_t i = 0; i < COUNT(nodes); i++) {
         address = address ? address : leaf_value(nodes[i], "connect-address");
         port = port ? port : leaf_value(nodes[i], "connect-port");
         source = source ? source : leaf_value(nodes[i], "bind-address");
@@ -434,7 +434,7 @@ static bool copy_commands(struct health_service *service, const struct lyd_node 
                     {"quorum-down", &service->quorum_down},
                     {"fallback-command", &service->fallback_command},
                     {"hook-user", &service->hook_user}};
-    for (size_t i = 0; i < sizeof(commands) / sizeof(*commands); i++)
+    for (size_t i = 0; i < COUNT(commands); i++)
         if (!copy_text(leaf_value(health, commands[i].leaf), commands[i].to))
             return false;
     return true;

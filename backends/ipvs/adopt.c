@@ -91,7 +91,7 @@ static void put_tunnel(struct work *work, struct lyd_node *real,
     struct lyd_node *tunnel = put_container(work, real, "tunnel");
     if (!tunnel)
         return;
-    if (destination->tunnel_type && destination->tunnel_type < sizeof types / sizeof *types)
+    if (destination->tunnel_type && destination->tunnel_type < COUNT(types))
         put(work, tunnel, "type", "%s", types[destination->tunnel_type]);
     if (destination->tunnel_port)
         put(work, tunnel, "port", "%u", destination->tunnel_port);

@@ -75,7 +75,7 @@ static enum outcome add_drift(struct ipvs_engine *engine, struct lyd_node *node,
     enum outcome outcome = DONE;
     if (counts.last)
         outcome = state_add_time(node, "reconciliation/last-comparison", counts.last, err);
-    for (size_t i = 0; i < sizeof leaves / sizeof *leaves && outcome == DONE; i++)
+    for (size_t i = 0; i < COUNT(leaves) && outcome == DONE; i++)
         outcome = state_add_number(node, leaves[i].leaf, leaves[i].count, err);
     return outcome;
 }

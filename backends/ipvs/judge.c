@@ -41,7 +41,7 @@ static bool judge_capacity(const struct ipvs_server_observation *server,
     const size_t at = server->capacity;
     if (at == IPVS_CAPACITY_ROOM)
         return false;
-    const bool known = at < sizeof faults / sizeof *faults;
+    const bool known = at < COUNT(faults);
     return judgement_add_for(judgement, (int)(known ? faults[at].kind : UNKNOWN), server->node,
                              "%s", known ? faults[at].text : "Its service has an unknown state.")
                ->readiness == READINESS_NOT;

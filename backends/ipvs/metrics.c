@@ -45,7 +45,7 @@ static void set_statistics(double *row, const struct ipvs_statistics *statistics
         statistics->in_packet_rate, statistics->out_packet_rate, statistics->in_byte_rate,
         statistics->out_byte_rate,
     };
-    for (size_t i = 0; i < sizeof(values) / sizeof(*values); i++)
+    for (size_t i = 0; i < COUNT(values); i++)
         row[i] = metric_whole(values[i]);
 }
 

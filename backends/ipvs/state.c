@@ -63,7 +63,7 @@ static enum outcome add_statistics(const struct reading *reading, struct lyd_nod
     const struct ipvs_seen seen = {statistics, reading->begun, reading->group};
     int64_t since = ipvs_since_get(reading->engine->since, service, destination, &seen);
     enum outcome outcome = DONE;
-    for (size_t i = 0; i < sizeof statistics_leaves / sizeof *statistics_leaves; i++) {
+    for (size_t i = 0; i < COUNT(statistics_leaves); i++) {
         const struct statistics_leaf *leaf = &statistics_leaves[i];
         uint64_t value;
         memcpy(&value, (const char *)statistics + leaf->offset, sizeof value);

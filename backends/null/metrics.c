@@ -27,7 +27,7 @@ static void add_real(struct metric_table *table, const char *name, const struct 
     uint64_t connections = share * (uv_hrtime() / SECOND);
     const uint64_t values[] = {
         share, share, 0, 0, connections, PACKETS * connections, 0, OCTETS * connections, 0};
-    for (size_t i = 0; i < sizeof(values) / sizeof(*values); i++)
+    for (size_t i = 0; i < COUNT(values); i++)
         row[i] = metric_whole(values[i]);
 }
 

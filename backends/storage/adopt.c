@@ -61,7 +61,7 @@ static bool is_device(const char *name, const struct kernel_device *device)
     char path[STORAGE_PATH_SIZE];
     struct stat status;
     snprintf(path, sizeof(path), "%s", name);
-    for (size_t i = 0; i < sizeof(tags) / sizeof(*tags); i++)
+    for (size_t i = 0; i < COUNT(tags); i++)
         if (!strncmp(name, tags[i][0], strlen(tags[i][0])))
             make_path(path, tags[i][1], name + strlen(tags[i][0]));
     return device && *path == '/' && !stat(path, &status) && S_ISBLK(status.st_mode) &&

@@ -219,7 +219,7 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
 bool storage_is_system(const char *point)
 {
     static const char *const own[] = {"/", "/usr", "/var", "/boot"};
-    for (size_t i = 0; i < sizeof(own) / sizeof(*own); i++)
+    for (size_t i = 0; i < COUNT(own); i++)
         if (!strcmp(point, own[i]))
             return true;
     return false;

@@ -287,8 +287,7 @@ bool kernel_members_read(const char *lockspace, struct kernel_members *members)
     DIR *folder = opendir(path);
     members->count = 0;
     for (struct dirent *entry; folder && (entry = readdir(folder));)
-        if (isdigit((unsigned char)*entry->d_name) &&
-            members->count < sizeof(members->nodes) / sizeof(*members->nodes))
+        if (isdigit((unsigned char)*entry->d_name) && members->count < COUNT(members->nodes))
             members->nodes[members->count++] = (uint32_t)strtoul(entry->d_name, NULL, 10);
     if (folder)
         closedir(folder);

@@ -41,7 +41,7 @@ static const struct lyd_node *find_resource(const struct schema *schema,
                                             bool (*has)(const struct lyd_node *, const char *))
 {
     static const char *const lists[] = {"/resource", "/group", "/clone"};
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
+    for (size_t i = 0; i < COUNT(lists); i++) {
         char path[64];
         snprintf(path, sizeof(path), STORAGE_CLUSTER "%s", lists[i]);
         EACH_ENTRY(schema, running, path, entry) {
@@ -162,7 +162,7 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
 {
     static const char *const kinds[][2] = {{STORAGE_RESOURCE, "replicated resource"},
                                            {STORAGE_GROUP, "volume group"}};
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+    for (size_t i = 0; i < COUNT(kinds); i++) {
         const struct entry_list list = lookup_list(storage->backend->schema, running, kinds[i][0]);
         for (size_t j = 0; j < list.count; j++) {
             const struct lyd_node *entry = list.entries[j]->node;

@@ -119,7 +119,7 @@ static bool has_room(struct creation *creation)
                volume_fail(creation->fault,
                            "%s is too small: the metadata for %s need %" PRIu64 " KiB.",
                            place->meta, place->disk, needed >> 10);
-    for (size_t i = 0; i < sizeof(sized) / sizeof(*sized); i++)
+    for (size_t i = 0; i < COUNT(sized); i++)
         if (!strcmp(creation->data.name, sized[i]) && (size < EXT_MOST || *sized[i] != 'e'))
             /*
              * drbdmeta can determine the size of this kind of content, and itself refuses to write

@@ -122,8 +122,8 @@ static void volume_stop(struct backend *backend)
     uv_handle_t *const handles[] = {(uv_handle_t *)&volume->tick,
                                     (uv_handle_t *)&volume->refresh.timer,
                                     (uv_handle_t *)&volume->job_ended};
-    volume->handles = sizeof(handles) / sizeof(handles[0]);
-    for (unsigned i = 0; i < sizeof(handles) / sizeof(handles[0]); i++)
+    volume->handles = COUNT(handles);
+    for (unsigned i = 0; i < COUNT(handles); i++)
         uv_close(handles[i], on_closed);
 }
 

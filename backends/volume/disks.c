@@ -202,7 +202,7 @@ void volume_disk_lose(struct volume *volume, struct volume_disk *disk)
 static bool is_attached(const struct drbd_device *device)
 {
     static const char *const states[] = {"Inconsistent", "Outdated", "Consistent", "UpToDate"};
-    for (size_t i = 0; device && i < sizeof(states) / sizeof(*states); i++)
+    for (size_t i = 0; device && i < COUNT(states); i++)
         if (!strcmp(device->disk, states[i]))
             return true;
     return false;

@@ -561,7 +561,7 @@ static void judge_up(const struct volume_observation *seen, struct judgement *ju
         judge_services(seen, judgement);
     else if (drbd_is_primary(seen->resource) && !runtime->settled)
         judgement_add(judgement, SETTING_UP, seen->path, "The agent sets the primary up.");
-    for (size_t i = 0; seen->busy && i < sizeof(changing) / sizeof(*changing); i++)
+    for (size_t i = 0; seen->busy && i < COUNT(changing); i++)
         judgement_hold(judgement, changing[i], seen->path);
 }
 

@@ -193,7 +193,7 @@ static bool can_mount(const struct volume *volume, const struct snapshot *runnin
     const bool taken = volume_mount_find_other(mounts, where, &other);
     free(mounts);
     mount_point_resolve(where, point);
-    for (size_t i = 0; i < sizeof(system) / sizeof(*system); i++)
+    for (size_t i = 0; i < COUNT(system); i++)
         if (!strcmp(point, system[i]))
             return volume_fail(why, "The system runs from %s. Choose another folder.", point);
     const char *owner = find_owner(volume, running, resource, point);
@@ -289,7 +289,7 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
 {
     static const char *const leaves[] = {"unit", "user", "start-command", "stop-command",
                                          "status-command"};
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++) {
+    for (size_t i = 0; i < COUNT(leaves); i++) {
         const char *value = leaf_value(service, leaves[i]), *lack = NULL;
         const char *former = leaf_value(before, leaves[i]);
         if (!value || (former && !strcmp(former, value)))

@@ -448,7 +448,7 @@ static void explain_failure(struct task *task, const char *text)
         if (strstr(text, disk) && !stat(disk, &status) && disk_find_user(status.st_rdev, user))
             volume_fail(task->fault, "%s is in use: %s. End that first.", disk, user);
     }
-    for (size_t i = 0; i < sizeof(codes) / sizeof(*codes); i++) {
+    for (size_t i = 0; i < COUNT(codes); i++) {
         const char *value = leaf_value(child_node(task->node, "net-options"), codes[i].leaf);
         if (value && (strstr(text, codes[i].missing) || strstr(text, codes[i].no_digest)))
             volume_fail(task->fault,

@@ -19,7 +19,7 @@ static void add_reasons(struct state_writer *writer, struct lyd_node *node, cons
 {
     static const char *const names[] = {"user", "no-data",    "fencing", "quorum",
                                         "peer", "dependency", "other"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         if (writer->outcome == DONE && reasons & 1U << i &&
             lyd_new_term(node, NULL, leaf, names[i], 0, NULL))
             writer->outcome = fail_memory(writer->err);

@@ -68,7 +68,7 @@ static bool read_volume(const struct volume_runtime *runtime, const char *line)
     if (sscanf(line, "volume %u %15s %" SCNx64 " %" SCNx64 " %c %c %" SCNx64 " %c", &read.number,
                state, &read.identity, &read.meta_identity, &used, &erased, &read.uuid, &fresh) < 6)
         return false;
-    for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++)
+    for (size_t i = 0; i < COUNT(states); i++)
         if (!strcmp(state, states[i]))
             read.state = (enum volume_disk_state)i;
     read.used = used == '1';

@@ -62,7 +62,7 @@ const char *volume_missing_utility(void)
 {
     static const char *const tools[] = {"drbdadm", "drbdsetup", "drbdmeta"};
     const char *folders = getenv("PATH");
-    for (size_t i = 0; folders && i < sizeof(tools) / sizeof(*tools); i++)
+    for (size_t i = 0; folders && i < COUNT(tools); i++)
         if (is_missing(tools[i], folders))
             return tools[i];
     return NULL;

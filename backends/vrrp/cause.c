@@ -174,7 +174,7 @@ static bool find_used_interface(const struct finding *finding, const struct lyd_
 static bool find_used_interfaces(const struct finding *finding, const struct lyd_node *node)
 {
     static const char *const lists[] = {"virtual-address", "excluded-address", "virtual-route"};
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         CHILDREN(node, lists[i], entry)
             if (find_used_interface(finding, node, entry))
                 return true;

@@ -34,7 +34,7 @@ static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name, const 
         freeifaddrs(links);
     struct lyd_node *notice = notice_new(agent, "noria-vrrp", name);
     notice_add(notice, "instance", instance);
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
+    for (size_t i = 0; i < COUNT(leaves); i++)
         notice_add(notice, leaves[i], leaf_value(*copy, leaves[i]));
     if (leaf_is(*copy, "mail", "none"))
         notice_add_flag(notice, "mail", false);

@@ -134,7 +134,7 @@ enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct ent
                  {VRRP_TOP "/file", VRRP_KIND_FILE, add_value},
                  {VRRP_TOP "/process", VRRP_KIND_PROCESS, add_running},
                  {VRRP_TOP "/bfd-session", VRRP_KIND_BFD, add_up}};
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++) {
+    for (size_t i = 0; i < COUNT(lists); i++) {
         if (strcmp(entry->unit->path, lists[i].path) != 0)
             continue;
         const struct vrrp_object *object =

@@ -71,7 +71,7 @@ static void write_tracked_by(const struct vrrp *vrrp, const struct lyd_node *nod
 static void write_all(const struct vrrp *vrrp, bool unwell)
 {
     static const char *const lists[] = {VRRP_INSTANCE, VRRP_GROUP};
-    for (size_t list = 0; list < sizeof(lists) / sizeof(*lists); list++) {
+    for (size_t list = 0; list < COUNT(lists); list++) {
         const struct unit *unit = schema_unit_find(vrrp->backend->schema, lists[list]);
         size_t count = 0, first = unit ? snapshot_range(vrrp->running, unit, &count) : 0;
         for (size_t i = first; i < first + count; i++)

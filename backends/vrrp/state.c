@@ -34,7 +34,7 @@ static enum outcome add_counters(struct lyd_node *node, const struct vrrp_counte
         {"statistics/priority-zero-sent", counters->priority_zero_sent},
     };
     enum outcome outcome = DONE;
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves) && outcome == DONE; i++)
+    for (size_t i = 0; i < COUNT(leaves) && outcome == DONE; i++)
         outcome = state_add_number(node, leaves[i].leaf, leaves[i].value, err);
     return outcome;
 }

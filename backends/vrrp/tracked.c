@@ -50,7 +50,7 @@ static bool has_failed(const struct vrrp_states *states, const struct ifaddrs *l
 void vrrp_tracked_add_failures(const struct vrrp_states *states, const struct ifaddrs *links,
                                const struct lyd_node *node, struct vrrp_failures *failures)
 {
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         CHILDREN(node, lists[i].name, entry) {
             const size_t length = strlen(failures->text);
             if (has_failed(states, links, &lists[i], entry))
@@ -62,7 +62,7 @@ void vrrp_tracked_add_failures(const struct vrrp_states *states, const struct if
 void vrrp_tracked_add_names(const struct lyd_node *node, bool weightless,
                             struct vrrp_failures *names)
 {
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         CHILDREN(node, lists[i].name, entry) {
             const size_t length = strlen(names->text);
             if (lists[i].kind != VRRP_KIND_NONE && leaf_is(entry, "weight", "0") == weightless)

@@ -73,7 +73,7 @@ enum outcome complete_configuration(struct session *session, const char *command
                                     struct error *err)
 {
     struct lyd_node *filter = NULL, *tree = NULL;
-    size_t i = 0, kinds = sizeof(purposes) / sizeof(*purposes);
+    size_t i = 0, kinds = COUNT(purposes);
     while (i < kinds && strcmp(purposes[i].name, command) != 0)
         i++;
     if (i == kinds || (purposes[i].list && count > (purposes[i].inner != NULL)))

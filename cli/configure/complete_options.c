@@ -202,7 +202,7 @@ static void offer_fixed(const char *command, const char *word, const char *begin
 {
     char choice[16];
     int length;
-    for (size_t i = 0; i < sizeof(fixed) / sizeof(*fixed); i++) {
+    for (size_t i = 0; i < COUNT(fixed); i++) {
         if (strcmp(fixed[i].command, command) != 0 || strcmp(fixed[i].word, word) != 0)
             continue;
         for (const char *at = fixed[i].choices; sscanf(at, "%15s%n", choice, &length) == 1;
@@ -249,7 +249,7 @@ void complete_names(struct session *session, const char *command, const char *wo
                     const char *begin)
 {
     offer_fixed(command, word, begin);
-    for (size_t i = 0; session && i < sizeof(sources) / sizeof(*sources); i++) {
+    for (size_t i = 0; session && i < COUNT(sources); i++) {
         const struct source *source = &sources[i];
         struct lyd_node *data = NULL;
         if (!is_among(source->words, word) ||

@@ -38,7 +38,7 @@ bool named_entry_words(struct session *session, NC_DATASTORE source, char *const
         candidate_read(session, source, NULL, &tree, NULL) != DONE)
         return false;
     find_entries(tree, NULL, *words, found);
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists) && !*found; i++)
+    for (size_t i = 0; i < COUNT(lists) && !*found; i++)
         find_entries(tree, lists[i], look_entry_name(session, source, lists[i], *words, &room),
                      found);
     const char *text = *found;

@@ -45,7 +45,7 @@ static enum status tell_member(struct session *session, const void *unused)
                 "</device-group><verdict xmlns=\"urn:noria:yang:noria-alarms\"><reason/></verdict>",
                 &data, NULL);
     const char *name = data_text(data_sibling(data, "device-group"), "status/node-name");
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+    for (size_t i = 0; i < COUNT(kinds); i++)
         DATA_FOR(data_sibling(data, "verdict"), "reason", reason)
             if (data_is(reason, "kind", kinds[i])) {
                 terminal_print(WARNING, "On %s: %s\n", *name ? name : "this node",

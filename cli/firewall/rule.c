@@ -15,6 +15,8 @@
 #include <netpacket/packet.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define SIZE NFT_DATA_VALUE_MAXLEN /* The size of all registers together. */
 
 /*
@@ -362,7 +364,7 @@ static void run_expression(struct evaluation *run, const char *name)
         {"fib", run_fib},         {"bitwise", run_bitwise},     {"cmp", run_cmp},
         {"range", run_range},     {"immediate", run_immediate}, {"lookup", run_lookup},
     };
-    for (size_t i = 0; i < sizeof expressions / sizeof *expressions; i++)
+    for (size_t i = 0; i < COUNT(expressions); i++)
         if (!strcmp(name, expressions[i].name)) {
             expressions[i].function(run);
             return;

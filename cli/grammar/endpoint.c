@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli/grammar/value.h"
 
 static const char *const protocols[] = {"tcp", "udp", "sctp"};
@@ -28,7 +29,7 @@ static const struct lysc_node *port_of(const struct lysc_node *leaf)
     static const char *const hosts[] = {"address", "server", "host", "multicast-group"};
     const char *end = strrchr(leaf->name, '-');
     char name[64];
-    for (size_t i = 0; i < sizeof(hosts) / sizeof(*hosts); i++)
+    for (size_t i = 0; i < COUNT(hosts); i++)
         if (!strcmp(leaf->name, hosts[i]))
             return sibling(leaf, "port");
     if (!end || strcmp(end, "-address") != 0)
@@ -70,7 +71,7 @@ static char *cut(char *separator)
 /* Consume a prefix such as "udp:", "udp6:" or "tcp://". Return the protocol, or NULL. */
 static const char *take_protocol(char **text)
 {
-    for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++) {
+    for (size_t i = 0; i < COUNT(protocols); i++) {
         if (strncasecmp(*text, protocols[i], strlen(protocols[i])) != 0)
             continue;
         char *rest = *text + strlen(protocols[i]);
@@ -137,7 +138,7 @@ bool endpoint_read_address(const char *word, struct endpoint_address *address)
     stpcpy(text, word);
     *address = (struct endpoint_address){.protocol = take_protocol(&host)};
     const char *suffix = cut(strrchr(host, '/')), *port = take_port(&host);
-    for (size_t i = 0; suffix && i < sizeof(protocols) / sizeof(*protocols); i++)
+    for (size_t i = 0; suffix && i < COUNT(protocols); i++)
         if (!strcasecmp(suffix, protocols[i])) {
             address->protocol = protocols[i];
             suffix = NULL;

@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
+
 static const struct {
     const char *begin, *words;
 } known[] = {
@@ -108,7 +110,7 @@ static void write_set(FILE *out, const struct set *set)
                                            : "lower-case letters",
                            set->has['0'] ? "digits" : NULL, set->has[' '] ? "spaces" : NULL};
     int written = 0;
-    for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
+    for (size_t i = 0; i < COUNT(parts); i++)
         if (parts[i])
             fprintf(out, "%s%s", written++ ? ", " : "", parts[i]);
     fputs(!signs ? "" : written ? " and" : "the characters", out);
@@ -144,7 +146,7 @@ bool pattern_describe(FILE *out, const char *pattern)
 {
     if (describe_sets(out, pattern))
         return true;
-    for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
+    for (size_t i = 0; i < COUNT(known); i++)
         if (!strncmp(pattern, known[i].begin, strlen(known[i].begin)))
             return fputs(known[i].words, out), true;
     return false;

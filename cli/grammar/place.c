@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/like.h"
 #include "cli/grammar/vocabulary.h"
 
@@ -432,7 +433,7 @@ static bool is_called_secret(const struct lysc_node *node)
     size_t length = strlen(node->name);
     if (((const struct lysc_node_leaf *)node)->type->basetype != LY_TYPE_STRING)
         return false;
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; i < COUNT(names); i++) {
         if (length >= strlen(names[i]) && !strcmp(node->name + length - strlen(names[i]), names[i]))
             return true;
     }

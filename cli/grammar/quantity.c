@@ -9,10 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define DIGITS "0123456789"
 #define SECOND UINT64_C(1000000)
 #define BYTE UINT64_C(1000)
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 enum kind { TIME = 1, SIZE = 2, RATE = 4, SHARE = 8 };
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/value.h"
@@ -182,7 +183,7 @@ static void follow_name(struct renaming *renaming, struct lyd_node *leaf)
         set_name(renaming, leaf);
     if (!is_called(leaf, "resource") || !is_called(lyd_parent(leaf), "threshold"))
         return;
-    for (size_t i = 0; i < sizeof(measured) / sizeof(*measured); i++)
+    for (size_t i = 0; i < COUNT(measured); i++)
         if (!strcmp(measured[i].list, renaming->list_path) &&
             !fnmatch(measured[i].metrics, sibling_value(leaf, "metric"), 0))
             replace_start(renaming, leaf, renaming->from, renaming->to, ' ');

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/schema/identities.h"
+#include "base/array.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/rename.h"
@@ -29,7 +30,7 @@ static const char *const *identifying_names(const struct lysc_node *list)
     static const struct rename_identity identities[] = {IDENTITIES};
     char path[256];
     lysc_path(list, LYSC_PATH_DATA, path, sizeof(path));
-    for (size_t i = 0; i < sizeof(identities) / sizeof(*identities); i++)
+    for (size_t i = 0; i < COUNT(identities); i++)
         if (!strcmp(identities[i].unit, path))
             return identities[i].children;
     return NULL;

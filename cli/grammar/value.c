@@ -9,6 +9,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "agent/schema/schema.h"
+#include "base/array.h"
 #include "base/yang_string.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/pattern.h"
@@ -340,7 +341,7 @@ static void write_other_setting(FILE *out, const struct lysc_node *node, const c
     const struct lysc_node *parent = lysc_data_parent(node);
     if (!parent || strcmp(parent->name, "virtual-server") != 0 || !*word)
         return;
-    for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+    for (size_t i = 0; i < COUNT(others); i++)
         if (!strcmp(node->name, others[i].leaf) && strpbrk(word + 1, others[i].signs))
             fprintf(out, " %s", others[i].advice);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/array.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 
@@ -41,7 +42,7 @@ static const char *likely_unit(const struct lysc_node *node, uint64_t number)
 {
     const char *units = value_units(node);
     double usual = usual_value(node), typed = (double)number;
-    for (size_t i = 0; i < sizeof(small_units) / sizeof(*small_units); i++) {
+    for (size_t i = 0; i < COUNT(small_units); i++) {
         if (strcmp(small_units[i].units, units) != 0)
             continue;
         bool small = usual > 0 ? typed <= small_units[i].most && typed * 10 <= usual

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "cli/grammar/line.h"
 
 static size_t name_length(const char *at)
@@ -231,7 +232,7 @@ static void write_message(FILE *out, const char *message)
         {"Too few \"", write_too_few},
         {"Too many \"", write_too_many},
     };
-    for (size_t i = 0; i < sizeof(phrases) / sizeof(*phrases); i++)
+    for (size_t i = 0; i < COUNT(phrases); i++)
         if (!strncmp(message, phrases[i].begin, strlen(phrases[i].begin)))
             return phrases[i].write(out, message + strlen(phrases[i].begin));
     write_text(out, message);

@@ -37,7 +37,7 @@ static bool names_member(char *const *argv, int at)
     const char *before = argv[at - 1];
     if (strcmp(*argv, "group") != 0)
         return !strcmp(before, "--member");
-    for (size_t i = 0; i < sizeof(verbs) / sizeof(*verbs); i++)
+    for (size_t i = 0; i < COUNT(verbs); i++)
         if (!strcmp(argv[1], verbs[i]))
             return strcmp(before, "--reason") != 0;
     return !strcmp(before, "--take");

@@ -61,7 +61,7 @@ static enum status run(struct session *session, int argc, char **argv)
 {
     if (argc == 1 || (argc == 2 && means_show(argv[1])))
         return group_show(session, 1, argv);
-    for (size_t i = 0; i < sizeof(subcommands) / sizeof(*subcommands); i++) {
+    for (size_t i = 0; i < COUNT(subcommands); i++) {
         if (strcmp(argv[1], subcommands[i].name) != 0)
             continue;
         argv[1] = argv[0];
@@ -69,7 +69,7 @@ static enum status run(struct session *session, int argc, char **argv)
     }
     const char *like = NULL;
     size_t least = like_limit(argv[1]);
-    for (size_t i = 0; i < sizeof(subcommands) / sizeof(*subcommands); i++)
+    for (size_t i = 0; i < COUNT(subcommands); i++)
         if (like_better(argv[1], subcommands[i].name, &least))
             like = subcommands[i].name;
     if (like)

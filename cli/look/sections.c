@@ -130,7 +130,7 @@ enum status look_section(struct session *session, const struct view_section *sec
 static bool is_named(const struct lyd_node *node, const char *word)
 {
     static const char *const leaves[] = {"name", "address", "device", "disk", "mount-point"};
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
+    for (size_t i = 0; i < COUNT(leaves); i++)
         if (data_is(node, leaves[i], word))
             return true;
     for (const struct lyd_node *child = lyd_child(node); child; child = child->next)

@@ -120,7 +120,7 @@ static const char *describe_cause(const char *cause)
         {"keepalived-ended", "keepalived has ended"},
         {"unknown", NULL},
     };
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+    for (size_t i = 0; i < COUNT(words); i++)
         if (!strcmp(words[i][0], cause))
             return words[i][1];
     return cause;

@@ -32,7 +32,7 @@ static void show_rules(const struct lyd_node *server)
         terminal_print(PLAIN, "Real servers see: %s%s%s\n", data_text(server, "source-nat-address"),
                        data_find(server, "source-nat-last-address") ? " to " : "",
                        data_text(server, "source-nat-last-address"));
-    for (size_t i = 0; i < sizeof(counters) / sizeof(*counters); i++)
+    for (size_t i = 0; i < COUNT(counters); i++)
         if (data_find(rules, counters[i][0]))
             terminal_print(PLAIN, "%s: %s %s%s %s\n", counters[i][1],
                            data_text(rules, counters[i][0]), counters[i][2],

@@ -181,7 +181,7 @@ static const struct command *command_behind_show(const char *word)
                                         "log",    "compare", "group"};
     if (!strcmp(word, "configuration"))
         return command_find("config");
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         if (!strcmp(word, names[i]))
             return command_find(word);
     return NULL;

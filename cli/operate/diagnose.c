@@ -109,7 +109,7 @@ static void check_findings(struct diagnosis *diagnosis, const struct view_status
             !strcmp(condition->kind, "no-replies") && !strcmp(condition->path, path.text);
         if (is_shortage(condition->kind))
             SAY(diagnosis, look_status_of(condition->tone), "shortage", "", "%s", condition->text);
-        for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
+        for (size_t i = 0; i < COUNT(lines); i++)
             if (!strcmp(condition->kind, lines[i].kind) && !strcmp(condition->path, path.text))
                 SAY(diagnosis, look_status_of(condition->tone), lines[i].what, lines[i].advice,
                     "%s", condition->text);

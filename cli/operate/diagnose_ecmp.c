@@ -253,7 +253,7 @@ static void check_parameters(struct diagnosis *diagnosis, const struct lyd_node 
         {"schedule-icmp", NULL, "passes on ICMP errors for connections of other directors",
          "large replies stall for clients behind a smaller MTU"},
     };
-    for (size_t i = 0; i < sizeof needs / sizeof *needs; i++) {
+    for (size_t i = 0; i < COUNT(needs); i++) {
         const char *value = data_text(data_find(director, "effective-parameters"), needs[i].name);
         if (!*value ||
             (needs[i].protocol && !serves_protocol(diagnosis->server, needs[i].protocol)))

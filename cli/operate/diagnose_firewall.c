@@ -326,7 +326,7 @@ static void check_mark(struct survey *survey, const struct lyd_node *service)
     char found[64];
     if (!mark || has_legacy_table("mangle"))
         return;
-    for (size_t i = 0; i < sizeof hooks / sizeof *hooks; i++) {
+    for (size_t i = 0; i < COUNT(hooks); i++) {
         struct firewall_trace trace = {
             .firewall = &survey->firewall,
             .wanted_mark = mark,

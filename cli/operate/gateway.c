@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "view/data.h"
 
 static bool lists(const struct lyd_node *instance, const char *list, const char *address)
@@ -40,7 +41,7 @@ static bool needs_gateway(const struct lyd_node *server, const struct lyd_node *
 static const char *find_on_link(const struct lyd_node *instance, const char *link, bool ipv6)
 {
     static const char *const lists[] = {"virtual-address", "excluded-address"};
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         DATA_FOR(instance, lists[i], own)
             if ((strchr(data_text(own, "address"), ':') != NULL) == ipv6 &&
                 data_is(data_find(own, "interface") ? own : instance, "interface", link))

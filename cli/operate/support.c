@@ -151,9 +151,9 @@ static bool gather(struct support *support, struct error *err)
     static const char version[] = "noria " NORIA_VERSION "\n";
     bool added = add_state(support, err) &&
                  archive_add(support->archive, "version", version, sizeof(version) - 1);
-    for (size_t i = 0; added && here && i < sizeof(programs) / sizeof(*programs); i++)
+    for (size_t i = 0; added && here && i < COUNT(programs); i++)
         added = add_output(support, programs[i].file, programs[i].words, true);
-    for (size_t i = 0; added && i < sizeof(commands) / sizeof(*commands); i++)
+    for (size_t i = 0; added && i < COUNT(commands); i++)
         added = add_output(support, commands[i].file, commands[i].words, false);
     return added;
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "cli/reference/roff.h"
 
 #define LINE_MOST 256
@@ -48,7 +49,7 @@ static const struct {
     {"alarms", NULL},
 };
 
-const size_t usual_part_count = sizeof(parts) / sizeof(*parts);
+const size_t usual_part_count = COUNT(parts);
 
 /* The commonest comes first. */
 static const char *const examples[] = {"proxy.conf",         "two-masters.conf",
@@ -88,7 +89,7 @@ void usual_write(FILE *out, const char *part)
 
 bool usual_write_examples(FILE *out, const char *folder)
 {
-    for (size_t i = 0; i < sizeof(examples) / sizeof(*examples); i++) {
+    for (size_t i = 0; i < COUNT(examples); i++) {
         char path[4096], line[LINE_MOST];
         snprintf(path, sizeof(path), "%s/%s", folder, examples[i]);
         FILE *file = fopen(path, "re");

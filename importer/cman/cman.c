@@ -37,7 +37,7 @@ static const char *explain(const xmlNode *element, const char *attribute)
         {"totem", "keyfile", "a key is not copied; give the cluster a new one: totem/key"},
         {"service", "recovery", "a service that fails is started again"},
     };
-    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+    for (size_t i = 0; i < COUNT(reasons); i++)
         if (xml_is(element, reasons[i][0]) && !strcmp(attribute ? attribute : "", reasons[i][1]))
             return reasons[i][2];
     return !attribute && xml_is(element->parent, "resources")

@@ -65,7 +65,7 @@ static bool says_yes(const xmlNode *element, const char *name)
 static void accept_off(const xmlNode *element, const char *name)
 {
     static const char *const words[] = {"", "0", "no", "off", "false"};
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+    for (size_t i = 0; i < COUNT(words); i++)
         xml_accept(element, name, words[i]);
 }
 
@@ -144,7 +144,7 @@ static bool take_script(const struct resource *resource)
     static const char folders[][20] = {"/etc/init.d/", "/etc/rc.d/init.d/"};
     const char *file = xml_take_or(resource->element, "file", "");
     import_leaf(resource->import, resource->place, resource->member, "class", "service");
-    for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++) {
+    for (size_t i = 0; i < COUNT(folders); i++) {
         size_t length = strlen(folders[i]);
         if (!strncmp(file, folders[i], length) && !strchr(file + length, '/'))
             return import_leaf(resource->import, resource->place, resource->member, "type",
@@ -172,7 +172,7 @@ static const struct kind {
     {"script", NULL, take_script, "30"},
 };
 
-#define KINDS (sizeof(kinds) / sizeof(*kinds))
+#define KINDS COUNT(kinds)
 
 /* Return the index of an element's kind in kinds[], or KINDS if the kind is unknown. */
 static size_t kind_of(const xmlNode *element)
@@ -321,7 +321,7 @@ static void take_policy(const struct service *service, const xmlNode *element, c
         cluster_option(import, place, service->group, "migration-threshold", "1");
     xml_accept(element, "recovery", "relocate");
     xml_accept(element, "recovery", "restart");
-    for (size_t i = 0; i < sizeof(switches) / sizeof(*switches); i++)
+    for (size_t i = 0; i < COUNT(switches); i++)
         accept_off(element, switches[i]);
 }
 

@@ -11,8 +11,6 @@
 #include "importer/cluster.h"
 #include "importer/corosync/corosync_read.h"
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
-
 struct reader {
     struct import *import;
     struct corosync_file file;

@@ -74,7 +74,7 @@ static const char *const handlers[][2] = {
 
 static const struct section *find_section(const struct drbd_statement *statement)
 {
-    for (size_t i = 0; i < sizeof(sections) / sizeof(*sections); i++)
+    for (size_t i = 0; i < COUNT(sections); i++)
         if (drbd_is(statement, sections[i].name))
             return &sections[i];
     return NULL;
@@ -84,7 +84,7 @@ static void report_handlers(struct import *import, const struct drbd_statement *
 {
     for (; first; first = first->next) {
         const char *name = drbd_keyword(first), *why = NO_PROGRAM;
-        for (size_t i = 0; i < sizeof(handlers) / sizeof(*handlers); i++)
+        for (size_t i = 0; i < COUNT(handlers); i++)
             if (drbd_is(first, handlers[i][0])) {
                 name = handlers[i][0];
                 why = handlers[i][1];
@@ -97,7 +97,7 @@ static void report_global(struct import *import, const struct drbd_statement *fi
 {
     for (; first; first = first->next) {
         bool matters = true;
-        for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++)
+        for (size_t i = 0; i < COUNT(harmless); i++)
             matters = matters && !drbd_is(first, harmless[i]);
         if (matters)
             import_left(import, first->place, "%s: the agent runs drbdadm with its own settings",
@@ -133,7 +133,7 @@ static bool may_repeat(const struct drbd_statement *statement)
 {
     static const char *const keywords[] = {
         "on", "floating", "volume", "connection", "connection-mesh", "host", "hosts", "path"};
-    for (size_t i = 0; i < sizeof(keywords) / sizeof(*keywords); i++)
+    for (size_t i = 0; i < COUNT(keywords); i++)
         if (drbd_is(statement, keywords[i]))
             return true;
     return false;

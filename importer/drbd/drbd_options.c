@@ -50,7 +50,7 @@ struct option {
 static bool find_leaf(struct option *option, const char *section)
 {
     const struct lysc_node *above = option->resource->schema;
-    for (size_t i = 0; i < sizeof(sections) / sizeof(*sections); i++)
+    for (size_t i = 0; i < COUNT(sections); i++)
         for (size_t k = 0; !strcmp(sections[i].section, section) && sections[i].containers[k];
              k++) {
             option->container = sections[i].containers[k];
@@ -149,7 +149,7 @@ static void set(const struct option *option, const char *value)
 
 static const char *why_without(const char *name)
 {
-    for (size_t i = 0; i < sizeof(without) / sizeof(*without); i++)
+    for (size_t i = 0; i < COUNT(without); i++)
         if (!strcmp(name, without[i].name))
             return without[i].why;
     return "DRBD has no such option here, or Noria nothing like it";
@@ -164,7 +164,7 @@ void drbd_option(struct import *import, const char *section, const struct drbd_s
         return;
     option.no = !strncmp(option.name, "no-", 3);
     option.name += option.no ? 3 : 0;
-    for (size_t i = 0; i < sizeof(aliases) / sizeof(*aliases); i++)
+    for (size_t i = 0; i < COUNT(aliases); i++)
         if (!strcmp(option.name, aliases[i][0]))
             option.name = aliases[i][1];
     if (!find_leaf(&option, section)) {

@@ -65,7 +65,7 @@ struct reader {
 
 static const struct keyword *find_keyword(const char *word)
 {
-    for (size_t i = 0; i < sizeof(keywords) / sizeof(*keywords); i++)
+    for (size_t i = 0; i < COUNT(keywords); i++)
         if (!strcmp(word, keywords[i].name))
             return &keywords[i];
     return NULL;
@@ -120,7 +120,7 @@ static bool begins_anew(const struct drbd_statement *statement, struct drbd_toke
     const struct keyword *keyword = find_keyword(statement->words[0]);
     if (keyword && keyword->words && statement->count >= keyword->words)
         return true;
-    for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++)
+    for (size_t i = 0; i < COUNT(options); i++)
         if (!strcmp(around, options[i]))
             return statement->count > 1 && strcmp(statement->words[0], "become-primary-on") != 0;
     bool has_address = !strcmp(statement->words[0], "host") && !strcmp(token.text, "address");

@@ -110,7 +110,7 @@ static void take_address(struct line *line, const char *script, char *text)
         /* Heartbeat's IPaddr2 script sets lvs_support, so set it here too. */
         {"lvs_support", !strcmp(script, "IPaddr2") && !strchr(address, ':') ? "true" : NULL}};
     struct lyd_node *member = add_member(line, "address", address, "heartbeat", "IPaddr2");
-    for (size_t i = 0; member && i < sizeof(parameters) / sizeof(*parameters); i++)
+    for (size_t i = 0; member && i < COUNT(parameters); i++)
         if (parameters[i][1] && *parameters[i][1])
             cluster_parameter(line->import, line->place, member, parameters[i][0],
                               parameters[i][1]);
@@ -208,12 +208,12 @@ static void take_resource(struct line *line, char *word)
         take_address(line, "IPaddr", word);
         return;
     }
-    for (size_t i = 0; i < sizeof(addresses) / sizeof(*addresses); i++)
+    for (size_t i = 0; i < COUNT(addresses); i++)
         if ((rest = arguments_of(word, addresses[i]))) {
             take_address(line, addresses[i], rest);
             return;
         }
-    for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++)
+    for (size_t i = 0; i < COUNT(scripts); i++)
         if ((rest = arguments_of(word, scripts[i].name))) {
             take_script(line, &scripts[i], rest);
             return;

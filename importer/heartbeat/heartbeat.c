@@ -12,8 +12,6 @@
 #include "importer/heartbeat/haresources.h"
 #include "importer/input.h"
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
-
 /*
  * A directive of ha.cf with one of its values. Heartbeat treats each value of a directive as if it
  * had a line of its own.

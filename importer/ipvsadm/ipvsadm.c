@@ -120,8 +120,7 @@ static bool take_option(struct command *command, const char *word)
 {
     bool real = command->kind == 'a';
     const struct option_of *options = real ? real_options : service_options;
-    size_t count = real ? sizeof(real_options) / sizeof(*real_options)
-                        : sizeof(service_options) / sizeof(*service_options);
+    size_t count = real ? COUNT(real_options) : COUNT(service_options);
     for (size_t i = 0; i < count; i++) {
         if (strcmp(word, options[i].brief) && strcmp(word, options[i].full))
             continue;
@@ -174,7 +173,7 @@ static void take_rest(struct command *command)
     const char *word;
     while ((word = next_word(command))) {
         bool known = is(word, "-6", "--ipv6");
-        for (size_t i = 0; i < sizeof(subjects) / sizeof(*subjects) && !known; i++)
+        for (size_t i = 0; i < COUNT(subjects) && !known; i++)
             if ((known = !strcmp(word, subjects[i])))
                 argument(command);
         if (!known && !take_option(command, word))
@@ -257,7 +256,7 @@ static void take_daemon(struct command *command)
     struct lyd_node *above = import_container(command->import, command->place, main, "sync-daemon");
     command->node = import_container(command->import, command->place, above, state);
     while ((word = next_word(command))) {
-        size_t i = 0, count = sizeof(options) / sizeof(*options);
+        size_t i = 0, count = COUNT(options);
         while (i < count && strcmp(word, options[i].full))
             i++;
         if (i < count)
@@ -272,7 +271,7 @@ static void add_word(struct command *command, char *word)
 {
     static const char *const options[] = {"-t", "-u", "-f", "-r", "-s", "-p",
                                           "-M", "-w", "-x", "-y", "-b"};
-    for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++)
+    for (size_t i = 0; i < COUNT(options); i++)
         if (!strncmp(word, options[i], 2) && word[2] && command->count < WORDS - 1) {
             command->words[command->count++] = options[i];
             word += 2;

@@ -45,7 +45,7 @@ static const struct kind kinds[] = {
 
 static const struct kind *kind_of(const char *keyword)
 {
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+    for (size_t i = 0; i < COUNT(kinds); i++)
         if (!strcmp(keyword, kinds[i].keyword))
             return &kinds[i];
     return NULL;

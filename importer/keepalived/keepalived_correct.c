@@ -428,7 +428,7 @@ static bool is_nameless(const struct statement *statement)
 {
     static const char *const named[] = {"vrrp_instance", "vrrp_sync_group", "track_group",
                                         "virtual_server", "virtual_server_group"};
-    for (size_t i = 0; i < sizeof(named) / sizeof(*named); i++)
+    for (size_t i = 0; i < COUNT(named); i++)
         if (statement->count < 2 && !strcmp(statement->words[0], named[i]))
             return true;
     return false;
@@ -532,7 +532,7 @@ static void correct_fifos(struct import *import, struct statement **first)
     static const char *const fifos[][2] = {{"notify_fifo", "notify_fifo_script"},
                                            {"vrrp_notify_fifo", "vrrp_notify_fifo_script"},
                                            {"lvs_notify_fifo", "lvs_notify_fifo_script"}};
-    for (size_t i = 0; i < sizeof(fifos) / sizeof(*fifos); i++) {
+    for (size_t i = 0; i < COUNT(fifos); i++) {
         if (i && is_same_fifo(*first, fifos[0][0], fifos[i][0]))
             drop_setting(import, first, fifos[i][0], "notify_fifo has the same path");
         if (!statement_find(*first, fifos[i][0], NULL))

@@ -119,7 +119,7 @@ static void correct_lengths(struct import *import, struct statement *check)
     static const char *const limits[] = {"min_reply_length", "max_reply_length"};
     if (statement_argument(statement_find(check->child, "require_reply", NULL)))
         return;
-    for (size_t i = 0; i < sizeof(limits) / sizeof(*limits); i++) {
+    for (size_t i = 0; i < COUNT(limits); i++) {
         const struct statement *limit = statement_find(check->child, limits[i], NULL);
         if (limit)
             import_same(import, limit->place,

@@ -152,7 +152,7 @@ static void correct_weights(struct import *import, struct statement *instance,
     static const char *const kinds[] = {"track_interface", "track_script", "track_file",
                                         "track_bfd", "track_process"};
     for (struct statement *one = instance->child; one; one = one->next)
-        for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+        for (size_t i = 0; i < COUNT(kinds); i++)
             for (struct statement **at = &one->child; !strcmp(one->words[0], kinds[i]) && *at;)
                 if (correct_line(import, *at, kinds[i], reason))
                     at = &(*at)->next;

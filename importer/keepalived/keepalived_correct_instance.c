@@ -264,7 +264,7 @@ static void correct_transport(const struct instance *instance)
     static const char *const words[] = {"unicast_peer", "unicast_src_ip", "check_unicast_src",
                                         "old_unicast_checksum", "unicast_fault_no_peer"};
     bool peers = has_lines(instance, "unicast_peer"), unicast = false;
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+    for (size_t i = 0; i < COUNT(words); i++)
         unicast = unicast || get(instance, words[i]);
     if (!peers) {
         drop(instance, "unicast_ttl", "there are no unicast peers");
@@ -297,7 +297,7 @@ static void correct_strict(const struct instance *instance)
     static const char *const none[] = {"down_timer_adverts",      "garp_lower_prio_delay",
                                        "garp_lower_prio_repeat",  "lower_prio_no_advert",
                                        "higher_prio_send_advert", "vmac_xmit_base"};
-    for (size_t i = 0; i < sizeof(none) / sizeof(*none) && instance->strict; i++)
+    for (size_t i = 0; i < COUNT(none) && instance->strict; i++)
         drop(instance, none[i], "strict mode has none");
     if (!instance->strict || is(instance, "priority", OWNER))
         return;

@@ -130,7 +130,7 @@ static bool is_of_vrrp(const struct statement *statement)
 {
     static const char *const others[] = {"misc_path", "notify_up",   "notify_down",
                                          "quorum_up", "quorum_down", "lvs_notify_fifo_script"};
-    for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+    for (size_t i = 0; i < COUNT(others); i++)
         if (is(statement, others[i]))
             return false;
     return true;

@@ -39,7 +39,7 @@ static const struct option_word {
 
 static const struct option_word *find_word(const char *name)
 {
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+    for (size_t i = 0; i < COUNT(words); i++)
         if (!strcmp(name, words[i].name))
             return &words[i];
     return NULL;
@@ -190,7 +190,7 @@ static bool has_preference(const struct statement *line)
 {
     static const char *const names[] = {"preference", "priority", "order"};
     for (size_t i = 0; i + 1 < line->count; i++)
-        for (size_t j = 0; j < sizeof(names) / sizeof(*names); j++)
+        for (size_t j = 0; j < COUNT(names); j++)
             if (!strcmp(line->words[i], names[j]))
                 return true;
     return false;
@@ -274,7 +274,7 @@ static void correct_block(struct import *import, struct statement *block, unsign
 {
     static const char *const addresses[] = {"static_ipaddress", "virtual_ipaddress",
                                             "virtual_ipaddress_excluded"};
-    for (size_t i = 0; i < sizeof(addresses) / sizeof(*addresses); i++)
+    for (size_t i = 0; i < COUNT(addresses); i++)
         if (!strcmp(block->words[0], addresses[i]))
             correct_addresses(import, block);
     const char *keyword = block->words[0];

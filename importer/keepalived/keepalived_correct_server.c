@@ -239,7 +239,7 @@ static void keep_port_of_checks(struct statement *real, const char *port)
     static const char *const kinds[] = {"TCP_CHECK",  "HTTP_GET",  "SSL_GET",
                                         "SMTP_CHECK", "DNS_CHECK", "UDP_CHECK"};
     for (struct statement *check = real->child; check; check = check->next)
-        for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+        for (size_t i = 0; i < COUNT(kinds); i++)
             if (!strcmp(check->words[0], kinds[i]))
                 add_port(check, port);
 }

@@ -15,7 +15,7 @@
 static bool is_hidden(const char *path)
 {
     static const char *const folders[] = {"/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"};
-    for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++)
+    for (size_t i = 0; i < COUNT(folders); i++)
         if (!strncmp(path, folders[i], strlen(folders[i])))
             return true;
     return false;

@@ -76,7 +76,7 @@ static const struct definition {
 
 static const struct definition *definition_of(const struct statement *statement)
 {
-    for (size_t i = 0; i < sizeof(definitions) / sizeof(*definitions); i++)
+    for (size_t i = 0; i < COUNT(definitions); i++)
         if (!strcmp(statement->words[0], definitions[i].keyword))
             return &definitions[i];
     return NULL;
@@ -212,7 +212,7 @@ static void correct_trackers(struct tracking *tracking, struct statement *of)
     static const char *const kinds[] = {"track_interface", "track_script", "track_file",
                                         "track_process", "track_bfd"};
     for (struct statement *one = of->child; one; one = one->next)
-        for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+        for (size_t i = 0; i < COUNT(kinds); i++)
             if (one->block && !strcmp(one->words[0], kinds[i]))
                 correct_lines(tracking, one);
 }

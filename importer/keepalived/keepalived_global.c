@@ -14,7 +14,7 @@ static void take_timeouts(const struct reading *reading, const struct statement 
     struct lyd_node *main = service_main_director(reading->import, statement->place);
     for (size_t i = 1; i < statement->count; i += 2) {
         const char *leaf = NULL;
-        for (size_t j = 0; j < sizeof(leaves) / sizeof(*leaves); j++)
+        for (size_t j = 0; j < COUNT(leaves); j++)
             if (!strcmp(statement->words[i], leaves[j][0]))
                 leaf = leaves[j][1];
         if (leaf && i + 1 < statement->count)
@@ -38,7 +38,7 @@ static void set_daemon(const struct reading *reading, const struct statement *st
     struct lyd_node *above = import_container(import, statement->place, main, "sync-daemon");
     struct lyd_node *node = import_container(import, statement->place, above, state);
     for (size_t i = 2; i + 1 < statement->count; i++)
-        for (size_t j = 0; j < sizeof(leaves) / sizeof(*leaves); j++)
+        for (size_t j = 0; j < COUNT(leaves); j++)
             if (!strcmp(statement->words[i], leaves[j][0]))
                 import_leaf(import, statement->place, node, leaves[j][1], statement->words[i + 1]);
 }
@@ -234,7 +234,7 @@ void keepalived_left(struct import *import, const struct statement *statement)
         {"linkbeat_use_polling", "name the interfaces by linkbeat_interfaces: /vrrp/link-poll"},
     };
     const char *why = "Noria has nothing like it";
-    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+    for (size_t i = 0; i < COUNT(reasons); i++)
         if (!strcmp(statement->words[0], reasons[i][0]))
             why = reasons[i][1];
     import_left(import, statement->place, "%s: %s", statement->words[0], why);

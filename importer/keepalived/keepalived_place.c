@@ -410,7 +410,7 @@ void keepalived_place(struct import *import, struct lyd_node *parent, const char
                  {"virtual_rules", "virtual-rule"},
                  {"static_rules", "static-rule"}};
     const char *block = statement->words[0], *list = NULL;
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         if (!strcmp(block, lists[i].keyword))
             list = lists[i].list;
     for (const struct statement *line = statement->child; line && list; line = line->next) {

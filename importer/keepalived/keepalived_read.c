@@ -313,7 +313,7 @@ static bool is_include(const char *line)
 {
     static const char *const words[] = {"include",  "includer", "includem",
                                         "includew", "includeb", "includea"};
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+    for (size_t i = 0; i < COUNT(words); i++)
         if (begins_with(line, words[i]))
             return true;
     return false;

@@ -56,7 +56,7 @@ void keepalived_regex(const struct reading *reading, const struct statement *sta
     size_t verbs = 0; /* Items such as "(*UTF)" must come first. */
     while (!strncmp(text + verbs, "(*", 2) && strchr(text + verbs, ')'))
         verbs += strcspn(text + verbs, ")") + 1;
-    for (size_t i = 0; i < sizeof(regex_options) / sizeof(*regex_options); i++) {
+    for (size_t i = 0; i < COUNT(regex_options); i++) {
         const char *own = regex_options[i][1];
         if (!*own || !has_option(reading->block, regex_options[i][0]))
             continue;

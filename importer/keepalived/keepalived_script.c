@@ -95,7 +95,7 @@ void keepalived_scripts(struct import *import, const struct statement *all,
         {"quorum-down", statement_find(server->child, "quorum_down", NULL)},
     };
     const struct hooks hooks = {import, all, node, choose_user(all, server)};
-    for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++)
+    for (size_t i = 0; i < COUNT(scripts); i++)
         take_hook(&hooks, scripts[i].script, scripts[i].leaf, node);
 }
 

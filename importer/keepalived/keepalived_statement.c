@@ -26,7 +26,7 @@ bool statement_on(const struct statement *statement, bool fallback)
 {
     static const char *const no[] = {"false", "off", "no"};
     const char *word = statement_argument(statement);
-    for (size_t i = 0; word && i < sizeof(no) / sizeof(*no); i++)
+    for (size_t i = 0; word && i < COUNT(no); i++)
         if (!strcasecmp(word, no[i]))
             return false;
     return statement ? true : fallback;

@@ -107,7 +107,7 @@ void keepalived_vrrp_whole(const struct reading *reading, const struct statement
                                             {"min_rx", "min-receive"},
                                             {"min_tx", "min-transmit"},
                                             {"idle_tx", "idle-transmit"}};
-    for (size_t i = 0; i < sizeof(leaves) / sizeof(*leaves); i++)
+    for (size_t i = 0; i < COUNT(leaves); i++)
         if (!strcmp(statement->words[0], leaves[i][0]))
             keepalived_vrrp_scaled(reading, statement, leaves[i][1], 1);
 }
@@ -285,7 +285,7 @@ static void take_tracked(const struct reading *reading, const struct tracked *ki
 
 void keepalived_vrrp_track(const struct reading *reading, const struct statement *statement)
 {
-    for (size_t i = 0; i < sizeof(tracked) / sizeof(*tracked); i++)
+    for (size_t i = 0; i < COUNT(tracked); i++)
         if (!strcmp(statement->words[0], tracked[i].keyword))
             for (const struct statement *one = statement->child; one; one = one->next)
                 take_tracked(reading, &tracked[i], one);
@@ -336,7 +336,7 @@ void keepalived_vrrp_tracked(struct import *import, const struct statement *all,
     };
     if (!strcmp(statement->words[0], "bfd_instance") && is_of_checks(import, all, statement))
         return;
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+    for (size_t i = 0; i < COUNT(kinds); i++) {
         if (strcmp(statement->words[0], kinds[i].keyword))
             continue;
         struct reading reading = {.import = import,

@@ -69,10 +69,10 @@ static const char *why_left(const char *key)
                                         "secret",
                                         "servicename",
                                         "comment"};
-    for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
+    for (size_t i = 0; i < COUNT(known); i++)
         if (!strcmp(key, known[i]))
             return "";
-    for (size_t i = 0; i < sizeof(left) / sizeof(*left); i++)
+    for (size_t i = 0; i < COUNT(left); i++)
         if (!strcmp(key, left[i][0]))
             return left[i][1];
     return "Noria has nothing like it";

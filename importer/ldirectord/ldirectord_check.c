@@ -72,7 +72,7 @@ static const struct kind *kind_of(const struct section *section)
 {
     const char *name = ldirectord_value(section, "service", NULL);
     unsigned port = (unsigned)atoi(section->service.port);
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+    for (size_t i = 0; i < COUNT(kinds); i++)
         if (name ? !strcmp(kinds[i].name, name) : kinds[i].port && kinds[i].port == port)
             return &kinds[i];
     return NULL;

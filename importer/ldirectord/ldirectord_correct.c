@@ -50,7 +50,7 @@ static const struct rule {
 
 static const struct rule *rule_of(const char *key)
 {
-    for (size_t i = 0; i < sizeof(rules) / sizeof(*rules); i++)
+    for (size_t i = 0; i < COUNT(rules); i++)
         if (!strcmp(rules[i].key, key))
             return &rules[i];
     return NULL;

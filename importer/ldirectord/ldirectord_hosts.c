@@ -61,7 +61,7 @@ void ldirectord_look_up(const struct import *import, struct section *section)
     } keys[] = {{"virtual", AF_INET},   {"real", AF_INET},   {"fallback", AF_INET},
                 {"virtual6", AF_INET6}, {"real6", AF_INET6}, {"fallback6", AF_INET6}};
     for (size_t i = 0; i < section->count; i++)
-        for (size_t k = 0; k < sizeof(keys) / sizeof(*keys); k++)
+        for (size_t k = 0; k < COUNT(keys); k++)
             if (!strcmp(section->settings[i].key, keys[k].key))
                 look_up(import, &section->settings[i], keys[k].family);
 }

@@ -103,7 +103,7 @@ static struct mount *find_mount(const struct node *node, const struct lvm_node *
                      import_text("/dev/mapper/%s", name),
                      import_text("/dev/disk/by-id/dm-name-%s", name),
                      import_text("/dev/disk/by-id/dm-uuid-LVM-%s", id)};
-    for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++) {
+    for (size_t i = 0; i < COUNT(paths); i++) {
         for (size_t j = 0; j < node->count && !found; j++)
             if (!strcmp(node->mounts[j].device, paths[i]))
                 found = &node->mounts[j];

@@ -22,7 +22,6 @@ static const char *volumes = ""; /* that are configured beside the cluster */
 
 #include <cmocka.h>
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
 #define OR(TEXT, DEFAULT) ((TEXT) ? (TEXT) : (DEFAULT))
 
 #define ON(NODE) "<node name='" NODE "'/>"

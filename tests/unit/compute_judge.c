@@ -11,7 +11,6 @@
 
 #include <cmocka.h>
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
 #define OR(TEXT, DEFAULT) ((TEXT) ? (TEXT) : (DEFAULT))
 #define BY(USER, REASON) "\n Reason=" REASON " [" USER "@2026-12-28T05:00:00]"
 

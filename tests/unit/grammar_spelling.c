@@ -16,7 +16,6 @@
 #define WEB "virtual-server web "
 #define CHECK WEB "health check "
 #define VRRP "vrrp instance web "
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 /* @return The configuration as JSON, or the error. */
 static char *read_text(const char *text, struct line *doubts)

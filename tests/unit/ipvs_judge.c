@@ -18,7 +18,6 @@
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
 
 #define NOBODY_KNOWS 99
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
 
 static struct snapshot *running;
 static struct ipvs_real_observation real;

@@ -18,7 +18,6 @@
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
 
-#define COUNT(array) (sizeof(array) / sizeof *(array))
 #define RATE(rate) "<client-limits><connection-rate>" #rate "</connection-rate></client-limits>"
 #define MANY 300
 

@@ -23,11 +23,10 @@
 
 #include <cmocka.h>
 
+#include "base/array.h"
 #include "privilege/privilege.h"
 #include "privilege/root.h"
 #include "tests/unit/emulation.h"
-
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 static void assert_refused(int result, int number)
 {

@@ -14,9 +14,8 @@
 
 #include <cmocka.h>
 
+#include "base/array.h"
 #include "privilege/exchange.h"
-
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 static char *const arguments[] = {"drbdadm", "", "up", NULL};
 static char *const environment[] = {"PATH=/bin", NULL};

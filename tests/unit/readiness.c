@@ -12,7 +12,6 @@
 
 #include <cmocka.h>
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
 #define SERVER(NAME) "/noria-virtual-server:virtual-servers/virtual-server[name='" NAME "']"
 #define INSTANCE(NAME, N)                                                                          \
     "<instance><name>" NAME "</name><interface>eth0</interface><virtual-router-id>" N              \

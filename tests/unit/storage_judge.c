@@ -17,7 +17,6 @@
     "<size>8</size><file-system><type>ext4</type><mount-point>/srv</mount-point></file-system>"    \
     "</logical-volume></volume-group></storage>"
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
 #define DIFFERS "storage-not-as-configured"
 #define SILENT "storage-not-answering"
 

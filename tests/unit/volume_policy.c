@@ -11,8 +11,6 @@
 
 #include <cmocka.h>
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
-
 /* This node's disk. */
 #define REACHES .up = true, .reaches_all = true, .reaches_some = true
 #define UNMET REACHES, .up_to_date = true

@@ -24,7 +24,7 @@ const struct snmp_table alarm_table = {
     .index_count = 1,
     .row = "/ietf-alarms:alarms/alarm-list/alarm",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };
 
 static const struct snmp_column history_columns[] = {
@@ -42,5 +42,5 @@ const struct snmp_table alarm_history_table = {
     .index_count = 2,
     .row = "/ietf-alarms:alarms/alarm-list/alarm/status-change",
     .columns = history_columns,
-    .column_count = sizeof(history_columns) / sizeof(*history_columns),
+    .column_count = COUNT(history_columns),
 };

@@ -15,5 +15,5 @@ const struct snmp_table status_scalars = {
     .index_count = 0,
     .row = "/noria-alarms:verdict",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

@@ -33,7 +33,7 @@ static const struct snmp_table member_table = {
     .row = "/noria-device-group:device-group/status/member",
     .number = id_of,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };
 
 static const struct snmp_column duty_columns[] = {
@@ -48,7 +48,7 @@ static const struct snmp_table duty_scalars = {
     .oid_length = 2,
     .row = "/noria-device-group:device-group/status",
     .columns = duty_columns,
-    .column_count = sizeof(duty_columns) / sizeof(*duty_columns),
+    .column_count = COUNT(duty_columns),
 };
 
 const struct snmp_table *const group_tables[] = {&member_table, &duty_scalars, NULL};

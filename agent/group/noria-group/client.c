@@ -10,6 +10,7 @@
 #include "agent/group/noria-group/child.h"
 #include "agent/group/pieces.h"
 #include "agent/group/roster.h"
+#include "base/array.h"
 #include "base/library.h"
 #include "base/milliseconds.h"
 #include "distribution.h"
@@ -54,7 +55,7 @@ void client_open_libraries(void)
         {.file = "libcpg.so.4", .package = NORIA_PACKAGE_LIBCPG, .functions = of_cpg},
         {.file = "libcmap.so.4", .package = NORIA_PACKAGE_LIBCMAP, .functions = of_cmap}};
     char error[256];
-    for (size_t i = 0; i < sizeof(libraries) / sizeof(*libraries); i++)
+    for (size_t i = 0; i < COUNT(libraries); i++)
         if (!library_open(&libraries[i], error, sizeof(error)))
             child_fail("A library of corosync is missing: %s.", error);
 }

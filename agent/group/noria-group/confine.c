@@ -21,11 +21,10 @@
 #include <unistd.h>
 
 #include "agent/group/noria-group/child.h"
+#include "base/array.h"
 
 /* The folder in which the new root is assembled. */
 #define STAGE "/tmp"
-
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 static void need(int result, const char *what)
 {

@@ -62,7 +62,7 @@ static const struct snmp_table metric_table = {
     .row = METRIC,
     .index = metric_index,
     .columns = metrics,
-    .column_count = sizeof(metrics) / sizeof(*metrics),
+    .column_count = COUNT(metrics),
 };
 
 static const struct snmp_column values[] = {
@@ -82,7 +82,7 @@ static const struct snmp_table value_table = {
     .row = METRIC "/sample",
     .index = value_index,
     .columns = values,
-    .column_count = sizeof(values) / sizeof(*values),
+    .column_count = COUNT(values),
 };
 
 static const struct snmp_column thresholds[] = {
@@ -105,7 +105,7 @@ static const struct snmp_table threshold_table = {
     .index_count = 1,
     .row = "/noria-metrics:metrics/threshold",
     .columns = thresholds,
-    .column_count = sizeof(thresholds) / sizeof(*thresholds),
+    .column_count = COUNT(thresholds),
 };
 
 const struct snmp_table *const metrics_tables[] = {&metric_table, &value_table, &threshold_table,

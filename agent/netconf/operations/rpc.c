@@ -48,7 +48,7 @@ static const struct operation operations[] = {
 
 static enum outcome run(struct rpc *rpc)
 {
-    for (size_t i = 0; i < sizeof(operations) / sizeof(*operations); i++)
+    for (size_t i = 0; i < COUNT(operations); i++)
         if (!strcmp(operations[i].name, LYD_NAME(rpc->request)) &&
             !strcmp(operations[i].module, rpc->request->schema->module->name))
             return operations[i].run(rpc);
@@ -166,7 +166,7 @@ static bool is_bad(const struct lyd_attr *attr)
                   {"merge", "replace", "create", "delete", "remove"}},
                  {"urn:ietf:params:xml:ns:yang:1", "insert", {"first", "last", "before", "after"}}};
     const char *space = attr->name.module_ns ? attr->name.module_ns : "";
-    for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
+    for (size_t i = 0; i < COUNT(known); i++) {
         if (strcmp(known[i].space, space) != 0 || strcmp(known[i].name, attr->name.name) != 0)
             continue;
         const char *const *value = known[i].values;
@@ -214,7 +214,7 @@ static const struct lyd_node *find_nameless(const struct lyd_node *node)
     const char *space = ((const struct lyd_node_opaq *)node)->name.module_ns;
     if (!space || !*space)
         return node;
-    for (size_t i = 0; i < sizeof(free) / sizeof(*free); i++)
+    for (size_t i = 0; i < COUNT(free); i++)
         if (!strcmp(LYD_NAME(node), free[i]))
             return NULL;
     for (child = lyd_child(node); child && !found; child = child->next)

@@ -78,7 +78,7 @@ static enum outcome describe(struct rpc *rpc, const struct restore *restore)
                                      {"engine-id", engine + (*engine != '\0')},
                                      {"in-group", restore->in_group ? "true" : "false"}};
     bool good = !lyd_dup_single(rpc->request, NULL, 0, &rpc->output);
-    for (size_t i = 0; good && i < sizeof(leaves) / sizeof(*leaves); i++)
+    for (size_t i = 0; good && i < COUNT(leaves); i++)
         good = !lyd_new_term(rpc->output, NULL, leaves[i][0], leaves[i][1], 1, NULL);
     if (!good || libyang_add_any(rpc->output, "configuration", rpc->data, LYD_ANYDATA_XML))
         return fail_memory(&rpc->error);

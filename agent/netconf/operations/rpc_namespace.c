@@ -230,7 +230,7 @@ bool rpc_declare_prefixes(const struct ly_ctx *ctx, const struct text *message,
         if (!declared->length)
             text_add(declared, message->data, (size_t)(behind - 1 - message->data));
         const char *const parts[] = {" ", declaration, "=\"", module->ns, "\""};
-        for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
+        for (size_t i = 0; i < COUNT(parts); i++)
             text_add_string(declared, parts[i]);
     }
     if (declared->length)

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agent/readiness/guard_file.h"
+#include "base/array.h"
 #include "base/milliseconds.h"
 
 #define SERVICES_MAX (1 << 20)
@@ -44,7 +45,7 @@ static int open_socket(const struct family *family)
                                  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ntohl(word), 0, 1),
                                  BPF_STMT(BPF_RET | BPF_K, IP_MAXPACKET),
                                  BPF_STMT(BPF_RET | BPF_K, 0)};
-    const struct sock_fprog filter = {sizeof(code) / sizeof(*code), code};
+    const struct sock_fprog filter = {COUNT(code), code};
     const int fd = socket(family->number, SOCK_RAW | SOCK_NONBLOCK, IPPROTO_UDP);
     if (fd >= 0) {
         setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));

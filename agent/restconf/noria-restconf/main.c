@@ -16,6 +16,7 @@
 
 #include "agent/restconf/messages.h"
 #include "agent/restconf/noria-restconf/relay.h"
+#include "base/array.h"
 #include "base/descriptor_limit.h"
 #include "base/milliseconds.h"
 #include "base/sandbox.h"
@@ -201,7 +202,7 @@ static bool take_turn(void)
         if (MHD_get_timeout(server.daemon, &timeout) != MHD_YES || timeout > SWEEP_MS)
             timeout = SWEEP_MS;
     }
-    poll(waits, sizeof(waits) / sizeof(*waits), (int)timeout);
+    poll(waits, COUNT(waits), (int)timeout);
     if (waits[0].revents && !hear_agent())
         return false;
     if (waits[1].revents)

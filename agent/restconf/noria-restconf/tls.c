@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/array.h"
+
 #define CHAIN_MAX 8 /* the longest certificate chain of a client */
 
 static gnutls_datum_t datum_of(const char *text)
@@ -89,7 +91,7 @@ static const char *find_fault(const struct identity *identity, gnutls_x509_crt_t
                                             NULL) &&
         !faults)
         return NULL;
-    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+    for (size_t i = 0; i < COUNT(reasons); i++)
         if (faults & reasons[i].bit)
             return reasons[i].text;
     return "it does not verify against client-ca";

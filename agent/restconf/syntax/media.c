@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define BLANKS " \t"
 
 /* The first two entries must be in the order of enum format, for media_name(). */
@@ -28,7 +30,7 @@ static bool names(const char *text, const char *name)
 
 const struct media *media_find(const char *header)
 {
-    for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
+    for (size_t i = 0; i < COUNT(types); i++)
         if (names(header, types[i].name))
             return &types[i];
     return NULL;

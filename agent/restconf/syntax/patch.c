@@ -80,7 +80,7 @@ static const struct operation *find_operation(const struct element *const *parts
     const char *name = text_of(parts[EDIT_OPERATION]), *where = text_of(parts[EDIT_WHERE]);
     const struct element *value = parts[EDIT_VALUE];
     const struct operation *operation = NULL;
-    for (size_t i = 0; name && i < sizeof(operations) / sizeof(*operations); i++)
+    for (size_t i = 0; name && i < COUNT(operations); i++)
         if (!strcmp(operations[i].name, name))
             operation = &operations[i];
     if (!operation)

@@ -39,7 +39,7 @@ static bool is_of_operation(const char *space)
     static const char *const spaces[] = {"urn:ietf:params:xml:ns:netconf:base:1.0",
                                          "urn:ietf:params:xml:ns:netconf:notification:1.0",
                                          "urn:ietf:params:xml:ns:yang:ietf-netconf-nmda"};
-    for (size_t i = 0; i < sizeof(spaces) / sizeof(*spaces); i++)
+    for (size_t i = 0; i < COUNT(spaces); i++)
         if (!strcmp(spaces[i], space))
             return true;
     return false;

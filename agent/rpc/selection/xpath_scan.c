@@ -3,6 +3,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define SPACES " \t\r\n"
 
 struct token {
@@ -28,7 +30,7 @@ static struct token read_token(const char *at, bool after_operand)
 {
     static const char *const operators[] = {"*", "or", "and", "mod", "div"};
     size_t length = 1;
-    for (size_t i = 0; after_operand && i < sizeof(operators) / sizeof(*operators); i++)
+    for (size_t i = 0; after_operand && i < COUNT(operators); i++)
         if (begins(at, operators[i]))
             return (struct token){OPERATOR, strlen(operators[i])};
     if (*at == '\'' || *at == '"') {

@@ -8,6 +8,7 @@
 #include <net-snmp/library/snmpCallbackDomain.h>
 #include <stdbool.h>
 
+#include "base/array.h"
 #include "base/log.h"
 
 /* Private symbols of libnetsnmpagent, under their names in that library. */
@@ -37,7 +38,7 @@ static const char *look_up(void)
         {"subagent_startup", &library.subagent_startup},
     };
 
-    for (size_t i = 0; i < sizeof(symbols) / sizeof(*symbols); i++) {
+    for (size_t i = 0; i < COUNT(symbols); i++) {
         void *found = dlsym(RTLD_DEFAULT, symbols[i].name);
         if (!found)
             return symbols[i].name;

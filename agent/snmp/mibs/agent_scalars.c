@@ -21,7 +21,7 @@ const struct snmp_table agent_scalars = {
     .index_count = 0,
     .row = "/noria-agent:agent",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };
 
 /* What is in another container. */
@@ -36,5 +36,5 @@ const struct snmp_table session_scalars = {
     .index_count = 0,
     .row = "/noria-agent:netconf-server",
     .columns = session_columns,
-    .column_count = sizeof(session_columns) / sizeof(*session_columns),
+    .column_count = COUNT(session_columns),
 };

@@ -18,5 +18,5 @@ const struct snmp_table backend_table = {
     .index_count = 1,
     .row = "/noria-agent:agent/backend",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

@@ -49,7 +49,7 @@ const struct snmp_table keepalived_global_scalars = {
     .oid_length = 1,
     .row = "/noria-agent:agent",
     .columns = globals,
-    .column_count = sizeof(globals) / sizeof(*globals),
+    .column_count = COUNT(globals),
 };
 
 static const struct snmp_column traps[] = {
@@ -64,5 +64,5 @@ const struct snmp_table keepalived_traps = {
     .oid_length = 1,
     .row = "/noria-agent:snmp-agent",
     .columns = traps,
-    .column_count = sizeof(traps) / sizeof(*traps),
+    .column_count = COUNT(traps),
 };

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
+#include "base/array.h"
 
 #define TIME "a time above 0, in seconds or with the unit ms, such as 2 or 500ms"
 #define BOOLEAN "on or off"

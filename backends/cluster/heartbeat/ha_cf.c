@@ -63,7 +63,7 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
         fprintf(stream, "%s %s\n", leaf_value(option, "name"), leaf_value(option, "value"));
     }
     fprintf(stream, "cluster %s\ndeadtime %lums\n", leaf_value(top, "name"), dead);
-    for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
+    for (size_t i = 0; i < COUNT(times); i++)
         if (!option_find(schema, snapshot, times[i].name))
             fprintf(stream, "%s %lums\n", times[i].name, times[i].value);
     /*

@@ -72,7 +72,7 @@ static enum outcome put_script(const struct lyd_node *resource, FILE *stream, st
     const char *class = leaf_value(resource, "class"), *type = leaf_value(resource, "type");
     const char *provider = leaf_value(resource, "provider");
     char name[512], agent[600];
-    size_t i = 0, count = sizeof(classes) / sizeof(*classes);
+    size_t i = 0, count = COUNT(classes);
     while (i < count && (!class || strcmp(classes[i].class, class) != 0))
         i++;
     if (!type)

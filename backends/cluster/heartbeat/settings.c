@@ -11,8 +11,6 @@
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/model/paths.h"
 
-#define COUNT(ARRAY) (sizeof(ARRAY) / sizeof(*(ARRAY)))
-
 #define PRIMITIVE " name class provider type parameter secret "
 
 /* For each parent node, the names of the children that Heartbeat's files support. */

@@ -58,5 +58,5 @@ const struct snmp_table cluster_node_table = {
     .row = "/noria-cluster:cluster/status/node",
     .number = number,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

@@ -64,5 +64,5 @@ const struct snmp_table cluster_resource_table = {
     .row = "/noria-cluster:cluster/status/resource",
     .number = number,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

@@ -25,7 +25,7 @@ const struct snmp_table cluster_scalars = {
     .oid_length = 3,
     .row = "/noria-cluster:cluster/status",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };
 
 const struct snmp_table *const cluster_tables[] = {

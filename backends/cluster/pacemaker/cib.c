@@ -76,7 +76,7 @@ static void add_lists(struct writer *writer, xmlNode *element, const struct lyd_
                                           {"option", "meta_attributes"},
                                           {"utilization", "utilization"}};
     char text[32];
-    for (size_t i = 0; i < sizeof(sets) / sizeof(*sets); i++)
+    for (size_t i = 0; i < COUNT(sets); i++)
         CHILDREN(node, sets[i][0], child)
             add_pair(writer,
                      lists & CIB_IS_A_SET ? element : plain_set(writer, element, sets[i][1]),

@@ -109,7 +109,7 @@ static void walk_all(struct walk *walk, const struct schema *schema, const struc
 {
     static const char *const lists[] = {CLUSTER_TOP "/resource", CLUSTER_TOP "/group",
                                         CLUSTER_TOP "/clone", CLUSTER_TOP "/bundle"};
-    for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
+    for (size_t i = 0; i < COUNT(lists); i++)
         EACH_ENTRY(schema, wanted, lists[i], entry)
             walk_entry(walk, entry);
 }

@@ -7,6 +7,7 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/array.h"
 
 #define MARK "noria-leaving."
 
@@ -90,7 +91,7 @@ static void mark(struct cib *cib, xmlNode *resource, const char *end)
     cib_set(cib, rule, "score", cib->version < CIB_PLAIN_RULES ? "INFINITY" : NULL);
     cib_set(cib, date, "operation", "lt");
     cib_set(cib, date, "end", end);
-    for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++) {
+    for (size_t i = 0; i < COUNT(options); i++) {
         xmlNode *pair = add_part(cib, set, "nvpair", resource);
         cib_set(cib, pair, "name", options[i][0]);
         cib_set(cib, pair, "value", options[i][1]);

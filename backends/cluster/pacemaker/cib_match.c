@@ -103,7 +103,7 @@ bool cib_has_order(const xmlNode *element)
     static const char *const names[] = {"primitive",       "resource_set",       "resource_ref",
                                         "obj_ref",         "port-mapping",       "storage-mapping",
                                         "meta_attributes", "instance_attributes"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         if (xml_is(element, names[i]))
             return cib_match_of(element) == CIB_MATCH_ID;
     return false;

@@ -101,7 +101,7 @@ static void set_attribute(struct cib_merge *merge, xmlNode *live, const char *na
         return;
     cib_set(merge->cib, live, name,
             value && cib_holds_role(name) ? cib_role_in(merge->cib, value) : value);
-    for (size_t i = 0; i < sizeof(older) / sizeof(*older); i++)
+    for (size_t i = 0; i < COUNT(older); i++)
         if (!strcmp(name, older[i][0]))
             cib_set(merge->cib, live, older[i][1], NULL);
 }
@@ -132,7 +132,7 @@ static void drop_other_form(struct cib_merge *merge, xmlNode *live, const xmlNod
                                         "source-dir-root",
                                         "target-pattern",
                                         "target-attribute"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         if (!xml_value(after, names[i]))
             set_attribute(merge, live, names[i], NULL);
     if (!xml_value(after, "score") &&

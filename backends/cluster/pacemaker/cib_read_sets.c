@@ -39,7 +39,7 @@ static bool is_own(const xmlNode *pair, const char *name)
 {
     static const char *const names[] = {"dc-version",    "cluster-infrastructure", "cluster-name",
                                         "have-watchdog", "last-lrm-refresh",       CIB_STAMP};
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         if (!strcmp(names[i], name))
             return xml_is(pair->parent, "cluster_property_set");
     return false;

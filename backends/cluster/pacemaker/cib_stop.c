@@ -13,6 +13,7 @@
 
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/array.h"
 
 #define OWN "noria-stop.own."
 #define INHERITED "noria-stop.all."
@@ -42,7 +43,7 @@ bool cib_stop_is_order(const xmlNode *pair)
 static const char *known_role(const char *text)
 {
     static const char *const roles[] = {"Started", "Stopped", "Promoted", "Unpromoted"};
-    for (size_t i = 0; text && i < sizeof(roles) / sizeof(*roles); i++)
+    for (size_t i = 0; text && i < COUNT(roles); i++)
         if (!strncasecmp(cib_role(text), roles[i], strlen(roles[i])))
             return roles[i];
     return NULL;

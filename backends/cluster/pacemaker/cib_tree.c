@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define OPTIONS (XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
 
 /* The first schema version (3.7) that has the role names Promoted and Unpromoted. */
@@ -66,7 +68,7 @@ const char *cib_role_in(const struct cib *cib, const char *role)
 const char *cib_id(const xmlNode *element)
 {
     static const char *const others[] = {"node", "resource_ref", "obj_ref", "role", "acl_target"};
-    for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+    for (size_t i = 0; i < COUNT(others); i++)
         if (*element->name == (xmlChar)*others[i] && xml_is(element, others[i]))
             return NULL;
     return xml_value(element, "id");
@@ -140,7 +142,7 @@ bool cib_is_resource(const xmlNode *element)
 {
     static const char *const names[] = {"primitive", "template", "group",
                                         "clone",     "master",   "bundle"};
-    for (size_t i = 0; element && i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; element && i < COUNT(names); i++)
         if (xml_is(element, names[i]))
             return true;
     return false;

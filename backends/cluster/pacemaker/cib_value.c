@@ -10,6 +10,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
+
 /* Limits for the numbers in a time, which prevent overflow. */
 #define NUMBER_MAX 100000000000
 #define DURATION_MAX 100000000
@@ -77,7 +79,7 @@ int64_t cib_milliseconds(const char *value, bool interval)
     end += strspn(end, " ");
     if (!*end)
         return number * 1000;
-    for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++)
+    for (size_t i = 0; i < COUNT(units); i++)
         if (!strncasecmp(end, units[i].unit, strlen(units[i].unit)))
             return number * units[i].factor / units[i].divisor;
     return -1;

@@ -104,7 +104,7 @@ static enum outcome verify_element(const struct cib *cib, const xmlNode *top,
     static const char *const references[] = {"rsc",      "with-rsc", "first",    "then",
                                              "template", "id-ref",   "reference"};
     enum outcome outcome = DONE;
-    for (size_t i = 0; i < sizeof(references) / sizeof(*references) && outcome == DONE; i++)
+    for (size_t i = 0; i < COUNT(references) && outcome == DONE; i++)
         outcome = verify_reference(cib, top, element, xml_value(element, references[i]), err);
     if (outcome == DONE && (xml_is(element, "resource_ref") || xml_is(element, "obj_ref")))
         outcome = verify_reference(cib, top, element, xml_value(element, "id"), err);

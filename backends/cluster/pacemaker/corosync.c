@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #ifdef COROSYNC_KNOWN
 
 static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t count,
@@ -79,7 +81,7 @@ bool corosync_connect(struct corosync *corosync)
     corosync->connected = true;
     corosync->told = corosync->known = false;
     corosync->votes = library->votequorum_initialize(&corosync->votequorum, &votes) == CS_OK;
-    for (size_t i = 0; i < sizeof(prefixes) / sizeof(*prefixes); i++)
+    for (size_t i = 0; i < COUNT(prefixes); i++)
         library->cmap_track_add(corosync->map, prefixes[i],
                                 CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY |
                                     CMAP_TRACK_PREFIX,

@@ -70,7 +70,7 @@ static void put_device(FILE *stream, const struct lyd_node *device)
                                            {"tie-breaker", "tie_breaker"}};
     bool halves = !strcmp(leaf_value(device, "algorithm"), "ffsplit");
     fprintf(stream, "  device {\n    model: net\n%s    net {\n", halves ? "    votes: 1\n" : "");
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         fprintf(stream, "      %s: %s\n", names[i][1], leaf_value(device, names[i][0]));
     fputs("    }\n  }\n", stream);
 }
@@ -87,7 +87,7 @@ void corosync_conf_drop_implied(char *text)
 {
     static const char *const pairs[] = {"two_node: 0\n  wait_for_all: 0\n",
                                         "two_node: 1\n  wait_for_all: 1\n"};
-    for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
+    for (size_t i = 0; i < COUNT(pairs); i++) {
         char *found = strstr(text, pairs[i]);
         const char *rest = found ? found + strlen(pairs[i]) : NULL;
         if (found)

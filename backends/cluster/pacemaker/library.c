@@ -3,6 +3,7 @@
  */
 #include "backends/cluster/pacemaker/library.h"
 
+#include "base/array.h"
 #include "distribution.h"
 
 #ifdef COROSYNC_KNOWN
@@ -22,7 +23,7 @@ static struct library libraries[] = {
 
 const struct corosync_library *corosync_library(void)
 {
-    for (size_t i = 0; i < sizeof(libraries) / sizeof(*libraries); i++)
+    for (size_t i = 0; i < COUNT(libraries); i++)
         if (!library_open(&libraries[i], NULL, 0))
             return NULL;
     return &corosync;

@@ -9,6 +9,7 @@
 
 #include "agent/program/command.h"
 #include "backends/cluster/model/area.h"
+#include "base/array.h"
 #include "base/milliseconds.h"
 #include "base/xml_element.h"
 #include "distribution.h"
@@ -98,7 +99,7 @@ static bool has_file(const char *name, int length, const char *suffix)
         "/lib/systemd/system",          NORIA_SYSTEMD_UNITS,
         "/usr/local/lib/systemd/system"};
     char path[PATH_MAX];
-    for (size_t i = 0; i < sizeof(folders) / sizeof(*folders); i++) {
+    for (size_t i = 0; i < COUNT(folders); i++) {
         snprintf(path, sizeof(path), "%s/%.*s%s", folders[i], length, name, suffix);
         if (!access(path, F_OK))
             return true;

@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "backends/cluster/pacemaker/document.h"
+#include "base/array.h"
 
 /*
  * Convert a time from crm_mon to a YANG date-and-time. crm_mon runs in UTC, and prints "Tue Dec 22
@@ -22,7 +23,7 @@ static const char *time_of(struct cluster_state *state, const char *text)
     const char *fraction = NULL;
     struct tm when = {0};
     char seconds[32], whole[48];
-    for (size_t i = 0; text && !fraction && i < sizeof(formats) / sizeof(*formats); i++)
+    for (size_t i = 0; text && !fraction && i < COUNT(formats); i++)
         fraction = strptime(text, formats[i], &when);
     if (!fraction)
         return NULL;
@@ -124,7 +125,7 @@ static enum cluster_resource_state resource_state(const struct lyd_node *element
         {"Stopping", CLUSTER_RESOURCE_STOPPING},
     };
     const char *role = document_attribute(element, "role");
-    for (size_t i = 0; role && i < sizeof(roles) / sizeof(*roles); i++)
+    for (size_t i = 0; role && i < COUNT(roles); i++)
         if (!strcmp(role, roles[i].role))
             return roles[i].state;
     return CLUSTER_RESOURCE_UNKNOWN;

@@ -26,7 +26,7 @@ const struct snmp_table compute_scalars = {
     .oid_length = 3,
     .row = "/noria-compute:compute-pool/status",
     .columns = scalar_columns,
-    .column_count = sizeof(scalar_columns) / sizeof(*scalar_columns),
+    .column_count = COUNT(scalar_columns),
 };
 
 static const struct snmp_column node_columns[] = {
@@ -49,7 +49,7 @@ const struct snmp_table compute_node_table = {
     .row = "/noria-compute:compute-pool/status/node",
     .number = number,
     .columns = node_columns,
-    .column_count = sizeof(node_columns) / sizeof(*node_columns),
+    .column_count = COUNT(node_columns),
 };
 
 static const struct snmp_column partition_columns[] = {
@@ -71,7 +71,7 @@ const struct snmp_table compute_partition_table = {
     .row = "/noria-compute:compute-pool/status/partition",
     .number = number,
     .columns = partition_columns,
-    .column_count = sizeof(partition_columns) / sizeof(*partition_columns),
+    .column_count = COUNT(partition_columns),
 };
 
 const struct snmp_table *const compute_tables[] = {

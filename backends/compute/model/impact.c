@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
+
 static bool differs(const struct conf_node *a, const struct conf_node *b, const char *name)
 {
     return strcasecmp(conf_value(a->entry, name, ""), conf_value(b->entry, name, "")) != 0;
@@ -68,14 +70,14 @@ bool conf_needs_restart(const struct conf_pool *from, const struct conf_pool *to
                                            "NodeHostname"};
     if (from->node_count != to->node_count || controllers_differ(from, to))
         return true;
-    for (size_t i = 0; i < sizeof(of_pool) / sizeof(*of_pool); i++)
+    for (size_t i = 0; i < COUNT(of_pool); i++)
         if (strcasecmp(conf_top_value(from, of_pool[i]), conf_top_value(to, of_pool[i])) != 0)
             return true;
     for (size_t i = 0; i < from->node_count; i++) {
         const struct conf_node *a = &from->nodes[i], *b = &to->nodes[i];
         if (strcmp(a->name, b->name) != 0 || node_impact(a, b))
             return true;
-        for (size_t j = 0; j < sizeof(of_nodes) / sizeof(*of_nodes); j++)
+        for (size_t j = 0; j < COUNT(of_nodes); j++)
             if (differs(a, b, of_nodes[j]))
                 return true;
     }

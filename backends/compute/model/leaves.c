@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/array.h"
+
 const struct conf_leaf conf_node_leaves[] = {
     {"NodeAddr", "address", CONF_TEXT},       {"CPUs", "cpus", CONF_NUMBER},
     {"RealMemory", "memory", CONF_NUMBER},    {"Feature", "feature", CONF_WORDS},
@@ -64,7 +66,7 @@ const char *conf_leaf_value(const struct conf_leaf *leaf, const char *value,
     case CONF_STATE:
         return conf_partition_state(value);
     case CONF_TRUTH:
-        for (size_t i = 0; i < sizeof(untrue) / sizeof(*untrue); i++)
+        for (size_t i = 0; i < COUNT(untrue); i++)
             if (!strcasecmp(value, untrue[i]))
                 return "false";
         return conf_is_true(value) ? "true" : NULL;

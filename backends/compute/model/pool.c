@@ -82,7 +82,7 @@ bool conf_minutes(const char *value, uint64_t *minutes)
 const char *conf_partition_state(const char *value)
 {
     static const char *const states[] = {"up", "down", "drain", "inactive"};
-    for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++)
+    for (size_t i = 0; i < COUNT(states); i++)
         if (!strncasecmp(value, states[i], strlen(states[i])))
             return states[i];
     return NULL;

@@ -230,7 +230,7 @@ bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node 
     if (!setting->first || setting->statement->ours || setting->statement->included ||
         conf_is_default(setting))
         return false;
-    for (size_t i = 0; i < sizeof(always) / sizeof(*always); i++)
+    for (size_t i = 0; i < COUNT(always); i++)
         if (conf_named(setting, always[i]))
             return true;
     return child_node(top, "power-saving") && conf_leaf_of(conf_power_leaves, setting);

@@ -107,7 +107,7 @@ static const struct wanted of_partitions[] = {
 static const char *known(const char *value)
 {
     static const char *const nothing[] = {"", "(null)", "None", "Unknown", "N/A", "n/a", "n/s"};
-    for (size_t i = 0; i < sizeof(nothing) / sizeof(*nothing); i++)
+    for (size_t i = 0; i < COUNT(nothing); i++)
         if (*value == *nothing[i] && !strcmp(value, nothing[i]))
             return NULL;
     return value;
@@ -128,7 +128,7 @@ static enum compute_base base_of(const char *state)
 {
     static const char *const names[] = {"", "down", "idle", "mixed", "allocated"};
     size_t length = state ? strcspn(state, "+") : 0;
-    for (size_t i = 1; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 1; i < COUNT(names); i++)
         if (length == strlen(names[i]) && !memcmp(state, names[i], length))
             return (enum compute_base)i;
     return COMPUTE_OTHER;
@@ -175,7 +175,7 @@ static unsigned flags_of(const char *state)
     for (const char *at = state; at && (at = strchr(at, '+'));) {
         size_t length = strcspn(++at, "+");
         unsigned flag = COMPUTE_STRANGE;
-        for (size_t i = 0; i < sizeof(known_flags) / sizeof(*known_flags); i++)
+        for (size_t i = 0; i < COUNT(known_flags); i++)
             if (length == strlen(known_flags[i].name) && !memcmp(at, known_flags[i].name, length))
                 flag = known_flags[i].flag;
         flags |= flag;

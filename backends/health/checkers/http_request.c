@@ -231,7 +231,7 @@ static void set_version(CURL *easy, const char *version)
                     {"1.1", CURL_HTTP_VERSION_1_1},
                     {"2", CURL_HTTP_VERSION_2TLS},
                     {"2-prior-knowledge", CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE}};
-    for (size_t i = 0; i < sizeof(versions) / sizeof(*versions); i++)
+    for (size_t i = 0; i < COUNT(versions); i++)
         if (!strcmp(version, versions[i].name))
             libcurl.curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, versions[i].value);
 }

@@ -251,8 +251,8 @@ static void fill_settings(struct postgresql *postgresql)
         {"sslkey", login->key_file ? login->key_file : NO_FILE},
         {"sslcrl", NO_FILE},
     };
-    _Static_assert(sizeof(settings) / sizeof(*settings) < SETTINGS, "there is room");
-    for (size_t i = 0; i < sizeof(settings) / sizeof(*settings); i++) {
+    _Static_assert(COUNT(settings) < SETTINGS, "there is room");
+    for (size_t i = 0; i < COUNT(settings); i++) {
         postgresql->names[i] = settings[i].name;
         postgresql->values[i] = settings[i].value;
     }

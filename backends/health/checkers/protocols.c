@@ -156,7 +156,7 @@ static enum outcome session_parse(const struct protocol *protocol, const struct 
 static enum outcome parse(const struct lyd_node *config, struct check_target *target,
                           void **parameters, struct error *err)
 {
-    for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++)
+    for (size_t i = 0; i < COUNT(protocols); i++)
         if (!strcmp(config->schema->name, protocols[i].checker))
             return session_parse(&protocols[i], config, target, parameters, err);
     return fail(err, TAG_OPERATION_FAILED, NULL, "There is no protocol %s.", config->schema->name);

@@ -19,7 +19,7 @@ static bool copy_texts(struct sql_login *login, const struct lyd_node *config)
         {"ca-file", &login->ca_file},   {"certificate-file", &login->certificate_file},
         {"key-file", &login->key_file},
     };
-    for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
+    for (size_t i = 0; i < COUNT(texts); i++) {
         const char *value = leaf_value(config, texts[i].leaf);
         if (value && !(*texts[i].to = strdup(value)))
             return false;

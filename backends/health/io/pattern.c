@@ -69,7 +69,7 @@ static uint32_t options_of(const struct lyd_node *config)
         {"match-unset-backref", PCRE2_MATCH_UNSET_BACKREF}};
     uint32_t options = 0;
     CHILDREN(config, "regex-option", option)
-        for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
+        for (size_t i = 0; i < COUNT(known); i++)
             options |= strcmp(lyd_get_value(option), known[i].name) ? 0 : known[i].bit;
     return options;
 }

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
+
 #define HEADER 12
 #define RECORD 10 /* type, class, time to live, length */
 
@@ -17,7 +19,7 @@ static const struct {
 
 int dns_type(const char *name)
 {
-    for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
+    for (size_t i = 0; i < COUNT(types); i++)
         if (!strcmp(name, types[i].name))
             return types[i].number;
     return 0;

@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
+
 /* Tags of BER (RFC 4511, 5.1); those with a number above 30 do not occur. */
 enum {
     INTEGER = 0x02,
@@ -215,7 +217,7 @@ const char *ldap_result_name(unsigned code)
         {53, "unwilling to perform"},
         {80, "other"},
     };
-    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; i < COUNT(names); i++)
         if (names[i].code == code)
             return names[i].name;
     return NULL;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "backends/health/messages/ldap_message.h"
+#include "base/array.h"
 
 /* Tags of BER. */
 enum { BOOLEAN = 0x01, INTEGER = 0x02, OCTETS = 0x04, ENUMERATED = 0x0a, SEQUENCE = 0x30 };
@@ -243,7 +244,7 @@ static bool put_item(struct ldap_request *request, const char **at)
         (*at)++;
         return put_equality(request, name, size, at);
     }
-    for (size_t i = 0; i < sizeof(comparisons) / sizeof(*comparisons); i++) {
+    for (size_t i = 0; i < COUNT(comparisons); i++) {
         if (strncmp(*at, comparisons[i].sign, 2) != 0)
             continue;
         *at += 2;

@@ -32,5 +32,5 @@ const struct snmp_table health_check_table = {
     .row = "/noria-virtual-server:virtual-servers/virtual-server/real-server/"
            "noria-health:health/status/check",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

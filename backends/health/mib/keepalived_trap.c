@@ -44,8 +44,7 @@ static void add_value(struct trap *trap, oid table, oid column, unsigned char ty
     memcpy(name, keepalived_mib, sizeof(keepalived_mib));
     const oid rest[] = {3, table, 1, column};
     memcpy(name + KEEPALIVED_MIB_LENGTH, rest, sizeof(rest));
-    snmp_varlist_add_variable(&trap->variables, name, sizeof(name) / sizeof(oid), type, value,
-                              length);
+    snmp_varlist_add_variable(&trap->variables, name, COUNT(name), type, value, length);
 }
 
 static void add_number(struct trap *trap, oid table, oid column, unsigned char type, long number)
@@ -70,8 +69,8 @@ static void begin(struct trap *trap, oid number)
     memcpy(name, keepalived_mib, sizeof(keepalived_mib));
     const oid rest[] = {3, TRAPS, 0, number};
     memcpy(name + KEEPALIVED_MIB_LENGTH, rest, sizeof(rest));
-    snmp_varlist_add_variable(&trap->variables, trap_oid, sizeof(trap_oid) / sizeof(oid),
-                              ASN_OBJECT_ID, name, sizeof(name));
+    snmp_varlist_add_variable(&trap->variables, trap_oid, COUNT(trap_oid), ASN_OBJECT_ID, name,
+                              sizeof(name));
 }
 
 static void add_real_server(struct trap *trap, const struct lyd_node *event, bool up)
@@ -135,8 +134,8 @@ static void add_router_id(struct trap *trap)
     memcpy(name, keepalived_mib, sizeof(keepalived_mib));
     const oid rest[] = {1, 2, 0};
     memcpy(name + KEEPALIVED_MIB_LENGTH, rest, sizeof(rest));
-    snmp_varlist_add_variable(&trap->variables, name, sizeof(name) / sizeof(oid), ASN_OCTET_STR,
-                              host, strlen(host));
+    snmp_varlist_add_variable(&trap->variables, name, COUNT(name), ASN_OCTET_STR, host,
+                              strlen(host));
 }
 
 static netsnmp_variable_list *make(struct agent *agent, const struct lyd_node *event, bool real,

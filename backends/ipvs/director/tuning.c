@@ -475,7 +475,7 @@ static enum outcome add_implied_daemon(const struct ipvs_daemon *daemon, enum ip
     snprintf(path, sizeof path, "sync-daemon/%s/multicast-group", ipvs_role_names[role]);
     if (outcome == DONE)
         outcome = state_add(node, path, group, err);
-    for (size_t i = 0; i < sizeof numbers / sizeof *numbers && outcome == DONE; i++) {
+    for (size_t i = 0; i < COUNT(numbers) && outcome == DONE; i++) {
         snprintf(path, sizeof path, "sync-daemon/%s/%s", ipvs_role_names[role], numbers[i].leaf);
         outcome = state_add_number(node, path, numbers[i].number, err);
     }

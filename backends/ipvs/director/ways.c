@@ -76,7 +76,7 @@ struct pass {
 static bool add_ids(struct ipvs_ids *ids, uint32_t mark)
 {
     static const uint16_t families[] = {AF_INET, AF_INET6};
-    for (size_t i = 0; mark && i < sizeof families / sizeof *families; i++) {
+    for (size_t i = 0; mark && i < COUNT(families); i++) {
         if (!array_grow(&ids->list, ids->count, &ids->room, sizeof(*ids->list)))
             return false;
         ids->list[ids->count++] = (struct ipvs_service_id){.family = families[i], .mark = mark};

@@ -161,7 +161,7 @@ static int list_element(struct nftnl_set_elem *element, void *arg)
                                      NFTNL_SET_ELEM_VERDICT, NFTNL_SET_ELEM_CHAIN};
     struct lines *lines = arg;
     say(lines, "an element of the set %s\t", lines->set);
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+    for (size_t i = 0; i < COUNT(parts); i++) {
         uint32_t size = 0, word;
         const char *data = libnftnl.nftnl_set_elem_get(element, parts[i], &size);
         if (data && parts[i] == NFTNL_SET_ELEM_CHAIN)
@@ -197,7 +197,7 @@ static void list_message(struct lines *lines, const struct nlmsghdr *message)
         [NFT_MSG_NEWSETELEM] = list_elements, [NFT_MSG_DELSETELEM] = list_elements,
     };
     const size_t type = NFNL_MSG_TYPE(message->nlmsg_type);
-    if (type < sizeof listers / sizeof *listers && listers[type] && !listers[type](lines, message))
+    if (type < COUNT(listers) && listers[type] && !listers[type](lines, message))
         lines->failed = true;
 }
 

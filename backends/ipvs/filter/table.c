@@ -32,7 +32,7 @@ void filter_report_well(const struct ipvs_directors *directors, const char *dire
 {
     static const enum ipvs_topic topics[] = {IPVS_TOPIC_RULES_DRIFT, IPVS_TOPIC_RULES,
                                              IPVS_TOPIC_RULES_READ};
-    for (size_t i = 0; i < sizeof topics / sizeof *topics; i++)
+    for (size_t i = 0; i < COUNT(topics); i++)
         ipvs_directors_report(directors,
                               &(struct ipvs_observation){.topic = topics[i], .director = director});
 }

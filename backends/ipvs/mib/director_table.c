@@ -92,5 +92,5 @@ const struct snmp_table director_table = {
     .row = "/noria-director:directors/director",
     .number = number,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

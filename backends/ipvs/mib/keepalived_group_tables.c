@@ -23,7 +23,7 @@ const struct snmp_table keepalived_group_table = {
     .row = "/noria-virtual-server:virtual-servers/virtual-server",
     .has = keepalived_is_group,
     .columns = groups,
-    .column_count = sizeof(groups) / sizeof(*groups),
+    .column_count = COUNT(groups),
 };
 
 enum member_type { MEMBER_MARK = 1, MEMBER_ADDRESS, MEMBER_RANGE };
@@ -102,5 +102,5 @@ const struct snmp_table keepalived_member_table = {
     .index_count = 2,
     .row = "/noria-virtual-server:virtual-servers/virtual-server/member",
     .columns = members,
-    .column_count = sizeof(members) / sizeof(*members),
+    .column_count = COUNT(members),
 };

@@ -101,7 +101,7 @@ const struct snmp_table keepalived_sync_daemon_scalars = {
     .row = "/noria-director:directors/director",
     .has = is_main,
     .columns = sync_daemon,
-    .column_count = sizeof(sync_daemon) / sizeof(*sync_daemon),
+    .column_count = COUNT(sync_daemon),
 };
 
 static const struct snmp_column timeouts[] = {
@@ -119,5 +119,5 @@ const struct snmp_table keepalived_timeouts = {
     .row = "/noria-director:directors/director",
     .has = is_main,
     .columns = timeouts,
-    .column_count = sizeof(timeouts) / sizeof(*timeouts),
+    .column_count = COUNT(timeouts),
 };

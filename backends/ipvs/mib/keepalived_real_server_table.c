@@ -135,5 +135,5 @@ const struct snmp_table keepalived_real_server_table = {
     .other_lacks = sorry_lacks,
     .look = keepalived_mail_look,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

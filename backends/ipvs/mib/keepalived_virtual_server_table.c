@@ -54,7 +54,7 @@ static bool protocol(const struct lyd_node *row, struct snmp_value *value)
     const char *name = leaf_value(service_of(row), "protocol");
 
     value->number = 4; /* none: a mark */
-    for (size_t i = 0; name && i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; name && i < COUNT(names); i++) {
         if (!strcmp(name, names[i]))
             value->number = i + 1;
     }
@@ -70,7 +70,7 @@ static bool scheduler(const struct lyd_node *row, struct snmp_value *value)
 
     name = colon ? colon + 1 : name;
     value->number = name ? 99 : 4;
-    for (size_t i = 0; name && i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; name && i < COUNT(names); i++) {
         if (!strcmp(name, names[i]))
             value->number = i + 1;
     }
@@ -285,5 +285,5 @@ const struct snmp_table keepalived_virtual_server_table = {
     .row = "/noria-virtual-server:virtual-servers/virtual-server",
     .look = keepalived_mail_look,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

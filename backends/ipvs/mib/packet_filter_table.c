@@ -52,5 +52,5 @@ const struct snmp_table packet_filter_table = {
     .row = "/noria-virtual-server:virtual-servers/virtual-server",
     .has = has_settings,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

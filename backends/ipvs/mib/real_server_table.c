@@ -53,5 +53,5 @@ const struct snmp_table real_server_table = {
     .index_count = 2,
     .row = "/noria-virtual-server:virtual-servers/virtual-server/real-server",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

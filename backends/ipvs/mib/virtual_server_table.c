@@ -78,5 +78,5 @@ const struct snmp_table virtual_server_table = {
     .index_count = 1,
     .row = "/noria-virtual-server:virtual-servers/virtual-server",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

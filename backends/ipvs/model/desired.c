@@ -224,7 +224,7 @@ static uint32_t read_flags(const char *bits)
     uint32_t flags = 0;
     while (*bits) {
         size_t length = strcspn(bits, " ");
-        for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
+        for (size_t i = 0; i < COUNT(known); i++) {
             if (strlen(known[i].name) == length && strncmp(bits, known[i].name, length) == 0)
                 flags |= known[i].flag;
         }

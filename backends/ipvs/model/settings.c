@@ -213,7 +213,7 @@ bool ipvs_parameter_same(size_t parameter, const char *a, const char *b)
     if (!a || !b || strcmp(a, b) == 0)
         return true; /* what the kernel lacks cannot be written */
     /* The automatic mode: the kernel itself goes from 1 to 2 and back. */
-    for (size_t i = 0; i < sizeof automatic / sizeof *automatic; i++)
+    for (size_t i = 0; i < COUNT(automatic); i++)
         if (strcmp(ipvs_parameters[parameter].name, automatic[i]) == 0)
             return (*a == '1' || *a == '2') && (*b == '1' || *b == '2');
     return false;

@@ -10,6 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
 #include "base/text.h"
@@ -74,7 +75,7 @@ static bool has_other_frr_daemon(pid_t process)
     static const char *const endings[] = {"/ospfd.vty", "/ospf6d.vty", "/isisd.vty",
                                           "/ripd.vty",  "/ripngd.vty", "/babeld.vty"};
     struct sockaddr_un address;
-    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
+    for (size_t i = 0; i < COUNT(endings); i++)
         if (find_socket(process, endings[i], &address))
             return true;
     return false;

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "backends/ipvs/kernel/rtnetlink.h"
+#include "base/array.h"
 
 #define DUMPS 100 /* The maximum number of attempts to get a dump that is not interrupted. */
 #define NEWS_SIZE 8192
@@ -174,7 +175,7 @@ static int attach_filter(int fd, uint32_t own_port)
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX), /* Accept the message. */
         BPF_STMT(BPF_RET | BPF_K, 0),          /* Drop the message. */
     };
-    const struct sock_fprog program = {.len = sizeof code / sizeof *code, .filter = code};
+    const struct sock_fprog program = {.len = COUNT(code), .filter = code};
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) ? errno : 0;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "backends/storage/model/area.h"
+#include "base/array.h"
 #include "base/text.h"
 #include "distribution.h"
 
@@ -31,7 +32,7 @@ static char *keep_line(char *line)
 {
     static const char *const noise[] = {"WARNING: ", "File descriptor ", "Rounding ",
                                         "Do you really ", "Refreshing "};
-    for (size_t i = 0; i < sizeof(noise) / sizeof(*noise); i++)
+    for (size_t i = 0; i < COUNT(noise); i++)
         if (!strncmp(line, noise[i], strlen(noise[i])))
             return NULL;
     return line;

@@ -29,7 +29,7 @@ static const struct snmp_table group_table = {
     .index_count = 1,
     .row = "/noria-storage:storage/volume-group",
     .columns = group_columns,
-    .column_count = sizeof(group_columns) / sizeof(*group_columns),
+    .column_count = COUNT(group_columns),
 };
 
 static const struct snmp_column volume_columns[] = {
@@ -58,7 +58,7 @@ static const struct snmp_table volume_table = {
     .index_count = 2,
     .row = "/noria-storage:storage/volume-group/logical-volume",
     .columns = volume_columns,
-    .column_count = sizeof(volume_columns) / sizeof(*volume_columns),
+    .column_count = COUNT(volume_columns),
 };
 
 static const struct snmp_column scalar_columns[] = {
@@ -73,7 +73,7 @@ static const struct snmp_table lock_manager = {
     .oid_length = 3,
     .row = "/noria-storage:storage/lock-manager",
     .columns = scalar_columns,
-    .column_count = sizeof(scalar_columns) / sizeof(*scalar_columns),
+    .column_count = COUNT(scalar_columns),
 };
 
 const struct snmp_table *const storage_tables[] = {&group_table, &volume_table, &lock_manager,

@@ -37,7 +37,7 @@ static bool is_noise(const char *line)
                                              "Do you want to proceed",
                                              "Operation canceled",
                                              "Operation refused"};
-    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++)
+    for (size_t i = 0; i < COUNT(beginnings); i++)
         if (!strncmp(line, beginnings[i], strlen(beginnings[i])))
             return true;
     return !*line || is_call(line) || strstr(line, "skipped due to earlier error");

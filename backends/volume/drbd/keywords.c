@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "backends/volume/drbd/table.h"
+#include "base/array.h"
 
 const char *const drbd_roles[] = {DRBD_UNKNOWN, "Secondary", "Primary", NULL};
 
@@ -50,7 +51,7 @@ static const char *find(const char *const *words, const char *word)
 const char *drbd_word(const char *const *words, const char *word)
 {
     const char *found = find(words, word);
-    for (size_t i = 0; !found && i < sizeof(others) / sizeof(*others); i++)
+    for (size_t i = 0; !found && i < COUNT(others); i++)
         if (!strcmp(others[i].word, word))
             found = find(words, others[i].as);
     /*
@@ -79,7 +80,7 @@ static unsigned reason_of(const char *word, size_t length, unsigned possible)
         {"peer", DRBD_PEER},
         {"dependency", DRBD_DEPENDENCY},
     };
-    for (size_t i = 0; i < sizeof(reasons) / sizeof(*reasons); i++)
+    for (size_t i = 0; i < COUNT(reasons); i++)
         if (reasons[i].reason & possible && strlen(reasons[i].word) == length &&
             !memcmp(reasons[i].word, word, length))
             return reasons[i].reason;

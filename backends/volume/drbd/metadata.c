@@ -11,6 +11,7 @@
 #include <sys/sysmacros.h>
 
 #include "backends/volume/drbd/commands.h"
+#include "base/array.h"
 #include "base/file.h"
 
 /* The current UUID of new metadata: UUID_JUST_CREATED of linux/drbd.h. */
@@ -171,7 +172,7 @@ uint64_t drbd_disk_identity(const char *device)
                                         "wwid",          "device/wwid",      "serial",
                                         "device/serial", "loop/backing_file"};
     char *partition = read_attribute(device, "", "partition"), *text = NULL;
-    for (size_t i = 0; !text && i < sizeof(names) / sizeof(*names); i++)
+    for (size_t i = 0; !text && i < COUNT(names); i++)
         text = read_attribute(device, partition ? "../" : "", names[i]);
     const uint64_t identity = mix(mix(DRBD_NO_IDENTITY, text), partition);
     free(partition);

@@ -261,7 +261,7 @@ static bool is_passing(const char *state)
         "StartingSyncS", "StartingSyncT",  "WFBitMapS",     "WFBitMapT",
         "WFSyncUUID",    "Disconnecting",  "Unconnected",   "Timeout",
         "BrokenPipe",    "NetworkFailure", "ProtocolError", "TearDown"};
-    for (size_t i = 0; i < sizeof(passing) / sizeof(*passing); i++)
+    for (size_t i = 0; i < COUNT(passing); i++)
         if (!strcmp(passing[i], state))
             return true;
     return false;

@@ -25,13 +25,13 @@ static const struct snmp_column scalars[] = {
 const struct snmp_table linbit_drbd_scalars = {
     .name = "drbdMeta",
     .root = linbit,
-    .root_length = sizeof(linbit) / sizeof(*linbit),
+    .root_length = COUNT(linbit),
     .oid = {1, 1},
     .oid_length = 2,
     .bare = true,
     .row = "/noria-volume:volumes/drbd",
     .columns = scalars,
-    .column_count = sizeof(scalars) / sizeof(*scalars),
+    .column_count = COUNT(scalars),
 };
 
 /* Index the rows by minor. A volume has a row only while its DRBD device exists. */
@@ -248,12 +248,12 @@ static const struct snmp_column columns[] = {
 const struct snmp_table linbit_drbd_table = {
     .name = "drbdTable",
     .root = linbit,
-    .root_length = sizeof(linbit) / sizeof(*linbit),
+    .root_length = COUNT(linbit),
     .oid = {1, 2},
     .oid_length = 2,
     .index_count = 2,
     .row = "/noria-volume:volumes/resource/volume",
     .index = by_minor,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

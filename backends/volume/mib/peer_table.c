@@ -100,5 +100,5 @@ const struct snmp_table volume_peer_table = {
     .row = "/noria-volume:volumes/resource/volume/peer",
     .number = number,
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

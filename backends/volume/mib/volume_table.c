@@ -82,5 +82,5 @@ const struct snmp_table volume_table = {
     .index_count = 2,
     .row = "/noria-volume:volumes/resource/volume",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

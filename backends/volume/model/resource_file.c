@@ -62,7 +62,7 @@ static enum outcome check_leaf(const struct lyd_node *leaf, enum drbd_version ve
                                struct error *err)
 {
     char what[160];
-    for (size_t i = 0; i < sizeof(lacks) / sizeof(*lacks); i++) {
+    for (size_t i = 0; i < COUNT(lacks); i++) {
         const struct lack *lack = &lacks[i];
         if (lack->only == version || strcmp(leaf->schema->name, lack->leaf) != 0 ||
             (lack->value && strcmp(lyd_get_value(leaf), lack->value) != 0))
@@ -211,7 +211,7 @@ static enum outcome check_value(const struct lyd_node *before, const struct lyd_
 {
     const char *name = LYD_NAME(leaf), *value = lyd_get_value(leaf);
     size_t most = 0;
-    for (size_t i = 0; i < sizeof(lengths) / sizeof(*lengths); i++)
+    for (size_t i = 0; i < COUNT(lengths); i++)
         if (!strcmp(name, lengths[i].leaf) && strlen(value) > lengths[i].most)
             most = lengths[i].most;
     if (!most)

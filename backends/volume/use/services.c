@@ -130,7 +130,7 @@ bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
     static const char *const leaves[] = {"user", "start-command", "stop-command", "status-command"};
     const char *name = leaf_value(service, "name"), *unit = leaf_value(service, "unit");
     *lack = 0;
-    for (size_t i = 0; !*lack && i < sizeof(leaves) / sizeof(*leaves); i++) {
+    for (size_t i = 0; !*lack && i < COUNT(leaves); i++) {
         const char *value = leaf_value(service, leaves[i]);
         const char *what = service_find_lack(service, leaves[i]);
         if (what)

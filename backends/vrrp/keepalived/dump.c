@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 #define OWNER 255
 
 const char *vrrp_reason_name(enum vrrp_reason reason)
@@ -43,7 +45,7 @@ static enum vrrp_state state_of(const json_t *data, const char *name)
 {
     static const enum vrrp_state states[] = {VRRP_INITIALIZE, VRRP_BACKUP, VRRP_MASTER, VRRP_FAULT};
     unsigned long long state = number(data, name);
-    return state < sizeof(states) / sizeof(*states) ? states[state] : VRRP_INITIALIZE;
+    return state < COUNT(states) ? states[state] : VRRP_INITIALIZE;
 }
 
 static void take_counters(const json_t *stats, struct vrrp_counters *counters)

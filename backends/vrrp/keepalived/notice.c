@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+
 const char *vrrp_state_name(enum vrrp_state state)
 {
     static const char *const names[] = {[VRRP_INITIALIZE] = "initialize",
@@ -35,7 +37,7 @@ static const struct {
 
 static bool read_state(const char *word, struct vrrp_notice *notice)
 {
-    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {
+    for (size_t i = 0; i < COUNT(words); i++) {
         if (strcmp(words[i].word, word) != 0)
             continue;
         notice->state = words[i].state;

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "base/array.h"
+
 /* What begins with a line is of the kind, and has the rest of the line as its name. */
 static const struct {
     const char *words;
@@ -42,7 +44,7 @@ static void split(const char *text, size_t length, struct line *line)
 
 static enum vrrp_kind begun(const struct line *line)
 {
-    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++)
+    for (size_t i = 0; i < COUNT(beginnings); i++)
         if (line->indent == 1 && !strcmp(line->field, beginnings[i].words))
             return beginnings[i].kind;
     return VRRP_KIND_NONE;

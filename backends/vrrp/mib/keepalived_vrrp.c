@@ -11,7 +11,7 @@ uint64_t keepalived_vrrp_state(const char *name)
 {
     static const char *const names[] = {"initialize", "backup", "master", "fault"};
 
-    for (size_t i = 0; name && i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; name && i < COUNT(names); i++) {
         if (!strcmp(name, names[i]))
             return i;
     }
@@ -43,7 +43,7 @@ uint64_t keepalived_vrrp_scope(const char *name)
         uint64_t number;
     } scopes[] = {{"host", 1}, {"link", 2}, {"site", 5}, {"global", 14}};
 
-    for (size_t i = 0; name && i < sizeof(scopes) / sizeof(*scopes); i++) {
+    for (size_t i = 0; name && i < COUNT(scopes); i++) {
         if (!strcmp(name, scopes[i].name))
             return scopes[i].number;
     }

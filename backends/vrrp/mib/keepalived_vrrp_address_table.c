@@ -84,5 +84,5 @@ const struct snmp_table keepalived_vrrp_address_table = {
     .other_row = "/noria-vrrp:vrrp/instance/excluded-address",
     .third_row = "/noria-vrrp:vrrp/static-address",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

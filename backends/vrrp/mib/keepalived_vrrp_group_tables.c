@@ -26,7 +26,7 @@ const struct snmp_table keepalived_vrrp_group_table = {
     .index_count = 1,
     .row = "/noria-vrrp:vrrp/sync-group",
     .columns = groups,
-    .column_count = sizeof(groups) / sizeof(*groups),
+    .column_count = COUNT(groups),
 };
 
 /* By its place: the MIB asks for no more. */
@@ -56,5 +56,5 @@ const struct snmp_table keepalived_vrrp_member_table = {
     .row = "/noria-vrrp:vrrp/sync-group/member",
     .number = place_of,
     .columns = members,
-    .column_count = sizeof(members) / sizeof(*members),
+    .column_count = COUNT(members),
 };

@@ -101,5 +101,5 @@ const struct snmp_table keepalived_vrrp_instance_table = {
     .index_count = 1,
     .row = "/noria-vrrp:vrrp/instance",
     .columns = columns,
-    .column_count = sizeof(columns) / sizeof(*columns),
+    .column_count = COUNT(columns),
 };

@@ -12,7 +12,7 @@
 #include "backends/vrrp/mib/tables.h"
 #include "backends/vrrp/model/configured.h"
 
-#define COLUMNS(list) .columns = list, .column_count = sizeof(list) / sizeof(*(list))
+#define COLUMNS(list) .columns = list, .column_count = COUNT(list)
 #define OBJECTS(table_name, number, list)                                                          \
     .name = table_name, .root = keepalived_mib, .root_length = KEEPALIVED_MIB_LENGTH,              \
     .oid = {2, number}, .oid_length = 2, .index_count = 1, .row = "/noria-vrrp:vrrp/" list

@@ -9,7 +9,7 @@
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 #include "backends/vrrp/mib/tables.h"
 
-#define COLUMNS(list) .columns = list, .column_count = sizeof(list) / sizeof(*(list))
+#define COLUMNS(list) .columns = list, .column_count = COUNT(list)
 
 static bool scope(const struct lyd_node *row, struct snmp_value *value)
 {
@@ -31,7 +31,7 @@ static bool kind(const struct lyd_node *row, struct snmp_value *value)
     value->number = 1;
     if (child_node(row, "next-hop") || child_node(row, "alternative-gateway"))
         value->number = 2;
-    for (size_t i = 0; name && i < sizeof(kinds) / sizeof(*kinds); i++) {
+    for (size_t i = 0; name && i < COUNT(kinds); i++) {
         if (!strcmp(name, kinds[i].name))
             value->number = kinds[i].number;
     }

@@ -26,7 +26,7 @@ static bool action(const struct lyd_node *row, struct snmp_value *value)
     const char *drop = leaf_value(row, "drop");
 
     value->number = leaf_value(row, "goto") ? 2 : 1;
-    for (size_t i = 0; drop && i < sizeof(drops) / sizeof(*drops); i++) {
+    for (size_t i = 0; drop && i < COUNT(drops); i++) {
         if (!strcmp(drop, drops[i]))
             value->number = 6 + i;
     }
@@ -44,7 +44,7 @@ static bool transport(const struct lyd_node *row, struct snmp_value *value)
 
     if (keepalived_vrrp_number(text, value))
         return true;
-    for (size_t i = 0; text && i < sizeof(names) / sizeof(*names); i++) {
+    for (size_t i = 0; text && i < COUNT(names); i++) {
         if (!strcmp(text, names[i].name)) {
             value->number = names[i].number;
             return true;
@@ -114,5 +114,5 @@ const struct snmp_table keepalived_vrrp_rule_table = {
     .row = "/noria-vrrp:vrrp/instance/virtual-rule",
     .other_row = "/noria-vrrp:vrrp/static-rule",
     .columns = rules,
-    .column_count = sizeof(rules) / sizeof(*rules),
+    .column_count = COUNT(rules),
 };

@@ -49,7 +49,7 @@ static const struct snmp_column processes[] = {
 #define TRACKED(table_name, number, list, tracked)                                                 \
     .name = table_name, .root = keepalived_mib, .root_length = KEEPALIVED_MIB_LENGTH,              \
     .oid = {2, number}, .oid_length = 2, .index_count = 2, .row = "/noria-vrrp:vrrp/" list,        \
-    .columns = tracked, .column_count = sizeof(tracked) / sizeof(*(tracked))
+    .columns = tracked, .column_count = COUNT(tracked)
 
 const struct snmp_table keepalived_vrrp_tracked_interface_table = {
     TRACKED("vrrpTrackedInterfaceTable", 4, "instance/track-interface", interfaces),

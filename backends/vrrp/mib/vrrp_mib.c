@@ -101,7 +101,7 @@ const struct snmp_table vrrp_mib_scalars = {
     .oid_length = 1,
     .row = "/noria-agent:snmp-agent",
     .columns = scalars,
-    .column_count = sizeof(scalars) / sizeof(*scalars),
+    .column_count = COUNT(scalars),
 };
 
 /* --- vrrpOperTable --- */
@@ -164,7 +164,7 @@ const struct snmp_table vrrp_mib_router_table = {
     .has = vrrp_mib_is_v2,
     .index = vrrp_mib_index,
     .columns = routers,
-    .column_count = sizeof(routers) / sizeof(*routers),
+    .column_count = COUNT(routers),
 };
 
 /* --- vrrpAssoIpAddrTable --- */
@@ -196,7 +196,7 @@ const struct snmp_table vrrp_mib_address_table = {
     .has = vrrp_mib_is_v2,
     .index = address_index,
     .columns = addresses,
-    .column_count = sizeof(addresses) / sizeof(*addresses),
+    .column_count = COUNT(addresses),
 };
 
 /* --- vrrpRouterStatsTable --- */
@@ -227,5 +227,5 @@ const struct snmp_table vrrp_mib_statistics_table = {
     .has = vrrp_mib_is_v2,
     .index = vrrp_mib_index,
     .columns = statistics,
-    .column_count = sizeof(statistics) / sizeof(*statistics),
+    .column_count = COUNT(statistics),
 };

@@ -33,7 +33,7 @@ const struct snmp_table vrrp_instance_table = {
     .index_count = 1,
     .row = "/noria-vrrp:vrrp/instance",
     .columns = instances,
-    .column_count = sizeof(instances) / sizeof(*instances),
+    .column_count = COUNT(instances),
 };
 
 static const struct snmp_column groups[] = {
@@ -50,5 +50,5 @@ const struct snmp_table vrrp_group_table = {
     .index_count = 1,
     .row = "/noria-vrrp:vrrp/sync-group",
     .columns = groups,
-    .column_count = sizeof(groups) / sizeof(*groups),
+    .column_count = COUNT(groups),
 };

@@ -78,7 +78,7 @@ const struct snmp_table vrrpv3_mib_router_table = {
     .row = INSTANCE,
     .index = router_index,
     .columns = routers,
-    .column_count = sizeof(routers) / sizeof(*routers),
+    .column_count = COUNT(routers),
 };
 
 static const struct snmp_column addresses[] = {
@@ -95,7 +95,7 @@ const struct snmp_table vrrpv3_mib_address_table = {
     .row = INSTANCE "/virtual-address",
     .index = address_index,
     .columns = addresses,
-    .column_count = sizeof(addresses) / sizeof(*addresses),
+    .column_count = COUNT(addresses),
 };
 
 /* noError(0), or ipTtlError(1); other errors keepalived does not tell. */
@@ -139,5 +139,5 @@ const struct snmp_table vrrpv3_mib_statistics_table = {
     .row = INSTANCE,
     .index = router_index,
     .columns = statistics,
-    .column_count = sizeof(statistics) / sizeof(*statistics),
+    .column_count = COUNT(statistics),
 };

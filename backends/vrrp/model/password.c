@@ -11,7 +11,7 @@ static const char *const parameters[] = {"_BANG", "_HASH", "_INSTANCE", "_PWD", 
 static bool has_parameter(const char *password)
 {
     for (const char *at = password; (at = strchr(at, '$')); at++)
-        for (size_t i = 0; i < sizeof(parameters) / sizeof(*parameters); i++)
+        for (size_t i = 0; i < COUNT(parameters); i++)
             if (!strncmp(at + 1 + (at[1] == '{'), parameters[i], strlen(parameters[i])))
                 return true;
     return false;

@@ -7,6 +7,7 @@
  * help an attacker to guess them.
  */
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
+#include "base/array.h"
 #include "base/milliseconds.h"
 
 #include <dirent.h>
@@ -66,7 +67,7 @@ static bool matters(int file, const char *line)
     static const char *const own[] = {"ucast",    "bcast", "mcast", "serial", "baud",
                                       "watchdog", "ping",  "log",   "debug",  "#"};
     line += strspn(line, " \t");
-    for (size_t i = 0; i < sizeof(own) / sizeof(*own); i++)
+    for (size_t i = 0; i < COUNT(own); i++)
         if (!strncmp(line, own[i], strlen(own[i])) && (file == HA_CF || *own[i] == '#'))
             return false;
     return *line;
