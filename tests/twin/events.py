@@ -260,7 +260,11 @@ def all_servers(pair):
 
 @event("nat")
 def unanswered_client(pair):
-    """The minor service passes its check, but does not answer one client, which tries six times."""
+    """The minor service passes its check, but does not answer one client, which tries six times.
+
+    If the agent notices that, it calls the service failing until a client is answered. So the pair
+    can come to rest only after the repair.
+    """
     pair.reals["c"].ignore(pair.kind.other_client, True)
     with pair.watched():
         pair.before_fault()
@@ -268,8 +272,8 @@ def unanswered_client(pair):
             for _ in range(3):
                 need(not pair.client.other_is_answered(MINOR, 2), "the client gets an answer")
             time.sleep(15)
-    pair.reals["c"].ignore(pair.kind.other_client, False)
-    need(pair.client.other_is_answered(MINOR, 5), "the minor service does not answer")
+        pair.reals["c"].ignore(pair.kind.other_client, False)
+        need(pair.client.other_is_answered(MINOR, 5), "the minor service does not answer")
 
 
 @event("nat")
