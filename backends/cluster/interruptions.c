@@ -24,8 +24,7 @@
 
 #define MOUNTS_MAX ((size_t)16 << 20)
 
-#define ADD(SURVEY, ...)                                                                           \
-    cluster_reply_add((SURVEY)->call, CLUSTER_TAKEN_DOWN, (SURVEY)->err, __VA_ARGS__)
+#define ADD(SURVEY, ...) cluster_reply_add((SURVEY)->call, CLUSTER_TAKEN_DOWN, __VA_ARGS__)
 
 /*
  * The state for examining what a commit interrupts. The commit is examined once for each group
@@ -82,19 +81,16 @@ static bool may_be_primary(const struct survey *survey, const char *volume)
            (!told || group_member_holds(agent->group, survey->member->id, GROUP_PRIMARY, volume));
 }
 
-static enum outcome add_restart(const struct survey *survey, const struct lyd_node *primitive)
+static void add_restart(const struct survey *survey, const struct lyd_node *primitive)
 {
     struct cluster_restarts *restarts = survey->restarts;
-    if (!array_grow(&restarts->list, restarts->count, &restarts->room, sizeof(*restarts->list)))
-        return fail_memory(survey->err);
-    struct cluster_restart *restart = &restarts->list[restarts->count++];
-    *restart = (struct cluster_restart){.resource = leaf_value(primitive, "name")};
+    struct cluster_restart restart = {.resource = leaf_value(primitive, "name")};
     if (replica_in_group(survey->call->backend->agent))
-        snprintf(restart->node, sizeof(restart->node), "%s", survey->member->name);
-    return DONE;
+        snprintf(restart.node, sizeof(restart.node), "%s", survey->member->name);
+    ARRAY_APPEND(restarts->list, restarts->count, restarts->room, restart);
 }
 
-static enum outcome add_volume(const struct survey *survey, const struct change *change)
+static void add_volume(const struct survey *survey, const struct change *change)
 {
     const struct backend *backend = survey->call->backend;
     const struct lyd_node *before = change->before->node,
@@ -103,20 +99,21 @@ static enum outcome add_volume(const struct survey *survey, const struct change 
         cluster_volumes_find_interrupted(backend->schema, survey->changes->after, change);
     const char *name = leaf_value(before, "name");
     if (primitive)
-        return add_restart(survey, primitive);
-    if (!may_be_primary(survey, name))
-        return DONE;
-    if (!after || leaf_is(after, "enabled", "false"))
-        return survey->restores ? ADD(survey, "the volume %s", name) : DONE;
-    if (may_move(survey, before, after))
-        return ADD(survey, "the volume %s, unless its primary is master of the instance %s", name,
-                   leaf_value(after, "vrrp-instance"));
-    if (cluster_volume_loses_mount(before, after))
-        return ADD(survey, "a file system%s of the volume %s",
-                   child_node(before, "service") ? " and the services" : "", name);
-    return cluster_volume_loses_service(before, after)
-               ? ADD(survey, "services of the volume %s", name)
-               : DONE;
+        add_restart(survey, primitive);
+    if (primitive || !may_be_primary(survey, name))
+        return;
+    if (!after || leaf_is(after, "enabled", "false")) {
+        if (survey->restores)
+            ADD(survey, "the volume %s", name);
+    } else if (may_move(survey, before, after)) {
+        ADD(survey, "the volume %s, unless its primary is master of the instance %s", name,
+            leaf_value(after, "vrrp-instance"));
+    } else if (cluster_volume_loses_mount(before, after)) {
+        ADD(survey, "a file system%s of the volume %s",
+            child_node(before, "service") ? " and the services" : "", name);
+    } else if (cluster_volume_loses_service(before, after)) {
+        ADD(survey, "services of the volume %s", name);
+    }
 }
 
 /* Logical volumes. */
@@ -183,7 +180,7 @@ static bool unmounts_on_any_node(const struct lyd_node *before, const struct lyd
     return found && leaf_value(child_node(before, "file-system"), "mount-point");
 }
 
-static enum outcome add_logical_volumes(const struct survey *survey, const struct change *change)
+static void add_logical_volumes(const struct survey *survey, const struct change *change)
 {
     const struct backend *backend = survey->call->backend;
     const struct lyd_node *before = change->before->node,
@@ -195,26 +192,23 @@ static enum outcome add_logical_volumes(const struct survey *survey, const struc
     const bool shared =
         replica_in_group(backend->agent) && (by_dlm || leaf_is(before, "lock-type", "sanlock"));
     struct utsname own = {0};
-    enum outcome outcome = DONE;
     if ((by_dlm && child_node(top, "cluster-resources")) || (!shared && !survey->own))
-        return DONE;
+        return;
     uname(&own);
     CHILDREN(before, "logical-volume", volume) {
         const char *name = leaf_value(volume, "name");
         const struct lyd_node *wanted = lookup_child(after, "logical-volume", name);
-        if (outcome == DONE &&
-            (shared ? unmounts_on_any_node(volume, wanted)
-                    : unmounts(volume, wanted, own.nodename) && is_mounted(group, name)))
-            outcome = ADD(survey, "the file system of the logical volume %s/%s", group, name);
+        if (shared ? unmounts_on_any_node(volume, wanted)
+                   : unmounts(volume, wanted, own.nodename) && is_mounted(group, name))
+            ADD(survey, "the file system of the logical volume %s/%s", group, name);
     }
-    return outcome;
 }
 
 /* Examining each member of the device group. */
 
 static enum outcome survey_entry(struct survey *survey, const struct entry *entry,
-                                 enum outcome (*add)(const struct survey *survey,
-                                                     const struct change *change))
+                                 void (*add)(const struct survey *survey,
+                                             const struct change *change))
 {
     const struct backend *backend = survey->call->backend;
     const struct change_set *changes = survey->changes;
@@ -232,7 +226,7 @@ static enum outcome survey_entry(struct survey *survey, const struct entry *entr
             outcome = cluster_entry_of_member(backend, changes->after, wanted, member, &after,
                                               survey->err);
         if (outcome == DONE && before && before != after)
-            outcome = add(survey, &(struct change){entry->unit, before, after});
+            add(survey, &(struct change){entry->unit, before, after});
         entry_unref(before);
         entry_unref(after);
     }

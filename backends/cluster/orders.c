@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/orders/term.h"
 #include "backends/cluster/cluster.h"
@@ -350,8 +351,8 @@ void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *
     }
 }
 
-enum outcome cluster_order_add(struct cluster *cluster, bool resource, const char *name,
-                               const char *member_of, struct lyd_node *node, struct error *err)
+void cluster_order_add(struct cluster *cluster, bool resource, const char *name,
+                       const char *member_of, struct lyd_node *node)
 {
     const char *const targets[] = {name, member_of, NULL};
     struct order newest = {0}, order;
@@ -362,24 +363,19 @@ enum outcome cluster_order_add(struct cluster *cluster, bool resource, const cha
                 newest = order;
         }
     }
-    return order_add_state(&newest, (resource ? resource_kinds : node_kinds)[newest.kind].name,
-                           node, err);
+    order_add_state(&newest, (resource ? resource_kinds : node_kinds)[newest.kind].name, node,
+                    NULL);
 }
 
 /* Carrying out the YANG actions. */
 
-static void put(struct backend_call *call, const char *leaf, const char *value)
-{
-    if (*value)
-        lyd_new_term(call->reply, NULL, leaf, value, 1, NULL);
-}
-
 static void answer(struct action *action, bool settled)
 {
+    struct lyd_node *reply = action->call->reply;
     struct cluster_result result;
     cluster_order_result(action->cluster->state, &action->command, settled, &result);
-    put(action->call, "settled", settled ? "true" : "false");
-    put(action->call, "outcome", result.outcome);
+    state_put_flag(reply, "settled", settled);
+    state_put(reply, "outcome", *result.outcome ? result.outcome : NULL);
     const char *others =
         !*action->warning && action->order.marks & FOUND_SO
             ? "Somebody else has ordered that of the node before: it stays so until that order has "
@@ -388,9 +384,9 @@ static void answer(struct action *action, bool settled)
     char warning[sizeof(action->warning) + sizeof(result.warning)];
     snprintf(warning, sizeof(warning), "%s%s%s", others, *others && *result.warning ? " " : "",
              result.warning);
-    put(action->call, "warning", warning);
+    state_put(reply, "warning", *warning ? warning : NULL);
     if (action->verb->command == CLUSTER_CLEANUP)
-        put(action->call, "failed-again", result.failed ? "true" : "false");
+        state_put_flag(reply, "failed-again", result.failed);
 }
 
 /*

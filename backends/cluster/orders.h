@@ -67,7 +67,7 @@ void cluster_orders_follow(struct cluster *cluster, const struct cluster_state *
  * @param member_of The group, clone or bundle of the resource, whose overrides count too. May be
  *     NULL.
  */
-enum outcome cluster_order_add(struct cluster *cluster, bool resource, const char *name,
-                               const char *member_of, struct lyd_node *node, struct error *err);
+void cluster_order_add(struct cluster *cluster, bool resource, const char *name,
+                       const char *member_of, struct lyd_node *node);
 
 #endif

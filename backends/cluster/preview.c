@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/peers.h"
@@ -35,7 +36,6 @@ struct asked {
      * all members of the device group.
      */
     struct transaction_request validation;
-    struct error failure; /* Set if a warning could not be added to the reply. */
     struct cluster_changes changes;
     struct cluster_waiter waiter;
 };
@@ -47,14 +47,7 @@ static void asked_free(struct asked *asked)
     free(asked->restarts.list);
     snapshot_unref(asked->validation.base);
     snapshot_unref(asked->validation.target);
-    error_clear(&asked->failure);
     free(asked);
-}
-
-static void put(struct lyd_node *row, const char *leaf, const char *value)
-{
-    if (row && value)
-        lyd_new_term(row, NULL, leaf, value, 1, NULL);
 }
 
 /*
@@ -82,14 +75,13 @@ struct rows {
 
 static void put_move(struct rows *rows, const struct cluster_move *move)
 {
-    struct lyd_node *row = NULL;
     char number[24];
     snprintf(number, sizeof(number), "%zu", ++rows->count);
-    lyd_new_list(rows->call->reply, NULL, "action", 1, &row, number);
-    put(row, "resource", move->resource);
-    put(row, "action", move->action);
-    put(row, move->resource ? "from" : "node", move->from);
-    put(row, "to", move->to);
+    struct lyd_node *row = state_put_row(rows->call->reply, "action", number, NULL);
+    state_put(row, "resource", move->resource);
+    state_put(row, "action", move->action);
+    state_put(row, move->resource ? "from" : "node", move->from);
+    state_put(row, "to", move->to);
     rows->interrupted = rows->interrupted || interrupts(rows->call->backend->data, move);
 }
 
@@ -126,25 +118,26 @@ static void put_moves(const struct asked *asked, const struct cluster_move *move
     for (size_t i = 0; i < asked->restarts.count; i++)
         put_restart(&rows, &asked->restarts.list[i]);
     if (rows.interrupted && leaf_is(call->request, "for-commit", "true"))
-        put(call->reply, "interrupts", "true");
+        state_put(call->reply, "interrupts", "true");
     if (!rows.count && !rows.interrupted)
-        put(call->reply, "outcome", "No resource would start, stop or move.");
+        state_put(call->reply, "outcome", "No resource would start, stop or move.");
 }
 
 static void on_missing_agent(void *arg, const char *resource, const char *agent)
 {
     struct asked *asked = arg;
-    cluster_reply_warn_of_agent(asked->call, resource, agent, &asked->failure);
+    cluster_reply_warn_of_agent(asked->call, resource, agent);
 }
 
 static enum outcome put_warnings(struct asked *asked, const struct cluster_move *moves,
                                  size_t count, struct error *err)
 {
     for (size_t i = 0; i < count; i++)
-        if (moves[i].resource && moves[i].to)
+        if (moves[i].resource && moves[i].to &&
             cluster_reply_check_volume(asked->call, asked->validation.target, moves[i].resource,
-                                       moves[i].to, &asked->failure);
-    return asked->failure.outcome == DONE ? DONE : fail_memory(err);
+                                       moves[i].to, NULL) != DONE)
+            return fail_memory(err);
+    return DONE;
 }
 
 static void on_answer(void *arg, enum outcome outcome, const struct cluster_move *moves,
@@ -158,7 +151,7 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
     if (outcome == DONE)
         put_moves(asked, moves, count);
     else if (unknown)
-        put(call->reply, "unknown", error_message(err));
+        state_put(call->reply, "unknown", error_message(err));
     else
         error_move(&call->error, err);
     error_clear(err);
@@ -262,7 +255,7 @@ static enum outcome find_joining(struct asked *asked, struct error *err)
         if ((!node || node->member != CLUSTER_YES) && replica_reaches(backend->agent, name))
             *next++ = name;
         else if (!node)
-            put(asked->call->reply, "fenced-unless-started", name);
+            state_put(asked->call->reply, "fenced-unless-started", name);
     }
     return DONE;
 }
@@ -338,13 +331,15 @@ static void ask(void *arg)
     struct error err = {0};
     if (is_answered(asked)) {
         if (asked->for_commit && takes_down(asked))
-            put(call->reply, "interrupts", "true");
+            state_put(call->reply, "interrupts", "true");
         if (!asked->for_commit && starts_cluster(asked))
-            put(call->reply, "outcome",
+            state_put(
+                call->reply, "outcome",
                 "This commit starts the cluster. Only a running cluster can tell where resources "
                 "would run.");
         if (!asked->for_commit && is_without_cluster(asked) && !takes_down(asked))
-            put(call->reply, "outcome", "No cluster runs here, and no volume would be taken down.");
+            state_put(call->reply, "outcome",
+                      "No cluster runs here, and no volume would be taken down.");
         asked_free(asked);
         call_done(call, DONE);
         return;

@@ -5,12 +5,12 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/volumes.h"
 
-enum outcome cluster_reply_add(struct backend_call *call, const char *list, struct error *err,
-                               const char *format, ...)
+void cluster_reply_add(struct backend_call *call, const char *list, const char *format, ...)
 {
     char text[1024];
     va_list values;
@@ -19,19 +19,18 @@ enum outcome cluster_reply_add(struct backend_call *call, const char *list, stru
     va_end(values);
     for (const struct lyd_node *child = lyd_child(call->reply); child; child = child->next)
         if (!strcmp(LYD_NAME(child), list) && !strcmp(lyd_get_value(child), text))
-            return DONE;
-    return lyd_new_term(call->reply, NULL, list, text, 1, NULL) ? fail_memory(err) : DONE;
+            return;
+    state_put(call->reply, list, text);
 }
 
-enum outcome cluster_reply_warn_of_agent(struct backend_call *call, const char *resource,
-                                         const char *agent, struct error *err)
+void cluster_reply_warn_of_agent(struct backend_call *call, const char *resource, const char *agent)
 {
     struct utsname own = {0};
     uname(&own);
-    return cluster_reply_add(call, "warning", err,
-                             "%s cannot start on %s, where its agent %s is missing or gives no "
-                             "metadata. Correct that name, or install the agent on each node.",
-                             resource, own.nodename, agent);
+    cluster_reply_add(call, "warning",
+                      "%s cannot start on %s, where its agent %s is missing or gives no "
+                      "metadata. Correct that name, or install the agent on each node.",
+                      resource, own.nodename, agent);
 }
 
 enum outcome cluster_reply_check_volume(struct backend_call *call, const struct snapshot *after,
@@ -51,9 +50,10 @@ enum outcome cluster_reply_check_volume(struct backend_call *call, const struct 
                        : leaf_is(own->node, "enabled", "false") ? "which has disabled"
                                                                 : NULL;
     entry_unref(own);
-    return lack ? cluster_reply_add(call, "warning", err,
-                                    "%s cannot start on %s, %s the volume %s. Give the node that "
-                                    "volume, or keep the resource away by a location.",
-                                    leaf_value(primitive, "name"), node, lack, volume)
-                : DONE;
+    if (lack)
+        cluster_reply_add(call, "warning",
+                          "%s cannot start on %s, %s the volume %s. Give the node that "
+                          "volume, or keep the resource away by a location.",
+                          leaf_value(primitive, "name"), node, lack, volume);
+    return DONE;
 }

@@ -6,16 +6,13 @@
 
 #include "agent/core/backend.h"
 
-/**
- * Add a formatted text to a leaf-list of the reply, unless the leaf-list already has that text.
- * @return FAILED if out of memory.
- */
-enum outcome cluster_reply_add(struct backend_call *call, const char *list, struct error *err,
-                               const char *format, ...) __attribute__((format(printf, 4, 5)));
+/** Add a formatted text to a leaf-list of the reply, unless the leaf-list already has that text. */
+void cluster_reply_add(struct backend_call *call, const char *list, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 
 /** Add a warning to the reply that a resource's resource agent is not installed on this node. */
-enum outcome cluster_reply_warn_of_agent(struct backend_call *call, const char *resource,
-                                         const char *agent, struct error *err);
+void cluster_reply_warn_of_agent(struct backend_call *call, const char *resource,
+                                 const char *agent);
 
 /**
  * Add a warning to the reply if a resource would run on a node that lacks the resource's replicated

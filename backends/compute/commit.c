@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "backends/compute/change.h"
@@ -243,14 +244,12 @@ static void end_preview(struct preview *preview, enum outcome outcome)
 /*
  * Add each line of a text to a leaf-list in the reply.
  * @param lines The text, which is split in place. May be NULL.
- * @return false if out of memory.
  */
-static bool add_values(struct lyd_node *reply, const char *leaf, char *lines)
+static void add_values(struct lyd_node *reply, const char *leaf, char *lines)
 {
     for (const char *line; (line = strsep(&lines, "\n"));)
-        if (*line && lyd_new_term(reply, NULL, leaf, line, 1, NULL) == LY_EMEM)
-            return false;
-    return true;
+        if (*line)
+            state_put(reply, leaf, line);
 }
 
 /*
@@ -258,26 +257,15 @@ static bool add_values(struct lyd_node *reply, const char *leaf, char *lines)
  * commit that leaves slurm.conf unchanged: slurmctld then does not reload, so they all remain in
  * effect.
  */
-static bool add_drift(const struct compute *compute, struct lyd_node *reply)
+static void add_drift(const struct compute *compute, struct lyd_node *reply)
 {
     struct compute_overrides overrides = {0};
     if (compute->view.state && compute->drift.block && !compute->drift.unreadable)
         compute_overrides_find(&(struct compute_files){.present = &compute->drift.pool},
                                compute->view.state, &overrides);
-    char *lines = compute_overrides_lines(&overrides, false);
-    bool added = lines && add_values(reply, "stays", lines);
-    free(lines);
+    AUTO_FREE char *lines = compute_overrides_lines(&overrides, false);
+    add_values(reply, "stays", lines);
     compute_overrides_free(&overrides);
-    return added;
-}
-
-static bool add_overrides(const struct preview *preview, struct compute_result *result)
-{
-    struct lyd_node *reply = preview->call->reply;
-    if (!result->differs)
-        return add_drift(preview->compute, reply);
-    return add_values(reply, "stays", result->stays) && add_values(reply, "lost", result->lost) &&
-           add_values(reply, "lost", result->unsure);
 }
 
 static void on_previewed(void *arg, struct compute_result *result)
@@ -288,14 +276,19 @@ static void on_previewed(void *arg, struct compute_result *result)
                          : !result->ran                   ? "start"
                          : result->demand != COMPUTE_READ ? "restart"
                                                           : "reconfigure";
-    enum outcome outcome = result->outcome;
     error_move(&call->error, &result->error);
-    if (outcome == DONE &&
-        (lyd_new_term(call->reply, NULL, "controller", action, 1, NULL) ||
-         (*result->kept && lyd_new_term(call->reply, NULL, "kept", result->kept, 1, NULL)) ||
-         !add_overrides(preview, result)))
-        outcome = fail_memory(&call->error);
-    end_preview(preview, outcome);
+    if (result->outcome == DONE) {
+        state_put(call->reply, "controller", action);
+        state_put(call->reply, "kept", *result->kept ? result->kept : NULL);
+        if (result->differs) {
+            add_values(call->reply, "stays", result->stays);
+            add_values(call->reply, "lost", result->lost);
+            add_values(call->reply, "lost", result->unsure);
+        } else {
+            add_drift(preview->compute, call->reply);
+        }
+    }
+    end_preview(preview, result->outcome);
 }
 
 /*

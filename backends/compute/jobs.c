@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "backends/compute/compute.h"
 
 #define LIMIT_MS 30000
@@ -97,9 +98,8 @@ static void on_listed(void *arg, const struct program_result *result)
     struct asking *asking = arg;
     struct backend_call *call = asking->call;
     enum outcome outcome = outcome_of(call, "squeue", result);
-    if (outcome == DONE &&
-        lyd_new_term(call->reply, NULL, "more", asking->more ? "true" : "false", 1, NULL))
-        outcome = fail_memory(&call->error);
+    if (outcome == DONE)
+        state_put_flag(call->reply, "more", asking->more);
     end(asking, outcome);
 }
 
