@@ -32,11 +32,11 @@ struct announcements {
 static void tell(const struct announcement *it)
 {
     if (it->server) {
-        notice_server(it->server, &it->occasion);
+        emit_server_event(it->server, &it->occasion);
         fifo_server(it->server, &it->occasion);
         hook_server(it->server, &it->occasion);
     } else {
-        notice_quorum(it->service, &it->quorum);
+        emit_quorum_event(it->service, &it->quorum);
         fifo_quorum(it->service, &it->quorum);
         hook_quorum(it->service, &it->quorum);
     }
@@ -117,19 +117,19 @@ static void announce(const struct announcement *what)
     it->service->last_untold = it;
 }
 
-void announce_server(const struct health_server *server, const struct health_occasion *occasion)
+void queue_server_report(const struct health_server *server, const struct health_occasion *occasion)
 {
     announce(&(struct announcement){
         .service = server->service, .server = server, .occasion = *occasion});
 }
 
-void announce_quorum(struct health_service *service)
+void queue_quorum_report(struct health_service *service)
 {
     announce(&(struct announcement){
         .service = service, .quorum = {.lost = service->lost, .weight_up = service->weight_up}});
 }
 
-void announce_now(struct health_service *service)
+void flush_service_reports(struct health_service *service)
 {
     while (service->untold)
         tell_first_of(service->engine->announcements, service);

@@ -24,12 +24,13 @@ struct announcements *announcements_new(uv_loop_t *loop);
 void announcements_free(struct announcements *announcements);
 
 /** Queue a report of a real server's current check result. */
-void announce_server(const struct health_server *server, const struct health_occasion *occasion);
+void queue_server_report(const struct health_server *server,
+                         const struct health_occasion *occasion);
 
 /** Queue a report of a service's current quorum. */
-void announce_quorum(struct health_service *service);
+void queue_quorum_report(struct health_service *service);
 
 /** Send a service's pending reports at once, so that the service can be freed. */
-void announce_now(struct health_service *service);
+void flush_service_reports(struct health_service *service);
 
 #endif

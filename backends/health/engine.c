@@ -53,7 +53,7 @@ static void on_relief(struct health_timer *timer)
     engine->lacked = 0;
     engine->running_max = most_running();
     log_notice(AREA_HEALTH, "checks can be run again");
-    watch_engine(engine, NULL);
+    publish_engine_conditions(engine, NULL);
 }
 
 struct health_engine *health_engine_new(struct backend *backend)
@@ -116,7 +116,7 @@ void health_engine_lacks(struct health_engine *engine, const char *error)
     uint64_t now = uv_hrtime();
     if (!engine->lacked) {
         log_warning(AREA_HEALTH, "checks cannot be run: %s; their results stay as they are", error);
-        watch_engine(engine, error);
+        publish_engine_conditions(engine, error);
         health_timer_set(engine->timers, &engine->relief, now + LACKED_FOR);
     }
     engine->lacked = now;

@@ -33,7 +33,7 @@ static bool is_muted(const struct health_server *server)
     return leaf_is(node, "health/mail", "false");
 }
 
-void notice_server(const struct health_server *server, const struct health_occasion *occasion)
+void emit_server_event(const struct health_server *server, const struct health_occasion *occasion)
 {
     const struct health_service *service = server->service;
     const struct health_check *check = occasion->check;
@@ -46,9 +46,9 @@ void notice_server(const struct health_server *server, const struct health_occas
              AREA_HEALTH, "real server %s port %" PRIu16 " of %s is %s%s%s%s%s", server->address,
              server->port, service->name, state, check ? ": check " : "", check ? check->name : "",
              error ? ": " : "", error ? error : "");
-    watch_server(server);
+    publish_server_conditions(server);
     if (service->lost)
-        watch_quorum(server->service);
+        publish_quorum_conditions(server->service);
     struct lyd_node *notice =
         notice_new(service->engine->backend->agent, "noria-health", "real-server-state-change");
     if (!notice)
@@ -67,13 +67,13 @@ void notice_server(const struct health_server *server, const struct health_occas
     event_emit_planned(service->engine->backend->agent, notice, occasion->planned);
 }
 
-void notice_quorum(struct health_service *service, const struct health_quorum *quorum)
+void emit_quorum_event(struct health_service *service, const struct health_quorum *quorum)
 {
     log_line(quorum->lost ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, AREA_HEALTH,
              "the quorum of %s is %s: real servers of weight %" PRIu64
              " serve, the quorum is %" PRIu32,
              service->name, quorum->lost ? "lost" : "met", quorum->weight_up, service->quorum);
-    watch_quorum(service);
+    publish_quorum_conditions(service);
     struct lyd_node *notice =
         notice_new(service->engine->backend->agent, "noria-health", "quorum-change");
     if (!notice)

@@ -124,7 +124,7 @@ void service_note_quorum(struct health_service *service)
     uv_mutex_unlock(&service->engine->lock);
     availability_file_changed(service->engine->availability_file);
     steering_set_quorum_lost(service->engine->backend->agent, service->name, lost, false);
-    announce_quorum(service);
+    queue_quorum_report(service);
 }
 
 /* A deployment resumes a server as soon as it has started it, which the checks learn later. */
@@ -133,7 +133,7 @@ static void follow_order(struct health_server *server)
     server->resumed = server->was_out && server->health == STEERING_DOWN;
     for (size_t i = 0; server->resumed && i < server->check_count; i++)
         probe_refresh(server->checks[i].subscriber.probe, uv_hrtime());
-    watch_server(server);
+    publish_server_conditions(server);
 }
 
 void service_note_orders(struct health_service *service)
@@ -150,5 +150,5 @@ void service_note_orders(struct health_service *service)
             follow_order(&service->servers[i]);
     service_note_quorum(service);
     if (service->lost && !service->untold)
-        watch_quorum(service);
+        publish_quorum_conditions(service);
 }

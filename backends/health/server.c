@@ -60,7 +60,7 @@ static bool is_fresh(const struct health_server *server)
            (passed == server->check_count || (needed && passed >= needed));
 }
 
-void server_tell(struct health_server *server)
+void server_update_steering(struct health_server *server)
 {
     const struct health_service *service = server->service;
     struct steering_key key = {service->name, server->address, server->port};
@@ -136,8 +136,8 @@ static void set_health(struct health_server *server, enum steering_health health
     news.health = health;
     news.first = !server->history || !server->history[1].time;
     uv_mutex_unlock(&service->engine->lock);
-    server_tell(server);
-    announce_server(server, &news);
+    server_update_steering(server);
+    queue_server_report(server, &news);
     service_note_quorum(service);
 }
 
@@ -173,7 +173,7 @@ static void review(struct health_server *server, const struct health_occasion *o
     server->raw = raw;
     set_health(server, flapping ? STEERING_DOWN : raw, occasion);
     if (began)
-        watch_server(server);
+        publish_server_conditions(server);
 }
 
 /* By which of its checks it is down, or NULL. */
@@ -209,9 +209,9 @@ void server_tick(struct health_timer *timer)
         }
         notice_flapping(server, false);
         set_health(server, server->raw, &(struct health_occasion){.cause = HEALTH_BY_DAMPING});
-        watch_server(server);
+        publish_server_conditions(server);
     }
-    server_tell(server);
+    server_update_steering(server);
 }
 
 bool check_noted(struct probe_subscriber *subscriber, const struct probe_result *result)
@@ -223,12 +223,12 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         notice_failure(check, result);
     if (!passed && check->server->resumed) {
         check->server->resumed = false;
-        watch_server(check->server);
+        publish_server_conditions(check->server);
     }
     /* With alpha, the first failure changes no verdict, but ends the wait for one. */
     if (!passed && !check->server->since && probe_status(subscriber->probe)->failures == 1) {
-        watch_server(check->server);
-        watch_quorum(check->server->service);
+        publish_server_conditions(check->server);
+        publish_quorum_conditions(check->server->service);
     }
     if (passed) {
         uv_mutex_lock(&check->server->service->engine->lock);
@@ -254,6 +254,6 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         review(check->server, &(struct health_occasion){
                                   .cause = HEALTH_BY_CHECK, .check = check, .result = result});
     if (reweighted || proves)
-        server_tell(check->server);
+        server_update_steering(check->server);
     return verdict_is_changing(&verdict);
 }

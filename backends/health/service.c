@@ -131,7 +131,7 @@ static void retire(struct health_service *from, const struct health_service *to)
             steering_leave_way(agent, &key);
         if (next && stays)
             continue;
-        watch_end(from, server);
+        withdraw_conditions(from, server);
         server->told_once = false;
         steering_set_verdict(agent, &key,
                              &(struct steering_verdict){.weight = STEERING_WEIGHT_CONFIGURED});
@@ -139,7 +139,7 @@ static void retire(struct health_service *from, const struct health_service *to)
     if (stays)
         return;
     steering_set_quorum_lost(agent, from->name, false, false);
-    watch_end(from, NULL);
+    withdraw_conditions(from, NULL);
 }
 
 /* Rules may be others than before, so every verdict is worked out anew. */
@@ -151,19 +151,19 @@ static void settle(struct health_service *service)
         if (server->by_way)
             steering_want_way(service->engine->backend->agent, &key);
         server_review(server);
-        server_tell(server);
+        server_update_steering(server);
         if (is_flapping(server))
             health_timer_set(service->engine->timers, &server->timer, uv_hrtime());
     }
     service_note_quorum(service);
-    watch_service(service);
+    publish_service_conditions(service);
 }
 
 void service_begin(struct health_engine *engine, struct health_service *from,
                    struct health_service *to)
 {
     if (from)
-        announce_now(from);
+        flush_service_reports(from);
     if (to)
         to->suspended = service_is_suspended(to);
     if (to && !to->suspended)
@@ -210,7 +210,7 @@ bool service_check_now(struct health_service *service, uint64_t since)
                 complete = false;
         if (server->up_at && since != STEERING_ANY_RESULT) {
             server->up_at = 0;
-            server_tell(server);
+            server_update_steering(server);
         }
     }
     return complete;
@@ -251,7 +251,7 @@ static void say_good_bye(struct health_service *service)
 void service_rest(struct health_service *service)
 {
     struct health_engine *engine = service->engine;
-    announce_now(service);
+    flush_service_reports(service);
     uv_mutex_lock(&engine->lock);
     hash_table_remove(&engine->services, &service->link);
     uv_mutex_unlock(&engine->lock);

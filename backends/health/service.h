@@ -236,7 +236,7 @@ void server_tick(struct health_timer *timer);
 void server_review(struct health_server *server);
 
 /** Pass a real server's check result and weight to agent/steering if they changed. In server.c. */
-void server_tell(struct health_server *server);
+void server_update_steering(struct health_server *server);
 
 /** Return the fraction of a window in which the quorum was met. Needs the lock. In quorum.c. */
 double service_availability(const struct health_service *service, enum availability_window window);
@@ -312,10 +312,10 @@ const char *health_cause_name(enum health_cause cause);
 void notice_failure(const struct health_check *check, const struct probe_result *result);
 
 /** Report a changed check result: send real-server-state-change, log it, and update the alarm. */
-void notice_server(const struct health_server *server, const struct health_occasion *occasion);
+void emit_server_event(const struct health_server *server, const struct health_occasion *occasion);
 
 /** Report a changed quorum: send quorum-change, log it, and update the alarm. */
-void notice_quorum(struct health_service *service, const struct health_quorum *quorum);
+void emit_quorum_event(struct health_service *service, const struct health_quorum *quorum);
 
 /** Log that a real server has started or stopped flapping. */
 void notice_flapping(const struct health_server *server, bool flapping);

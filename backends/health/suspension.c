@@ -113,7 +113,7 @@ void service_review_addresses(struct health_service *service)
     uv_mutex_unlock(&service->engine->lock);
     if (suspended)
         service_for_each_check(service, probe_unsubscribe);
-    watch_service(service);
+    publish_service_conditions(service);
     log_notice(AREA_HEALTH, "checks of %s %s", service->name,
                suspended ? "are suspended: this node holds none of its addresses"
                          : "go on: this node holds an address of it");

@@ -56,7 +56,7 @@ static const char *find_error(const struct health_server *server)
     return NULL;
 }
 
-void watch_server(const struct health_server *server)
+void publish_server_conditions(const struct health_server *server)
 {
     const struct health_engine *engine = server->service->engine;
     struct health_observation observation =
@@ -103,7 +103,7 @@ static bool waits_for_quorum(struct health_service *service)
     return false;
 }
 
-void watch_quorum(struct health_service *service)
+void publish_quorum_conditions(struct health_service *service)
 {
     struct health_observation observation = name_observation(HEALTH_TOPIC_QUORUM, service, NULL);
     observation.quorum =
@@ -117,14 +117,14 @@ void watch_quorum(struct health_service *service)
     publish(service->engine, &observation);
 }
 
-void watch_service(struct health_service *service)
+void publish_service_conditions(struct health_service *service)
 {
     for (size_t i = 0; i < service->server_count; i++)
-        watch_server(&service->servers[i]);
-    watch_quorum(service);
+        publish_server_conditions(&service->servers[i]);
+    publish_quorum_conditions(service);
 }
 
-void watch_end(const struct health_service *service, const struct health_server *server)
+void withdraw_conditions(const struct health_service *service, const struct health_server *server)
 {
     const struct health_observation observation =
         name_observation(server ? HEALTH_TOPIC_STATE : HEALTH_TOPIC_QUORUM, service, server);
@@ -133,14 +133,14 @@ void watch_end(const struct health_service *service, const struct health_server 
 
 /* Publishing the conditions of the health check engine. */
 
-void watch_engine(struct health_engine *engine, const char *lack)
+void publish_engine_conditions(struct health_engine *engine, const char *lack)
 {
     publish(engine, &(struct health_observation){.topic = HEALTH_TOPIC_ENGINE, .lack = lack});
 }
 
 void watch_begin(struct health_engine *engine)
 {
-    watch_engine(engine, NULL);
+    publish_engine_conditions(engine, NULL);
     conditions_settle(engine->backend->agent, &health_conditions, SERVERS);
 }
 

@@ -9,22 +9,22 @@
 #include "backends/health/service.h"
 
 /** Publish whether a real server is down or flapping. */
-void watch_server(const struct health_server *server);
+void publish_server_conditions(const struct health_server *server);
 
 /** Publish whether the quorum of a service is lost. */
-void watch_quorum(struct health_service *service);
+void publish_quorum_conditions(struct health_service *service);
 
 /** Publish the conditions of all real servers of a service, and of its quorum. */
-void watch_service(struct health_service *service);
+void publish_service_conditions(struct health_service *service);
 
 /**
  * Clear the conditions of a real server that is not checked any more.
  * @param server NULL clears the conditions of the service's quorum instead.
  */
-void watch_end(const struct health_service *service, const struct health_server *server);
+void withdraw_conditions(const struct health_service *service, const struct health_server *server);
 
 /** Publish whether checks can be run. `lack` says why they cannot, and is NULL if they can. */
-void watch_engine(struct health_engine *engine, const char *lack);
+void publish_engine_conditions(struct health_engine *engine, const char *lack);
 
 /**
  * Clear the alarms that an earlier run of the agent has left for objects that are no longer
