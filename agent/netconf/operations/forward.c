@@ -128,7 +128,7 @@ static bool pass_request(struct session *session)
         return request->length && !strstr(request->data, END) &&
                file_write(session->tunnel, request->data, request->length) &&
                file_write(session->tunnel, END, strlen(END));
-    struct text reply = {0};
+    struct text reply = {.may_fail = true};
     /* The request is not forwarded; this replies with an error. */
     const bool answered = rpc_serve(session, &reply);
     if (answered)

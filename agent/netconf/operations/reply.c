@@ -55,7 +55,7 @@ static void write_ok(const struct ly_ctx *ctx, const struct lyd_node *envelope, 
 static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelope,
                          struct text *content, struct text *reply)
 {
-    struct text empty = {0};
+    struct text empty = {.may_fail = true};
     print(ctx, envelope, NULL, &empty);
     if (empty.failed || empty.length < 3) {
         reply->failed = true;
@@ -74,7 +74,7 @@ static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelo
 void reply_write_error(const struct ly_ctx *ctx, const struct lyd_node *envelope,
                        const struct error *err, bool protocol, struct text *reply)
 {
-    struct text content = {0};
+    struct text content = {.may_fail = true};
     rpc_error_write(ctx, err, protocol, RPC_ERROR_NETCONF, &content);
     print_around(ctx, envelope, &content, reply);
 }
@@ -85,7 +85,8 @@ static void write_data(struct rpc *rpc, const struct lyd_node *envelope, struct 
     const struct ly_opaq_name *outer = &((const struct lyd_node_opaq *)envelope)->name;
     const char *space = rpc->request->schema->module->ns;
     const size_t length = strlen(rpc->data);
-    struct text element = {0}, data = {.data = rpc->data, .length = length, .capacity = length + 1};
+    struct text element = {.may_fail = true};
+    struct text data = {.data = rpc->data, .length = length, .capacity = length + 1};
     rpc->data = NULL;
     text_add_string(&element, "<data");
     if (outer->prefix || strcmp(outer->module_ns, space) != 0) {

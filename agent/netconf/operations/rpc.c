@@ -316,7 +316,7 @@ static bool is_rpc(const struct lyd_node *element)
 static struct lyd_node *parse_envelope(const struct session *session)
 {
     bool without_id;
-    struct text text = {0};
+    struct text text = {.may_fail = true};
     struct lyd_node *envelope = NULL;
     if (frame_envelope(link_message(session->link, &without_id), &text) &&
         elements_read(session->server->bare, text.data, &envelope) && !is_rpc(envelope)) {
@@ -464,7 +464,7 @@ static bool parse_or_correct(const struct session *session, const struct text *m
 static bool parse(const struct session *session, const struct text *message,
                   struct lyd_node **envelope, struct lyd_node **request)
 {
-    struct text declared = {0};
+    struct text declared = {.may_fail = true};
     if (rpc_declare_prefixes(session->server->agent->schema->ctx, message, &declared))
         message = &declared;
     const bool parsed = parse_or_correct(session, message, envelope, request);

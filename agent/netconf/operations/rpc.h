@@ -15,7 +15,8 @@
 /**
  * Serve the request that is waiting in the session's message channel (session->link). Runs on the
  * session's thread.
- * @param[out] reply The complete reply, or a text marked as failed. Free it with text_free().
+ * @param[out] reply Empty, with `may_fail` set. It gets the complete reply, or is marked as failed.
+ *     Free it with text_free().
  * @return false if there is no reply, in which case the session must end.
  */
 bool rpc_serve(struct session *session, struct text *reply);

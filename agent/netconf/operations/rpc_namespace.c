@@ -180,7 +180,7 @@ static void copy_message(struct correction *correction, const char *at, const ch
 char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare,
                              const struct text *message)
 {
-    struct correction correction = {0};
+    struct correction correction = {.text.may_fail = true};
     struct lyd_node *tree = NULL;
     if (message->length <= MESSAGE_MAX && elements_read(bare, message->data, &tree))
         correction.element = lyd_child(tree);

@@ -24,7 +24,7 @@ char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare
 /**
  * Declare the modules' own prefixes on <rpc>, if values such as "nvs:mh" may lack the declaration.
  * A declaration further inside still holds.
- * @param[out] declared Zeroed by the caller. Gets the new request, which the caller frees.
+ * @param[out] declared Empty, with `may_fail` set. Gets the new request, which the caller frees.
  * @return false if nothing needs declaring or if out of memory. `declared` is empty then.
  */
 bool rpc_declare_prefixes(const struct ly_ctx *ctx, const struct text *message,

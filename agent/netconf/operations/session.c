@@ -70,7 +70,7 @@ static bool wait_for_request(struct session *session)
 static bool serve_request(struct session *session)
 {
     struct agent *agent = session->server->agent;
-    struct text reply = {0};
+    struct text reply = {.may_fail = true};
     ly_err_clean(agent->schema->ctx, NULL);
     precedence_begin(&agent->precedence);
     bool answered = rpc_serve(session, &reply);

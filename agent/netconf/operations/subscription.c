@@ -75,7 +75,7 @@ static bool selects(const struct filter *filter, const struct lyd_node *notifica
 /* Send a notification (RFC 5277, 2.2.1). */
 static void send_xml(struct session *session, int64_t time, const char *xml)
 {
-    struct text message = {0};
+    struct text message = {.may_fail = true};
     char text[CLOCK_TEXT_SIZE];
     text_add_string(&message, "<notification xmlns=\"urn:ietf:params:xml:ns:netconf:notification:"
                               "1.0\"><eventTime>");

@@ -11,6 +11,7 @@
 void frame_add(struct frame_reader *reader, const void *bytes, size_t length)
 {
     size_t over = reader->start;
+    reader->received.may_fail = true;
     /* To move what is left only when it is the smaller part is to move each byte once or so. */
     if (over > reader->received.length / 2) {
         text_drop(&reader->received, over);
@@ -30,7 +31,7 @@ size_t frame_waiting(const struct frame_reader *reader)
 static enum frame_result cut(struct frame_reader *reader, size_t length, size_t taken,
                              struct text *message)
 {
-    struct text *in = &reader->received, copy = {0};
+    struct text *in = &reader->received, copy = {.may_fail = true};
     size_t rest = in->length - taken;
     bool short_one = length && length <= rest;
     text_add(&copy, in->data + (short_one ? reader->start : taken), short_one ? length : rest);
@@ -59,7 +60,7 @@ static const char end_mark[] = "]]>]]>";
 /* Keep nothing of what was handed over or skipped, which may be much. */
 static void drop_taken(struct frame_reader *reader)
 {
-    struct text *in = &reader->received, rest = {0};
+    struct text *in = &reader->received, rest = {.may_fail = true};
     text_add(&rest, in->data + reader->start, in->length - reader->start);
     text_free(in);
     *in = rest;
@@ -197,6 +198,7 @@ static enum frame_result next_by_chunks(struct frame_reader *reader, struct text
 
 enum frame_result frame_next(struct frame_reader *reader, bool chunked, struct text *message)
 {
+    message->may_fail = true;
     if (reader->received.failed)
         return FRAME_NO_MEMORY;
     if (!frame_waiting(reader))

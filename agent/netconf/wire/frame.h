@@ -29,7 +29,7 @@ struct frame_reader {
     bool skipping;    /**< True while the rest of an oversized message is being discarded. */
 };
 
-/** Append bytes received from the client. */
+/** Append bytes received from the client. If there is no memory, frame_next() reports that. */
 void frame_add(struct frame_reader *reader, const void *bytes, size_t length);
 
 /** Return how many received bytes have not been returned in a message yet. */

@@ -40,6 +40,7 @@ struct link *link_new(size_t message_max, atomic_uint *too_long)
     link->near = ends[0];
     link->far = ends[1];
     link->in.limit = message_max;
+    link->out.may_fail = link->said.may_fail = true;
     link->too_long = too_long;
     link->greeting = true;
     atomic_init(&link->refs, 2);
