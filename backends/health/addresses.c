@@ -9,132 +9,90 @@
 #include <unistd.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/area.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 #define BUFFER_SIZE 32768
-
-/* An address as it is ordered: its family first, then its octets in network order. */
-struct held {
-    unsigned char octets[17];
-};
 
 struct address_watch {
     int fd;
     uv_poll_t handle;
     void (*changed)(void *arg);
     void *arg;
-    struct held *held; /* in order; owned */
+    struct ip_address *held; /* in order; owned */
     size_t count, room;
 };
 
-static void key_of(int family, const void *address, unsigned char octets[17])
+/* Order addresses by family, and then by their octets. */
+static int compare(const void *a, const void *b)
 {
-    memset(octets, 0, 17);
-    octets[0] = family == AF_INET6;
-    memcpy(octets + 1, address, family == AF_INET6 ? 16 : 4);
+    return memcmp(a, b, sizeof(struct ip_address));
 }
 
-static const void *octets_of(const union check_address *address)
+/* Return the index of the first held address that is not less than this one. */
+static size_t place_of(const struct address_watch *watch, struct ip_address address)
 {
-    return address->any.sa_family == AF_INET6 ? (const void *)&address->v6.sin6_addr
-                                              : &address->v4.sin_addr;
-}
-
-/* Where the first one is that is not before a key. */
-static size_t place_of(const struct address_watch *watch, const unsigned char octets[17])
-{
-    size_t low = 0, high = watch->count;
-    while (low < high) {
-        size_t middle = (low + high) / 2;
-        if (memcmp(watch->held[middle].octets, octets, 17) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return array_lower_bound(&address, watch->held, watch->count, sizeof(address), compare);
 }
 
 bool address_watch_has(const struct address_watch *watch, const struct address_range *range)
 {
-    unsigned char first[17], last[17];
-    key_of(range->first.any.sa_family, octets_of(&range->first), first);
-    key_of(range->last.any.sa_family, octets_of(&range->last), last);
-    size_t place = place_of(watch, first);
-    return place < watch->count && memcmp(watch->held[place].octets, last, 17) <= 0;
+    size_t place = place_of(watch, range->first);
+    return place < watch->count && address_range_has(range, watch->held[place]);
 }
 
-bool address_range_has(const struct address_range *range, const union check_address *address)
+bool address_range_has(const struct address_range *range, struct ip_address address)
 {
-    unsigned char first[17], last[17], key[17];
-    key_of(range->first.any.sa_family, octets_of(&range->first), first);
-    key_of(range->last.any.sa_family, octets_of(&range->last), last);
-    key_of(address->any.sa_family, octets_of(address), key);
-    return memcmp(first, key, 17) <= 0 && memcmp(key, last, 17) <= 0;
-}
-
-struct address_range address_range_of_prefix(const union check_address *address, unsigned length)
-{
-    struct address_range range = {*address, *address};
-    bool v6 = address->any.sa_family == AF_INET6;
-    unsigned char *first =
-        v6 ? range.first.v6.sin6_addr.s6_addr : (unsigned char *)&range.first.v4.sin_addr;
-    unsigned char *last =
-        v6 ? range.last.v6.sin6_addr.s6_addr : (unsigned char *)&range.last.v4.sin_addr;
-    for (unsigned bit = length; bit < (v6 ? 128 : 32); bit++) {
-        unsigned char mask = (unsigned char)(0x80 >> bit % 8);
-        first[bit / 8] &= (unsigned char)~mask;
-        last[bit / 8] |= mask;
-    }
-    return range;
+    return compare(&range->first, &address) <= 0 && compare(&address, &range->last) <= 0;
 }
 
 bool address_range_of_service(const struct lyd_node *service, struct address_range *range)
 {
-    const char *address = leaf_value(service, "address");
-    union check_address first;
-    if (!address || !check_address_parse(address, 0, &first))
+    struct ip_address address;
+    if (!ip_parse(leaf_value(service, "address"), &address))
         return false;
+    *range = (struct address_range){address, address};
+    const uint64_t length = leaf_number_or(service, "prefix-length", address.length);
+    for (uint64_t bit = length; bit < address.length; bit++) {
+        const uint8_t mask = 0x80 >> bit % 8;
+        range->first.octets[bit / 8] &= (uint8_t)~mask;
+        range->last.octets[bit / 8] |= mask;
+    }
     const char *last = leaf_value(service, "last-address");
-    const char *length = leaf_value(service, "prefix-length");
-    *range = length ? address_range_of_prefix(&first, (unsigned)strtoul(length, NULL, 10))
-                    : (struct address_range){first, first};
     if (last)
-        check_address_parse(last, 0, &range->last);
+        ip_parse(last, &range->last);
     return true;
 }
 
-/* @return false for want of memory. */
-static bool add(struct address_watch *watch, const unsigned char octets[17])
+static void add(struct address_watch *watch, struct ip_address address)
 {
-    size_t place = place_of(watch, octets);
-    if (place < watch->count && !memcmp(watch->held[place].octets, octets, 17))
-        return true; /* it is on several interfaces */
-    if (!array_grow(&watch->held, watch->count, &watch->room, sizeof(*watch->held)))
-        return false;
+    size_t place = place_of(watch, address);
+    if (place < watch->count && ip_equal(watch->held[place], address))
+        return; /* it is on several interfaces */
+    array_grow(&watch->held, watch->count, &watch->room, sizeof(address));
     memmove(watch->held + place + 1, watch->held + place,
-            (watch->count++ - place) * sizeof(*watch->held));
-    memcpy(watch->held[place].octets, octets, 17);
-    return true;
+            (watch->count++ - place) * sizeof(address));
+    watch->held[place] = address;
 }
 
-/* The address that a message is about. @return Whether there is one. */
-static bool address_of(const struct nlmsghdr *message, unsigned char octets[17])
+/* Add the address that a message is about, if there is one. */
+static void add_from_message(struct address_watch *watch, const struct nlmsghdr *message)
 {
     const struct ifaddrmsg *about = NLMSG_DATA(message);
     ssize_t left = IFA_PAYLOAD(message);
     const void *found = NULL;
     if (about->ifa_family != AF_INET && about->ifa_family != AF_INET6)
-        return false;
+        return;
     /* Of a point-to-point link, IFA_LOCAL is ours and IFA_ADDRESS the other end's. */
     for (const struct rtattr *at = IFA_RTA(about); RTA_OK(at, left); at = RTA_NEXT(at, left))
         if (RTA_PAYLOAD(at) >= (about->ifa_family == AF_INET6 ? 16 : 4) &&
             (at->rta_type == IFA_LOCAL || (at->rta_type == IFA_ADDRESS && !found)))
             found = RTA_DATA(at);
     if (found)
-        key_of(about->ifa_family, found, octets);
-    return found;
+        add(watch, ip_of_octets(about->ifa_family, found));
 }
 
 /* Take in what one datagram holds, in a dump. @return Whether the dump goes on; else *error says
@@ -144,16 +102,12 @@ static bool take_in(struct address_watch *watch, const char *buffer, size_t size
     ssize_t left = size;
     for (const struct nlmsghdr *at = (const void *)buffer; NLMSG_OK(at, left);
          at = NLMSG_NEXT(at, left)) {
-        unsigned char octets[17];
-        *error = 0;
-        if (at->nlmsg_type == NLMSG_DONE)
-            return false;
         if (at->nlmsg_type == NLMSG_ERROR)
             *error = -((const struct nlmsgerr *)NLMSG_DATA(at))->error;
-        else if (at->nlmsg_type == RTM_NEWADDR && address_of(at, octets) && !add(watch, octets))
-            *error = ENOMEM;
-        if (*error || at->nlmsg_type == NLMSG_ERROR)
+        if (at->nlmsg_type == NLMSG_DONE || at->nlmsg_type == NLMSG_ERROR)
             return false;
+        if (at->nlmsg_type == RTM_NEWADDR)
+            add_from_message(watch, at);
     }
     return true;
 }

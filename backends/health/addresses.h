@@ -9,12 +9,13 @@
 #include <uv.h>
 
 #include "backends/health/io/check.h"
+#include "base/ip_address.h"
 
 struct address_watch;
 
 /** An inclusive range of addresses of one family. It may be a single address. */
 struct address_range {
-    union check_address first, last;
+    struct ip_address first, last;
 };
 
 /**
@@ -30,9 +31,6 @@ void address_watch_free(struct address_watch *watch);
 /** Return whether this node holds any address of a range. */
 bool address_watch_has(const struct address_watch *watch, const struct address_range *range);
 
-/** Return the range of addresses that a prefix covers. @param length The prefix length in bits. */
-struct address_range address_range_of_prefix(const union check_address *address, unsigned length);
-
 /**
  * Get the address range of a virtual server, or of an entry in its YANG list "member".
  * @return false if the YANG node `service` has no address.
@@ -40,6 +38,6 @@ struct address_range address_range_of_prefix(const union check_address *address,
 bool address_range_of_service(const struct lyd_node *service, struct address_range *range);
 
 /** Whether an address is in a range. */
-bool address_range_has(const struct address_range *range, const union check_address *address);
+bool address_range_has(const struct address_range *range, struct ip_address address);
 
 #endif

@@ -130,17 +130,15 @@ static void write_check(struct health_child *child, const struct child_check *ch
     const struct check_target *target = job->target;
     uint64_t late = interval / CHILD_LATE_PART;
     unsigned milliseconds = (unsigned)((late < CHILD_LATE_MAX ? late : CHILD_LATE_MAX) / HEALTH_MS);
-    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN] = "", numbers[4][16];
-    if (target->source.any.sa_family != AF_UNSPEC)
-        check_address_text(&target->source, source);
-    snprintf(numbers[0], sizeof(numbers[0]), "%" PRIu16, check_address_port(&target->address));
-    snprintf(numbers[1], sizeof(numbers[1]), "%" PRIu16, check_address_port(&target->source));
+    char address[INET6_ADDRSTRLEN], source[INET6_ADDRSTRLEN], numbers[4][16];
+    snprintf(numbers[0], sizeof(numbers[0]), "%" PRIu16, socket_address_port(&target->address));
+    snprintf(numbers[1], sizeof(numbers[1]), "%" PRIu16, socket_address_port(&target->source));
     snprintf(numbers[2], sizeof(numbers[2]), "%" PRIu32, job->timeout);
     snprintf(numbers[3], sizeof(numbers[3]), "%u", milliseconds);
     const char *texts[] = {job->checker->name,
                            check_address_text(&target->address, address),
                            numbers[0],
-                           source,
+                           check_address_text(&target->source, source),
                            numbers[1],
                            target->interface,
                            numbers[2],
@@ -328,7 +326,7 @@ static bool reads(const struct probe_wish *wish)
 bool health_child_may_run(const struct probe_wish *wish)
 {
     const struct check_target *target = &wish->target;
-    uint16_t port = check_address_port(&target->source);
+    uint16_t port = socket_address_port(&target->source);
     return reads(wish) && !target->mark && !target->director &&
            target->toward.any.sa_family == AF_UNSPEC && (!port || port >= FIRST_FREE_PORT) &&
            !names_file(wish->config);

@@ -82,10 +82,10 @@ static enum outcome set_source(const struct lyd_node *check, const char *source,
 {
     uint16_t number = port ? (uint16_t)atoi(port) : 0;
     if (source)
-        check_address_parse(source, number, &target->source);
+        socket_address_parse(source, number, &target->source);
     else if (number)
-        check_address_parse(target->address.any.sa_family == AF_INET6 ? "::" : "0.0.0.0", number,
-                            &target->source);
+        socket_address_parse(target->address.any.sa_family == AF_INET6 ? "::" : "0.0.0.0", number,
+                             &target->source);
     if (!source || target->source.any.sa_family == target->address.any.sa_family)
         return DONE;
     char *path = lyd_path(check, LYD_PATH_STD, NULL, 0), address[INET6_ADDRSTRLEN];
@@ -120,7 +120,7 @@ static enum outcome target_of(const struct lyd_node *check, const struct lyd_nod
     *target = (struct check_target){.mark = mark ? (uint32_t)strtoul(mark, NULL, 10) : 0};
     if (interface)
         snprintf(target->interface, sizeof(target->interface), "%s", interface);
-    check_address_parse(address, (uint16_t)atoi(port), &target->address);
+    socket_address_parse(address, (uint16_t)atoi(port), &target->address);
     return set_source(check, source, from, target, err);
 }
 
@@ -178,11 +178,11 @@ static enum outcome set_way(const struct lyd_node *check, const struct lyd_node 
         return check_refuse(from, "via", err,
                             "This check cannot go by way of the virtual address: %s.", obstacle);
     bool port = leaf_value(check, "connect-port") || leaf_value(health, "connect-port");
-    uint16_t number = check_address_port(&target->address);
-    check_address_parse(leaf_value(real, "address"), number, &target->toward);
+    uint16_t number = socket_address_port(&target->address);
+    socket_address_parse(leaf_value(real, "address"), number, &target->toward);
     if (!port && defaults->port && strcmp(defaults->port, "0") != 0)
         number = (uint16_t)atoi(defaults->port);
-    check_address_parse(address, number, &target->address);
+    socket_address_parse(address, number, &target->address);
     wish->tunnel = !strcmp(method, "tun");
     if (target->toward.any.sa_family == target->address.any.sa_family ||
         target->source.any.sa_family == target->address.any.sa_family)
@@ -233,7 +233,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
         outcome = set_way(check, real, defaults, &wish, err);
     if (outcome != DONE)
         return outcome;
-    if (!check_address_port(&wish.target.address) && !wish.checker->portless)
+    if (!socket_address_port(&wish.target.address) && !wish.checker->portless)
         return refuse_port(check, err);
     *added = (struct health_check){
         .server = server,

@@ -141,7 +141,7 @@ static void tell_lack(const struct probe_run *run, const struct probe_result *re
         return;
     snprintf(error, sizeof(error), "%s of %s port %" PRIu16 ": %s", run->job.checker->name,
              check_address_text(&run->target.address, address),
-             check_address_port(&run->target.address), result->error);
+             socket_address_port(&run->target.address), result->error);
     health_engine_lacks(probe->settings->engine, error);
 }
 

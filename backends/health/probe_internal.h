@@ -52,7 +52,7 @@ struct health_probe {
     /** Owned. NULL between runs, unless it holds something for the next run. */
     struct probe_run *run;
     struct health_timer timer; /**< Until the next run; while running, until its time-out. */
-    union check_address address;
+    union socket_address address;
     unsigned refs;
     struct answered_source answered;
     struct child_check child; /**< Its number is 0 if the check runs in this process. */

@@ -38,7 +38,7 @@ static void write_key(struct text *key, const struct probe_wish *wish)
     for (size_t i = 0; i < PROBE_NAMES && has_names(wish); i++)
         text_add(key, names[i], strlen(names[i]) + 1);
     text_add(key, (const char *)numbers, sizeof(numbers));
-    text_add(key, (const char *)&target->source, check_address_size(&target->source));
+    text_add(key, (const char *)&target->source, socket_address_size(&target->source));
     text_add(key, target->interface, strlen(target->interface) + 1);
 }
 
@@ -100,7 +100,7 @@ static void release_settings(struct probe_settings *settings)
 /* What tells one probe from another. */
 struct probe_key {
     const struct probe_settings *settings;
-    const union check_address *address;
+    const union socket_address *address;
 };
 
 static bool is_probe(const void *thing, const void *wanted)
@@ -108,7 +108,7 @@ static bool is_probe(const void *thing, const void *wanted)
     const struct health_probe *probe = thing;
     const struct probe_key *key = wanted;
     return probe->settings == key->settings &&
-           !memcmp(&probe->address, key->address, check_address_size(key->address));
+           !memcmp(&probe->address, key->address, socket_address_size(key->address));
 }
 
 static void free_probe(struct health_probe *probe)
@@ -199,7 +199,7 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
         return fail_memory(err);
     const struct probe_key key = {settings, &wish->target.address};
     const uint64_t hash =
-        hash_bytes(settings->link.hash, key.address, check_address_size(key.address));
+        hash_bytes(settings->link.hash, key.address, socket_address_size(key.address));
     struct health_probe *probe = hash_table_find(&engine->probes, hash, is_probe, &key);
     if (probe) {
         release_settings(settings);

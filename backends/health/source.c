@@ -25,20 +25,19 @@
  */
 struct health_sources {
     struct health_sources *next;
-    union check_address address;
-    uint64_t revision;            /* Revision of the configuration that was read. */
-    union check_address *holders; /* The real servers that have 'address' too. Owned. */
+    struct ip_address address;
+    uint64_t revision;          /* Revision of the configuration that was read. */
+    struct ip_address *holders; /* The real servers that have 'address' too. Owned. */
     size_t count, room;
 };
 
 static bool is_placed_by_vrrp(const struct schema *schema, const struct snapshot *running,
-                              const union check_address *address)
+                              struct ip_address address)
 {
-    union check_address placed;
+    struct ip_address placed;
     EACH_ENTRY(schema, running, INSTANCES, instance)
         EACH_VRRP_ADDRESS(instance->node, entry)
-            if (check_address_parse(leaf_value(entry, "address"), 0, &placed) &&
-                check_address_same(&placed, address))
+            if (ip_parse(leaf_value(entry, "address"), &placed) && ip_equal(placed, address))
                 return true;
     return false;
 }
@@ -48,7 +47,7 @@ static bool is_placed_by_vrrp(const struct schema *schema, const struct snapshot
  * @param marked Whether a virtual server that is defined by a firewall mark, and so has no address,
  *     counts as a match.
  */
-static bool serves(const struct lyd_node *server, const union check_address *address, bool marked)
+static bool serves(const struct lyd_node *server, struct ip_address address, bool marked)
 {
     struct address_range range;
     CHILDREN(server, "member", member)
@@ -71,20 +70,19 @@ static bool add_holders(struct health_sources *source, const struct lyd_node *se
             continue;
         if (!array_grow(&source->holders, source->count, &source->room, sizeof(*source->holders)))
             return false;
-        check_address_parse(leaf_value(real, "address"), 0, &source->holders[source->count++]);
+        ip_parse(leaf_value(real, "address"), &source->holders[source->count++]);
     }
     return true;
 }
 
 /* Build the cache item for one source address. Return NULL if out of memory. */
 static struct health_sources *read_source(const struct schema *schema,
-                                          const struct snapshot *running,
-                                          const union check_address *address)
+                                          const struct snapshot *running, struct ip_address address)
 {
     struct health_sources *source = calloc(1, sizeof(*source));
     if (!source)
         return NULL;
-    source->address = *address;
+    source->address = address;
     source->revision = running->revision;
     const bool marked = is_placed_by_vrrp(schema, running, address);
     EACH_ENTRY(schema, running, SERVERS, entry)
@@ -96,7 +94,7 @@ static struct health_sources *read_source(const struct schema *schema,
 }
 
 static const struct health_sources *find_source(struct health_engine *engine,
-                                                const union check_address *address)
+                                                struct ip_address address)
 {
     struct snapshot *running = agent_running(engine->backend->agent);
     struct health_sources **at = &engine->sources;
@@ -106,7 +104,7 @@ static const struct health_sources *find_source(struct health_engine *engine,
         health_sources_free(*at);
         *at = NULL;
     }
-    while (*at && !check_address_same(&(*at)->address, address))
+    while (*at && !ip_equal((*at)->address, address))
         at = &(*at)->next;
     if (!*at)
         *at = read_source(engine->backend->schema, running, address);
@@ -115,13 +113,13 @@ static const struct health_sources *find_source(struct health_engine *engine,
 }
 
 static bool is_held_by_server(struct health_engine *engine, const struct check_target *target,
-                              const union check_address *address)
+                              struct ip_address address)
 {
-    const union check_address *server = check_destination(target);
+    const struct ip_address server = ip_of_socket(&check_destination(target)->any);
     const struct health_sources *source =
-        check_address_same(server, address) ? NULL : find_source(engine, address);
+        ip_equal(server, address) ? NULL : find_source(engine, address);
     for (size_t i = 0; source && i < source->count; i++)
-        if (check_address_same(&source->holders[i], server))
+        if (ip_equal(source->holders[i], server))
             return true;
     return false;
 }
@@ -153,7 +151,7 @@ static void note_answer(const struct check_job *job, struct answered_source *ans
  * Return advice for the operator on how to make the check use another source address. With IPv4,
  * adding an address is not enough, because the first address in a subnet remains the source.
  */
-static const char *advise(const struct check_target *target, const union check_address *source)
+static const char *advise(const struct check_target *target, const union socket_address *source)
 {
     if (check_address_same(source, &target->source))
         return "change bind-address of the check";
@@ -166,7 +164,7 @@ void health_source_excuse(struct health_engine *engine, const struct check_job *
                           struct answered_source *answered, struct probe_result *result,
                           char error[CHECK_ERROR_SIZE])
 {
-    union check_address source;
+    union socket_address source;
     char text[INET6_ADDRSTRLEN];
     if (result->ending == CHECK_UNABLE)
         return;
@@ -177,7 +175,7 @@ void health_source_excuse(struct health_engine *engine, const struct check_job *
     }
     answered->noted_at = 0;
     if (!check_find_source(job->target, &source) ||
-        !is_held_by_server(engine, job->target, &source))
+        !is_held_by_server(engine, job->target, ip_of_socket(&source.any)))
         return;
     check_address_text(&source, text);
     if (!check_address_same(&source, &answered->address)) {

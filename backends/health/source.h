@@ -25,7 +25,7 @@ struct health_sources;
  * address with its packet filter, a later failure is not blamed on the source address.
  */
 struct answered_source {
-    union check_address address;
+    union socket_address address;
     uint64_t noted_at; /**< When the address was recorded, from uv_hrtime(). */
 };
 

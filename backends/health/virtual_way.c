@@ -57,7 +57,7 @@ enum outcome virtual_way_new(struct health_engine *engine, const struct probe_wi
         return fail_memory(err);
     struct probe_wish straight = *wish;
     straight.target.address = wish->target.toward;
-    straight.target.toward = (union check_address){.any.sa_family = AF_UNSPEC};
+    straight.target.toward = (union socket_address){.any.sa_family = AF_UNSPEC};
     return probe_acquire(engine, &straight, &way->own.probe, err);
 }
 

@@ -90,7 +90,7 @@ static void a_result_is_not_that_of_the_next_check(void **state)
     uv_loop_init(&loop);
     struct backend backend = {.agent = &agent, .loop = &loop};
     struct health_child *child = health_child_new(&backend);
-    assert_true(check_address_parse("127.0.0.1", 80, &target.address));
+    assert_true(socket_address_parse("127.0.0.1", 80, &target.address));
 
     assert_true(health_child_add(child, &before, "<http/>"));
     unsigned late = start(&before, &job, &loop);

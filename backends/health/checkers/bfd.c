@@ -21,6 +21,7 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
 #include "backends/health/messages/bfd_session.h"
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 #define PORT 3784          /* RFC 5881, 4 */
@@ -55,7 +56,7 @@ struct neighbor {
     struct check_job *job;
     struct bfd_session session;
     struct listener *listener;
-    union check_address address;
+    union socket_address address;
     uv_timer_t transmit, detect;
     unsigned handles; /* of these two, that are open */
     uint64_t heard;   /* uv_hrtime() of the last packet */
@@ -132,7 +133,7 @@ static void follow(struct neighbor *neighbor, enum bfd_state before)
 /* Receiving. */
 
 static struct neighbor *find(const struct listener *listener, const struct bfd_packet *packet,
-                             const union check_address *from)
+                             const union socket_address *from)
 {
     struct neighbor *neighbor = listener->bfd->first;
     while (neighbor &&
@@ -145,7 +146,7 @@ static struct neighbor *find(const struct listener *listener, const struct bfd_p
 static void expired(uv_timer_t *timer);
 
 static void take_packet(struct listener *listener, const struct bfd_packet *packet, int ttl,
-                        const union check_address *from)
+                        const union socket_address *from)
 {
     struct neighbor *neighbor = find(listener, packet, from);
     if (!neighbor || ttl < neighbor->ttl)
@@ -178,7 +179,7 @@ static bool receive(struct listener *listener)
 {
     unsigned char octets[BFD_PACKET_SIZE + 256];
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
-    union check_address from;
+    union socket_address from;
     struct iovec part = {octets, sizeof(octets)};
     struct msghdr message = {.msg_name = &from,
                              .msg_namelen = sizeof(from),
@@ -224,19 +225,17 @@ static void expired(uv_timer_t *timer)
 static int open_listener(struct listener *listener, bool is_v6, bool multihop)
 {
     static const int on = 1;
-    union check_address any;
-    memset(&any, 0, sizeof(any));
-    any.any.sa_family = is_v6 ? AF_INET6 : AF_INET;
+    union socket_address any;
+    socket_address_parse(is_v6 ? "::" : "0.0.0.0", multihop ? PORT_MULTIHOP : PORT, &any);
     int fd = socket(any.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     listener->watch = (struct health_watch){.fd = fd, .ready = receive_some, .arg = listener};
     if (fd < 0)
         return errno;
-    check_address_set_port(&any, multihop ? PORT_MULTIHOP : PORT);
     int error = 0;
     if ((is_v6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on))) ||
         setsockopt(fd, is_v6 ? IPPROTO_IPV6 : IPPROTO_IP, is_v6 ? IPV6_RECVHOPLIMIT : IP_RECVTTL,
                    &on, sizeof(on)) ||
-        privilege_bind(fd, &any.any, check_address_size(&any)))
+        privilege_bind(fd, &any.any, socket_address_size(&any)))
         error = errno;
     else
         error = health_watch_start(listener->bfd->poller, &listener->watch, EPOLLIN);
@@ -251,12 +250,13 @@ static int open_sender(const struct check_target *target, int ttl)
     static const int class = IPTOS_CLASS_CS6;
     struct check_target from = *target;
     bool is_v6 = target->address.any.sa_family == AF_INET6;
-    bool chosen = target->source.any.sa_family != AF_UNSPEC && check_address_port(&target->source);
+    bool chosen = target->source.any.sa_family != AF_UNSPEC && socket_address_port(&target->source);
     from.source.any.sa_family = target->address.any.sa_family;
     int fd = -1;
     for (unsigned i = 0; fd < 0 && i < SOURCE_TRIES && (!i || errno == EADDRINUSE); i++) {
         if (!chosen)
-            check_address_set_port(&from.source, (uint16_t)(SOURCE_PORT + random() % SOURCE_PORTS));
+            socket_address_set_port(&from.source,
+                                    (uint16_t)(SOURCE_PORT + random() % SOURCE_PORTS));
         fd = check_socket(&from, SOCK_DGRAM, 0);
     }
     if (fd < 0)
@@ -308,7 +308,7 @@ static bool begin(struct neighbor *neighbor, struct check_job *job)
         check_end_errno(job, "open", error ? error : errno);
         return false;
     }
-    if (connect(neighbor->fd, &neighbor->address.any, check_address_size(&neighbor->address))) {
+    if (connect(neighbor->fd, &neighbor->address.any, socket_address_size(&neighbor->address))) {
         error = errno;
         close(neighbor->fd);
         check_end_network(job, "connect", error);
@@ -411,7 +411,7 @@ static enum outcome bfd_parse(const struct lyd_node *config, struct check_target
     neighbor->multihop = leaf_flag(config, "multihop");
     neighbor->ttl = (uint8_t)leaf_number(config, "rx-ttl");
     neighbor->tx_ttl = (uint8_t)leaf_number(config, "tx-ttl");
-    check_address_set_port(&target->address, neighbor->multihop ? PORT_MULTIHOP : PORT);
+    socket_address_set_port(&target->address, neighbor->multihop ? PORT_MULTIHOP : PORT);
     return DONE;
 }
 

@@ -16,6 +16,7 @@
 #include "backends/health/io/resend.h"
 #include "backends/health/messages/dns_answer.h"
 #include "backends/health/messages/dns_question.h"
+#include "base/ip_address.h"
 
 #define DATAGRAM_MAX 4096
 
@@ -154,7 +155,7 @@ static void ask_by_stream(struct check_job *job)
 {
     static const struct linger reset = {.l_onoff = 1};
     struct dns_run *run = job->state;
-    const union check_address *address = &job->target->address;
+    const union socket_address *address = &job->target->address;
     job->phase = "connecting by TCP";
     run->watch = (struct health_watch){.ready = stream_connected, .arg = job};
     run->answer = malloc(STREAM_MAX);
@@ -164,7 +165,7 @@ static void ask_by_stream(struct check_job *job)
         return;
     }
     setsockopt(run->watch.fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    if (connect(run->watch.fd, &address->any, check_address_size(address)) &&
+    if (connect(run->watch.fd, &address->any, socket_address_size(address)) &&
         errno != EINPROGRESS) {
         end_network(job, "connect", errno);
         return;

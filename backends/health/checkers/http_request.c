@@ -11,12 +11,13 @@
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/http.h"
 #include "backends/health/io/credentials.h"
+#include "base/ip_address.h"
 
 #define DEFAULT_PORT 80
 
 /* Where a request goes to. */
 struct place {
-    char address[INET6_ADDRSTRLEN + 2]; /* in brackets, if it has colons */
+    char address[CHECK_HOST_SIZE]; /* in brackets, if it has colons */
     unsigned port;
     const char *host; /* that is asked for; NULL: the address */
     const char *path;
@@ -49,11 +50,8 @@ static bool find_place(struct place *place, const struct check_target *target,
                        const struct lyd_node *config, const struct lyd_node *url)
 {
     static const char scheme[] = "http://";
-    char text[INET6_ADDRSTRLEN];
-    snprintf(place->address, sizeof(place->address),
-             target->address.any.sa_family == AF_INET6 ? "[%s]" : "%s",
-             check_address_text(&target->address, text));
-    place->port = check_address_port(&target->address);
+    check_address_host(&target->address, place->address);
+    place->port = socket_address_port(&target->address);
     place->path = url ? leaf_value(url, "path") : "/";
     place->target = url ? leaf_value(url, "request-target") : NULL;
     place->host = url ? leaf_value(url, "virtual-host") : NULL;

@@ -18,6 +18,7 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/checkers/sql_login.h"
 #include "backends/health/io/poller.h"
+#include "base/ip_address.h"
 #include "base/library.h"
 #include "distribution.h"
 
@@ -331,9 +332,8 @@ static enum outcome mysql_parse(const struct lyd_node *config, struct check_targ
     if (!check)
         return fail_memory(err);
     check_address_text(&target->address, check->address);
-    check->port = check_address_port(&target->address);
-    if (target->source.any.sa_family != AF_UNSPEC)
-        check_address_text(&target->source, check->source);
+    check->port = socket_address_port(&target->address);
+    check_address_text(&target->source, check->source);
     enum outcome outcome = check_refuse_source(config, target, true, err);
     return outcome == DONE ? sql_login_read(&check->login, config, err) : outcome;
 }

@@ -17,6 +17,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/poller.h"
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 #define ECHO_MAX 1500
@@ -61,7 +62,7 @@ static struct pinger *pinger_of(const struct check_job *job)
 
 /* An echo without its IP header. */
 static void take_echo(struct pinger *pinger, const unsigned char *echo, size_t size,
-                      const union check_address *from)
+                      const union socket_address *from)
 {
     uint64_t nonce;
     if (size < HEADER + sizeof(nonce) ||
@@ -84,7 +85,7 @@ static void echoed(struct health_watch *watch, uint32_t events)
 {
     struct pinger *pinger = watch->arg;
     unsigned char packet[ECHO_MAX + 60];
-    union check_address from;
+    union socket_address from;
     for (unsigned i = 0; i < 64; i++) {
         socklen_t length = sizeof(from);
         ssize_t size = recvfrom(watch->fd, packet, sizeof(packet), 0, &from.any, &length);
@@ -158,16 +159,16 @@ static bool take_number(struct pinger *pinger, struct check_job *job)
 static ssize_t send_echo(struct pinger *pinger, const struct check_target *target,
                          struct iovec *data)
 {
-    union check_address to = target->address;
+    union socket_address to = target->address;
     union {
         struct cmsghdr header;
         char space[CMSG_SPACE(sizeof(struct in6_pktinfo))];
     } control = {0};
     struct msghdr message = {
-        .msg_name = &to, .msg_namelen = check_address_size(&to), .msg_iov = data, .msg_iovlen = 1};
+        .msg_name = &to, .msg_namelen = socket_address_size(&to), .msg_iov = data, .msg_iovlen = 1};
     bool bound = *target->interface || target->source.any.sa_family != AF_UNSPEC;
     unsigned index = *target->interface ? if_nametoindex(target->interface) : 0;
-    check_address_set_port(&to, 0); /* a raw socket takes it for a protocol */
+    socket_address_set_port(&to, 0); /* a raw socket takes it for a protocol */
     if (*target->interface && !index) {
         errno = ENODEV;
         return -1;

@@ -13,6 +13,7 @@
 #include "backends/health/checkers/sql_login.h"
 #include "backends/health/io/poller.h"
 #include "backends/health/io/received.h"
+#include "base/ip_address.h"
 #include "base/library.h"
 #include "distribution.h"
 
@@ -266,7 +267,7 @@ static enum outcome postgresql_parse(const struct lyd_node *config, struct check
         return fail_memory(err);
     check_address_text(&target->address, postgresql->address);
     snprintf(postgresql->port, sizeof(postgresql->port), "%u",
-             check_address_port(&target->address));
+             socket_address_port(&target->address));
     enum outcome outcome = check_refuse_source(config, target, false, err);
     if (outcome == DONE)
         outcome = sql_login_read(&postgresql->login, config, err);

@@ -11,6 +11,7 @@
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/resend.h"
 #include "backends/health/io/transfers.h"
+#include "base/ip_address.h"
 
 /* How libcurl is told. */
 struct protocol {
@@ -98,16 +99,15 @@ static size_t pass_over(char *data, size_t size, size_t count, void *arg)
 static bool set_url(struct session *session, const struct protocol *protocol,
                     const struct lyd_node *config)
 {
-    const union check_address *address = &session->transfer.target->address;
+    const union socket_address *address = &session->transfer.target->address;
     const char *name = leaf_value(config, "server-name");
     const char *scheme =
         leaf_is(config, "tls", "implicit") ? protocol->tls_scheme : protocol->scheme;
     const char *helo = leaf_value(config, "helo-name");
     char *path = libcurl.curl_easy_escape(session->transfer.easy, helo ? helo : "", 0);
-    char text[INET6_ADDRSTRLEN], host[INET6_ADDRSTRLEN + 2], *url = NULL, *to = NULL;
-    unsigned port = check_address_port(address);
-    snprintf(host, sizeof(host), address->any.sa_family == AF_INET6 ? "[%s]" : "%s",
-             check_address_text(address, text));
+    char host[CHECK_HOST_SIZE], *url = NULL, *to = NULL;
+    unsigned port = socket_address_port(address);
+    check_address_host(address, host);
     bool made = path &&
                 asprintf(&url, "%s://%s:%u/%s", scheme, name ? name : host, port, path) >= 0 &&
                 asprintf(&to, "::%s:", host) >= 0;

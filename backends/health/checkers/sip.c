@@ -15,6 +15,7 @@
 #include "backends/health/io/resend.h"
 #include "backends/health/messages/sip_message.h"
 #include "backends/health/messages/status_ranges.h"
+#include "base/ip_address.h"
 
 /* T1 of RFC 3261, 17.1.1.1, in milliseconds. */
 #define T1 500
@@ -105,17 +106,16 @@ static bool make_request(struct check_job *job)
 {
     const struct sip *sip = job->parameters;
     struct sip_run *run = job->state;
-    union check_address local;
+    union socket_address local;
     socklen_t length = sizeof(local);
-    char address[INET6_ADDRSTRLEN], host[INET6_ADDRSTRLEN + 2];
+    char host[CHECK_HOST_SIZE];
     struct sip_request request = {.uri = sip->uri, .host = host, .tcp = sip->tcp};
     if (getsockname(run->watch.fd, &local.any, &length) ||
         getrandom(&request.call, sizeof(request.call), 0) < 0 ||
         getrandom(&request.tag, sizeof(request.tag), 0) < 0)
         return false;
-    snprintf(host, sizeof(host), local.any.sa_family == AF_INET6 ? "[%s]" : "%s",
-             check_address_text(&local, address));
-    request.port = check_address_port(&local);
+    check_address_host(&local, host);
+    request.port = socket_address_port(&local);
     run->call = request.call;
     run->size = sip_make_request(&request, run->request);
     run->answer = malloc(ANSWER_MAX);
@@ -199,7 +199,7 @@ static void goes_on(struct health_watch *watch, uint32_t events)
 static void start_stream(struct check_job *job)
 {
     static const struct linger reset = {.l_onoff = 1};
-    const union check_address *address = &job->target->address;
+    const union socket_address *address = &job->target->address;
     struct sip_run *run = job->state;
     run->watch = (struct health_watch){.ready = goes_on, .arg = job};
     int fd = run->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
@@ -208,7 +208,7 @@ static void start_stream(struct check_job *job)
         return;
     }
     setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    if (connect(fd, &address->any, check_address_size(address)) && errno != EINPROGRESS) {
+    if (connect(fd, &address->any, socket_address_size(address)) && errno != EINPROGRESS) {
         end_network(job, "connect", errno);
         return;
     }

@@ -25,6 +25,7 @@
 #include <stdint.h>
 #include <uv.h>
 
+#include "base/ip_address.h"
 #include "base/library.h"
 #include "base/outcome.h"
 
@@ -35,17 +36,10 @@ struct check_job;
 /** The buffer size for a check's error message, including the terminating NUL. */
 #define CHECK_ERROR_SIZE 160
 
-/** An IPv4 or IPv6 address with a port. */
-union check_address {
-    struct sockaddr any;
-    struct sockaddr_in v4;
-    struct sockaddr_in6 v6;
-};
-
 /** The destination and the source of a check's packets. */
 struct check_target {
-    union check_address address;
-    union check_address source;  /**< With the family AF_UNSPEC, the kernel chooses. */
+    union socket_address address;
+    union socket_address source; /**< With the family AF_UNSPEC, the kernel chooses. */
     char interface[IF_NAMESIZE]; /**< If "", the kernel chooses. */
     uint32_t mark;               /**< The firewall mark of the packets, or 0 for none. */
     /**
@@ -53,7 +47,7 @@ struct check_target {
      * delivered to. The source address is then the one that the kernel selects for this
      * destination. The family is AF_UNSPEC if the packets simply go to `address`.
      */
-    union check_address toward;
+    union socket_address toward;
     /** The path of the network namespace to use, or NULL for the agent's own. Borrowed. */
     const char *director;
 };
@@ -236,35 +230,25 @@ int check_socket(const struct check_target *target, int type, int protocol);
  * Return the address that a check's packets really go to: target->toward if it is set, and
  * otherwise target->address.
  */
-const union check_address *check_destination(const struct check_target *target);
+const union socket_address *check_destination(const struct check_target *target);
 
 /**
  * Find the source address that a check would use at this moment. No packet is sent.
  * @return false if the address cannot be determined.
  */
-bool check_find_source(const struct check_target *target, union check_address *source);
-
-/** Return the size of the socket address, which depends on its family. */
-socklen_t check_address_size(const union check_address *address);
-
-/** Return the port of an address, in host byte order. */
-uint16_t check_address_port(const union check_address *address);
-
-/** Set the port of an address, in host byte order. */
-void check_address_set_port(union check_address *address, uint16_t port);
+bool check_find_source(const struct check_target *target, union socket_address *source);
 
 /** Return whether two addresses are equal, ignoring their ports. */
-bool check_address_same(const union check_address *a, const union check_address *b);
-
-/**
- * Parse an IP address.
- * @param text An IPv4 or IPv6 address, without a zone.
- * @return Whether the text is a valid address.
- */
-bool check_address_parse(const char *text, uint16_t port, union check_address *address);
+bool check_address_same(const union socket_address *a, const union socket_address *b);
 
 /** Format an address without its port into `text`, and return `text`. */
-const char *check_address_text(const union check_address *address, char text[INET6_ADDRSTRLEN]);
+const char *check_address_text(const union socket_address *address, char text[INET6_ADDRSTRLEN]);
+
+/** The buffer size for check_address_host(). */
+#define CHECK_HOST_SIZE (INET6_ADDRSTRLEN + 2)
+
+/** Like check_address_text(), but put an IPv6 address in brackets, as in a URL. */
+const char *check_address_host(const union socket_address *address, char host[CHECK_HOST_SIZE]);
 
 /**
  * Reject a target that specifies the check's source. This is for checkers whose library opens the

@@ -139,7 +139,7 @@ void connection_open(struct connections *connections, struct check_job *job, con
     connection->ready = told;
     connection->connected = false;
     if (connect(connection->watch.fd, &job->target->address.any,
-                check_address_size(&job->target->address)) &&
+                socket_address_size(&job->target->address)) &&
         errno != EINPROGRESS)
         end_network(job, "connect", errno);
 }

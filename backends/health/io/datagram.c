@@ -33,13 +33,13 @@ static void hear_errors(int fd, sa_family_t family)
 
 bool datagram_open(struct check_job *job, struct health_watch *watch)
 {
-    const union check_address *address = &job->target->address;
+    const union socket_address *address = &job->target->address;
     const char *what = "socket";
     watch->fd = check_socket(job->target, SOCK_DGRAM, 0);
     int error = errno;
     if (watch->fd >= 0) {
         hear_errors(watch->fd, address->any.sa_family);
-        if (connect(watch->fd, &address->any, check_address_size(address))) {
+        if (connect(watch->fd, &address->any, socket_address_size(address))) {
             datagram_end(job, "connect", errno);
             return false;
         }

@@ -27,7 +27,7 @@
 
 /* A machine that has reported a closed port. */
 struct machine {
-    union check_address address;
+    union socket_address address;
     uint64_t told; /* when the machine last reported a closed port */
     uint64_t free; /* The earliest time that is not yet reserved for retrying a closed port. */
     struct machine *next;
@@ -53,14 +53,12 @@ void silences_free(struct silences *all)
     free(all);
 }
 
-static struct machine **bucket_of(struct silences *all, const union check_address *address)
+static struct machine **bucket_of(struct silences *all, const union socket_address *address)
 {
-    bool v6 = address->any.sa_family == AF_INET6;
-    const unsigned char *octets =
-        v6 ? address->v6.sin6_addr.s6_addr : (const unsigned char *)&address->v4.sin_addr;
+    const struct ip_address ip = ip_of_socket(&address->any);
     uint32_t hash = 2166136261;
-    for (size_t i = 0; i < (v6 ? 16 : 4); i++)
-        hash = (hash ^ octets[i]) * 16777619;
+    for (size_t i = 0; i < ip.length / 8U; i++)
+        hash = (hash ^ ip.octets[i]) * 16777619;
     return &all->machines[hash % BUCKETS];
 }
 
@@ -68,7 +66,7 @@ static struct machine **bucket_of(struct silences *all, const union check_addres
  * Look up a machine in the hash table. On the way, evict the other machines in its bucket that have
  * sent no ICMP error for a while.
  */
-static struct machine *find(struct silences *all, const union check_address *address, uint64_t now)
+static struct machine *find(struct silences *all, const union socket_address *address, uint64_t now)
 {
     struct machine **at = bucket_of(all, address), *found = NULL;
     while (*at) {
@@ -85,7 +83,7 @@ static struct machine *find(struct silences *all, const union check_address *add
     return found;
 }
 
-void silences_refused(struct silences *all, const union check_address *address)
+void silences_refused(struct silences *all, const union socket_address *address)
 {
     uint64_t now = uv_hrtime();
     struct machine *machine = find(all, address, now);

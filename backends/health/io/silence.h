@@ -29,7 +29,7 @@ struct silences;
 /** What is known about one UDP port. It is part of a check's parameters, and starts as all zero. */
 struct silence {
     struct silences *all;
-    const union check_address *address;
+    const union socket_address *address;
     uint64_t sent;  /**< When the last datagram was sent (uv_hrtime()). */
     uint64_t since; /**< When the first datagram after the last error was sent, or 0. */
     /**
@@ -54,7 +54,7 @@ struct silences *silences_new(void);
 void silences_free(struct silences *all);
 
 /** Record that a machine has reported a closed port. */
-void silences_refused(struct silences *all, const union check_address *address);
+void silences_refused(struct silences *all, const union socket_address *address);
 
 /**
  * Return whether a datagram may be sent to the port now.

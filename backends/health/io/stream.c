@@ -113,7 +113,7 @@ static void connected(struct health_watch *watch, uint32_t events)
 void stream_open(struct stream *stream, struct check_job *job, void (*ready)(struct check_job *job))
 {
     static const struct linger reset = {.l_onoff = 1};
-    const union check_address *address = &job->target->address;
+    const union socket_address *address = &job->target->address;
     stream->ready = ready;
     stream->watch = (struct health_watch){.ready = connected, .arg = job};
     int fd = stream->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
@@ -122,7 +122,7 @@ void stream_open(struct stream *stream, struct check_job *job, void (*ready)(str
         return;
     }
     setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    if (connect(fd, &address->any, check_address_size(address)) && errno != EINPROGRESS) {
+    if (connect(fd, &address->any, socket_address_size(address)) && errno != EINPROGRESS) {
         end_network(job, "connect", errno);
         return;
     }

@@ -1,7 +1,6 @@
 /*
  * Addresses and sockets of checks.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,44 +13,17 @@
 #include "backends/health/io/check.h"
 #include "privilege/privilege.h"
 
-socklen_t check_address_size(const union check_address *address)
+const char *check_address_text(const union socket_address *address, char text[INET6_ADDRSTRLEN])
 {
-    return address->any.sa_family == AF_INET6 ? sizeof(address->v6) : sizeof(address->v4);
+    return ip_text(ip_of_socket(&address->any), text);
 }
 
-uint16_t check_address_port(const union check_address *address)
+const char *check_address_host(const union socket_address *address, char host[CHECK_HOST_SIZE])
 {
-    return ntohs(address->any.sa_family == AF_INET6 ? address->v6.sin6_port : address->v4.sin_port);
-}
-
-void check_address_set_port(union check_address *address, uint16_t port)
-{
-    if (address->any.sa_family == AF_INET6)
-        address->v6.sin6_port = htons(port);
-    else
-        address->v4.sin_port = htons(port);
-}
-
-bool check_address_parse(const char *text, uint16_t port, union check_address *address)
-{
-    memset(address, 0, sizeof(*address));
-    if (inet_pton(AF_INET, text, &address->v4.sin_addr) == 1)
-        address->any.sa_family = AF_INET;
-    else if (inet_pton(AF_INET6, text, &address->v6.sin6_addr) == 1)
-        address->any.sa_family = AF_INET6;
-    else
-        return false;
-    check_address_set_port(address, port);
-    return true;
-}
-
-const char *check_address_text(const union check_address *address, char text[INET6_ADDRSTRLEN])
-{
-    const void *binary = address->any.sa_family == AF_INET6 ? (const void *)&address->v6.sin6_addr
-                                                            : &address->v4.sin_addr;
-    if (!inet_ntop(address->any.sa_family, binary, text, INET6_ADDRSTRLEN))
-        text[0] = '\0';
-    return text;
+    char text[INET6_ADDRSTRLEN];
+    snprintf(host, CHECK_HOST_SIZE, address->any.sa_family == AF_INET6 ? "[%s]" : "%s",
+             check_address_text(address, text));
+    return host;
 }
 
 static int open_socket(const struct check_target *target, int family, int type, int protocol,
@@ -62,7 +34,7 @@ static int open_socket(const struct check_target *target, int family, int type, 
     return privilege_open_socket(&wanted);
 }
 
-const union check_address *check_destination(const struct check_target *target)
+const union socket_address *check_destination(const struct check_target *target)
 {
     return target->toward.any.sa_family != AF_UNSPEC ? &target->toward : &target->address;
 }
@@ -71,32 +43,32 @@ const union check_address *check_destination(const struct check_target *target)
  * The source that the kernel takes for the destination: a connected socket has it, and nothing is
  * sent. The mark of a check by way of a virtual address is only for IPVS.
  */
-static int choose_source(const struct check_target *target, union check_address *source)
+static int choose_source(const struct check_target *target, union socket_address *source)
 {
-    const union check_address *to = check_destination(target);
-    uint16_t port = source->any.sa_family == AF_UNSPEC ? 0 : check_address_port(source);
+    const union socket_address *to = check_destination(target);
+    uint16_t port = source->any.sa_family == AF_UNSPEC ? 0 : socket_address_port(source);
     socklen_t size = sizeof(*source);
     int fd = open_socket(target, to->any.sa_family, SOCK_DGRAM, 0,
                          to == &target->toward ? 0 : target->mark);
     if (fd < 0)
         return -1;
     int failed =
-        connect(fd, &to->any, check_address_size(to)) || getsockname(fd, &source->any, &size);
+        connect(fd, &to->any, socket_address_size(to)) || getsockname(fd, &source->any, &size);
     int error = errno;
     close(fd);
     errno = error;
-    check_address_set_port(source, port);
+    socket_address_set_port(source, port);
     return failed ? -1 : 0;
 }
 
-static bool is_any(const union check_address *address)
+static bool is_any(const union socket_address *address)
 {
     if (address->any.sa_family == AF_INET6)
         return IN6_IS_ADDR_UNSPECIFIED(&address->v6.sin6_addr);
     return address->any.sa_family == AF_UNSPEC || address->v4.sin_addr.s_addr == INADDR_ANY;
 }
 
-bool check_find_source(const struct check_target *target, union check_address *source)
+bool check_find_source(const struct check_target *target, union socket_address *source)
 {
     *source = target->source;
     return !is_any(source) || !choose_source(target, source);
@@ -104,7 +76,7 @@ bool check_find_source(const struct check_target *target, union check_address *s
 
 static int bind_socket(const struct check_target *target, int fd)
 {
-    union check_address source = target->source;
+    union socket_address source = target->source;
     int later = 1; /* else ports run out that many connections could share */
     if (target->toward.any.sa_family != AF_UNSPEC && is_any(&source)) {
         if (choose_source(target, &source))
@@ -113,10 +85,10 @@ static int bind_socket(const struct check_target *target, int fd)
     }
     return source.any.sa_family == AF_UNSPEC
                ? 0
-               : privilege_bind(fd, &source.any, check_address_size(&source));
+               : privilege_bind(fd, &source.any, socket_address_size(&source));
 }
 
-bool check_address_same(const union check_address *a, const union check_address *b)
+bool check_address_same(const union socket_address *a, const union socket_address *b)
 {
     if (a->any.sa_family != b->any.sa_family)
         return false;
@@ -164,7 +136,7 @@ enum outcome check_refuse_source(const struct lyd_node *config, const struct che
         leaf = "firewall-mark";
     else if (*target->interface)
         leaf = "bind-interface";
-    else if (bound && check_address_port(&target->source))
+    else if (bound && socket_address_port(&target->source))
         leaf = "bind-port";
     else if (bound && !may_bind)
         leaf = "bind-address";

@@ -202,8 +202,9 @@ static bool read_target(const struct ipc_message *message, struct check_target *
             return false;
     *target = (struct check_target){0};
     snprintf(target->interface, sizeof(target->interface), "%s", texts[5]);
-    return check_address_parse(texts[1], (uint16_t)atoi(texts[2]), &target->address) &&
-           (!*texts[3] || check_address_parse(texts[3], (uint16_t)atoi(texts[4]), &target->source));
+    return socket_address_parse(texts[1], (uint16_t)atoi(texts[2]), &target->address) &&
+           (!*texts[3] ||
+            socket_address_parse(texts[3], (uint16_t)atoi(texts[4]), &target->source));
 }
 
 static bool make_room(struct runner *runner, size_t number)
