@@ -17,10 +17,9 @@ static bool is_key_of_line(const char *line, ssh_key key)
         return false;
     memcpy(type, line, length);
     type[length] = '\0';
-    char *blob = strndup(line + length + 1, strcspn(line + length + 1, " "));
+    char *blob = xstrndup(line + length + 1, strcspn(line + length + 1, " "));
     ssh_key known = NULL;
     bool same =
-        blob &&
         ssh_pki_import_pubkey_base64(blob, ssh_key_type_from_name(type), &known) == SSH_OK &&
         !ssh_key_cmp(key, known, SSH_KEY_CMP_PUBLIC);
     ssh_key_free(known);

@@ -25,14 +25,6 @@ struct set {
     size_t count, room;
 };
 
-static bool add(struct set *set, const char *capability, size_t length)
-{
-    if (!array_grow(&set->all, set->count, &set->room, sizeof(*set->all)))
-        return false;
-    set->all[set->count] = strndup(capability, length);
-    return set->all[set->count] && ++set->count;
-}
-
 static void set_free(struct set *set)
 {
     for (size_t i = 0; i < set->count; i++)
@@ -40,16 +32,13 @@ static void set_free(struct set *set)
     free(set->all);
 }
 
+/* The set owns libnetconf2's array. Return false if there is none. */
 static bool read_present(struct agent *agent, struct set *set)
 {
-    char **all = libnetconf2_capabilities(agent->schema->ctx);
-    bool good = all != NULL;
-    for (size_t i = 0; all && all[i]; i++) {
-        good = good && add(set, all[i], strlen(all[i]));
-        free(all[i]);
-    }
-    free(all);
-    return good;
+    set->all = libnetconf2_capabilities(agent->schema->ctx);
+    while (set->all && set->all[set->count])
+        set->count++;
+    return set->all;
 }
 
 struct runs {
@@ -61,8 +50,8 @@ static enum outcome read_past(void *arg, char *data, size_t size, struct error *
     struct runs *runs = arg;
     for (const char *line = data; *line;) {
         size_t length = strcspn(line, "\n");
-        if (length && !add(&runs->past, line, length))
-            return fail_memory(err);
+        if (length)
+            ARRAY_APPEND(runs->past.all, runs->past.count, runs->past.room, xstrndup(line, length));
         line += length + (line[length] == '\n');
     }
     return DONE;
@@ -119,9 +108,7 @@ static size_t compare(const struct set *set, const struct set *with, const char 
 /* @return Whether they differ. */
 static bool tell(struct agent *agent, const struct set *past, const struct set *present)
 {
-    struct capability_change *changes = calloc(past->count + present->count + 1, sizeof(*changes));
-    if (!changes)
-        return true;
+    struct capability_change *changes = xcalloc(past->count + present->count, sizeof(*changes));
     size_t count = compare(present, past, "added-capability", "modified-capability", changes);
     count += compare(past, present, "deleted-capability", NULL, changes + count);
     if (count) {

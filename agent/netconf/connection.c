@@ -68,22 +68,17 @@ static void *session_run(void *arg)
 void server_add_session(const struct connection *client, int socket, struct link *link)
 {
     struct netconf_server *server = client->server;
-    struct connection *session = calloc(1, sizeof(*session));
-    if (session) {
-        *session = (struct connection){
-            .server = server, .socket = socket, .link = link, .logged_in = true};
-        pthread_mutex_lock(&server->lock);
-        session->next = server->connections;
-        server->connections = session;
-        pthread_mutex_unlock(&server->lock);
-    }
-    if (session && server_thread(session_run, session))
+    struct connection *session = xmalloc(sizeof(*session));
+    *session =
+        (struct connection){.server = server, .socket = socket, .link = link, .logged_in = true};
+    pthread_mutex_lock(&server->lock);
+    session->next = server->connections;
+    server->connections = session;
+    pthread_mutex_unlock(&server->lock);
+    if (server_thread(session_run, session))
         return;
     log_error(AREA_NETCONF, "cannot start a thread for a session");
     link_cut(link);
     link_unref(link);
-    if (session)
-        server_connection_ended(session);
-    else
-        close(socket);
+    server_connection_ended(session);
 }

@@ -2,8 +2,6 @@
  * The NETCONF server's callbacks for the device group: they report its address and host key, and
  * serve sessions that other members forward.
  */
-#include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -20,26 +18,15 @@ static bool find_door(struct agent *agent, struct group_door *door)
            hostkeys_fingerprint(settings_hostkeys(settings), &door->algorithm, door->fingerprint);
 }
 
-/* The name service may be slow, so the user is looked up by the connection's own thread. */
-static void serve_system_user(struct agent *agent, int socket, const char *user, const char *host)
-{
-    char *own_host = strdup(host), *own_user = strdup(user);
-    if (own_host && own_user) {
-        server_begin_connection(agent->netconf, socket, own_host, own_user, system_user_run);
-        return;
-    }
-    free(own_host);
-    free(own_user);
-    close(socket);
-}
-
 static void serve(struct agent *agent, int socket, const char *user, const char *host,
                   bool recovery)
 {
     static const char refusal[] = GROUP_UNKNOWN_USER "]]>]]>";
     const bool known = recovery || login_find_user(agent->schema, agent->running, user);
     if (!known && system_users_enabled(agent, agent->running)) {
-        serve_system_user(agent, socket, user, host);
+        /* The name service may be slow, so the connection's own thread looks the user up. */
+        server_begin_connection(agent->netconf, socket, xstrdup(host), xstrdup(user),
+                                system_user_run);
         return;
     }
     if (!known) {

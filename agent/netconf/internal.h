@@ -275,7 +275,7 @@ int sessions_end_silent(struct netconf_server *server);
 /** Unregister a session and free it. The session's thread calls this as it exits. */
 void session_forget(struct session *session);
 
-/** Free a session that is not registered. The session may be NULL. */
+/** Free a session that is not registered. */
 void session_free(struct session *session);
 
 /**

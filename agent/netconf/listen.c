@@ -13,6 +13,7 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/netconf/internal.h"
 #include "base/log.h"
 #include "base/path_name.h"
@@ -136,30 +137,20 @@ static void free_set(struct listener_set *set)
 }
 
 /* The listeners that a snapshot asks for, none of them open. */
-static enum outcome read_set(const struct listeners *listeners, const struct snapshot *snapshot,
-                             struct listener_set *set, struct error *err)
+static struct listener_set read_set(const struct listeners *listeners,
+                                    const struct snapshot *snapshot)
 {
-    const struct unit *unit =
-        schema_unit_find(listeners->backend->schema, "/noria-agent:netconf-server/listen");
-    size_t count, first = snapshot_range(snapshot, unit, &count);
-    *set = (struct listener_set){.all = calloc(count + 1, sizeof(*set->all))};
-    if (!set->all)
-        return fail_memory(err);
-    for (size_t i = 0; i < count; i++) {
-        const struct entry *entry = snapshot->entries[first + i];
-        const char *port = leaf_value(entry->node, "port");
-        struct listener *listener = &set->all[set->count++];
-        listener->socket = -1;
-        listener->address = strdup(leaf_value(entry->node, "address"));
-        listener->port = (uint16_t)strtoul(port ? port : "830", NULL, 10);
-        if (asprintf(&listener->path, "%s%s", unit->path, entry->key) < 0)
-            listener->path = NULL;
-        if (!listener->path || !listener->address) {
-            free_set(set);
-            return fail_memory(err);
-        }
+    const struct entry_list list =
+        lookup_list(listeners->backend->schema, snapshot, "/noria-agent:netconf-server/listen");
+    struct listener_set set = {xcalloc(list.count, sizeof(*set.all)), list.count};
+    for (size_t i = 0; i < list.count; i++) {
+        const struct entry *entry = list.entries[i];
+        set.all[i] = (struct listener){.path = xformat("%s%s", entry->unit->path, entry->key),
+                                       .address = xstrdup(leaf_value(entry->node, "address")),
+                                       .port = (uint16_t)leaf_number_or(entry->node, "port", 830),
+                                       .socket = -1};
     }
-    return DONE;
+    return set;
 }
 
 static bool same_place(const struct listener *a, const struct listener *b)
@@ -193,19 +184,13 @@ static const char *advice(int reason)
 
 static enum outcome say_why(const struct listener *listener, int reason, struct error *err)
 {
-    char *path;
-    enum outcome outcome;
-    if (asprintf(&path, "%s/address", listener->path) < 0)
-        return fail_memory(err);
+    AUTO_FREE char *path = xformat("%s/address", listener->path);
     if (reason == EADDRNOTAVAIL || reason == EADDRINUSE)
-        outcome = refuse(err, reason == EADDRINUSE ? TAG_IN_USE : TAG_INVALID_VALUE, path,
-                         "Cannot listen on %s port %u: %s.", listener->address, listener->port,
-                         advice(reason));
-    else
-        outcome = fail(err, TAG_OPERATION_FAILED, path, "Cannot listen on %s port %u: %s.",
-                       listener->address, listener->port, advice(reason));
-    free(path);
-    return outcome;
+        return refuse(err, reason == EADDRINUSE ? TAG_IN_USE : TAG_INVALID_VALUE, path,
+                      "Cannot listen on %s port %u: %s.", listener->address, listener->port,
+                      advice(reason));
+    return fail(err, TAG_OPERATION_FAILED, path, "Cannot listen on %s port %u: %s.",
+                listener->address, listener->port, advice(reason));
 }
 
 /* Say how things are, and try again later what is not as it should be. */
@@ -250,21 +235,21 @@ static void retry(uv_timer_t *timer)
  * Go over to another set: what stays keeps its socket, the rest is closed first, so that a wildcard
  * and a single address can take each other's place. Returns a listener that could not be opened.
  */
-static struct listener *go_over(struct listeners *listeners, struct listener_set *wanted)
+static struct listener *go_over(struct listeners *listeners, const struct snapshot *snapshot)
 {
+    const struct listener_set wanted = read_set(listeners, snapshot);
     struct listener *missing = NULL;
     pthread_mutex_lock(&listeners->lock);
     struct listener_set before = listeners->set;
-    for (size_t i = 0; i < wanted->count; i++) {
-        struct listener *there = find_place(&before, &wanted->all[i]);
+    for (size_t i = 0; i < wanted.count; i++) {
+        struct listener *there = find_place(&before, &wanted.all[i]);
         if (there && there->socket >= 0) {
-            wanted->all[i].socket = there->socket;
-            wanted->all[i].number = there->number;
+            wanted.all[i].socket = there->socket;
+            wanted.all[i].number = there->number;
             there->socket = -1;
         }
     }
-    listeners->set = *wanted;
-    *wanted = (struct listener_set){0};
+    listeners->set = wanted;
     for (size_t i = 0; i < before.count; i++)
         close_listener(&before.all[i]);
     for (size_t i = 0; i < listeners->set.count; i++) {
@@ -284,28 +269,19 @@ static struct listener *go_over(struct listeners *listeners, struct listener_set
 enum outcome listeners_new(struct backend *backend, const struct snapshot *running,
                            struct listeners **made, struct error *err)
 {
-    struct listener_set wanted;
-    struct listeners *listeners = calloc(1, sizeof(*listeners));
-    if (!listeners)
-        return fail_memory(err);
+    const int epoll = epoll_create1(EPOLL_CLOEXEC);
+    if (epoll < 0)
+        return fail(err, TAG_RESOURCE_DENIED, NULL, "Cannot wait for connections: %s.",
+                    strerror(errno));
+    struct listeners *listeners = xcalloc(1, sizeof(*listeners));
     listeners->backend = backend;
     listeners->last_number = 15; /* those below are the acceptor's own */
-    listeners->epoll = epoll_create1(EPOLL_CLOEXEC);
-    enum outcome outcome = listeners->epoll < 0
-                               ? fail(err, TAG_RESOURCE_DENIED, NULL,
-                                      "Cannot wait for connections: %s.", strerror(errno))
-                               : read_set(listeners, running, &wanted, err);
-    if (outcome != DONE) {
-        if (listeners->epoll >= 0)
-            close(listeners->epoll);
-        free(listeners);
-        return outcome;
-    }
+    listeners->epoll = epoll;
     pthread_mutex_init(&listeners->lock, NULL);
     uv_timer_init(backend->loop, &listeners->timer);
     listeners->timer.data = listeners;
     *made = listeners;
-    go_over(listeners, &wanted);
+    go_over(listeners, running);
     report(listeners);
     return DONE;
 }
@@ -351,8 +327,8 @@ static enum outcome check_overlap(const struct listener_set *set, const struct l
 enum outcome listeners_check(struct listeners *listeners, const struct snapshot *after,
                              struct error *err)
 {
-    struct listener_set wanted = {0};
-    enum outcome outcome = read_set(listeners, after, &wanted, err);
+    struct listener_set wanted = read_set(listeners, after);
+    enum outcome outcome = DONE;
     for (size_t i = 0; i < wanted.count && outcome == DONE; i++) {
         if (find_place(&listeners->set, &wanted.all[i]))
             continue;
@@ -371,11 +347,8 @@ enum outcome listeners_check(struct listeners *listeners, const struct snapshot 
 enum outcome listeners_become(struct listeners *listeners, const struct snapshot *snapshot,
                               struct error *err)
 {
-    struct listener_set wanted;
-    enum outcome outcome = read_set(listeners, snapshot, &wanted, err);
-    if (outcome != DONE)
-        return outcome;
-    struct listener *missing = go_over(listeners, &wanted);
+    enum outcome outcome = DONE;
+    struct listener *missing = go_over(listeners, snapshot);
     if (missing && err) {
         say_why(missing, missing->reason, err);
         err->outcome = outcome = FAILED;
@@ -449,11 +422,6 @@ int listeners_accept(struct listeners *listeners, uint64_t number, char **host)
         inet_ntop(AF_INET, &((struct sockaddr_in *)&address)->sin_addr, name, sizeof(name));
     else
         inet_ntop(AF_INET6, &((struct sockaddr_in6 *)&address)->sin6_addr, name, sizeof(name));
-    *host = strdup(name);
-    if (!*host) {
-        close(socket);
-        errno = ENOMEM;
-        return -1;
-    }
+    *host = xstrdup(name);
     return socket;
 }

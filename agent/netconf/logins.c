@@ -45,14 +45,14 @@ static struct connection *choose(struct waiting *all, size_t count)
 
 void logins_make_room(struct netconf_server *server)
 {
-    struct waiting *all = calloc(server->login_count + 1, sizeof(*all));
+    struct waiting *all = xcalloc(server->login_count, sizeof(*all));
     size_t count = 0;
-    for (struct connection *c = server->connections; all && c; c = c->next)
+    for (struct connection *c = server->connections; c; c = c->next)
         if (!c->logged_in && count < server->login_count) {
             all[count] = (struct waiting){c, count};
             count++;
         }
-    struct connection *dropped = all ? choose(all, count) : NULL;
+    struct connection *dropped = choose(all, count);
     free(all);
     if (!dropped)
         return;

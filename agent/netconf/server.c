@@ -3,7 +3,6 @@
  */
 #include <errno.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -35,12 +34,12 @@ void server_begin_connection(struct netconf_server *server, int socket, char *ho
                              void *(*run)(void *arg))
 {
     const bool logs_in = run == ssh_run; /* the user of a UNIX socket is known */
-    struct connection *connection = calloc(1, sizeof(*connection));
+    struct connection *connection = xmalloc(sizeof(*connection));
     struct netconf_limits limits = settings_limits(server->settings);
     /* Root gets in even if others have taken all there is. */
     limits.connections += run == local_run ? LOCAL_RESERVE : 0;
     pthread_mutex_lock(&server->lock);
-    bool room = connection && server->connection_count < limits.connections;
+    bool room = server->connection_count < limits.connections;
     if (logs_in && server->login_count >= limits.logins)
         logins_make_room(server);
     if (room) {
@@ -124,10 +123,7 @@ static enum outcome open_local(const char *folder, const char *name, mode_t mode
                                struct local_socket *local, struct error *err)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    if (asprintf(&local->path, "%s/%s", folder, name) < 0) {
-        local->path = NULL;
-        return fail_memory(err);
-    }
+    local->path = xformat("%s/%s", folder, name);
     if (strlen(local->path) >= sizeof(address.sun_path))
         return fail(err, TAG_OPERATION_FAILED, NULL, "The path %s is too long for a socket.",
                     local->path);
@@ -215,9 +211,7 @@ static enum outcome begin_accepting(struct netconf_server *server, struct error 
 
 enum outcome netconf_server_start(struct agent *agent, struct error *err)
 {
-    struct netconf_server *server = calloc(1, sizeof(*server));
-    if (!server)
-        return fail_memory(err);
+    struct netconf_server *server = xcalloc(1, sizeof(*server));
     pthread_condattr_t clock;
     pthread_condattr_init(&clock);
     pthread_condattr_setclock(&clock, CLOCK_MONOTONIC);

@@ -68,8 +68,6 @@ int sessions_end_silent(struct netconf_server *server)
 
 void session_free(struct session *session)
 {
-    if (!session)
-        return;
     if (session->forwarded)
         close(session->tunnel);
     link_unref(session->link);

@@ -65,9 +65,7 @@ struct hostkeys *settings_hostkeys(struct settings *settings)
 static enum outcome settings_start(struct backend *backend, const struct snapshot *running,
                                    struct error *err)
 {
-    struct settings *settings = calloc(1, sizeof(*settings));
-    if (!settings)
-        return fail_memory(err);
+    struct settings *settings = xcalloc(1, sizeof(*settings));
     settings->backend = backend;
     enum outcome outcome = hostkeys_new(backend->schema, backend->agent->options.state_dir, running,
                                         &settings->hostkeys, err);

@@ -68,7 +68,7 @@ static bool answer_password(struct login *login)
     struct agent *agent = login->connection->server->agent;
     const bool invited = user && password && group_is_invited(agent->group, user, password);
     char *name =
-        user && password && !login->user ? strdup(invited ? ACCESS_INVITED_USER : user) : NULL;
+        user && password && !login->user ? xstrdup(invited ? ACCESS_INVITED_USER : user) : NULL;
     bool good = name && (invited || login_password(agent, user, password, NULL));
     explicit_bzero(login->message.texts, login->message.length);
     return name && finish_attempt(login, name, "password", good);
@@ -82,7 +82,7 @@ static bool answer_key(struct login *login, bool signed_with)
 {
     const char *user = ipc_text(&login->message, 0), *type = ipc_text(&login->message, 1);
     const char *base64 = ipc_text(&login->message, 2);
-    char *name = base64 && !login->user ? strdup(user) : NULL;
+    char *name = base64 && !login->user ? xstrdup(user) : NULL;
     bool known = name && auth_key(login->connection->server->agent, user, type, base64);
     if (known && !signed_with) {
         free(name);
@@ -194,9 +194,9 @@ static bool hand_over(struct login *login, int questions)
 void *ssh_run(void *arg)
 {
     struct connection *connection = arg;
-    struct login *login = calloc(1, sizeof(*login));
+    struct login *login = xcalloc(1, sizeof(*login));
     int ends[2] = {-1, -1};
-    if (login && !socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends)) {
+    if (!socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends)) {
         login->connection = connection;
         login->questions = ends[0];
         bool served = hand_over(login, ends[1]);

@@ -207,14 +207,12 @@ static void send_refusal(const struct connection *connection, bool named, const 
 void *system_user_run(void *arg)
 {
     struct connection *connection = arg;
-    struct account *account = calloc(1, sizeof(*account));
+    struct account *account = xcalloc(1, sizeof(*account));
     struct error error = {0};
     struct link *link = NULL;
-    if (!account)
-        fail_memory(&error);
-    else if (admit(connection, account, &error) == DONE)
+    if (admit(connection, account, &error) == DONE)
         link = begin(connection, account, &error);
-    const bool named = account && *account->name;
+    const bool named = *account->name;
     free(account);
     if (link)
         stream_carry(connection->socket, link, connection->user != NULL);

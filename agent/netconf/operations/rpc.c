@@ -59,7 +59,7 @@ static enum outcome run(struct rpc *rpc)
 static enum outcome refuse_without_id(struct rpc *rpc)
 {
     rpc_refuse(rpc, TAG_MISSING_ATTRIBUTE, "rpc", "The element rpc lacks its message-id.");
-    rpc->error.detail = strdup("message-id");
+    rpc->error.detail = xstrdup("message-id");
     return REFUSED;
 }
 
@@ -149,10 +149,10 @@ static void refuse_attribute(struct rpc *rpc, const struct ly_err_item *item)
         start--;
     refuse_named(rpc, TAG_UNKNOWN_ATTRIBUTE, item);
     free(rpc->error.detail);
-    rpc->error.detail = start ? strndup(start, (size_t)(end - start)) : NULL;
+    rpc->error.detail = start ? xstrndup(start, (size_t)(end - start)) : NULL;
     struct lyd_node *message = rpc->error.path ? NULL : parse_bare(rpc);
     if (message && lyd_child(message))
-        rpc->error.element = strdup(LYD_NAME(lyd_child(message)));
+        rpc->error.element = xstrdup(LYD_NAME(lyd_child(message)));
     lyd_free_all(message);
 }
 
@@ -200,7 +200,7 @@ static bool refuse_bad_attribute(struct rpc *rpc)
         rpc_refuse(rpc, TAG_BAD_ATTRIBUTE, LYD_NAME(&bad->parent->node),
                    "The attribute %s of <%s> cannot be \"%s\".", bad->name.name,
                    LYD_NAME(&bad->parent->node), bad->value);
-        rpc->error.detail = strdup(bad->name.name);
+        rpc->error.detail = xstrdup(bad->name.name);
     }
     lyd_free_all(message);
     return bad != NULL;

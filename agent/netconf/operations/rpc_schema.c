@@ -4,7 +4,6 @@
  * The callback that libnetconf2 2.0.24 brings along gives libyang 2.1 a text that it has given to
  * its dictionary before, which frees it while it is in use.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,18 +34,16 @@ static size_t count_modules(const struct ly_ctx *ctx, const char *name)
 
 /*
  * libyang's own module "yang" has unions that only YANG 1.1 allows, and older releases do not say
- * that version. @param text Taken. @return The text with the version; NULL: no memory.
+ * that version. @param text Taken. @return The text with the version.
  */
 static char *add_version(char *text, LYS_OUTFORMAT format)
 {
     const char *place = strstr(text, format == LYS_OUT_YIN ? "<namespace " : "namespace \"");
-    char *added = NULL;
     if (!place || strstr(text, "yang-version"))
         return text;
-    if (asprintf(&added, "%.*s%s\n  %s", (int)(place - text), text,
-                 format == LYS_OUT_YIN ? "<yang-version value=\"1.1\"/>" : "yang-version 1.1;",
-                 place) < 0)
-        added = NULL;
+    char *added = xformat(
+        "%.*s%s\n  %s", (int)(place - text), text,
+        format == LYS_OUT_YIN ? "<yang-version value=\"1.1\"/>" : "yang-version 1.1;", place);
     free(text);
     return added;
 }

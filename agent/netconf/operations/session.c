@@ -2,8 +2,6 @@
  * Sessions: the thread of each, in which its requests are served.
  */
 #include <poll.h>
-#include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #include "agent/event/notices.h"
@@ -187,39 +185,35 @@ static void *run_session(void *arg)
     return NULL;
 }
 
-/* @param names Ended by NULL; may be NULL. @return false for want of memory. */
-static bool copy_groups(char *const *names, struct external_groups *groups)
+/* Copy a list of names that ends with NULL. */
+static char **copy_names(char *const *names)
 {
     size_t count = 0;
-    if (!names)
-        return true;
     while (names[count])
         count++;
-    groups->names = calloc(count + 1, sizeof(*groups->names));
-    for (size_t i = 0; groups->names && i < count; i++)
-        if (!(groups->names[i] = strdup(names[i])))
-            return false;
-    return groups->names;
+    char **copy = xcalloc(count + 1, sizeof(*copy));
+    for (size_t i = 0; i < count; i++)
+        copy[i] = xstrdup(names[i]);
+    return copy;
 }
 
-/* A session with its link, which has two references then; NULL for want of resources. */
+/* A session with its link, which has two references then; NULL for want of descriptors. */
 static struct session *make_session(const struct connection *connection, const char *user,
                                     bool local)
 {
-    const char *host = connection->host;
     struct netconf_server *server = connection->server;
-    struct session *session = calloc(1, sizeof(*session));
-    if (!session)
+    struct link *link = link_new(connection->limits.message, &server->hits[LIMIT_MESSAGE]);
+    if (!link)
         return NULL;
-    *session = (struct session){.server = server, .local = local, .user = strdup(user)};
-    session->host = host ? strdup(host) : NULL;
-    session->link = link_new(connection->limits.message, &server->hits[LIMIT_MESSAGE]);
-    if (session->user && session->link && (session->host || !host) &&
-        copy_groups(connection->groups, &session->groups))
-        return session;
-    link_unref(session->link);
-    session_free(session);
-    return NULL;
+    struct session *session = xmalloc(sizeof(*session));
+    *session = (struct session){.server = server,
+                                .link = link,
+                                .local = local,
+                                .user = xstrdup(user),
+                                .host = xstrdup(connection->host)};
+    if (connection->groups)
+        session->groups.names = copy_names(connection->groups);
+    return session;
 }
 
 struct link *session_begin(const struct connection *connection, const char *user, bool local)

@@ -27,19 +27,15 @@ struct subscription {
 enum outcome subscription_begin(struct session *session, struct subscription_terms *terms,
                                 struct error *err)
 {
-    struct subscription *subscription = calloc(1, sizeof(*subscription));
+    struct subscription *subscription = xcalloc(1, sizeof(*subscription));
     char name[40];
-    if (!subscription) {
-        filter_free(&terms->filter);
-        return fail_memory(err);
-    }
     subscription->terms = *terms;
     session->subscription = subscription;
     snprintf(name, sizeof(name), "session %u", session->id);
     subscription->live = event_subscribe(session->server->agent, name, session->link->bell);
-    if (subscription->live && terms->replay)
+    if (terms->replay)
         subscription->past = event_replay_new(subscription->live);
-    if (subscription->live && (subscription->past || !terms->replay))
+    if (subscription->past || !terms->replay)
         return DONE;
     subscription_end(session);
     return fail_memory(err);

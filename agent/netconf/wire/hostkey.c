@@ -68,10 +68,8 @@ static enum outcome read_private(const char *file, const char *where, char **tex
     int descriptor = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     enum outcome outcome = DONE;
     ssize_t length = 0;
-    *text = calloc(1, FILE_MAX + 1);
-    if (!*text)
-        outcome = fail_memory(err);
-    else if (descriptor < 0 || fstat(descriptor, &st))
+    *text = xcalloc(1, FILE_MAX + 1);
+    if (descriptor < 0 || fstat(descriptor, &st))
         outcome = refuse(err, TAG_INVALID_VALUE, where, "Cannot read the host key %s: %s.", file,
                          strerror(errno));
     else if (!S_ISREG(st.st_mode) || st.st_size > FILE_MAX)
@@ -140,8 +138,7 @@ enum outcome hostkey_read(const char *file, const char *where, ssh_key *key, str
         ssh_key_free(*key);
         *key = NULL;
     }
-    if (text)
-        explicit_bzero(text, FILE_MAX);
+    explicit_bzero(text, FILE_MAX);
     free(text);
     return outcome;
 }
@@ -180,12 +177,10 @@ static bool settle(const char *folder, const char *fresh, const char *file)
 
 enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, struct error *err)
 {
-    char *fresh = NULL;
     if (!state_folder_answers())
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write the host key %s: %s.", file,
                     state_folder_strerror(errno));
-    if (asprintf(&fresh, "%s.new", file) < 0)
-        return fail_memory(err);
+    char *fresh = xformat("%s.new", file);
     /* libssh opens the file by its name: it has to be there and be private beforehand. */
     unlink(fresh);
     int descriptor = open(fresh, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -233,17 +228,11 @@ enum outcome hostkey_describe(ssh_key key, char **line, char **fingerprint, stru
     if (ssh_pki_export_pubkey_base64(key, &blob) == SSH_OK &&
         ssh_get_publickey_hash(key, SSH_PUBLICKEY_HASH_SHA256, &hash, &length) == SSH_OK &&
         (print = ssh_get_fingerprint_hash(SSH_PUBLICKEY_HASH_SHA256, hash, length))) {
-        *fingerprint = strdup(print);
-        if (asprintf(line, "%s %s", ssh_key_type_to_char(ssh_key_type(key)), blob) < 0)
-            *line = NULL;
+        *fingerprint = xstrdup(print);
+        *line = xformat("%s %s", ssh_key_type_to_char(ssh_key_type(key)), blob);
     }
     ssh_string_free_char(blob);
     ssh_string_free_char(print);
     ssh_clean_pubkey_hash(&hash);
-    if (*line && *fingerprint)
-        return DONE;
-    free(*line);
-    free(*fingerprint);
-    *line = *fingerprint = NULL;
-    return fail_memory(err);
+    return *line ? DONE : fail_memory(err);
 }

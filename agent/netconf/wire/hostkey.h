@@ -106,8 +106,7 @@ enum outcome hostkey_set_read(const struct schema *schema, const char *state_dir
                               struct error *err);
 
 /** Fill in the set of the agent's default keys, without loading them. */
-enum outcome hostkey_set_read_own(const char *state_dir, struct hostkey_set *set,
-                                  struct error *err);
+void hostkey_set_read_own(const char *state_dir, struct hostkey_set *set);
 
 /** Whether two sets have the same configuration. */
 bool hostkey_set_same(const struct hostkey_set *a, const struct hostkey_set *b);

@@ -2,11 +2,11 @@
  * Sets of host keys: plain values, read from the configuration and loaded from files.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/netconf/wire/hostkey.h"
 #include "base/log.h"
 
@@ -39,31 +39,23 @@ static enum hostkey_algorithm algorithm_named(const char *name)
     return algorithm;
 }
 
-static enum outcome set_names(struct hostkey *key, const char *state_dir, const char *name,
-                              const char *file, struct error *err)
+static void set_names(struct hostkey *key, const char *state_dir, const char *name,
+                      const char *file)
 {
-    key->name = strdup(name);
+    key->name = xstrdup(name);
     key->made = !file;
-    if ((file ? asprintf(&key->file, "%s/host-keys/%s", state_dir, file)
-              : asprintf(&key->file, "%s/ssh_host_%s_key", state_dir, name)) < 0)
-        key->file = NULL;
-    return key->name && key->file ? DONE : fail_memory(err);
+    key->file = file ? xformat("%s/host-keys/%s", state_dir, file)
+                     : xformat("%s/ssh_host_%s_key", state_dir, name);
 }
 
-enum outcome hostkey_set_read_own(const char *state_dir, struct hostkey_set *set, struct error *err)
+void hostkey_set_read_own(const char *state_dir, struct hostkey_set *set)
 {
-    enum outcome outcome = DONE;
-    *set = (struct hostkey_set){.all = calloc(2, sizeof(*set->all))};
-    if (!set->all)
-        return fail_memory(err);
-    for (enum hostkey_algorithm a = HOSTKEY_ED25519; a <= HOSTKEY_ECDSA && outcome == DONE; a++) {
+    *set = (struct hostkey_set){.all = xcalloc(2, sizeof(*set->all))};
+    for (enum hostkey_algorithm a = HOSTKEY_ED25519; a <= HOSTKEY_ECDSA; a++) {
         struct hostkey *key = &set->all[set->count++];
         key->algorithm = a;
-        outcome = set_names(key, state_dir, hostkey_algorithm_names[a], NULL, err);
+        set_names(key, state_dir, hostkey_algorithm_names[a], NULL);
     }
-    if (outcome != DONE)
-        hostkey_set_free(set);
-    return outcome;
 }
 
 enum outcome hostkey_read_entry(const char *state_dir, const struct entry *entry,
@@ -72,33 +64,29 @@ enum outcome hostkey_read_entry(const char *state_dir, const struct entry *entry
     const char *algorithm = leaf_value(entry->node, "algorithm");
     const char *size = leaf_value(entry->node, "size");
     const char *file = leaf_value(entry->node, "file");
-    if (asprintf(&key->where, "%s%s", entry->unit->path, entry->key) < 0) {
-        key->where = NULL;
-        return fail_memory(err);
-    }
+    key->where = xformat("%s%s", entry->unit->path, entry->key);
     key->bits = size ? atoi(size) : 0;
     key->algorithm = algorithm ? algorithm_named(algorithm) : HOSTKEY_ALGORITHMS;
     if (!file && !algorithm)
         return refuse(err, TAG_MISSING_ELEMENT, key->where,
                       "A size needs an algorithm: name ed25519, ecdsa or rsa.");
-    return set_names(key, state_dir, leaf_value(entry->node, "name"), file, err);
+    set_names(key, state_dir, leaf_value(entry->node, "name"), file);
+    return DONE;
 }
 
 enum outcome hostkey_set_read(const struct schema *schema, const char *state_dir,
                               const struct snapshot *snapshot, struct hostkey_set *set,
                               struct error *err)
 {
-    const struct unit *unit = schema_unit_find(schema, "/noria-agent:netconf-server/host-key");
-    size_t count, first = snapshot_range(snapshot, unit, &count);
+    const struct entry_list list =
+        lookup_list(schema, snapshot, "/noria-agent:netconf-server/host-key");
     enum outcome outcome = DONE;
-    if (!count)
-        return hostkey_set_read_own(state_dir, set, err);
-    *set = (struct hostkey_set){.all = calloc(count, sizeof(*set->all))};
-    if (!set->all)
-        return fail_memory(err);
-    for (size_t i = 0; i < count && outcome == DONE; i++)
-        outcome = hostkey_read_entry(state_dir, snapshot->entries[first + i],
-                                     &set->all[set->count++], err);
+    if (list.count)
+        *set = (struct hostkey_set){.all = xcalloc(list.count, sizeof(*set->all))};
+    else
+        hostkey_set_read_own(state_dir, set);
+    for (size_t i = 0; i < list.count && outcome == DONE; i++)
+        outcome = hostkey_read_entry(state_dir, list.entries[i], &set->all[set->count++], err);
     if (outcome != DONE)
         hostkey_set_free(set);
     return outcome;
@@ -220,7 +208,7 @@ size_t hostkey_set_load_some(struct hostkey_set *set)
             usable++;
         } else {
             log_error(AREA_SSH, "the host key %s is not used: %s", key->name, err.message);
-            key->reason = strdup(err.message ? err.message : "out of memory");
+            key->reason = xstrdup(error_message(&err));
             ssh_key_free(key->key);
             key->key = NULL;
         }

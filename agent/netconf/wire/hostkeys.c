@@ -40,41 +40,32 @@ struct hostkeys_plan {
 static enum outcome load_own(struct hostkeys *keys, struct hostkey_set *set, struct error *err)
 {
     if (!hostkey_set_load_some(set))
-        return fail(err, TAG_OPERATION_FAILED, NULL, "%s",
-                    set->all[0].reason ? set->all[0].reason : "No host key can be used.");
+        return fail(err, TAG_OPERATION_FAILED, NULL, "%s", set->all[0].reason);
     return hostkey_set_write(keys->state_dir, set, err) == DONE ? DONE : FAILED;
 }
 
 static enum outcome load_first(struct hostkeys *keys, const struct snapshot *running,
                                struct error *err)
 {
-    enum outcome outcome =
-        hostkey_set_read(keys->schema, keys->state_dir, running, &keys->set, err);
-    if (outcome != DONE)
+    if (hostkey_set_read(keys->schema, keys->state_dir, running, &keys->set, err) != DONE)
         return FAILED;
     if (!keys->set.all[0].where)
-        outcome = load_own(keys, &keys->set, err);
-    else if (hostkey_set_load_some(&keys->set))
-        outcome = hostkey_set_write(keys->state_dir, &keys->set, err);
-    else {
-        log_error(AREA_SSH, "no configured host key can be used: the agent uses its own");
-        outcome = hostkey_set_read_own(keys->state_dir, &keys->spares, err);
-        if (outcome == DONE)
-            outcome = load_own(keys, &keys->spares, err);
-    }
-    return outcome;
+        return load_own(keys, &keys->set, err);
+    if (hostkey_set_load_some(&keys->set))
+        return hostkey_set_write(keys->state_dir, &keys->set, err);
+    log_error(AREA_SSH, "no configured host key can be used: the agent uses its own");
+    hostkey_set_read_own(keys->state_dir, &keys->spares);
+    return load_own(keys, &keys->spares, err);
 }
 
 enum outcome hostkeys_new(const struct schema *schema, const char *state_dir,
                           const struct snapshot *running, struct hostkeys **made, struct error *err)
 {
-    struct hostkeys *keys = calloc(1, sizeof(*keys));
-    if (!keys)
-        return fail_memory(err);
+    struct hostkeys *keys = xcalloc(1, sizeof(*keys));
     pthread_mutex_init(&keys->lock, NULL);
     keys->schema = schema;
-    keys->state_dir = strdup(state_dir);
-    enum outcome outcome = keys->state_dir ? load_first(keys, running, err) : fail_memory(err);
+    keys->state_dir = xstrdup(state_dir);
+    enum outcome outcome = load_first(keys, running, err);
     if (outcome == DONE)
         *made = keys;
     else
@@ -145,13 +136,12 @@ enum outcome hostkeys_prepare(struct hostkeys *keys, uv_loop_t *loop, const stru
         hostkey_set_free(&set);
         return DONE;
     }
-    struct hostkeys_plan *plan = keys->busy ? NULL : calloc(1, sizeof(*plan));
-    if (!plan) {
+    if (keys->busy) {
         hostkey_set_free(&set);
-        return keys->busy ? refuse(err, TAG_IN_USE, "/noria-agent:netconf-server/host-key",
-                                   "A host key is being made: try again when that is done.")
-                          : fail_memory(err);
+        return refuse(err, TAG_IN_USE, "/noria-agent:netconf-server/host-key",
+                      "A host key is being made: try again when that is done.");
     }
+    struct hostkeys_plan *plan = xmalloc(sizeof(*plan));
     *plan = (struct hostkeys_plan){.keys = keys, .loop = loop, .set = set};
     keys->busy = true;
     *made = plan;
@@ -295,9 +285,9 @@ void hostkeys_generate(struct hostkeys *keys, struct backend_call *asked)
     struct hostkey wanted = {0};
     const char *name = leaf_value(lyd_parent(asked->request), "name");
     char *key = entry_key_of(lyd_parent(asked->request));
-    const struct entry *entry = snapshot_find(
-        asked->running, schema_unit_find(keys->schema, "/noria-agent:netconf-server/host-key"),
-        key ? key : "");
+    const struct entry *entry =
+        snapshot_find(asked->running,
+                      schema_unit_find(keys->schema, "/noria-agent:netconf-server/host-key"), key);
     free(key);
     enum outcome outcome =
         entry ? hostkey_read_entry(keys->state_dir, entry, &wanted, &asked->error)
@@ -310,17 +300,14 @@ void hostkeys_generate(struct hostkeys *keys, struct backend_call *asked)
     if (outcome == DONE && keys->busy)
         outcome = refuse(&asked->error, TAG_IN_USE, wanted.where,
                          "Another host key is being made: try again when that is done.");
-    struct hostkey_call *call = outcome == DONE ? calloc(1, sizeof(*call)) : NULL;
-    char *folder = call ? strdup(keys->state_dir) : NULL;
-    if (outcome == DONE && !folder)
-        outcome = fail_memory(&asked->error);
     if (outcome != DONE) {
-        free(call);
         hostkey_clear(&wanted);
         call_done(asked, outcome);
         return;
     }
-    *call = (struct hostkey_call){.keys = keys, .call = asked, .folder = folder, .key = wanted};
+    struct hostkey_call *call = xmalloc(sizeof(*call));
+    *call = (struct hostkey_call){
+        .keys = keys, .call = asked, .folder = xstrdup(keys->state_dir), .key = wanted};
     call->work.data = call;
     keys->busy = true;
     keys->call = call;

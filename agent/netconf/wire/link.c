@@ -22,10 +22,8 @@
 
 struct link *link_new(size_t message_max, atomic_uint *too_long)
 {
-    struct link *link = calloc(1, sizeof(*link));
+    struct link *link = xcalloc(1, sizeof(*link));
     int ends[2];
-    if (!link)
-        return NULL;
     link->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     link->bell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (link->wake < 0 || link->bell < 0 ||

@@ -63,7 +63,7 @@ struct link {
  * Create a link.
  * @param message_max The longest message that is accepted, in bytes.
  * @param too_long A counter of longer messages. It must outlive the link.
- * @return The link, with two references, or NULL if out of memory or descriptors.
+ * @return The link, with two references, or NULL if out of descriptors.
  */
 struct link *link_new(size_t message_max, atomic_uint *too_long);
 
