@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "base/alloc.h"
+
 /* A function that waits to be run. */
 struct call {
     void (*function)(void *arg);
@@ -38,9 +40,7 @@ void calls_begin(struct calls *calls, uv_loop_t *loop)
 
 bool calls_post(struct calls *calls, void (*function)(void *arg), void *arg)
 {
-    struct call *call = malloc(sizeof(*call));
-    if (!call)
-        return false;
+    struct call *call = xmalloc(sizeof(*call));
     *call = (struct call){.function = function, .arg = arg};
     uv_mutex_lock(&calls->lock);
     bool taken = !calls->closed;

@@ -1,7 +1,8 @@
 #include "base/command_line.h"
 
-#include <stdlib.h>
 #include <string.h>
+
+#include "base/alloc.h"
 
 /* Copy a word without its quotes. @return What follows it. */
 static const char *take_word(const char *from, char *to)
@@ -21,9 +22,7 @@ char **command_line_split(const char *text, size_t *count)
 {
     size_t length = strlen(text), words = 0;
     /* A word is a character and what is between it and the next one, at the least. */
-    char **list = malloc((length / 2 + 2) * sizeof(*list) + length + 1);
-    if (!list)
-        return NULL;
+    char **list = xmalloc((length / 2 + 2) * sizeof(*list) + length + 1);
     char *to = (char *)(list + length / 2 + 2);
     for (text += strspn(text, " \t"); *text; text += strspn(text, " \t")) {
         list[words++] = to;

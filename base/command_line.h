@@ -10,7 +10,7 @@
 /**
  * Split a command line into words at blanks. Blanks inside quotes (' or ") do not split.
  * @param[out] count Receives the number of words. May be NULL.
- * @return A NULL-terminated array, which a single free() releases. NULL if out of memory.
+ * @return A NULL-terminated array, which a single free() releases.
  */
 char **command_line_split(const char *text, size_t *count);
 

@@ -9,14 +9,13 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
+
 #define OWN "/proc/self/ns/net"
 
 char *namespace_path(const char *name)
 {
-    char *path;
-    if (strchr(name, '/'))
-        return strdup(name);
-    return asprintf(&path, "/run/netns/%s", name) < 0 ? NULL : path;
+    return strchr(name, '/') ? xstrdup(name) : xformat("/run/netns/%s", name);
 }
 
 /*

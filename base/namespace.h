@@ -25,7 +25,7 @@ struct namespace_id {
 
 /**
  * Return the path for a configured namespace name, which is either a name of ip-netns(8) or a path.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *namespace_path(const char *name);
 

@@ -6,6 +6,7 @@
 #include <sys/queue.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
 #include "base/milliseconds.h"
 #include "base/stall.h"
 #include "base/task.h"
@@ -69,8 +70,9 @@ static struct lane *open_lane(const char *subject)
         if (folder_length(other) == length && !strncmp(other, subject, length))
             return lane;
     }
-    if (all.lane_count == LANES_MAX || !(lane = calloc(1, sizeof(*lane))))
+    if (all.lane_count == LANES_MAX)
         return NULL;
+    lane = xcalloc(1, sizeof(*lane));
     TAILQ_INIT(&lane->queued);
     TAILQ_INIT(&lane->running);
     LIST_INSERT_HEAD(&all.lanes, lane, link);
@@ -154,7 +156,7 @@ static struct offload *new_job(const struct offload_call *call)
 {
     const size_t length = strlen(call->subject) + 1;
     struct offload *job = calloc(1, sizeof(*job) + call->size + length);
-    if (!job)
+    if (!job) /* The data may be a whole file. */
         return NULL;
     if (call->size)
         memcpy(job->data, call->data, call->size);

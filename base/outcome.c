@@ -49,7 +49,8 @@ static enum outcome record(struct error *err, enum outcome outcome, enum error_t
         return outcome;
     err->outcome = outcome;
     err->tag = tag;
-    err->path = path ? strdup(path) : NULL;
+    err->path = xstrdup(path);
+    /* Before it is shortened, a message may be as long as a request. */
     if (vasprintf(&err->message, format, args) < 0) {
         err->message = NULL;
         return outcome;
@@ -85,16 +86,15 @@ enum outcome fail_memory(struct error *err)
 
 void error_set_app_tag(struct error *err, const char *app_tag)
 {
-    if (err && !err->app_tag && app_tag)
-        err->app_tag = strdup(app_tag);
+    if (err && !err->app_tag)
+        err->app_tag = xstrdup(app_tag);
 }
 
 void error_add_non_unique(struct error *err, const char *path)
 {
-    char *paths;
-    if (!err || !path ||
-        asprintf(&paths, "%s%s" ERROR_PATH_END, err->non_unique ? err->non_unique : "", path) < 0)
+    if (!err || !path)
         return;
+    char *paths = xformat("%s%s" ERROR_PATH_END, err->non_unique ? err->non_unique : "", path);
     free(err->non_unique);
     err->non_unique = paths;
 }

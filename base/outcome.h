@@ -88,7 +88,10 @@ enum outcome refuse(struct error *err, enum error_tag tag, const char *path, con
 enum outcome fail(struct error *err, enum error_tag tag, const char *path, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
-/** Record an out-of-memory error with fail(), and return FAILED. */
+/**
+ * Record an out-of-memory error with fail(), and return FAILED. This is for a large allocation, or
+ * for a library's. Our own small ones cannot fail (alloc.h).
+ */
 enum outcome fail_memory(struct error *err);
 
 /** Set an error's error-app-tag, unless it already has one. `err` may be NULL. */

@@ -1,8 +1,9 @@
 #include "base/path_name.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+
+#include "base/alloc.h"
 
 /* Add the value of a list's second key behind the first: "10.0.0.1:80", "[2001:db8::1]:80". */
 static char *add_key(char *first, char *to, int length, const char *value)
@@ -25,9 +26,9 @@ static const char *name_at(const char *path)
 
 char *path_name(const char *path, bool named)
 {
-    char *result = malloc(strlen(path) * 2 + 1), *to = result, *first = NULL;
+    char *result = xmalloc(strlen(path) * 2 + 1), *to = result, *first = NULL;
     const char *name = "";
-    while (result && *path) {
+    while (*path) {
         if (*path == '/') {
             path = name = name_at(path);
             first = NULL;
@@ -49,7 +50,7 @@ char *path_name(const char *path, bool named)
             path++;
         }
     }
-    if (result && to == result)
+    if (to == result)
         sprintf(to, "%.*s", (int)strcspn(name, "/["), name);
     return result;
 }

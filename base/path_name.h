@@ -10,7 +10,7 @@
  * Make a short name for the object of an alarm or event from its XPath.
  * @param named If true, the list names are included: "virtual-server web, real-server 10.0.0.1:80".
  *     If false, only the keys are: "web 10.0.0.1:80".
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *path_name(const char *path, bool named);
 

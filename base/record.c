@@ -46,7 +46,7 @@ enum outcome record_frame(char **data, size_t *size, bool (*write_payload)(FILE 
                           const void *arg, struct error *err)
 {
     unsigned char header[RECORD_HEADER_SIZE] = {0};
-    struct text text = {0};
+    struct text text = {.may_fail = true};
     FILE *stream = fopencookie(&text, "w", (cookie_io_functions_t){.write = add_piece});
     if (!stream)
         return fail_memory(err);

@@ -366,11 +366,9 @@ void state_file_store(struct state_file *file, struct state_file_waiter *waiter)
 struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t *loop,
                                    const char *folder, void *arg)
 {
-    struct state_file *file = calloc(1, sizeof(*file));
-    if (!file || uv_async_init(loop, &file->written, on_written)) {
-        free(file);
-        return NULL;
-    }
+    struct state_file *file = xcalloc(1, sizeof(*file));
+    /* This cannot fail, because a loop already has its eventfd. */
+    uv_async_init(loop, &file->written, on_written);
     file->type = type;
     file->folder = folder;
     file->arg = arg;

@@ -80,7 +80,7 @@ struct state_file_waiter {
  * prevent a start.
  * @param folder The state folder. Borrowed.
  * @param arg The argument for the callbacks in `type`.
- * @return A handle for state_file_close(), or NULL if out of memory.
+ * @return A handle for state_file_close().
  */
 struct state_file *state_file_open(const struct state_file_type *type, uv_loop_t *loop,
                                    const char *folder, void *arg);

@@ -53,7 +53,7 @@ struct xml_look xml_look(const char *message, size_t length)
 
 void xml_escape_returns(struct text *xml)
 {
-    struct text escaped = {0};
+    struct text escaped = {.may_fail = xml->may_fail};
     if (xml->failed || !xml->length || !memchr(xml->data, '\r', xml->length))
         return;
     for (const char *at = xml->data; *at;) {

@@ -148,9 +148,8 @@ static int take_connection(struct server *server, int control)
 static void give_back(struct server *server, int connection, bool sound)
 {
     pthread_mutex_lock(&server->lock);
-    sound = sound && array_grow(&server->idle, server->count, &server->room, sizeof(*server->idle));
     if (sound)
-        server->idle[server->count++] = connection;
+        ARRAY_APPEND(server->idle, server->count, server->room, connection);
     else
         close(connection);
     server->used--;
@@ -187,15 +186,11 @@ static struct {
     size_t count, room;
 } outside = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-/*
- * Record that noria-commands has started a program. If memory runs out, the program is not
- * recorded, and its exit status will be unknown.
- */
+/* Record that noria-commands has started a program. */
 static void note_outside(pid_t pid)
 {
     pthread_mutex_lock(&outside.lock);
-    if (array_grow(&outside.list, outside.count, &outside.room, sizeof(*outside.list)))
-        outside.list[outside.count++] = pid;
+    ARRAY_APPEND(outside.list, outside.count, outside.room, pid);
     pthread_mutex_unlock(&outside.lock);
 }
 
@@ -306,9 +301,8 @@ static void note_missed(struct server *server, const struct request *request)
     const pid_t pid = (pid_t)request->number;
     const int error = errno;
     pthread_mutex_lock(&server->lock);
-    if (array_grow(&server->missed, server->missed_count, &server->missed_room,
-                   sizeof(*server->missed)))
-        server->missed[server->missed_count++] = (struct missed){pid, request->operation, false};
+    ARRAY_APPEND(server->missed, server->missed_count, server->missed_room,
+                 (struct missed){pid, request->operation, false});
     for (size_t i = 0; i < server->missed_count; i++)
         if (server->missed[i].pid == pid)
             server->missed[i].reaped = getpgid(pid) < 0;

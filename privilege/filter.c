@@ -160,12 +160,10 @@ static void *listen_for(void *arg)
 
 int operation_open_filter(const char *namespace)
 {
-    struct filter *filter = malloc(sizeof *filter);
+    struct filter *filter = xmalloc(sizeof *filter);
     int ends[2] = {-1, -1};
     struct stat status = {0};
     pthread_t thread;
-    if (!filter)
-        return -1;
     *filter = (struct filter){.bell = -1, .writer = -1, .listener = -1};
     int error = privilege_visit(namespace, open_sockets, filter);
     if (!error && (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) ||

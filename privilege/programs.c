@@ -144,16 +144,13 @@ static size_t place_of(pid_t pid)
 
 /*
  * Reserve a slot in `started.list` for a program that is about to start. The slot holds the PID 0
- * meanwhile. Return false if out of memory.
+ * meanwhile.
  */
-static bool reserve(void)
+static void reserve(void)
 {
     pthread_mutex_lock(&started.lock);
-    bool room = array_grow(&started.list, started.count, &started.room, sizeof(*started.list));
-    if (room)
-        started.list[started.count++] = 0;
+    ARRAY_APPEND(started.list, started.count, started.room, 0);
     pthread_mutex_unlock(&started.lock);
-    return room;
 }
 
 pid_t operation_start_program(struct privilege_program *program)
@@ -171,11 +168,7 @@ pid_t operation_start_program(struct privilege_program *program)
         privilege_find_companion(file, path);
         file = path;
     }
-    if (!reserve()) {
-        program->fault = PROGRAM_NO_PROCESS;
-        program->error = ENOMEM;
-        return 0;
-    }
+    reserve();
     pid_t pid = privilege_spawn(program, file, own && own->blocks_sigpipe);
     pthread_mutex_lock(&started.lock);
     size_t place = place_of(0);

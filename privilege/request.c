@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/alloc.h"
+
 /* The kernel's limit on the number of supplementary groups (NGROUPS_MAX). */
 #define GROUPS_MAX 65536
 
@@ -170,10 +172,7 @@ static void pass_user(struct row *row, const struct program_user **user)
         row->failed = true;
         return;
     }
-    struct program_user *made = calloc(1, sizeof(*made) + size);
-    row->failed = !made;
-    if (!made)
-        return;
+    struct program_user *made = xcalloc(1, sizeof(*made) + size);
     made->has_uid = has_uid;
     made->uid = (uid_t)uid;
     made->gid = (gid_t)gid;
