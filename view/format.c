@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/alloc.h"
 #include "base/clock.h"
 #include "view/data.h"
 
@@ -132,16 +133,15 @@ struct format format_service(const struct lyd_node *server)
 
 char *format_xml(const char *text)
 {
-    char *result = malloc(strlen(text) * 5 + 1), *to = result;
-    for (; result && *text; text++) {
+    char *result = xmalloc(strlen(text) * 5 + 1), *to = result;
+    for (; *text; text++) {
         const char *entity = *text == '&' ? "&amp;" : *text == '<' ? "&lt;" : "&gt;";
         if (strchr("&<>", *text))
             to = stpcpy(to, entity);
         else
             *to++ = *text;
     }
-    if (result)
-        *to = '\0';
+    *to = '\0';
     return result;
 }
 

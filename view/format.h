@@ -50,7 +50,7 @@ struct format format_service(const struct lyd_node *virtual_server);
 
 /**
  * Escape a text for use as the content of an XML element.
- * @return The escaped text, which the caller frees, or NULL if out of memory.
+ * @return The escaped text, which the caller frees.
  */
 char *format_xml(const char *text);
 

@@ -16,8 +16,8 @@ static char *add_step(char *to, const char *text, size_t length)
 
 char *view_path(const char *resource)
 {
-    char *path = calloc(1, strlen(resource) + 2), *to = path;
-    while (path && *resource) {
+    char *path = xcalloc(1, strlen(resource) + 2), *to = path;
+    while (*resource) {
         const char mark = *resource++;
         if (mark == '/') {
             const char *end = resource + strcspn(resource, "/[");
@@ -50,21 +50,17 @@ enum tone view_tone(const char *status)
                                          : TONE_NONE;
 }
 
-static bool add(struct view_status *node_status, struct view_condition condition, const char *state)
+static void add(struct view_status *node_status, struct view_condition condition, const char *state)
 {
     snprintf(condition.state, sizeof(condition.state), "%s", *state ? state : condition.kind);
     condition.worded = *state;
     for (char *dash = condition.state; !*state && (dash = strchr(dash, '-'));)
         *dash = ' ';
-    if (!array_grow(&node_status->conditions, node_status->count, &node_status->room,
-                    sizeof(condition)) ||
-        !(condition.path = view_path(condition.resource)))
-        return false;
-    node_status->conditions[node_status->count++] = condition;
-    return true;
+    condition.path = view_path(condition.resource);
+    ARRAY_APPEND(node_status->conditions, node_status->count, node_status->room, condition);
 }
 
-static bool add_list(struct view_status *node_status, const struct lyd_node *parent,
+static void add_list(struct view_status *node_status, const struct lyd_node *parent,
                      const char *list)
 {
     DATA_FOR(parent, list, entry) {
@@ -78,13 +74,11 @@ static bool add_list(struct view_status *node_status, const struct lyd_node *par
                                                  .kind = data_text(entry, "kind"),
                                                  .nature = data_text(entry, "nature"),
                                                  .text = data_text(entry, "text")};
-        if (!add(node_status, condition, data_text(entry, "state")))
-            return false;
+        add(node_status, condition, data_text(entry, "state"));
     }
-    return true;
 }
 
-static bool add_alarms(struct view_status *node_status, const struct lyd_node *alarms,
+static void add_alarms(struct view_status *node_status, const struct lyd_node *alarms,
                        enum tone tone)
 {
     DATA_FOR(alarms, "alarm-list/alarm", alarm) {
@@ -96,11 +90,9 @@ static bool add_alarms(struct view_status *node_status, const struct lyd_node *a
                                                  .nature = "",
                                                  .text = data_text(alarm, "alarm-text")};
         if (data_is(alarm, "is-cleared", "false") &&
-            data_is(alarm, "perceived-severity", "critical") == (tone == TONE_CRITICAL) &&
-            !add(node_status, condition, ""))
-            return false;
+            data_is(alarm, "perceived-severity", "critical") == (tone == TONE_CRITICAL))
+            add(node_status, condition, "");
     }
-    return true;
 }
 
 static int compare_paths(const void *a, const void *b)
@@ -124,21 +116,19 @@ bool view_status_is_cut(const struct lyd_node *node)
 bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
                       const struct lyd_node *conditions, const struct lyd_node *alarms)
 {
-    bool read;
     *node_status = (struct view_status){.node = data_find(node, "status") ? node : NULL};
     if (!node_status->node) {
-        read = add_alarms(node_status, alarms, TONE_CRITICAL) &&
-               add_alarms(node_status, alarms, TONE_WARNING);
+        add_alarms(node_status, alarms, TONE_CRITICAL);
+        add_alarms(node_status, alarms, TONE_WARNING);
     } else if (data_find(conditions, "number-of-conditions")) {
-        read = add_list(node_status, conditions, "condition");
+        add_list(node_status, conditions, "condition");
         node_status->whole = true;
     } else {
-        read = add_list(node_status, node, "reason") && add_list(node_status, node, "note");
+        add_list(node_status, node, "reason");
+        add_list(node_status, node, "note");
         node_status->whole = data_find(node, "number-of-reasons") && !lacks_entries(node);
     }
-    if (!read ||
-        !(node_status->by_path = calloc(node_status->count + 1, sizeof(struct view_condition *))))
-        return false;
+    node_status->by_path = xcalloc(node_status->count, sizeof(struct view_condition *));
     for (size_t i = 0; i < node_status->count; i++)
         node_status->by_path[i] = &node_status->conditions[i];
     qsort(node_status->by_path, node_status->count, sizeof(struct view_condition *), compare_paths);

@@ -85,7 +85,7 @@ struct view_standing {
  *     be truncated.
  * @param alarms /ietf-alarms:alarms. Its active alarms serve as the conditions if `node` has no
  *     status.
- * @return False if out of memory.
+ * @return Always true.
  */
 bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
                       const struct lyd_node *conditions, const struct lyd_node *alarms);
@@ -129,7 +129,7 @@ const char *view_headline(const struct view_status *node_status, enum tone tone)
  * Convert a YANG instance path into its node names and key values, each followed by VIEW_STEP.
  * Containers named "status" are left out, so that an object has the same path in the configuration
  * and in the state.
- * @return The path, which the caller frees, or NULL if out of memory.
+ * @return The path, which the caller frees.
  */
 char *view_path(const char *resource);
 

@@ -65,8 +65,8 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
         if (condition->tone < TONE_WARNING || !view_path_is_within(condition->path, SERVERS_PATH))
             continue;
         const char *rest = condition->path + strlen(SERVERS_PATH);
-        char *name = strndup(rest, strcspn(rest, VIEW_STEP));
-        bool known = !name || !*name;
+        char *name = xstrndup(rest, strcspn(rest, VIEW_STEP));
+        bool known = !*name;
         for (size_t k = 0; k < count && !known; k++)
             known = !strcmp(names[k], name);
         if (known)

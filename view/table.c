@@ -52,7 +52,7 @@ static bool write_state(FILE *out, const struct view_row *row)
 {
     const struct view_table *table = row->table;
     char *own = view_text(row, table->state);
-    const char *state = own ? own : "";
+    const char *state = own;
     const struct view_condition *condition = row->standing.own;
     if (!condition && (table->wording == WORD_OF_PARTS || !*state))
         condition = row->standing.cause;
@@ -88,7 +88,7 @@ static bool write_column(FILE *out, const struct view_row *row, const char *head
     while (column->heading && strcmp(column->heading, heading) != 0)
         column++;
     char *text = view_cell(row, column);
-    const bool there = text && *text;
+    const bool there = *text;
     if (out && there)
         fputs(text, out);
     free(text);
@@ -131,18 +131,15 @@ char *view_cell(const struct view_row *row, const struct view_column *column)
 {
     char *text = NULL;
     size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
+    FILE *out = allocated(open_memstream(&text, &size));
     const bool shown = !column->once || !row->further;
     if (shown && column->cell)
         column->cell(out, row);
     else if (shown && column->text)
         template_write(out, column->text, write_leaf, row);
-    if (!fclose(out))
-        return text;
-    free(text);
-    return NULL;
+    if (fclose(out))
+        out_of_memory();
+    return text;
 }
 
 char *view_text(const struct view_row *row, const char *template)
@@ -162,10 +159,7 @@ struct walk {
 static void add_row(struct view_rows *rows, struct view_row row)
 {
     row.place = rows->count;
-    if (array_grow(&rows->list, rows->count, &rows->room, sizeof(row)))
-        rows->list[rows->count++] = row;
-    else
-        rows->failed = true;
+    ARRAY_APPEND(rows->list, rows->count, rows->room, row);
 }
 
 static void add_object(const struct walk *walk, const struct lyd_node *object, const char *path)
@@ -216,9 +210,7 @@ static void walk_node(const struct walk *walk, const struct lyd_node *node, cons
         text_add_string(&path, data_text(node, key));
         text_add_string(&path, VIEW_STEP);
     }
-    if (path.failed)
-        walk->rows->failed = true;
-    else if (!*steps)
+    if (!*steps)
         add_object(walk, node, path.data);
     else
         for (const struct lyd_node *child = lyd_child(node); child; child = child->next)

@@ -211,7 +211,7 @@ struct view_row {
 struct view_rows {
     struct view_row *list;
     size_t count, room;
-    bool failed; /**< Memory has run out. */
+    bool failed; /**< Never set. */
 };
 
 /**
@@ -228,11 +228,11 @@ void view_rows_sort(struct view_rows *rows);
 
 /**
  * Expand a template for a row. A NULL template gives an empty string.
- * @return The text, which the caller frees, or NULL if out of memory.
+ * @return The text, which the caller frees.
  */
 char *view_text(const struct view_row *row, const char *template);
 
-/** Return the text of a cell, which the caller frees, or NULL if out of memory. */
+/** Return the text of a cell, which the caller frees. */
 char *view_cell(const struct view_row *row, const struct view_column *column);
 
 #endif

@@ -37,21 +37,19 @@ struct logins {
 static bool make_digest(const struct logins *logins, const char *user, const char *password,
                         unsigned char digest[DIGEST])
 {
-    char *both = NULL;
+    AUTO_FREE char *both = xformat("%zu %s%s", strlen(user), user, password);
+    const size_t length = strlen(both);
     unsigned size = DIGEST;
-    int length = asprintf(&both, "%zu %s%s", strlen(user), user, password);
-    bool made = length > 0 && HMAC(EVP_sha256(), logins->secret, DIGEST, (unsigned char *)both,
-                                   (size_t)length, digest, &size);
-    if (length > 0)
-        explicit_bzero(both, (size_t)length);
-    free(both);
+    const bool made =
+        HMAC(EVP_sha256(), logins->secret, DIGEST, (unsigned char *)both, length, digest, &size);
+    explicit_bzero(both, length);
     return made;
 }
 
 bool logins_decode(const char *base64, char **user, char **password)
 {
     size_t length = strlen(base64);
-    unsigned char *plain = length <= CREDENTIALS_MAX ? malloc(length + 4) : NULL;
+    unsigned char *plain = length <= CREDENTIALS_MAX ? xmalloc(length + 4) : NULL;
     int size = plain ? EVP_DecodeBlock(plain, (const unsigned char *)base64, (int)length) : -1;
     while (size > 0 && length && base64[length - 1] == '=') {
         size--; /* EVP_DecodeBlock() counts the padding */
@@ -72,8 +70,8 @@ bool logins_decode(const char *base64, char **user, char **password)
 
 struct logins *logins_new(void)
 {
-    struct logins *logins = calloc(1, sizeof(*logins));
-    if (logins && RAND_bytes(logins->secret, DIGEST) == 1 && !uv_mutex_init(&logins->lock))
+    struct logins *logins = xcalloc(1, sizeof(*logins));
+    if (RAND_bytes(logins->secret, DIGEST) == 1 && !uv_mutex_init(&logins->lock))
         return logins;
     free(logins);
     return NULL;

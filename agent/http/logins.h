@@ -21,8 +21,8 @@ struct logins;
 bool logins_decode(const char *base64, char **user, char **password);
 
 /**
- * Create an empty cache. @return The cache, to be freed with logins_free(), or NULL if memory or
- * random numbers are unavailable.
+ * Create an empty cache. @return The cache, to be freed with logins_free(), or NULL if random
+ * numbers are unavailable.
  */
 struct logins *logins_new(void);
 

@@ -8,10 +8,7 @@
 static enum outcome mail_start(struct backend *backend, const struct snapshot *running,
                                struct error *err)
 {
-    struct mail_settings *settings = NULL;
-    if (mail_settings_new(backend->schema, running, &settings, err) != DONE)
-        return FAILED;
-    backend->data = mailer_new(backend->agent, settings);
+    backend->data = mailer_new(backend->agent, mail_settings_new(backend->schema, running));
     if (!backend->data)
         return fail(err, TAG_OPERATION_FAILED, MAIL, "The thread for e-mail cannot be started.");
     backend_report_up(backend);
@@ -21,11 +18,8 @@ static enum outcome mail_start(struct backend *backend, const struct snapshot *r
 /* A plan is the settings that are not in force: first the next ones, then those of before. */
 static void mail_prepare(struct backend *backend, struct backend_step *step)
 {
-    struct mail_settings *settings = NULL;
-    enum outcome outcome =
-        mail_settings_new(backend->schema, step->changes->after, &settings, &step->error);
-    step->plan = settings;
-    step_done(step, outcome);
+    step->plan = mail_settings_new(backend->schema, step->changes->after);
+    step_done(step, DONE);
 }
 
 static void mail_swap(struct backend *backend, struct backend_step *step)

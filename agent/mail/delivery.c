@@ -30,11 +30,11 @@
 /* Line ends as programs have them: sendmail(8) makes those of SMTP itself. */
 static char *with_plain_ends(const char *message, size_t *size)
 {
-    char *text = malloc(strlen(message) + 1), *to = text;
-    for (; text && *message; message++)
+    char *text = xmalloc(strlen(message) + 1), *to = text;
+    for (; *message; message++)
         if (*message != '\r')
             *to++ = *message;
-    *size = text ? (size_t)(to - text) : 0;
+    *size = (size_t)(to - text);
     return text;
 }
 
@@ -88,7 +88,7 @@ static enum mail_result by_program(const struct mail_settings *settings, char *c
                                             .limit_ms = TAKING * 1000,
                                             .done = judge,
                                             .arg = &handing};
-    if (!text || !program_run(&options, hurry))
+    if (!program_run(&options, hurry))
         snprintf(error, MAIL_ERROR_SIZE, "there is no memory to run %s", settings->program);
     free(text);
     return handing.result;
@@ -255,12 +255,8 @@ static enum mail_result by_smtp(const struct mail_settings *settings, char *cons
     snprintf(error, MAIL_ERROR_SIZE, "there is no memory");
     if (!easy)
         return MAIL_LATER;
-    for (; *addresses; addresses++) {
-        struct curl_slist *longer = libcurl.curl_slist_append(list, *addresses);
-        if (!longer)
-            goto out;
-        list = longer;
-    }
+    for (; *addresses; addresses++)
+        list = allocated(libcurl.curl_slist_append(list, *addresses));
     set_options(easy, settings, &upload);
     libcurl.curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, list);
     if (settings->ca_file && !path_answers(settings->ca_file))
@@ -268,7 +264,6 @@ static enum mail_result by_smtp(const struct mail_settings *settings, char *cons
                  settings->ca_file);
     else if (set_login(easy, settings, error))
         result = send_by(easy, settings, &upload, error);
-out:
     libcurl.curl_easy_cleanup(easy);
     libcurl.curl_slist_free_all(list);
     return result;

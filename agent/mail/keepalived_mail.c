@@ -9,20 +9,14 @@
 
 #include "agent/mail/settings.h"
 #include "agent/mib/keepalived.h"
-#include "base/log.h"
 
 /* What is looked at while rows are filled, or NULL. */
 static struct mail_settings *settings;
 
 void keepalived_mail_look(const struct schema *schema, const struct snapshot *running)
 {
-    struct error err = {0};
-
     mail_settings_unref(settings);
-    settings = NULL;
-    if (running && mail_settings_new(schema, running, &settings, &err) != DONE)
-        log_error(AREA_SNMP, "cannot read the recipients of e-mail: %s", error_message(&err));
-    error_clear(&err);
+    settings = running ? mail_settings_new(schema, running) : NULL;
 }
 
 static bool has_name(char *const *names, const char *name)

@@ -63,7 +63,7 @@ struct mailer {
 
 static void free_outgoing(struct outgoing *outgoing)
 {
-    for (char **at = outgoing->addresses; at && *at; at++)
+    for (char **at = outgoing->addresses; *at; at++)
         free(*at);
     free(outgoing->addresses);
     free(outgoing->text);
@@ -75,10 +75,9 @@ static char **copy_addresses(char *const *addresses)
     size_t count = 0;
     while (addresses[count])
         count++;
-    char **copy = calloc(count + 1, sizeof(*copy));
-    for (size_t i = 0; copy && i < count; i++)
-        if (!(copy[i] = strdup(addresses[i])))
-            break;
+    char **copy = xcalloc(count + 1, sizeof(*copy));
+    for (size_t i = 0; i < count; i++)
+        copy[i] = xstrdup(addresses[i]);
     return copy;
 }
 
@@ -109,22 +108,14 @@ static void remove_outgoing(struct mailer *mailer, struct outgoing **at)
 static void put_message(struct mailer *mailer, const struct mail_recipient *recipient,
                         struct mail_digest *digest)
 {
-    struct outgoing **at = &mailer->first, *made = calloc(1, sizeof(*made));
+    struct outgoing **at = &mailer->first, *made = xcalloc(1, sizeof(*made));
     mail_settings_find_names(mailer->settings, &mailer->ending);
     size_t waiting = 0;
-    if (made) {
-        made->addresses = copy_addresses(recipient->addresses);
-        made->text = mail_message(mailer->settings, recipient, digest, clock_now());
-        made->made = made->due = uv_hrtime();
-        made->pause = PAUSE_MIN;
-    }
+    made->addresses = copy_addresses(recipient->addresses);
+    made->text = mail_message(mailer->settings, recipient, digest, clock_now());
+    made->made = made->due = uv_hrtime();
+    made->pause = PAUSE_MIN;
     mail_digest_clear(digest);
-    if (!made || !made->addresses || !made->text) {
-        if (made)
-            free_outgoing(made);
-        note_given_up(mailer, "there is no memory");
-        return;
-    }
     for (; *at; at = &(*at)->next)
         waiting++;
     *at = made;
@@ -138,7 +129,7 @@ static void put_message(struct mailer *mailer, const struct mail_recipient *reci
 static void put_due(struct mailer *mailer, bool all)
 {
     uint64_t now = uv_hrtime();
-    for (size_t i = 0; mailer->gatherings && i < mailer->settings->recipient_count; i++) {
+    for (size_t i = 0; i < mailer->settings->recipient_count; i++) {
         struct gathering *gathering = &mailer->gatherings[i];
         if ((gathering->digest.count || gathering->digest.lost) && (all || gathering->due <= now))
             put_message(mailer, &mailer->settings->recipients[i], &gathering->digest);
@@ -160,7 +151,7 @@ static void put_reminder(struct mailer *mailer, const struct mail_recipient *rec
 static void put_reminders(struct mailer *mailer)
 {
     uint64_t now = uv_hrtime();
-    for (size_t i = 0; mailer->gatherings && i < mailer->settings->recipient_count; i++) {
+    for (size_t i = 0; i < mailer->settings->recipient_count; i++) {
         const struct mail_recipient *recipient = &mailer->settings->recipients[i];
         if (mailer->gatherings[i].remind > now)
             continue;
@@ -260,7 +251,7 @@ static char *about(const struct mailer *mailer, const struct lyd_node *event)
     const char *name = leaf_value(event, "virtual-server");
     const char *found =
         leaf_value(lookup_node(mailer->agent->schema, running, SERVERS, name), "description");
-    char *text = found && *found ? strdup(found) : NULL;
+    char *text = found && *found ? xstrdup(found) : NULL;
     snapshot_unref(running);
     return text;
 }
@@ -287,8 +278,7 @@ static void take_events(struct mailer *mailer)
     struct event *event;
     uint64_t lost;
     while (mailer->events && event_take(mailer->events, &event, &lost)) {
-        if (mailer->gatherings)
-            gather(mailer, event, lost);
+        gather(mailer, event, lost);
         event_unref(event);
     }
 }
@@ -299,7 +289,7 @@ static void subscribe(struct mailer *mailer)
     if (!mailer->wanted->recipient_count || mailer->subscribed)
         return;
     mailer->offered = event_subscribe(mailer->agent, "e-mail", mailer->wake);
-    mailer->subscribed = mailer->offered;
+    mailer->subscribed = true;
 }
 
 /* @param offered A subscription that was begun with the settings, or NULL. */
@@ -335,8 +325,8 @@ static void take_settings(struct mailer *mailer)
     free(mailer->gatherings);
     mail_settings_unref(mailer->settings);
     mailer->settings = wanted;
-    mailer->gatherings = calloc(wanted->recipient_count + 1, sizeof(*mailer->gatherings));
-    for (size_t i = 0; mailer->gatherings && i < wanted->recipient_count; i++) {
+    mailer->gatherings = xcalloc(wanted->recipient_count, sizeof(*mailer->gatherings));
+    for (size_t i = 0; i < wanted->recipient_count; i++) {
         unsigned remind = wanted->recipients[i].remind;
         mailer->gatherings[i].remind = remind ? uv_hrtime() + remind * SECOND : UINT64_MAX;
     }
@@ -358,7 +348,7 @@ static void sleep_until_next(struct mailer *mailer)
     uint64_t next = UINT64_MAX, now = uv_hrtime();
     struct pollfd watched = {.fd = mailer->wake, .events = POLLIN};
     eventfd_t rings;
-    for (size_t i = 0; mailer->gatherings && i < mailer->settings->recipient_count; i++) {
+    for (size_t i = 0; i < mailer->settings->recipient_count; i++) {
         earlier(&next, mailer->gatherings[i].remind);
         if (mailer->gatherings[i].digest.count || mailer->gatherings[i].digest.lost)
             earlier(&next, mailer->gatherings[i].due);
@@ -409,11 +399,7 @@ static bool start_without_signals(struct mailer *mailer)
 
 struct mailer *mailer_new(struct agent *agent, struct mail_settings *settings)
 {
-    struct mailer *mailer = calloc(1, sizeof(*mailer));
-    if (!mailer) {
-        mail_settings_unref(settings);
-        return NULL;
-    }
+    struct mailer *mailer = xcalloc(1, sizeof(*mailer));
     mailer->agent = agent;
     mailer->wanted = settings;
     pthread_mutex_init(&mailer->lock, NULL);

@@ -61,18 +61,14 @@ char *mail_words(const struct lyd_node *event, const char *about)
 {
     char *text = NULL;
     size_t size;
-    FILE *stream = open_memstream(&text, &size);
-    if (!stream)
-        return NULL;
+    FILE *stream = allocated(open_memstream(&text, &size));
     const struct mail_topic *topic = mail_topic_of_event(event);
     if (topic && topic->put)
         topic->put(stream, event, about);
     else
         put_leaves(stream, event);
-    if (fclose(stream)) {
-        free(text);
-        return NULL;
-    }
+    if (fclose(stream))
+        out_of_memory();
     make_one_line(text);
     return text;
 }
@@ -88,25 +84,15 @@ static void count_event(struct mail_digest *digest, const struct lyd_node *event
         digest->critical = leaf_is(event, "status", "critical");
 }
 
-static void add_line(struct mail_digest *digest, const char *words, int64_t time)
-{
-    char text[CLOCK_TEXT_SIZE];
-    size_t more = strlen(clock_text(time, text)) + strlen(words) + 4;
-    char *lines = realloc(digest->lines, digest->size + more);
-    if (!lines)
-        return;
-    digest->lines = lines;
-    digest->size += (size_t)snprintf(lines + digest->size, more, "%s %s\r\n", text, words);
-}
-
 void mail_digest_add_words(struct mail_digest *digest, char *words, int64_t time)
 {
+    char text[CLOCK_TEXT_SIZE];
     if (!digest->count++)
         digest->since = time;
     if (!words)
         return;
     make_one_line(words);
-    add_line(digest, words, time);
+    text_printf(&digest->lines, "%s %s\r\n", clock_text(time, text), words);
     if (digest->first)
         free(words);
     else
@@ -123,39 +109,40 @@ void mail_digest_add(struct mail_digest *digest, const struct lyd_node *event, c
 
 void mail_digest_clear(struct mail_digest *digest)
 {
-    free(digest->lines);
+    text_free(&digest->lines);
     free(digest->first);
     *digest = (struct mail_digest){0};
 }
 
 /* Only ASCII is legal in a header as it stands, and a short subject is read on a telephone. */
-static void put_header_text(FILE *stream, const char *text)
+static void put_header_text(struct text *message, const char *text)
 {
     for (size_t i = 0; text[i] && i < 150; i++)
-        fputc(text[i] < ' ' || text[i] > '~' ? '?' : text[i], stream);
+        text_add(message, text[i] < ' ' || text[i] > '~' ? "?" : &text[i], 1);
 }
 
-static void put_subject(FILE *stream, const struct mail_settings *settings,
+static void put_subject(struct text *message, const struct mail_settings *settings,
                         const struct mail_digest *digest)
 {
-    fputs("Subject: [", stream);
-    put_header_text(stream, settings->node);
-    fputs("] ", stream);
+    text_add_string(message, "Subject: [");
+    put_header_text(message, settings->node);
+    text_add_string(message, "] ");
     if (digest->count == 1 && digest->first) {
-        put_header_text(stream, digest->first);
+        put_header_text(message, digest->first);
     } else {
-        fprintf(stream, "%u %s", digest->count, digest->reminder ? "still wrong" : "events");
+        text_printf(message, "%u %s", digest->count, digest->reminder ? "still wrong" : "events");
         if (digest->down || digest->up)
-            fprintf(stream, ": %u down, %u up", digest->down, digest->up);
+            text_printf(message, ": %u down, %u up", digest->down, digest->up);
         if (digest->quorums)
-            fprintf(stream, ", %u quorum%s lost", digest->quorums, digest->quorums > 1 ? "s" : "");
+            text_printf(message, ", %u quorum%s lost", digest->quorums,
+                        digest->quorums > 1 ? "s" : "");
         if (digest->critical)
-            fputs("; status critical", stream);
+            text_add_string(message, "; status critical");
     }
-    fputs("\r\n", stream);
+    text_add_string(message, "\r\n");
 }
 
-static void put_headers(FILE *stream, const struct mail_settings *settings,
+static void put_headers(struct text *message, const struct mail_settings *settings,
                         const struct mail_recipient *recipient, const struct mail_digest *digest,
                         int64_t now)
 {
@@ -165,37 +152,32 @@ static void put_headers(FILE *stream, const struct mail_settings *settings,
     gmtime_r(&seconds, &when);
     /* Names of days and months are those of the C locale, which the agent never leaves. */
     strftime(date, sizeof(date), "%a, %d %b %Y %H:%M:%S +0000", &when);
-    fprintf(stream, "From: %s\r\nTo: ", settings->from);
+    text_printf(message, "From: %s\r\nTo: ", settings->from);
     for (char **address = recipient->addresses; *address; address++)
-        fprintf(stream, "%s%s", address == recipient->addresses ? "" : ",\r\n ", *address);
-    fputs("\r\n", stream);
-    put_subject(stream, settings, digest);
-    fprintf(stream,
-            "Date: %s\r\nMessage-ID: <%" PRIx64 ".%" PRIx64 ".%s>\r\n"
-            "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n"
-            "Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\n\r\n",
-            date, now, digest->since, settings->from);
+        text_printf(message, "%s%s", address == recipient->addresses ? "" : ",\r\n ", *address);
+    text_add_string(message, "\r\n");
+    put_subject(message, settings, digest);
+    text_printf(
+        message,
+        "Date: %s\r\nMessage-ID: <%" PRIx64 ".%" PRIx64 ".%s>\r\n"
+        "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n"
+        "Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\n\r\n",
+        date, now, digest->since, settings->from);
 }
 
 char *mail_message(const struct mail_settings *settings, const struct mail_recipient *recipient,
                    const struct mail_digest *digest, int64_t now)
 {
-    char *text = NULL;
-    size_t size;
-    FILE *stream = open_memstream(&text, &size);
-    if (!stream)
-        return NULL;
-    put_headers(stream, settings, recipient, digest, now);
-    fprintf(stream, "What %s on %s:\r\n\r\n", digest->reminder ? "is still wrong" : "happened",
-            settings->node);
-    fputs(digest->lines ? digest->lines : "", stream);
+    struct text message = {0};
+    put_headers(&message, settings, recipient, digest, now);
+    text_printf(&message, "What %s on %s:\r\n\r\n",
+                digest->reminder ? "is still wrong" : "happened", settings->node);
+    text_add_string(&message, text_string(&digest->lines));
     if (digest->count > MAIL_LINES_MAX)
-        fprintf(stream, "... and %u more.\r\n", digest->count - MAIL_LINES_MAX);
+        text_printf(&message, "... and %u more.\r\n", digest->count - MAIL_LINES_MAX);
     if (digest->lost)
-        fprintf(stream, "%" PRIu64 " events were too many at once and are not in this message.\r\n",
-                digest->lost);
-    if (!fclose(stream))
-        return text;
-    free(text);
-    return NULL;
+        text_printf(&message,
+                    "%" PRIu64 " events were too many at once and are not in this message.\r\n",
+                    digest->lost);
+    return text_take(&message);
 }

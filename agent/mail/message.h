@@ -11,14 +11,14 @@
 #include <stdio.h>
 
 #include "agent/mail/settings.h"
+#include "base/text.h"
 
 /** The maximum number of lines in a message. Further events are only counted. */
 #define MAIL_LINES_MAX 500
 
 /** The events collected for one recipient. {0} is an empty digest. */
 struct mail_digest {
-    char *lines; /**< The body of the e-mail, with one line for each event, or NULL. Owned. */
-    size_t size; /**< The length of 'lines', without the NUL. */
+    struct text lines; /**< The body of the e-mail, with one line for each event. */
     /** The number of events, including those beyond MAIL_LINES_MAX, which get no line. */
     unsigned count;
     uint64_t lost;     /**< The number of events that were missed. */
@@ -39,7 +39,7 @@ bool mail_wants(const struct mail_recipient *recipient, const struct lyd_node *e
 /**
  * Describe an event in words, on one line.
  * @param about The operator's description of the virtual server that the event concerns, or NULL.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *mail_words(const struct lyd_node *event, const char *about);
 
@@ -65,7 +65,7 @@ void mail_digest_clear(struct mail_digest *digest);
 /**
  * Compose the e-mail for a digest, with SMTP's line endings.
  * @param now The time for the message's date and id, in nanoseconds since 1970 UTC.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *mail_message(const struct mail_settings *settings, const struct mail_recipient *recipient,
                    const struct mail_digest *digest, int64_t now);

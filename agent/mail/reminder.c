@@ -29,10 +29,8 @@ bool mail_reminds_of(const struct mail_recipient *recipient, const struct alarm 
 
 static void add(struct mail_digest *digest, const struct alarm *alarm)
 {
-    char *words = NULL;
-    if (asprintf(&words, "%s%s%s, still: %s (%s)", alarm->type, *alarm->qualifier ? " " : "",
-                 alarm->qualifier, alarm_last(alarm)->text, alarm->resource) < 0)
-        words = NULL;
+    char *words = xformat("%s%s%s, still: %s (%s)", alarm->type, *alarm->qualifier ? " " : "",
+                          alarm->qualifier, alarm_last(alarm)->text, alarm->resource);
     mail_digest_add_words(digest, words, alarm->raised);
 }
 

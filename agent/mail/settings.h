@@ -51,12 +51,9 @@ struct mail_settings {
     struct mail_recipient *recipients;        /**< Owned. */
 };
 
-/**
- * Read the e-mail settings from a snapshot.
- * @param[out] settings Gets the settings, with one reference.
- */
-enum outcome mail_settings_new(const struct schema *schema, const struct snapshot *snapshot,
-                               struct mail_settings **settings, struct error *err);
+/** Read the e-mail settings from a snapshot. The result has one reference. */
+struct mail_settings *mail_settings_new(const struct schema *schema,
+                                        const struct snapshot *snapshot);
 
 /**
  * Derive the sender and the helo name from the node's name (node_name.h), unless they are

@@ -47,8 +47,6 @@ static enum outcome read_agent(struct backend *backend, const struct snapshot *r
     double *row = metric_table_add(table, NULL);
     struct journal_sizes sizes;
     struct rusage usage;
-    if (!row)
-        return DONE;
     journal_sizes(backend->agent->journal, &sizes);
     row[0] = (double)clock_restated(backend->agent->started) / NANOSECONDS;
     if (!getrusage(RUSAGE_SELF, &usage))
@@ -67,8 +65,6 @@ static enum outcome read_backends(struct backend *backend, const struct snapshot
     for (size_t i = 0; i < backend->agent->backend_count; i++) {
         struct backend *one = &backend->agent->backends[i];
         double *row = metric_table_add(table, &one->ops->name);
-        if (!row)
-            return DONE;
         uv_mutex_lock(&one->lock);
         row[0] = metric_whole(one->up);
         uv_mutex_unlock(&one->lock);
@@ -90,17 +86,12 @@ static enum outcome read_alarms(struct backend *backend, const struct snapshot *
     size_t count = 0;
     int64_t changed;
     struct alarm **alarms = alarms_take(backend->agent->alarms, &count, &changed);
-    if (!alarms)
-        return fail_memory(err);
     for (size_t i = 0; i < count; i++)
         if (!alarms[i]->cleared)
             counts[alarms[i]->severity]++;
     alarms_give_back(alarms, count);
-    for (size_t i = ALARM_INDETERMINATE; i <= ALARM_CRITICAL; i++) {
-        double *row = metric_table_add(table, &names[i]);
-        if (row)
-            row[0] = metric_whole(counts[i]);
-    }
+    for (size_t i = ALARM_INDETERMINATE; i <= ALARM_CRITICAL; i++)
+        metric_table_add(table, &names[i])[0] = metric_whole(counts[i]);
     return DONE;
 }
 

@@ -178,14 +178,9 @@ struct own_commands *metrics_own_commands(struct agent *agent)
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
-    struct metrics *metrics = calloc(1, sizeof(*metrics));
-    if (!metrics || !(metrics->settings = metrics_settings_new(backend->schema, running)) ||
-        !(metrics->own = own_commands_new(backend->agent))) {
-        if (metrics)
-            metrics_settings_free(metrics->settings);
-        free(metrics);
-        return fail_memory(err);
-    }
+    struct metrics *metrics = xcalloc(1, sizeof(*metrics));
+    metrics->settings = metrics_settings_new(backend->schema, running);
+    metrics->own = own_commands_new(backend->agent);
     metrics->backend = backend;
     uv_timer_init(backend->loop, &metrics->timer);
     metrics->timer.data = metrics;
@@ -202,9 +197,8 @@ static void prepare(struct backend *backend, struct backend_step *step)
     enum outcome outcome = thresholds_check(backend->agent, step->changes->after, &step->error);
     if (outcome == DONE)
         outcome = own_commands_check(backend->agent, step->changes->after, &step->error);
-    if (outcome == DONE &&
-        !(step->plan = metrics_settings_new(backend->schema, step->changes->after)))
-        outcome = fail_memory(&step->error);
+    if (outcome == DONE)
+        step->plan = metrics_settings_new(backend->schema, step->changes->after);
     step_done(step, outcome);
 }
 

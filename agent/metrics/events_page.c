@@ -82,9 +82,7 @@ static void follower_free(struct follower *follower)
 
 static void *begin(struct agent *agent, struct exchanges *exchanges)
 {
-    struct follower *follower = calloc(1, sizeof(*follower));
-    if (!follower)
-        return NULL;
+    struct follower *follower = xcalloc(1, sizeof(*follower));
     follower->exchanges = exchanges;
     uv_mutex_init(&follower->lock);
     uv_cond_init(&follower->stop);

@@ -284,9 +284,7 @@ static void look_at_client(struct exchange *exchange)
 
 static struct exchange *exchange_new(struct exchanges *all, const struct ipc_message *message)
 {
-    struct exchange *exchange = calloc(1, sizeof(*exchange) + message->length + 1);
-    if (!exchange)
-        return NULL;
+    struct exchange *exchange = xcalloc(1, sizeof(*exchange) + message->length + 1);
     exchange->all = all;
     exchange->number = message->number;
     memcpy(exchange->copy, message->texts, message->length);
@@ -301,9 +299,7 @@ static struct exchange *exchange_new(struct exchanges *all, const struct ipc_mes
 static void take_request(struct exchanges *all, const struct ipc_message *message)
 {
     size_t number = 0;
-    struct exchange *exchange = message->kind == HTTP_ASK ? exchange_new(all, message) : NULL;
-    if (!exchange)
-        return;
+    struct exchange *exchange = exchange_new(all, message);
     while (pages[number] && strcmp(exchange->texts[HTTP_PATH], pages[number]->path) != 0)
         number++;
     exchange->page = pages[number];
@@ -332,7 +328,8 @@ static void hear(void *arg)
         int got = waits[0].revents ? ipc_receive(all->socket, &message) : -1;
         if (got > 0) {
             ipc_close(&message);
-            take_request(all, &message);
+            if (message.kind == HTTP_ASK)
+                take_request(all, &message);
             explicit_bzero(message.texts, message.length);
         }
     }
@@ -479,9 +476,7 @@ static void end(struct exchanges *all)
 
 struct exchanges *exchanges_new(struct agent *agent)
 {
-    struct exchanges *all = calloc(1, sizeof(*all));
-    if (!all)
-        return NULL;
+    struct exchanges *all = xcalloc(1, sizeof(*all));
     all->agent = agent;
     all->stop = -1;
     uv_mutex_init(&all->quick);

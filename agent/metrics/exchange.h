@@ -32,8 +32,8 @@ struct site {
 };
 
 /**
- * Start noria-http and the threads that answer it. Core thread. @return NULL if out of memory or
- * threads.
+ * Start noria-http and the threads that answer it. Core thread. @return NULL if out of
+ * descriptors or threads.
  */
 struct exchanges *exchanges_new(struct agent *agent);
 

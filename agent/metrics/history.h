@@ -76,7 +76,6 @@ struct history_feed;
 /**
  * Create the state for sending samples to noria-history.
  * @param settings Must outlive the result.
- * @return NULL if out of memory.
  */
 struct history_feed *history_feed_new(struct agent *agent, const struct history_settings *settings);
 

@@ -65,9 +65,7 @@ static void feed(void *arg)
 static void on_sample(void *arg, struct sample *sample, const struct snapshot *running)
 {
     struct metrics_history *history = arg;
-    struct ipc_message *message = malloc(sizeof(*message));
-    if (!message)
-        return;
+    struct ipc_message *message = xmalloc(sizeof(*message));
     *message = (struct ipc_message){history->feed, sample_ref(sample)};
     if (worker_post(history->worker, feed, message))
         return;
@@ -147,10 +145,8 @@ static void start_program(struct metrics_history *history)
                                       .done = on_end,
                                       .arg = history};
     history->since = uv_hrtime();
-    history->program = arguments ? program_start(history->backend->loop, &options) : NULL;
+    history->program = program_start(history->backend->loop, &options);
     free(arguments);
-    if (!history->program)
-        uv_timer_start(&history->again, on_again, AGAIN_MOST, 0);
 }
 
 /* Starting and stopping the recording. */
@@ -171,7 +167,7 @@ static void begin(struct metrics_history *history)
     history->watch = child_watch_start(
         &agent->loop, &(struct child_watch_options){.name = NAME, .program = &history->program});
     history->feed = history_feed_new(agent, history->settings);
-    history->worker = history->feed ? worker_new(SAMPLES_MOST) : NULL;
+    history->worker = worker_new(SAMPLES_MOST);
     if (!history->worker || !sampler_follow(agent->sampler, on_sample, history))
         backend_report_down(history->backend, "There is no memory, or no thread, for the history.");
 }
@@ -221,11 +217,8 @@ void metrics_history_stop(struct agent *agent)
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
-    struct metrics_history *history = calloc(1, sizeof(*history));
-    if (!history)
-        return fail_memory(err);
-    enum outcome outcome = history_settings_new(backend->agent, running, &history->settings, err);
-    if (outcome != DONE) {
+    struct metrics_history *history = xcalloc(1, sizeof(*history));
+    if (history_settings_new(backend->agent, running, &history->settings, err) != DONE) {
         free(history);
         return FAILED;
     }

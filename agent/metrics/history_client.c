@@ -27,7 +27,8 @@ enum outcome history_client_open(struct agent *agent, unsigned limit_ms,
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     struct timeval limit = {.tv_sec = limit_ms / 1000,
                             .tv_usec = (suseconds_t)(limit_ms % 1000) * 1000};
-    *client = (struct history_client){.fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    *client = (struct history_client){.fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0),
+                                      .line.may_fail = true};
     history_socket(agent, address.sun_path, sizeof(address.sun_path));
     setsockopt(client->fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
     setsockopt(client->fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));

@@ -38,9 +38,8 @@ struct history_feed {
 
 struct history_feed *history_feed_new(struct agent *agent, const struct history_settings *settings)
 {
-    struct history_feed *feed = calloc(1, sizeof(*feed));
-    if (!feed)
-        return NULL;
+    struct history_feed *feed = xcalloc(1, sizeof(*feed));
+    feed->text.may_fail = true;
     uv_mutex_init(&feed->lock);
     feed->agent = agent;
     feed->settings = settings;
@@ -79,13 +78,9 @@ static bool is_kept(const struct history_feed *feed, const struct metric_source 
  * Choose the metrics to record for each source, and announce them to noria-history in "group"
  * lines.
  */
-static bool define_groups(struct history_feed *feed, const struct sample *sample)
+static void define_groups(struct history_feed *feed, const struct sample *sample)
 {
-    feed->source_count = 0;
-    free(feed->sources);
-    feed->sources = calloc(sample->count + 1, sizeof(*feed->sources));
-    if (!feed->sources)
-        return false;
+    feed->sources = xcalloc(sample->count, sizeof(*feed->sources));
     feed->source_count = sample->count;
     for (size_t i = 0; i < sample->count; i++) {
         const struct metric_source *source = sample->sources[i].source;
@@ -103,7 +98,6 @@ static bool define_groups(struct history_feed *feed, const struct sample *sample
         if (fed->count)
             text_add_string(&feed->text, "\n");
     }
-    return true;
 }
 
 /* Values. */
@@ -134,7 +128,7 @@ static void add_values(struct history_feed *feed, struct sample *sample, size_t 
     name_files(fed, sample, source);
     const char *file = fed->files.data;
     snprintf(head, sizeof(head), "put\t%zu\t", source);
-    for (size_t row = 0; row < sampled->names->count && !fed->files.failed; row++) {
+    for (size_t row = 0; row < sampled->names->count; row++) {
         text_add_string(&feed->text, head);
         text_add_string(&feed->text, file);
         for (size_t i = 0; i < fed->count; i++) {
@@ -173,7 +167,7 @@ static void add_renames(struct history_feed *feed, const struct sample *sample)
     struct text renames = feed->renames;
     feed->renames = (struct text){0};
     uv_mutex_unlock(&feed->lock);
-    for (size_t at = 0; at < renames.length && !renames.failed;) {
+    for (size_t at = 0; at < renames.length;) {
         const char *label = renames.data + at, *from = strchr(label, '\0') + 1;
         const char *to = strchr(from, '\0') + 1;
         for (size_t i = 0; i < sample->count; i++) {
@@ -255,8 +249,7 @@ bool history_feed_send(struct history_feed *feed, struct sample *sample)
         forget_sources(feed);
         if (!begin(feed))
             return false;
-        if (!define_groups(feed, sample))
-            return disconnect(feed);
+        define_groups(feed, sample);
     }
     add_renames(feed, sample);
     add(&feed->text, "at\t%lld\n", (long long)(sample->time / SECOND));

@@ -64,7 +64,7 @@ static bool find(void *arg, const char *kind, const char *resource, const char *
     text_add_string(&request, show("\tAVERAGE\t%lld\t%lld\t%d", (long long)graphs->start,
                                    (long long)graphs->end, RESOLUTION)
                                   .text);
-    char *answer = request.failed ? NULL : history_client_ask(&graphs->client, request.data, &err);
+    char *answer = history_client_ask(&graphs->client, request.data, &err);
     if (answer)
         read_values(answer, graph);
     else if (err.outcome != REFUSED)

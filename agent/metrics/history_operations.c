@@ -158,7 +158,7 @@ void history_run_read(struct backend *backend, struct backend_call *call)
     struct agent *agent = backend->agent;
     struct error *err = &call->error;
     struct history_client client = {.fd = -1};
-    struct text request = {0};
+    struct text request = {.may_fail = true};
     struct asked asked;
     int64_t start, end;
     bool highest = !strcmp(leaf_value(call->request, "function"), "highest");
@@ -228,7 +228,7 @@ static enum outcome add_frame(struct agent *agent, const struct lyd_node *input,
 static enum outcome add_image(struct backend_call *call, struct history_client *client,
                               const char *answer)
 {
-    struct text image = {0};
+    struct text image = {.may_fail = true};
     enum outcome outcome =
         history_client_take(client, strtoull(answer, NULL, 10), &image, &call->error);
     char *base64 = outcome == DONE ? malloc(image.length / 3 * 4 + 8) : NULL;
@@ -246,7 +246,7 @@ void history_run_draw(struct backend *backend, struct backend_call *call)
     struct agent *agent = backend->agent;
     struct error *err = &call->error;
     struct history_client client = {.fd = -1};
-    struct text request = {0};
+    struct text request = {.may_fail = true};
     int64_t start, end;
     const char *resource = leaf_value(call->request, "resource");
     bool vector = !strcmp(leaf_value(call->request, "format"), "svg");

@@ -23,16 +23,11 @@ static void add(struct text *text, const char *format, ...) __attribute__((forma
 
 static void add(struct text *text, const char *format, ...)
 {
-    char *word = NULL;
     va_list args;
     va_start(args, format);
-    int length = vasprintf(&word, format, args);
+    text_vprintf(text, format, args);
     va_end(args);
-    text->failed |= length < 0;
-    if (length < 0)
-        return;
-    text_add(text, word, (size_t)length + 1);
-    free(word);
+    text_add(text, "", 1);
 }
 
 /*
@@ -96,16 +91,12 @@ enum outcome history_settings_new(struct agent *agent, const struct snapshot *ru
                                   struct history_settings **made, struct error *err)
 {
     const struct lyd_node *top = lookup_container(agent->schema, running, HISTORY);
-    struct history_settings *settings = calloc(1, sizeof(*settings));
-    if (!settings)
-        return fail_memory(err);
+    struct history_settings *settings = xcalloc(1, sizeof(*settings));
     enum outcome outcome = DONE;
     if (top) {
         add_container(agent, top, settings);
         outcome = add_archives(agent, running, &settings->words, err);
     }
-    if (outcome == DONE && (settings->patterns.failed || settings->words.failed))
-        outcome = fail_memory(err);
     if (outcome == DONE)
         *made = settings;
     else
@@ -126,10 +117,8 @@ bool history_settings_same(const struct history_settings *a, const struct histor
 
 char **history_settings_arguments(const struct history_settings *settings, char *program)
 {
-    char **arguments = calloc(WORDS_MOST, sizeof(*arguments));
+    char **arguments = xcalloc(WORDS_MOST, sizeof(*arguments));
     size_t count = 0;
-    if (!arguments)
-        return NULL;
     arguments[count++] = program;
     for (size_t at = 0; at < settings->words.length && count < WORDS_MOST - 1;
          at += strlen(settings->words.data + at) + 1)

@@ -52,12 +52,6 @@ static void add_labels(struct text *text, const struct metric_source *source, co
 
 /* Lists. */
 
-static bool list_begin(struct name_list *list, size_t count)
-{
-    list->ends = malloc((count + 1) * sizeof(*list->ends));
-    return list->ends;
-}
-
 static void list_free(struct name_list *list)
 {
     text_free(&list->text);
@@ -71,7 +65,7 @@ static const char *list_get(const struct name_list *list, size_t number, size_t 
     return list->text.data + start;
 }
 
-static bool render(struct resource_names *names)
+static void render(struct resource_names *names)
 {
     const char *value = names->keys.text.data;
     struct text resource = {0};
@@ -84,9 +78,7 @@ static bool render(struct resource_names *names)
         names->resources.ends[i] = names->resources.text.length;
         value = next;
     }
-    bool good = !resource.failed && !names->labels.text.failed && !names->resources.text.failed;
     text_free(&resource);
-    return good;
 }
 
 /* Names. */
@@ -106,19 +98,16 @@ struct resource_names *resource_names_of(const struct metric_table *table,
         atomic_fetch_add(&before->refs, 1);
         return before;
     }
-    struct resource_names *names = calloc(1, sizeof(*names));
-    if (!names)
-        return NULL;
+    struct resource_names *names = xcalloc(1, sizeof(*names));
     atomic_init(&names->refs, 1);
     names->source = table->source;
     names->count = table->count;
     text_add(&names->keys.text, table->labels_length ? table->labels : "", table->labels_length);
-    if (!names->keys.text.failed && list_begin(&names->keys, names->count) &&
-        list_begin(&names->labels, names->count) && list_begin(&names->resources, names->count) &&
-        render(names))
-        return names;
-    resource_names_unref(names);
-    return NULL;
+    names->keys.ends = xcalloc(names->count, sizeof(size_t));
+    names->labels.ends = xcalloc(names->count, sizeof(size_t));
+    names->resources.ends = xcalloc(names->count, sizeof(size_t));
+    render(names);
+    return names;
 }
 
 void resource_names_unref(struct resource_names *names)
@@ -167,14 +156,14 @@ static size_t hash_of(const char *key, size_t length)
     return (size_t)hash_bytes(0, key, length);
 }
 
-static bool rows_make(struct rows *rows, const struct resource_names *names)
+static void rows_make(struct rows *rows, const struct resource_names *names)
 {
     size_t size = 2;
     while (size < 2 * names->count)
         size *= 2;
     rows->mask = size - 1;
-    rows->slots = calloc(size, sizeof(*rows->slots));
-    for (size_t i = 0; rows->slots && i < names->count; i++) {
+    rows->slots = xcalloc(size, sizeof(*rows->slots));
+    for (size_t i = 0; i < names->count; i++) {
         size_t length;
         const char *key = list_get(&names->keys, i, &length);
         size_t slot = hash_of(key, length) & rows->mask;
@@ -182,7 +171,6 @@ static bool rows_make(struct rows *rows, const struct resource_names *names)
             slot = (slot + 1) & rows->mask;
         rows->slots[slot] = i + 1;
     }
-    return rows->slots;
 }
 
 static size_t rows_find(const struct rows *rows, const struct resource_names *names,
@@ -200,13 +188,11 @@ static size_t rows_find(const struct rows *rows, const struct resource_names *na
 
 size_t *resource_names_find(const struct resource_names *names, const struct resource_names *before)
 {
-    size_t *found = malloc((names->count + 1) * sizeof(*found));
+    size_t *found = xcalloc(names->count, sizeof(*found));
     struct rows rows = {0};
-    if (found && names != before && !rows_make(&rows, before)) {
-        free(found);
-        return NULL;
-    }
-    for (size_t i = 0; found && i < names->count; i++) {
+    if (names != before)
+        rows_make(&rows, before);
+    for (size_t i = 0; i < names->count; i++) {
         size_t length;
         const char *key = list_get(&names->keys, i, &length);
         found[i] = names == before ? i : rows_find(&rows, before, key, length);

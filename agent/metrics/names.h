@@ -46,7 +46,7 @@ void openmetrics_add_name(struct text *text, const char *name);
  * Render the names of a table's resources.
  * @param before The names from an earlier table of the same source, or NULL. They are reused if
  *     they are unchanged.
- * @return A reference to release with resource_names_unref(), or NULL if out of memory.
+ * @return A reference to release with resource_names_unref().
  */
 struct resource_names *resource_names_of(const struct metric_table *table,
                                          struct resource_names *before);
@@ -72,7 +72,7 @@ const char *resource_labels(const struct resource_names *names, size_t row, size
 /**
  * Map the resources in 'names' to their rows in the earlier list 'before'.
  * @return An array with the row in 'before', or NO_RESOURCE, for each resource. The caller frees
- *     it. NULL if out of memory.
+ *     it.
  */
 size_t *resource_names_find(const struct resource_names *names,
                             const struct resource_names *before);

@@ -44,8 +44,6 @@ static enum outcome read_own(struct backend *backend, const struct snapshot *run
             continue;
         }
         double *row = metric_table_add(table, (const char *[]){name, of ? of : ""});
-        if (!row)
-            return DONE;
         row[0] = value;
         row[1] = !isnan(value);
     }

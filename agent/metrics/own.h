@@ -13,7 +13,7 @@
 /** The set of commands that are being run. */
 struct own_commands;
 
-/** Create an empty set of commands. @return NULL if out of memory. */
+/** Create an empty set of commands. */
 struct own_commands *own_commands_new(struct agent *agent);
 
 /** Start the commands that are configured in 'running', and stop all others. */

@@ -142,11 +142,7 @@ static void end(struct own_command *command)
 
 static void begin(struct own_commands *commands, const struct entry *entry)
 {
-    struct own_command *command = calloc(1, sizeof(*command));
-    if (!command) {
-        log_warning(AREA_AGENT, "an own metric has no value: out of memory");
-        return;
-    }
+    struct own_command *command = xcalloc(1, sizeof(*command));
     command->commands = commands;
     command->entry = entry_ref(entry);
     command->name = value_of(command, "name");
@@ -163,9 +159,7 @@ static void begin(struct own_commands *commands, const struct entry *entry)
 
 struct own_commands *own_commands_new(struct agent *agent)
 {
-    struct own_commands *commands = calloc(1, sizeof(*commands));
-    if (!commands)
-        return NULL;
+    struct own_commands *commands = xcalloc(1, sizeof(*commands));
     commands->agent = agent;
     uv_mutex_init(&commands->lock);
     return commands;
@@ -220,7 +214,7 @@ enum outcome own_commands_check(struct agent *agent, const struct snapshot *runn
         const char *name = leaf_value(node, "user"), *missing = NULL;
         struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
         free(user);
-        if (name && !user && missing) {
+        if (name && !user) {
             char path[256];
             snprintf(path, sizeof(path), OWN "[name='%s']/user", leaf_value(node, "name"));
             return refuse(err, TAG_INVALID_VALUE, path, "There is no user %s on this node.", name);

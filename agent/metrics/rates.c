@@ -1,7 +1,5 @@
 #include "agent/metrics/rates.h"
 
-#include <stdlib.h>
-
 #define SECOND 1e9
 
 static double rate_of(const struct metric_source *source, size_t column, double before,
@@ -33,35 +31,29 @@ static void set_row(struct sampled_source *sampled, size_t row, const struct sam
     }
 }
 
-static bool set_source(struct sampled_source *sampled, const struct sampled_source *before,
+static void set_source(struct sampled_source *sampled, const struct sampled_source *before,
                        double seconds)
 {
-    size_t *old = NULL;
     bool same = before && before->names == sampled->names;
-    sampled->rates = malloc((sampled->names->count * sampled->width + 1) * sizeof(double));
-    if (!sampled->rates ||
-        (before && !same && !(old = resource_names_find(sampled->names, before->names))))
-        return false;
+    AUTO_FREE size_t *old =
+        before && !same ? resource_names_find(sampled->names, before->names) : NULL;
+    sampled->rates = xreallocarray(NULL, sampled->names->count * sampled->width, sizeof(double));
     for (size_t i = 0; i < sampled->names->count; i++)
         set_row(sampled, i, before, same ? i : old ? old[i] : NO_RESOURCE, seconds);
-    free(old);
-    return true;
 }
 
-static bool set_all(struct sample *sample, const struct sample *before, double seconds)
+static void set_all(struct sample *sample, const struct sample *before, double seconds)
 {
-    bool good = true;
-    for (size_t i = 0; i < sample->count && good; i++)
-        good = set_source(&sample->sources[i], before ? &before->sources[i] : NULL, seconds);
-    return good;
+    for (size_t i = 0; i < sample->count; i++)
+        set_source(&sample->sources[i], before ? &before->sources[i] : NULL, seconds);
 }
 
-bool rates_make(struct sample *sample, const struct sample *before)
+void rates_make(struct sample *sample, const struct sample *before)
 {
-    return set_all(sample, before, (double)(sample->moment - before->moment) / SECOND);
+    set_all(sample, before, (double)(sample->moment - before->moment) / SECOND);
 }
 
-bool rates_keep(struct sample *sample, const struct sample *before)
+void rates_keep(struct sample *sample, const struct sample *before)
 {
-    return set_all(sample, before, 0);
+    set_all(sample, before, 0);
 }

@@ -10,13 +10,12 @@
  * Set the rates of a new sample, from the growth of its counters since an earlier sample. A counter
  * that has decreased has wrapped, if its source gives a wrap value. Otherwise the counter was
  * reset, and it gets no rate, so that a restart causes no spike.
- * @return false if out of memory.
  */
-bool rates_make(struct sample *sample, const struct sample *before);
+void rates_make(struct sample *sample, const struct sample *before);
 
 /**
  * Copy the rates of an earlier sample into a new sample. If 'before' is NULL, all rates are absent.
  */
-bool rates_keep(struct sample *sample, const struct sample *before);
+void rates_keep(struct sample *sample, const struct sample *before);
 
 #endif

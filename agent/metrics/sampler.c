@@ -82,7 +82,6 @@ struct sampling {
     const struct sample *before; /* The previous sample, or NULL. */
     const struct snapshot *running;
     size_t room;
-    struct error *err;
 };
 
 static enum outcome sample_source(struct backend *backend, const struct metric_source *source,
@@ -92,25 +91,17 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
     struct sample *sample = sampling->sample;
     const struct sample *before = sampling->before;
     struct metric_table table = {.since = sample->moment, .source = source};
-    if (!array_grow(&sample->sources, sample->count, &sampling->room, sizeof(*sample->sources)))
-        return fail_memory(sampling->err);
-    enum outcome outcome = DONE;
     if (sample->whole || !source->costly)
-        outcome = metric_table_read(backend, source, sampling->running, &table, sampling->err);
-    struct sampled_source *sampled = &sample->sources[sample->count];
-    *sampled =
-        (struct sampled_source){.source = source, .width = table.width, .partial = table.partial};
-    if (outcome == DONE) {
-        sampled->names =
-            resource_names_of(&table, before ? before->sources[sample->count].names : NULL);
-        sampled->values = table.values;
-        table.values = NULL;
-        sample->count++;
-        if (!sampled->names)
-            outcome = fail_memory(sampling->err);
-    }
+        metric_table_read(backend, source, sampling->running, &table, NULL);
+    const struct sampled_source sampled = {
+        .source = source,
+        .names = resource_names_of(&table, before ? before->sources[sample->count].names : NULL),
+        .width = table.width,
+        .partial = table.partial,
+        .values = TAKE(table.values)};
+    ARRAY_APPEND(sample->sources, sample->count, sampling->room, sampled);
     metric_table_free(&table);
-    return outcome;
+    return DONE;
 }
 
 /*
@@ -128,23 +119,16 @@ static bool has_reader(const struct schema *schema, const struct snapshot *runni
 
 /* Read all sources into a new sample. @param before The previous sample, or NULL. */
 static struct sample *take_sample(struct agent *agent, const struct snapshot *running,
-                                  const struct sample *before, struct error *err)
+                                  const struct sample *before)
 {
-    struct sample *sample = calloc(1, sizeof(*sample));
-    if (!sample) {
-        fail_memory(err);
-        return NULL;
-    }
+    struct sample *sample = xcalloc(1, sizeof(*sample));
     atomic_init(&sample->refs, 1);
     sample->time = clock_now();
     sample->moment = uv_hrtime();
     sample->whole = has_reader(agent->schema, running);
-    struct sampling sampling = {.sample = sample, .before = before, .running = running, .err = err};
-    enum outcome outcome = metric_sources_each(agent, sample_source, &sampling);
-    if (outcome == DONE)
-        return sample;
-    sample_unref(sample);
-    return NULL;
+    struct sampling sampling = {.sample = sample, .before = before, .running = running};
+    metric_sources_each(agent, sample_source, &sampling);
+    return sample;
 }
 
 static void notify_followers(struct sampler *sampler, struct sample *sample,
@@ -170,30 +154,25 @@ static uint64_t processor_time(void)
  */
 static void take_next(struct sampler *sampler, uint64_t interval)
 {
-    struct error err = {0};
     uint64_t begun = processor_time();
     struct snapshot *running = agent_running(sampler->agent);
-    struct sample *old = sampler->last, *sample = take_sample(sampler->agent, running, old, &err);
-    bool apart =
-        sample && sampler->baseline && sample->moment - sampler->baseline->moment >= interval / 2;
-    if (sample)
-        sample->apart = apart || !sampler->baseline;
-    if (sample && (apart ? rates_make(sample, sampler->baseline) : rates_keep(sample, old))) {
-        uv_mutex_lock(&sampler->lock);
-        sampler->last = sample;
-        uv_cond_broadcast(&sampler->sampled);
-        uv_mutex_unlock(&sampler->lock);
-        if (sample->apart) {
-            sample_unref(sampler->baseline);
-            sampler->baseline = sample_ref(sample);
-        }
-        notify_followers(sampler, sample, running);
-        sample_unref(old);
-    } else {
-        sample_unref(sample);
-        log_warning(AREA_AGENT, "metrics cannot be sampled: %s", error_message(&err));
+    struct sample *old = sampler->last, *sample = take_sample(sampler->agent, running, old);
+    bool apart = sampler->baseline && sample->moment - sampler->baseline->moment >= interval / 2;
+    sample->apart = apart || !sampler->baseline;
+    if (apart)
+        rates_make(sample, sampler->baseline);
+    else
+        rates_keep(sample, old);
+    uv_mutex_lock(&sampler->lock);
+    sampler->last = sample;
+    uv_cond_broadcast(&sampler->sampled);
+    uv_mutex_unlock(&sampler->lock);
+    if (sample->apart) {
+        sample_unref(sampler->baseline);
+        sampler->baseline = sample_ref(sample);
     }
-    error_clear(&err);
+    notify_followers(sampler, sample, running);
+    sample_unref(old);
     snapshot_unref(running);
     sampler->spent = processor_time() - begun;
 }
@@ -255,22 +234,16 @@ static void wake(struct sampler *sampler, bool *why)
 
 struct sampler *sampler_start(struct agent *agent, uint32_t interval)
 {
-    struct sampler *sampler = calloc(1, sizeof(*sampler));
-    if (sampler) {
-        sampler->agent = agent;
-        sampler->interval = interval * SECOND;
-        uv_mutex_init(&sampler->following);
-        uv_mutex_init(&sampler->lock);
-        uv_cond_init(&sampler->wake);
-        uv_cond_init(&sampler->sampled);
-        if (!uv_thread_create(&sampler->thread, run, sampler))
-            return sampler;
-        uv_cond_destroy(&sampler->wake);
-        uv_cond_destroy(&sampler->sampled);
-        uv_mutex_destroy(&sampler->lock);
-        uv_mutex_destroy(&sampler->following);
-    }
-    free(sampler);
+    struct sampler *sampler = xcalloc(1, sizeof(*sampler));
+    sampler->agent = agent;
+    sampler->interval = interval * SECOND;
+    uv_mutex_init(&sampler->following);
+    uv_mutex_init(&sampler->lock);
+    uv_cond_init(&sampler->wake);
+    uv_cond_init(&sampler->sampled);
+    if (!uv_thread_create(&sampler->thread, run, sampler))
+        return sampler;
+    sampler_free(sampler);
     log_warning(AREA_AGENT, "metrics are not sampled: there is no memory, or no thread");
     return NULL;
 }
@@ -325,12 +298,10 @@ bool sampler_follow(struct sampler *sampler, sampler_fn function, void *arg)
     if (!sampler)
         return false;
     uv_mutex_lock(&sampler->following);
-    bool good = array_grow(&sampler->followers, sampler->follower_count, &sampler->follower_room,
-                           sizeof(*sampler->followers));
-    if (good)
-        sampler->followers[sampler->follower_count++] = (struct follower){function, arg};
+    ARRAY_APPEND(sampler->followers, sampler->follower_count, sampler->follower_room,
+                 (struct follower){function, arg});
     uv_mutex_unlock(&sampler->following);
-    return good;
+    return true;
 }
 
 void sampler_leave(struct sampler *sampler, sampler_fn function, void *arg)

@@ -112,7 +112,7 @@ void sample_unref(struct sample *sample);
  */
 typedef void (*sampler_fn)(void *arg, struct sample *sample, const struct snapshot *running);
 
-/** Register a callback for each new sample. Core thread. @return false if out of memory. */
+/** Register a callback for each new sample. Core thread. @return false if there is no sampler. */
 bool sampler_follow(struct sampler *sampler, sampler_fn function, void *arg);
 
 /** Unregister a callback, and wait for any call of it in progress. Core thread. */

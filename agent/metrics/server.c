@@ -51,17 +51,14 @@ static enum outcome open_server(struct exchanges *exchanges,
                                 const struct metrics_server *before, struct metrics_server **opened,
                                 struct error *err)
 {
-    struct metrics_server *server = calloc(1, sizeof(*server));
-    if (!server)
-        return fail_memory(err);
+    struct metrics_server *server = xcalloc(1, sizeof(*server));
+    server->token = xstrdup(settings->token);
     server->exchanges = exchanges;
     server->site.socket = -1;
     const struct identity_files files = files_of(settings);
     identity_stamp(&files, &server->served);
     server->seen = server->served;
     enum outcome outcome = identity_read(&files, &server->site.identity, err);
-    if (outcome == DONE && settings->token && !(server->token = strdup(settings->token)))
-        outcome = fail_memory(err);
     if (outcome == DONE) {
         server->site.socket = before ? fcntl(before->site.socket, F_DUPFD_CLOEXEC, 0)
                                      : http_listen(settings->address, settings->port);

@@ -20,7 +20,7 @@ struct metrics_settings {
 
 /**
  * Read the server's settings from a snapshot (settings.c). @return Settings for
- * metrics_settings_free(), or NULL if out of memory.
+ * metrics_settings_free().
  */
 struct metrics_settings *metrics_settings_new(const struct schema *schema,
                                               const struct snapshot *running);

@@ -13,20 +13,15 @@ struct metrics_settings *metrics_settings_new(const struct schema *schema,
 {
     const struct lyd_node *top = lookup_container(schema, running, "/noria-metrics:metrics");
     const struct lyd_node *node = child_node(top, "openmetrics");
-    const char *enabled = leaf_value(node, "enabled"), *address = leaf_value(node, "address");
-    const char *port = leaf_value(node, "port");
-    struct metrics_settings *settings = calloc(1, sizeof(*settings));
-    if (!settings)
-        return NULL;
-    settings->enabled = enabled && !strcmp(enabled, "true");
-    snprintf(settings->address, sizeof(settings->address), "%s", address ? address : "");
-    settings->port = port ? (uint16_t)strtoul(port, NULL, 10) : 0;
-    if (leaf_copy(node, "token", &settings->token) &&
-        leaf_copy(node, "tls/certificate", &settings->certificate) &&
-        leaf_copy(node, "tls/key", &settings->key))
-        return settings;
-    metrics_settings_free(settings);
-    return NULL;
+    struct metrics_settings *settings = xcalloc(1, sizeof(*settings));
+    settings->enabled = leaf_flag(node, "enabled");
+    snprintf(settings->address, sizeof(settings->address), "%s",
+             leaf_value_or(node, "address", ""));
+    settings->port = (uint16_t)leaf_number(node, "port");
+    settings->token = xstrdup(leaf_value(node, "token"));
+    settings->certificate = xstrdup(leaf_value(node, "tls/certificate"));
+    settings->key = xstrdup(leaf_value(node, "tls/key"));
+    return settings;
 }
 
 static bool same_text(const char *a, const char *b)

@@ -33,9 +33,8 @@ static enum outcome make(struct made *made, struct agent *agent, const char *use
 {
     text_free(&made->html);
     free(made->user);
-    made->user = user ? strdup(user) : NULL;
-    if (user && !made->user)
-        return fail_memory(err);
+    made->user = xstrdup(user);
+    made->html.may_fail = true;
     struct history_graphs graphs;
     bool kept = history_graphs_begin(agent, &graphs);
     enum outcome outcome = page_write(agent, user, kept ? &graphs.graphs : NULL, &made->html, err);
@@ -57,7 +56,7 @@ static bool answer(const struct page_request *request, struct page_answer *answe
         page_note(answer, 500, "The state cannot be read; the agent's log says why.\n");
         return true;
     }
-    struct text copy = {0};
+    struct text copy = {.may_fail = true};
     text_add(&copy, made->html.data, made->html.length);
     page_header(answer, "Cache-Control", "no-store");
     page_header(answer, "Referrer-Policy", "no-referrer");
@@ -67,7 +66,7 @@ static bool answer(const struct page_request *request, struct page_answer *answe
 
 static void *begin(struct agent *agent, struct exchanges *exchanges)
 {
-    return calloc(1, sizeof(struct made));
+    return xcalloc(1, sizeof(struct made));
 }
 
 static void end(void *data)

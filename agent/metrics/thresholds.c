@@ -109,21 +109,13 @@ static void *find(const struct hash_table *table, const struct key *key)
     return table->count ? hash_table_find(table, hash_key(key), is, key) : NULL;
 }
 
-/* Allocate an element of the given size and add it to the table. Return NULL if out of memory. */
+/* Allocate an element of the given size and add it to the table. */
 static void *add(struct hash_table *table, const struct key *key, size_t size)
 {
-    struct watched *thing = calloc(1, size);
-    if (!thing)
-        return NULL;
-    thing->key = (struct key){strdup(key->threshold), strdup(key->resource)};
-    if (thing->key.threshold && thing->key.resource) {
-        hash_table_add(table, &thing->link, hash_key(key));
-        return thing;
-    }
-    free((char *)thing->key.threshold);
-    free((char *)thing->key.resource);
-    free(thing);
-    return NULL;
+    struct watched *thing = xcalloc(1, size);
+    thing->key = (struct key){xstrdup(key->threshold), xstrdup(key->resource)};
+    hash_table_add(table, &thing->link, hash_key(key));
+    return thing;
 }
 
 static void forget(struct hash_table *table, struct watched *thing)
@@ -196,8 +188,8 @@ static void add_to_group(const struct look *look, const char *label, const char 
     struct thresholds *thresholds = look->thresholds;
     const struct key key = {look->threshold.name, label};
     struct group *group = find(&thresholds->groups, &key);
-    if (!group && !(group = add(&thresholds->groups, &key, sizeof(*group))))
-        return;
+    if (!group)
+        group = add(&thresholds->groups, &key, sizeof(*group));
     if (group->round != look->round)
         group->names.length = group->count = 0;
     group->round = look->round;
@@ -253,7 +245,7 @@ static void join_group(struct watched *watched, const char *label)
     if (label && watched->label && !strcmp(label, watched->label))
         return;
     free(watched->label);
-    watched->label = label ? strdup(label) : NULL;
+    watched->label = xstrdup(label);
 }
 
 /*
@@ -275,8 +267,10 @@ static void judge(const struct look *look, const char *resource, const char *lab
     bool back = absent ? !beyond : over ? value <= threshold->clear : value >= threshold->clear;
     char text[TEXT_SIZE];
     bool left = !watched && !back && has_left(look, resource, label);
-    if (!watched && ((!beyond && !left) || !(watched = add(table, &key, sizeof(*watched)))))
+    if (!watched && !beyond && !left)
         return;
+    if (!watched)
+        watched = add(table, &key, sizeof(*watched));
     describe(threshold, value, text);
     watched->round = watched->known = look->round;
     watched->since = !beyond ? 0 : watched->since ? watched->since : look->round;
@@ -493,13 +487,11 @@ static void on_sample(void *arg, struct sample *sample, const struct snapshot *r
 
 struct thresholds *thresholds_start(struct agent *agent)
 {
-    struct thresholds *thresholds = calloc(1, sizeof(*thresholds));
-    if (thresholds) {
-        thresholds->agent = agent;
-        thresholds->began = uv_hrtime();
-        if (sampler_follow(agent->sampler, on_sample, thresholds))
-            return thresholds;
-    }
+    struct thresholds *thresholds = xcalloc(1, sizeof(*thresholds));
+    thresholds->agent = agent;
+    thresholds->began = uv_hrtime();
+    if (sampler_follow(agent->sampler, on_sample, thresholds))
+        return thresholds;
     free(thresholds);
     log_warning(AREA_AGENT, "thresholds are not judged: there is no memory, or no sampling");
     return NULL;

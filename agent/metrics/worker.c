@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "base/alloc.h"
 #include "base/background.h"
 #include "base/stall.h"
 
@@ -44,9 +45,7 @@ static void run(void *arg)
 
 struct worker *worker_new(unsigned most)
 {
-    struct worker *worker = calloc(1, sizeof(*worker) + most * sizeof(worker->jobs[0]));
-    if (!worker)
-        return NULL;
+    struct worker *worker = xcalloc(1, sizeof(*worker) + most * sizeof(worker->jobs[0]));
     worker->most = most;
     uv_mutex_init(&worker->lock);
     uv_cond_init(&worker->wake);

@@ -12,8 +12,7 @@ struct worker;
 /**
  * Start a worker thread.
  * @param most The capacity of the job queue.
- * @return The worker, to be freed with worker_free(). NULL if out of memory or the thread cannot
- *     start.
+ * @return The worker, to be freed with worker_free(). NULL if the thread cannot start.
  */
 struct worker *worker_new(unsigned most);
 

@@ -147,7 +147,7 @@ enum outcome page_write(struct agent *agent, const char *user, const struct page
                         struct text *html, struct error *err)
 {
     struct page_state state;
-    struct page_writer page = {.state = &state, .graphs = graphs};
+    struct page_writer page = {.state = &state, .graphs = graphs, .body.may_fail = true};
     char host[256] = "";
     gethostname(host, sizeof(host) - 1);
     enum outcome outcome = page_state_read(agent, user, &state, err);
@@ -163,7 +163,7 @@ enum outcome page_write(struct agent *agent, const char *user, const struct page
         text_add(html, page.body.data, page.body.length);
         put_foot(&page, html);
         text_add_string(html, file);
-        if (page.body.failed || page.links.failed || html->failed)
+        if (page.body.failed || html->failed)
             outcome = fail_memory(err);
     }
     text_free(&page.links);

@@ -11,8 +11,7 @@ void page_put_text(struct page_writer *page, const char *html, const struct view
                    const char *template)
 {
     char *text = view_text(row, template);
-    page->body.failed |= !text;
-    if (text && *text)
+    if (*text)
         html_put(&page->body, html, text);
     free(text);
 }
@@ -79,7 +78,6 @@ void page_put_section(struct page_writer *page, const struct view_section *secti
         struct view_rows rows = {0};
         if (table->name)
             page_state_rows(page->state, table, &rows);
-        page->body.failed |= rows.failed;
         if (rows.count && !any) {
             page_begin_section(page, section->id, section->title, NULL);
             text_add_string(&page->body, "<ul>");

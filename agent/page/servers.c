@@ -150,7 +150,6 @@ static void put_server(struct page_writer *page, const struct view_row *row, str
     put_faults(page, row, &reals);
     put_reals(page, name, &reals, listing);
     text_add_string(&page->body, "</td></tr>");
-    page->body.failed |= reals.failed;
     free(reals.list);
 }
 
@@ -181,7 +180,6 @@ void page_put_servers(struct page_writer *page)
     const struct listing listing = plan_listing(&rows);
     for (size_t i = 0; i < rows.count; i++)
         put_server(page, &rows.list[i], listing);
-    page->body.failed |= rows.failed;
     free(rows.list);
     text_add_string(&page->body, "</tbody></table>");
     if (rows.count < page->state->server_count)

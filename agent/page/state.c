@@ -1,6 +1,5 @@
 #include "agent/page/state.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,14 +15,9 @@ static const char *const containers[] = {"/noria-agent:agent", "/ietf-alarms:ala
 
 /* Selecting the parts of the data tree to read. */
 
-static struct entry_choice *choices_new(const struct schema *schema)
-{
-    return calloc(schema->unit_count, sizeof(struct entry_choice));
-}
-
 static void choices_free(const struct schema *schema, struct entry_choice *choices)
 {
-    for (size_t i = 0; choices && i < schema->unit_count; i++) {
+    for (size_t i = 0; i < schema->unit_count; i++) {
         for (size_t k = 0; k < choices[i].key_count; k++)
             free(choices[i].keys[k]);
         free(choices[i].keys);
@@ -54,21 +48,17 @@ static int compare_keys(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static bool choose_faulty(const struct page_state *state, struct entry_choice *choice)
+static void choose_faulty(const struct page_state *state, struct entry_choice *choice)
 {
     char *names[PAGE_SERVERS_MOST];
     const size_t count = view_faulty_servers(&state->node_status, names, PAGE_SERVERS_MOST);
-    choice->keys = calloc(count + 1, sizeof(char *));
+    choice->keys = xcalloc(count, sizeof(char *));
     for (size_t i = 0; i < count; i++) {
         const char quote = strchr(names[i], '\'') ? '"' : '\'';
-        if (choice->keys &&
-            asprintf(&choice->keys[choice->key_count], "[name=%c%s%c]", quote, names[i], quote) > 0)
-            choice->key_count++;
+        choice->keys[choice->key_count++] = xformat("[name=%c%s%c]", quote, names[i], quote);
         free(names[i]);
     }
-    if (choice->keys)
-        qsort(choice->keys, choice->key_count, sizeof(char *), compare_keys);
-    return choice->key_count == count;
+    qsort(choice->keys, choice->key_count, sizeof(char *), compare_keys);
 }
 
 /* Access control. */
@@ -109,9 +99,7 @@ static enum outcome read_part(struct agent *agent, struct access *access, const 
                               struct operational *part, struct error *err)
 {
     const struct schema *schema = agent->schema;
-    struct entry_choice *choices = choices_new(schema);
-    if (!choices)
-        return fail_memory(err);
+    struct entry_choice *choices = xcalloc(schema->unit_count, sizeof(*choices));
     for (size_t u = 0; u < schema->unit_count; u++) {
         choices[u].named = is_below(&schema->units[u], named);
         choices[u].wanted = choices[u].all =
@@ -135,10 +123,9 @@ static enum outcome read_node(struct agent *agent, struct access *access, struct
     state->alarms = find_container(&state->parts[0], "/ietf-alarms:alarms");
     if (view_status_is_cut(node_status))
         outcome = read_part(agent, access, CONDITIONS, &state->parts[2], err);
-    if (outcome == DONE &&
-        !view_status_read(&state->node_status, node_status,
-                          find_container(&state->parts[2], CONDITIONS), state->alarms))
-        return fail_memory(err);
+    if (outcome == DONE)
+        view_status_read(&state->node_status, node_status,
+                         find_container(&state->parts[2], CONDITIONS), state->alarms);
     return outcome;
 }
 
@@ -150,16 +137,14 @@ static enum outcome read_servers(struct agent *agent, struct access *access,
     if (!unit || !state->parts[0].running)
         return DONE;
     snapshot_range(state->parts[0].running, unit, &state->server_count);
-    struct entry_choice *choices = choices_new(schema);
-    if (!choices)
-        return fail_memory(err);
+    struct entry_choice *choices = xcalloc(schema->unit_count, sizeof(*choices));
     struct entry_choice *choice = &choices[unit->rank];
     choice->wanted = true;
     choice->all = state->server_count <= PAGE_SERVERS_MOST;
     enum outcome outcome = DONE;
-    if (!choice->all && !choose_faulty(state, choice))
-        outcome = fail_memory(err);
-    if (outcome == DONE && (choice->all || choice->key_count))
+    if (!choice->all)
+        choose_faulty(state, choice);
+    if (choice->all || choice->key_count)
         outcome = operational_read(agent, choices, &state->parts[1], err);
     choices_free(schema, choices);
     if (outcome != DONE)

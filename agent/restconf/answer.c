@@ -50,7 +50,7 @@ char *answer_print(struct request *request, const struct lyd_node *node, uint32_
         free(text);
         text = NULL;
     } else if (!text) {
-        text = strdup("");
+        text = xstrdup("");
     }
     request->answer.body.failed |= !text;
     return text;
@@ -61,15 +61,12 @@ char *answer_print(struct request *request, const struct lyd_node *node, uint32_
 enum outcome answer_refuse(struct request *request, unsigned status, enum error_tag tag,
                            const char *format, ...)
 {
-    char *message;
     va_list values;
     va_start(values, format);
-    const int length = vasprintf(&message, format, values);
+    AUTO_FREE char *message = xvformat(format, values);
     va_end(values);
     request->answer.status = status;
-    rpc_refuse(&request->rpc, tag, NULL, "%s", length < 0 ? format : message);
-    if (length >= 0)
-        free(message);
+    rpc_refuse(&request->rpc, tag, NULL, "%s", message);
     return REFUSED;
 }
 

@@ -275,9 +275,7 @@ bool restconf_stop(struct agent *agent)
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
-    struct restconf *restconf = backend->data = malloc(sizeof(*restconf));
-    if (!restconf)
-        return fail_memory(err);
+    struct restconf *restconf = backend->data = xmalloc(sizeof(*restconf));
     *restconf = (struct restconf){.backend = backend,
                                   .settings = settings_of(backend->schema, running),
                                   .terms = {.socket = -1, .identity = -1}};

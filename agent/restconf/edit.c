@@ -178,7 +178,7 @@ static enum outcome make_step(struct request *request, struct edit_step *step)
 
 static void tell_location(struct request *request)
 {
-    struct text location = {0};
+    struct text location = {.may_fail = true};
     text_add_string(&location, request->store == STORE_DATA ? RESTCONF_ROOT "/data"
                                                             : RESTCONF_ROOT
                                    "/ds/ietf-datastores:running");

@@ -20,9 +20,7 @@
 struct exchange *exchange_new(struct agent *agent, const struct models *models, int socket,
                               struct ipc_message *message)
 {
-    struct exchange *exchange = calloc(1, sizeof(*exchange) + message->length + 1);
-    if (!exchange)
-        return NULL;
+    struct exchange *exchange = xcalloc(1, sizeof(*exchange) + message->length + 1);
     struct request *request = &exchange->request;
     const char *at = memcpy(exchange->texts, message->texts, message->length);
     for (size_t i = 0; i < ASK_TEXTS; i++) {

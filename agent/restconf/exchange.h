@@ -27,7 +27,7 @@ struct exchange {
 /**
  * Create the state of one HTTP request from a RESTCONF_ANNOUNCE or RESTCONF_ASK message, and take
  * ownership of the message's descriptor.
- * @return The state, to be freed with exchange_free(), or NULL if out of memory.
+ * @return The state, to be freed with exchange_free().
  */
 struct exchange *exchange_new(struct agent *agent, const struct models *models, int socket,
                               struct ipc_message *message);

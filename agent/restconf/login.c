@@ -39,8 +39,8 @@ struct login {
 
 struct gate *gate_new(void)
 {
-    struct gate *gate = calloc(1, sizeof(*gate));
-    if (!gate || !(gate->logins = logins_new())) {
+    struct gate *gate = xcalloc(1, sizeof(*gate));
+    if (!(gate->logins = logins_new())) {
         free(gate);
         return NULL;
     }
@@ -146,8 +146,10 @@ static enum outcome check_password(const struct login *login)
 static enum outcome admit_known(struct request *request, const struct snapshot *running,
                                 const char *name, const char *means, const char *fault, char **user)
 {
-    if (!fault && login_find_user(request->rpc.agent->schema, running, name))
-        return (*user = strdup(name)) ? DONE : fail_memory(&request->rpc.error);
+    if (!fault && login_find_user(request->rpc.agent->schema, running, name)) {
+        *user = xstrdup(name);
+        return DONE;
+    }
     log_notice(AREA_RESTCONF, "login from %s by %s failed: %s%s", request->texts[ASK_HOST], means,
                fault ? fault : "there is no user ", fault ? "" : name);
     return ask_for_login(request, "The token or certificate is void, or is of no user.");

@@ -19,8 +19,8 @@
 struct gate;
 
 /**
- * Create the state of password authentication, to be freed with gate_free(). Return NULL if out of
- * memory.
+ * Create the state of password authentication, to be freed with gate_free(). Return NULL if random
+ * numbers are unavailable.
  */
 struct gate *gate_new(void);
 

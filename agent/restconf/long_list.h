@@ -7,7 +7,7 @@
 
 #include "agent/restconf/answer.h"
 
-/** Initialise it with {0}, and free `text` with text_free(). */
+/** Initialise it with {.text.may_fail = true}, and free `text` with text_free(). */
 struct long_list {
     const struct lysc_node *schema; /**< NULL while there is no instance. */
     struct text text;               /**< The XML elements, or the members of the JSON array. */

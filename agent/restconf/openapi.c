@@ -115,7 +115,7 @@ static json_t *new_identifier(const char *method, const char *path)
         text_add_string(&text, "_");
         text_add(&text, step, strcspn(step, "=/"));
     }
-    json_t *identifier = text.failed ? NULL : json_string(text.data);
+    json_t *identifier = json_string(text.data);
     text_free(&text);
     return identifier;
 }
@@ -180,7 +180,7 @@ static void add_key(const struct lysc_node *key, struct text *path, json_t *para
 {
     char name[256];
     snprintf(name, sizeof(name), "{%s-%s}", key->parent->name, key->name);
-    if (!path->failed && strstr(path->data, name))
+    if (strstr(path->data, name))
         snprintf(name, sizeof(name), "{%s-%s-%zu}", key->parent->name, key->name,
                  json_array_size(parameters));
     text_add_string(path, key == lysc_node_child(key->parent) ? "=" : ",");
@@ -192,25 +192,21 @@ static void add_key(const struct lysc_node *key, struct text *path, json_t *para
 
 /*
  * Compute the URL template and parameters of a schema node from those of its parent, `above`.
- * @param[out] place The caller frees its fields, even after a failure.
- * @return false if out of memory.
+ * @param[out] place The caller frees its fields.
  */
-static bool enter(const struct place *above, const struct lysc_node *node, struct place *place)
+static void enter(const struct place *above, const struct lysc_node *node, struct place *place)
 {
     struct text path = {0};
     char *name = openapi_name(node);
-    place->parameters = json_copy(above->parameters);
+    place->parameters = allocated(json_copy(above->parameters));
     text_add_string(&path, above->path);
     text_add_string(&path, "/");
-    text_add_string(&path, name ? name : "");
+    text_add_string(&path, name);
     for (const struct lysc_node *key = node->nodetype == LYS_LIST ? lysc_node_child(node) : NULL;
          lysc_is_key(key); key = key->next)
         add_key(key, &path, place->parameters);
     place->path = text_take(&path);
-    text_free(&path);
-    const bool good = name && place->path && place->parameters;
     free(name);
-    return good;
 }
 
 static bool has_path(struct description *description, const struct lysc_node *node)
@@ -228,9 +224,8 @@ static void add_node(struct description *description, const struct place *above,
     struct place place;
     if (!has_path(description, node))
         return;
-    if (!enter(above, node, &place)) {
-        description->failed = true;
-    } else if (node->nodetype & (LYS_RPC | LYS_ACTION)) {
+    enter(above, node, &place);
+    if (node->nodetype & (LYS_RPC | LYS_ACTION)) {
         add_operation(description, &place, node);
     } else {
         if (node->nodetype == LYS_LIST || !node->parent)

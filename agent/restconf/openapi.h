@@ -13,8 +13,8 @@
 enum outcome openapi_read(struct request *request);
 
 /*
- * The following functions are in openapi_schema.c. The caller owns their results. They return NULL
- * if out of memory.
+ * The following functions are in openapi_schema.c. The caller owns their results. JSON results are
+ * NULL if out of memory.
  */
 
 /** Return the schema of a leaf's value in the JSON encoding of RFC 7951. */

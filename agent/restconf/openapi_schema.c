@@ -113,11 +113,7 @@ char *openapi_name(const struct lysc_node *node)
 {
     const struct lysc_node *parent = lysc_data_parent(node);
     const bool qualified = !parent || parent->module != node->module;
-    char *name;
-    return asprintf(&name, "%s%s%s", qualified ? node->module->name : "", qualified ? ":" : "",
-                    node->name) < 0
-               ? NULL
-               : name;
+    return xformat("%s%s%s", qualified ? node->module->name : "", qualified ? ":" : "", node->name);
 }
 
 /* Add the node's description and read-only flag to a schema, and return the schema. */
@@ -164,7 +160,7 @@ json_t *openapi_object(json_t *schemas, const struct lysc_node *node)
         if (child->nodetype & (LYS_ACTION | LYS_NOTIF))
             continue;
         char *name = openapi_name(child);
-        good = name && !json_object_set_new(properties, name, new_member(schemas, child)) &&
+        good = !json_object_set_new(properties, name, new_member(schemas, child)) &&
                (!is_required(child) || !json_array_append_new(required, json_string(name)));
         free(name);
     }
@@ -202,11 +198,10 @@ json_t *openapi_reference(json_t *schemas, const struct lysc_node *node)
     struct text reference = {0};
     text_add_string(&reference, COMPONENTS);
     write_component_name(node, &reference);
-    const char *name = reference.failed ? NULL : reference.data + strlen(COMPONENTS);
+    const char *name = reference.data + strlen(COMPONENTS);
     const bool known =
-        name &&
-        (json_object_get(schemas, name) ||
-         !json_object_set_new(schemas, name, describe(openapi_object(schemas, node), node)));
+        json_object_get(schemas, name) ||
+        !json_object_set_new(schemas, name, describe(openapi_object(schemas, node), node));
     json_t *schema = known ? json_pack("{ss}", "$ref", reference.data) : NULL;
     text_free(&reference);
     return schema;

@@ -66,7 +66,8 @@ static enum outcome display_begin(struct display *display, struct request *reque
     *display = (struct display){.request = request,
                                 .view = view_of(request),
                                 .top.schema = request->target.schema,
-                                .fields = expression ? &display->top : NULL};
+                                .fields = expression ? &display->top : NULL,
+                                .servers.text.may_fail = true};
     const enum outcome outcome =
         expression ? fields_read(request->models, expression, &display->top, &request->rpc.error)
                    : DONE;

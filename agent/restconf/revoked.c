@@ -214,16 +214,12 @@ static const struct state_file_type file_type = {
 
 struct revoked *revoked_open(struct agent *agent)
 {
-    struct revoked *revoked = calloc(1, sizeof(*revoked));
-    if (!revoked)
-        return NULL;
+    struct revoked *revoked = xmalloc(sizeof(*revoked));
     *revoked = (struct revoked){.agent = agent,
-                                .hashes = json_object(),
+                                .hashes = allocated(json_object()),
                                 .follower = {on_transaction, revoked, .of_running = true}};
     uv_mutex_init(&revoked->lock);
-    if (revoked->hashes)
-        revoked->file =
-            state_file_open(&file_type, &agent->loop, agent->options.state_dir, revoked);
+    revoked->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, revoked);
     if (!revoked->file) {
         revoked_close(revoked);
         return NULL;

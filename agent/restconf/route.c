@@ -46,6 +46,8 @@ void request_begin(struct request *request)
     for (size_t i = 0; i < METHODS; i++)
         if (!strcmp(methods[i], request->texts[ASK_METHOD]))
             request->method = 1U << i;
+    request->content.may_fail = true;
+    request->answer.headers.may_fail = request->answer.body.may_fail = true;
     request->format = given ? given->format : FORMAT_JSON;
     request->acceptable = media_choose(request->texts[ASK_ACCEPT], &request->format);
 }
@@ -244,9 +246,7 @@ enum outcome request_serve(struct request *request)
     if (strlen(request->texts[ASK_URI]) > URI_MAX)
         return answer_refuse(request, 414, TAG_TOO_BIG, "The URL is longer than %d bytes.",
                              URI_MAX);
-    char *query = request->uri = strdup(request->texts[ASK_URI]), *rest;
-    if (!query)
-        return fail_memory(&request->rpc.error);
+    char *query = request->uri = xstrdup(request->texts[ASK_URI]), *rest;
     char *path = strsep(&query, "?");
     for (size_t i = 0; i < COUNT(documents); i++)
         if ((rest = behind(path, documents[i].path)) && (!*rest || !rest[1]))

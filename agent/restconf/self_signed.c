@@ -75,8 +75,7 @@ static bool add_names(X509 *certificate, const char *address)
         add_name(&names, ",IP:", address);
     add_addresses(&names);
     X509_NAME *subject = X509_get_subject_name(certificate);
-    const bool added = !names.failed &&
-                       X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,
+    const bool added = X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,
                                                   (const unsigned char *)host, -1, -1, 0) &&
                        X509_set_issuer_name(certificate, subject) &&
                        add_extension(certificate, NID_subject_alt_name, names.data);
@@ -124,5 +123,5 @@ bool self_signed_make(const char *address, struct text *pair)
     X509_free(certificate);
     EVP_PKEY_free(key);
     ERR_clear_error();
-    return made && !pair->failed;
+    return made;
 }

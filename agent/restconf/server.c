@@ -160,17 +160,14 @@ static void take_request(struct restconf_server *server, struct ipc_message *mes
 {
     struct exchange *exchange =
         exchange_new(server->agent, &server->models, server->socket, message);
-    struct job *job = exchange ? malloc(sizeof(*job)) : NULL;
-    if (job)
-        *job = (struct job){.server = server, .exchange = exchange};
-    if (job && add_job(server, job)) {
+    struct job *job = xmalloc(sizeof(*job));
+    *job = (struct job){.server = server, .exchange = exchange};
+    if (add_job(server, job)) {
         if (!thread_start_detached(run_job, job))
             return;
         remove_job(server, job);
     }
     free(job);
-    if (!exchange)
-        return;
     exchange_reply(exchange,
                    refuse_for_now(&exchange->request, 503, "The agent is busy: try again."));
     exchange_free(exchange);
@@ -265,9 +262,7 @@ static void server_free(struct restconf_server *server)
 
 struct restconf_server *restconf_server_new(struct agent *agent)
 {
-    struct restconf_server *server = malloc(sizeof(*server));
-    if (!server)
-        return NULL;
+    struct restconf_server *server = xmalloc(sizeof(*server));
     const struct companion_options options = {.name = "noria-restconf",
                                               .area = AREA_RESTCONF,
                                               .loss = "and clients have to ask anew",

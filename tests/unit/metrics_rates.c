@@ -71,8 +71,8 @@ static void test_counters_become_rates(void **state)
 {
     struct sample *first = sample_of(10, NULL, (struct given[]){{"sda", 100, 1, 95}, {0}});
     struct sample *next = sample_of(20, first, (struct given[]){{"sda", 300, 2, 5}, {0}});
-    assert_true(rates_keep(first, NULL));
-    assert_true(rates_make(next, first));
+    rates_keep(first, NULL);
+    rates_make(next, first);
     assert_ptr_equal(first->sources[0].names, next->sources[0].names);
     assert_rate(first, 0, 0, METRIC_ABSENT);
     assert_rate(next, 0, 0, 20);
@@ -86,7 +86,7 @@ static void test_a_counter_that_begins_anew_makes_no_peak(void **state)
 {
     struct sample *first = sample_of(0, NULL, (struct given[]){{"sda", 900, 1, 20}, {0}});
     struct sample *next = sample_of(10, first, (struct given[]){{"sda", 800, 1, 10}, {0}});
-    assert_true(rates_make(next, first));
+    rates_make(next, first);
     assert_rate(next, 0, 0, METRIC_ABSENT);
     assert_rate(next, 0, 2, METRIC_ABSENT);
     sample_unref(first);
@@ -100,12 +100,12 @@ static void test_resources_that_come_and_go_keep_the_rates_of_others(void **stat
     struct sample *next = sample_of(
         10, first,
         (struct given[]){{"new", 9000, 0, 0}, {"sdb", 120, 0, 0}, {"sda", 20, 0, 0}, {0}});
-    assert_true(rates_make(next, first));
+    rates_make(next, first);
     assert_rate(next, 0, 0, METRIC_ABSENT);
     assert_rate(next, 1, 0, 10);
     assert_rate(next, 2, 0, 1);
     struct sample *soon = sample_of(11, next, (struct given[]){{"sda", 20, 0, 0}, {0}});
-    assert_true(rates_keep(soon, next));
+    rates_keep(soon, next);
     assert_rate(soon, 0, 0, 1);
     sample_unref(first);
     sample_unref(next);

@@ -66,7 +66,7 @@ static void list_files(const char *folder, struct text *list)
 void checksums_store(const char *folder)
 {
     char line[CHECKED_LINE_SIZE];
-    struct text list = {0};
+    struct text list = {.may_fail = true};
     const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0)
         return;

@@ -25,10 +25,9 @@ static void add(struct arguments *arguments, const char *format, ...)
 static void add(struct arguments *arguments, const char *format, ...)
 {
     va_list args;
-    char *word = NULL;
     va_start(args, format);
-    if (arguments->count < ARGUMENTS_MAX && vasprintf(&word, format, args) >= 0)
-        arguments->words[arguments->count++] = word;
+    if (arguments->count < ARGUMENTS_MAX)
+        arguments->words[arguments->count++] = xvformat(format, args);
     va_end(args);
 }
 

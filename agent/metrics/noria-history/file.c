@@ -88,7 +88,7 @@ enum file_state file_look(const char *path, const struct store_options *options,
     wanted_layout(&wanted, options, metrics, count);
     found_layout(&found, info, last);
     rrd_info_free(info);
-    bool fits = !wanted.failed && !found.failed && found.data && !strcmp(wanted.data, found.data);
+    bool fits = found.data && !strcmp(wanted.data, found.data);
     text_free(&wanted);
     text_free(&found);
     return fits ? FILE_FITS : FILE_DIFFERS;

@@ -44,7 +44,7 @@ static void take_lines(struct text *lines, void (*take)(char *line))
  */
 static bool read_file(FILE *file, void (*take)(char *line), size_t *count)
 {
-    struct text lines = {0};
+    struct text lines = {.may_fail = true};
     char *line = NULL, right[CHECKED_LINE_SIZE];
     size_t room = 0;
     ssize_t length;

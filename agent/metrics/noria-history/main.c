@@ -51,7 +51,7 @@ struct client {
 };
 
 static struct store *store;
-static struct journal journal;
+static struct journal journal = {.groups.may_fail = true, .sample.may_fail = true};
 static bool replaying; /* Samples are being replayed from the journal. */
 /*
  * True while the buffered samples are being flushed to the RRD files, a few files at a time between
@@ -103,7 +103,7 @@ static void refuse(const struct client *client, const char *reason)
 static void answer_read(const struct client *client, char **words)
 {
     struct values values = {0};
-    struct text answer = {0};
+    struct text answer = {.may_fail = true};
     char number[40];
     const char *wrong =
         store_read(store, words[1], words[2], words[3], words[4], strtoll(words[5], NULL, 10),
@@ -132,7 +132,7 @@ static void answer_read(const struct client *client, char **words)
 
 static void answer_draw(const struct client *client, char **words, size_t count)
 {
-    struct text image = {0};
+    struct text image = {.may_fail = true};
     char head[40];
     struct drawing drawing = {.format = words[1],
                               .width = (unsigned)strtoul(words[2], NULL, 10),
@@ -273,7 +273,7 @@ static void take_client(int listener)
     if (fd < 0)
         return;
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
-    clients[client_count++] = (struct client){.fd = fd};
+    clients[client_count++] = (struct client){.fd = fd, .input.may_fail = true};
 }
 
 static void take_again(char *line)

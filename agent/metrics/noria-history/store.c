@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agent/metrics/noria-history/file.h"
+#include "base/alloc.h"
 #include "base/hash_table.h"
 
 #define PATH_SIZE 4096
@@ -100,9 +101,7 @@ static int count_file(const char *path, const struct stat *status, int type, str
 struct store *store_open(const struct store_options *options)
 {
     char path[PATH_SIZE];
-    struct store *store = calloc(1, sizeof(*store));
-    if (!store)
-        return NULL;
+    struct store *store = xcalloc(1, sizeof(*store));
     store->options = *options;
     store->opened = steady();
     snprintf(path, sizeof(path), "%s/lock", options->folder);
@@ -228,9 +227,9 @@ static int print_samples(const struct series *series, char **texts)
 {
     int made = 0;
     for (size_t i = 0; i < series->count; i++) {
-        char *text = series->times[i] > series->last ? malloc(24 + series->width * 28) : NULL;
-        if (!text)
+        if (series->times[i] <= series->last)
             continue;
+        char *text = xmalloc(24 + series->width * 28);
         int length = sprintf(text, "%lld", (long long)series->times[i]);
         for (size_t k = 0; k < series->width; k++) {
             double value = series->values[i * series->width + k];
@@ -285,30 +284,25 @@ static bool write_series(struct store *store, struct series *series)
 static struct kind *find_kind(struct store *store, const char *name)
 {
     struct kind *kind = hash_table_find_text(&store->kinds, name);
-    if (kind || !(kind = calloc(1, sizeof(*kind))))
+    if (kind)
         return kind;
-    if (!(kind->name = strdup(name))) {
-        free(kind);
-        return NULL;
-    }
+    kind = xcalloc(1, sizeof(*kind));
+    kind->name = xstrdup(name);
     hash_table_add_text(&store->kinds, &kind->link, kind->name);
     return kind;
 }
 
-/* Give each buffered sample one more value, which is unknown. Return false if out of memory. */
-static bool widen(struct series *series)
+/* Give each buffered sample one more value, which is unknown. */
+static void widen(struct series *series)
 {
     const size_t before = series->width, width = before + 1;
-    double *values = realloc(series->values, series->room * width * sizeof(*values));
-    if (!values)
-        return false;
+    double *values = xreallocarray(series->values, series->room * width, sizeof(*values));
     for (size_t i = series->count; i-- > 0;) {
         memmove(values + i * width, values + i * before, before * sizeof(*values));
         values[i * width + before] = (double)NAN;
     }
     series->values = values;
     series->width = width;
-    return true;
 }
 
 /* Add a metric to a kind of resource. The files get their new layout before the next write. */
@@ -319,8 +313,8 @@ static void add_metric(struct store *store, struct kind *kind, const char *metri
         if (series->kind != kind)
             continue;
         series->checked = false;
-        if (series->room && !widen(series))
-            series->count = series->room = 0;
+        if (series->room)
+            widen(series);
     }
 }
 
@@ -385,24 +379,21 @@ static struct series *find_series(struct store *store, struct kind *kind, const 
             (int)sizeof(path))
         return NULL;
     struct series *series = hash_table_find_text(&store->series, path);
-    if (series || !make || !(series = calloc(1, sizeof(*series))))
+    if (series || !make)
         return series;
     *strrchr(path, '/') = '\0';
     mkdir(path, 0700);
     path[strlen(path)] = '/';
+    series = xcalloc(1, sizeof(*series));
     series->kind = kind;
-    series->path = strdup(path);
-    if (!series->path) {
-        free(series);
-        return NULL;
-    }
+    series->path = xstrdup(path);
     hash_table_add_text(&store->series, &series->link, series->path);
     series->round = store->round;
     return series;
 }
 
 /* Make room in the buffer for one more sample. If it is at its limit, drop the oldest sample. */
-static bool make_room(struct series *series)
+static void make_room(struct series *series)
 {
     size_t width = series->kind->count;
     if (series->count == HELD_MAX) {
@@ -412,17 +403,11 @@ static bool make_room(struct series *series)
                 series->count * width * sizeof(*series->values));
     }
     if (series->count < series->room)
-        return true;
-    size_t room = series->room ? series->room * 2 : 8;
-    time_t *times = realloc(series->times, room * sizeof(*times));
-    series->times = times ? times : series->times;
-    double *values = realloc(series->values, room * width * sizeof(*values));
-    series->values = values ? values : series->values;
-    if (!times || !values)
-        return false;
-    series->room = room;
+        return;
+    series->room = series->room ? series->room * 2 : 8;
+    series->times = xreallocarray(series->times, series->room, sizeof(*series->times));
+    series->values = xreallocarray(series->values, series->room * width, sizeof(*series->values));
     series->width = width;
-    return true;
 }
 
 bool store_put(struct store *store, unsigned number, const char *resource, char *values)
@@ -435,8 +420,7 @@ bool store_put(struct store *store, unsigned number, const char *resource, char 
     if (series->count == HELD_MAX && series->checked)
         write_series(store, series);
     if (!series->count || series->times[series->count - 1] != store->now) {
-        if (!make_room(series))
-            return false;
+        make_room(series);
         series->times[series->count] = store->now;
         for (size_t i = 0; i < series->width; i++)
             series->values[series->count * series->width + i] = (double)NAN;

@@ -11,6 +11,7 @@
 
 #include "agent/metrics/http_messages.h"
 #include "agent/metrics/noria-http/server.h"
+#include "base/alloc.h"
 #include "base/ipc.h"
 #include "base/milliseconds.h"
 
@@ -189,9 +190,7 @@ static enum MHD_Result begin(struct requests *all, struct MHD_Connection *connec
     if (has_body(connection))
         return answer_note(connection, MHD_HTTP_CONTENT_TOO_LARGE, "Connection", "close",
                            "A request has no body here.\n");
-    struct request *request = calloc(1, sizeof(*request));
-    if (!request)
-        return MHD_NO;
+    struct request *request = xmalloc(sizeof(*request));
     *request = (struct request){.all = all,
                                 .next = all->first,
                                 .connection = connection,
@@ -231,17 +230,14 @@ static void free_view(void *arg)
 
 static struct MHD_Response *new_view(int file, size_t length)
 {
-    struct view *view = malloc(sizeof(*view));
     int seals = fcntl(file, F_GET_SEALS);
-    if (!view || seals < 0 || !(seals & F_SEAL_SHRINK) || !length) {
-        free(view);
+    if (seals < 0 || !(seals & F_SEAL_SHRINK) || !length)
         return NULL;
-    }
-    *view = (struct view){mmap(NULL, length, PROT_READ, MAP_SHARED, file, 0), length};
-    if (view->data == MAP_FAILED) {
-        free(view);
+    void *data = mmap(NULL, length, PROT_READ, MAP_SHARED, file, 0);
+    if (data == MAP_FAILED)
         return NULL;
-    }
+    struct view *view = xmalloc(sizeof(*view));
+    *view = (struct view){data, length};
     struct MHD_Response *response =
         MHD_create_response_from_buffer_with_free_callback_cls(length, view->data, free_view, view);
     if (!response)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "base/alloc.h"
 #include "base/milliseconds.h"
 
 static bool is_stranger(const struct client *client)
@@ -48,9 +49,7 @@ const char *client_host(const struct sockaddr *address, char host[INET6_ADDRSTRL
 
 struct client *client_add(struct clients *clients, int socket, const struct sockaddr *address)
 {
-    struct client *client = calloc(1, sizeof(*client));
-    if (!client)
-        return NULL;
+    struct client *client = xmalloc(sizeof(*client));
     *client = (struct client){.next = clients->first,
                               .socket = socket,
                               .login_deadline = milliseconds_now() + clients->login_ms};

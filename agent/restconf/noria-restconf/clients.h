@@ -61,7 +61,7 @@ bool clients_make_room(struct clients *clients);
 /** Write a client's address to `host` as text, and return `host`. */
 const char *client_host(const struct sockaddr *address, char host[INET6_ADDRSTRLEN]);
 
-/** Register a new connection, to be removed with client_remove(). Return NULL if out of memory. */
+/** Register a new connection, to be removed with client_remove(). */
 struct client *client_add(struct clients *clients, int socket, const struct sockaddr *address);
 
 /** Unregister and free a connection that has ended. The client may be NULL. */

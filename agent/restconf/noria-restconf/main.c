@@ -59,12 +59,9 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
     struct client *client = *context = client_add(
         &server.clients, socket,
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr);
-    if (client)
-        client->identity = identity_attach(
-            server.clients.identity,
-            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
-    else
-        shutdown(socket, SHUT_RDWR);
+    client->identity = identity_attach(
+        server.clients.identity,
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
 }
 
 /* Start a request. Only this callback sees the URI before libmicrohttpd decodes it. */

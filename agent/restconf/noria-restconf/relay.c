@@ -41,13 +41,12 @@ static const char *header_of(const struct relayed *request, const char *name)
 struct relayed *relay_begin(struct relay *relay, struct MHD_Connection *connection,
                             struct client *client, const char *uri)
 {
-    struct relayed **place = &relay->first, *request = malloc(sizeof(*request) + strlen(uri) + 1);
-    if (!request)
-        return NULL;
+    struct relayed **place = &relay->first, *request = xmalloc(sizeof(*request) + strlen(uri) + 1);
     *request = (struct relayed){.connection = connection,
                                 .client = client,
                                 .number = ++relay->last,
                                 .limit = RESTCONF_SHORT_BODY,
+                                .body.may_fail = true,
                                 .file = -1};
     strcpy(request->uri, uri);
     while (*place)

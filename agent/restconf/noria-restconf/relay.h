@@ -22,10 +22,7 @@ struct relay {
     int64_t last;                  /**< The number of the last request. */
 };
 
-/**
- * Create a request when its request line has arrived. Free it with relay_end(). Return NULL if out
- * of memory.
- */
+/** Create a request when its request line has arrived. Free it with relay_end(). */
 struct relayed *relay_begin(struct relay *relay, struct MHD_Connection *connection,
                             struct client *client, const char *uri);
 

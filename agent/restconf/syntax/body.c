@@ -19,16 +19,13 @@ static enum outcome refuse_depth(struct error *err)
 /*
  * Append an element with `room` extra bytes to a list of siblings.
  * @param[in,out] end Points to the list's last `next` pointer.
- * @return NULL if out of memory.
  */
 static struct element *add_element(struct element ***end, size_t room)
 {
-    struct element *element = calloc(1, sizeof(*element) + room);
-    if (element) {
-        element->text = "";
-        **end = element;
-        *end = &element->next;
-    }
+    struct element *element = xcalloc(1, sizeof(*element) + room);
+    element->text = "";
+    **end = element;
+    *end = &element->next;
     return element;
 }
 
@@ -71,8 +68,6 @@ static enum outcome add_member(const char *key, json_t *value, bool in_array, st
 {
     const size_t size = strlen(key) + 1;
     struct element *element = add_element(end, size + NUMBER_SIZE);
-    if (!element)
-        return fail_memory(err);
     char *colon = strchr(memcpy(element->room, key, size), ':');
     element->name = colon ? colon + 1 : element->room;
     element->space = colon ? element->room : NULL;
@@ -151,8 +146,6 @@ static enum outcome add_siblings(const struct lyd_node *node, struct element **f
                           "RESTCONF takes no attributes: leave \"%s\" out, or send a YANG Patch.",
                           xml->attr->name.name);
         struct element *element = add_element(&first, 0);
-        if (!element)
-            return fail_memory(err);
         element->name = xml->name.name;
         element->space = xml->name.module_ns ? xml->name.module_ns : "";
         element->text = xml->value ? xml->value : "";

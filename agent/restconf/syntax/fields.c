@@ -47,19 +47,16 @@ static struct fields *read_identifier(struct parser *parser, struct fields *pare
         refuse_syntax(parser);
         return NULL;
     }
-    char *identifier = strndup(parser->at, length);
+    AUTO_FREE char *identifier = xstrndup(parser->at, length);
     const struct lysc_node *schema =
-        identifier ? node_find_qualified(parser->models, parent->schema, identifier, parser->err)
-                   : NULL;
+        node_find_qualified(parser->models, parent->schema, identifier, parser->err);
     struct fields *child = schema ? (struct fields *)fields_find(parent, schema) : NULL;
-    free(identifier);
     parser->at += length;
-    if (schema && !child && (child = malloc(sizeof(*child)))) {
+    if (schema && !child) {
+        child = xmalloc(sizeof(*child));
         *child = (struct fields){.schema = schema, .next = parent->child};
         parent->child = child;
     }
-    if (!child)
-        fail_memory(parser->err); /* An error that is already set is kept. */
     return child;
 }
 

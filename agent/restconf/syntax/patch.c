@@ -162,10 +162,8 @@ static enum outcome begin_steps(const struct models *models, const char *resourc
                                 struct patch *patch, struct error *err)
 {
     struct target target = {0};
-    patch->steps = calloc(edits + 1, sizeof(*patch->steps));
-    patch->edit_ids = calloc(edits + 1, sizeof(*patch->edit_ids));
-    if (!patch->steps || !patch->edit_ids)
-        return fail_memory(err);
+    patch->steps = xcalloc(edits + 1, sizeof(*patch->steps));
+    patch->edit_ids = xcalloc(edits + 1, sizeof(*patch->edit_ids));
     const enum outcome outcome = path_follow(models, resource, &target, err);
     patch->steps[patch->count++] =
         (struct edit_step){.edit = target.tree, .operation = DEFAULT_NONE};

@@ -30,8 +30,7 @@ static enum outcome refuse_value(const struct parameter_kind *kind, struct error
         text_add_string(&values, value == kind->values ? "" : value[1] ? ", " : " or ");
         text_add_string(&values, *value);
     }
-    refuse(err, TAG_INVALID_VALUE, NULL, "The parameter %s may be %s.", kind->name,
-           values.failed ? "something else" : values.data);
+    refuse(err, TAG_INVALID_VALUE, NULL, "The parameter %s may be %s.", kind->name, values.data);
     text_free(&values);
     return REFUSED;
 }

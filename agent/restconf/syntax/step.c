@@ -77,7 +77,7 @@ static enum outcome place(struct lyd_node *node, const struct step_order *order,
         return refuse(err, TAG_INVALID_VALUE, NULL, "The point is no entry of the same list.");
     char *keys = node->schema->nodetype == LYS_LIST ? entry_key_of(point->node) : NULL;
     const bool named = node->schema->nodetype == LYS_LIST
-                           ? keys && annotate(node, "yang:key", keys)
+                           ? annotate(node, "yang:key", keys)
                            : annotate(node, "yang:value", lyd_get_value(point->node));
     free(keys);
     return named ? DONE
