@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 
 #define WORD "crc32 "
@@ -56,25 +57,19 @@ bool checked_number_parse(const char *text, size_t size, uint64_t *number)
 bool checked_number_read(int folder, const char *name, uint64_t *number)
 {
     size_t size;
-    char *text = file_read_at(folder, name, CHECKED_NUMBER_SIZE, &size);
+    AUTO_FREE char *text = file_read_at(folder, name, CHECKED_NUMBER_SIZE, &size);
     *number = 0;
-    const bool whole = text ? checked_number_parse(text, size, number) : errno == ENOENT;
-    free(text);
-    return whole;
+    return text ? checked_number_parse(text, size, number) : errno == ENOENT;
 }
 
 bool checked_number_write(int folder, const char *name, uint64_t number)
 {
     char text[CHECKED_NUMBER_SIZE];
     const size_t size = checked_number_print(number, text);
-    const int fd = openat(folder, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+    AUTO_CLOSE const int fd = openat(folder, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0)
         return false;
     const bool is_new = lseek(fd, 0, SEEK_END) == 0;
-    const bool written = !lseek(fd, 0, SEEK_SET) && file_write(fd, text, size) &&
-                         !ftruncate(fd, (off_t)size) && !fsync(fd) && (!is_new || !fsync(folder));
-    const int reason = errno;
-    close(fd);
-    errno = reason;
-    return written;
+    return !lseek(fd, 0, SEEK_SET) && file_write(fd, text, size) && !ftruncate(fd, (off_t)size) &&
+           !fsync(fd) && (!is_new || !fsync(folder));
 }

@@ -12,6 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
+
 const char *file_advice(int error)
 {
     switch (error) {
@@ -72,18 +74,14 @@ bool file_sync_name(const char *path)
 {
     char copy[PATH_MAX];
     snprintf(copy, sizeof(copy), "%s", path);
-    const int folder = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    AUTO_CLOSE const int folder = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (folder < 0 && errno == EACCES) { /* a folder that may be written, but not read */
         sync();
         return true;
     }
     if (folder < 0)
         return false;
-    const bool synced = !fsync(folder) || errno == EINVAL; /* some file systems have no such sync */
-    const int reason = errno;
-    close(folder);
-    errno = reason;
-    return synced;
+    return !fsync(folder) || errno == EINVAL; /* some file systems have no such sync */
 }
 
 bool file_make_folder(const char *path)
@@ -136,13 +134,6 @@ char *file_read_at(int folder, const char *path, size_t limit, size_t *size)
 {
     char *data = NULL;
     size_t read;
-    int fd = openat(folder, path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return NULL;
-    if (!file_read(fd, limit, &data, size ? size : &read))
-        data = NULL;
-    int cause = errno;
-    close(fd);
-    errno = cause;
-    return data;
+    AUTO_CLOSE const int fd = openat(folder, path, O_RDONLY | O_CLOEXEC);
+    return fd >= 0 && file_read(fd, limit, &data, size ? size : &read) ? data : NULL;
 }

@@ -151,10 +151,10 @@ const char *state_file_damaged(const struct state_file *file)
 
 static void load(struct state_file *file)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     size_t size;
-    int folder = open_folder(file);
-    char *data =
+    AUTO_CLOSE const int folder = open_folder(file);
+    AUTO_FREE char *data =
         folder < 0 ? NULL : file_read_at(folder, file->type->name, file->type->limit, &size);
     if (data)
         take(file, data, size, &error);
@@ -162,10 +162,6 @@ static void load(struct state_file *file)
         fail(&error, TAG_OPERATION_FAILED, NULL, "%s.", strerror(errno));
     if (error.outcome != DONE)
         note_unreadable(file, folder, &error);
-    error_clear(&error);
-    free(data);
-    if (folder >= 0)
-        close(folder);
 }
 
 /* Writing. */

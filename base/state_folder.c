@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
 #include "base/offload.h"
@@ -236,13 +237,9 @@ static bool change_file(const char *path, const char *name, const char *data, si
     snprintf(temporary, sizeof(temporary), "%s.new", name);
     if (!state_write_begin(&write, name))
         return false;
-    const int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    AUTO_CLOSE const int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     const bool changed =
         fd >= 0 && (data ? file_replace(fd, name, temporary, data, size) : file_remove(fd, name));
-    const int reason = errno;
-    if (fd >= 0)
-        close(fd);
-    errno = reason;
     return state_write_end(&write, changed);
 }
 
@@ -298,7 +295,7 @@ bool state_folder_change(const char *path, const char *name, const char *data, s
                          bool (*change)(int folder, const char *data, size_t size))
 {
     char file[PATH_MAX];
-    struct change *job = malloc(sizeof(*job) + size);
+    AUTO_FREE struct change *job = malloc(sizeof(*job) + size);
     if (!job)
         return false;
     *job = (struct change){.name = name, .make = change, .size = size};
@@ -309,10 +306,8 @@ bool state_folder_change(const char *path, const char *name, const char *data, s
     const struct offload_call call = {file, make_change, job, sizeof(*job) + size};
     if (!offload_wait_latest(&call, has_overdue_write() ? 0 : STATE_FOLDER_OVERDUE_MS))
         job->error = errno == ETIMEDOUT ? STATE_FOLDER_HANGS : errno;
-    const int error = job->error;
-    free(job);
-    errno = error;
-    return !error;
+    errno = job->error;
+    return !job->error;
 }
 
 /* Queries on the folder's health. */

@@ -10,6 +10,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
+
 /* An offset beyond the first block of any file system. */
 #define NEW_BLOCK 65536
 
@@ -50,12 +52,10 @@ static int change(int fd, bool room)
 int write_probe(const char *path, bool room)
 {
     /* Try without O_CREAT first, which would block on a frozen file system. */
-    int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+    AUTO_CLOSE int fd = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT)
         fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (fd < 0) /* Running out of descriptors says nothing about the file system. */
         return errno == EMFILE || errno == ENFILE ? 0 : errno;
-    const int error = is_frozen(fd) ? WRITE_PROBE_FROZEN : change(fd, room);
-    close(fd);
-    return error;
+    return is_frozen(fd) ? WRITE_PROBE_FROZEN : change(fd, room);
 }

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "privilege/operations.h"
 
 int operation_find_file(const char *path)
@@ -25,18 +26,14 @@ int operation_open_file(const char *path)
 {
     struct stat status;
     char same[40];
-    int fd = -1, place = operation_find_file(path);
+    AUTO_CLOSE const int place = operation_find_file(path);
     if (place < 0)
         return -1;
     snprintf(same, sizeof(same), "/proc/self/fd/%d", place);
     if (!fstat(place, &status) && S_ISREG(status.st_mode))
-        fd = open(same, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-    else
-        errno = EINVAL;
-    int error = errno;
-    close(place);
-    errno = error;
-    return fd;
+        return open(same, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    errno = EINVAL;
+    return -1;
 }
 
 /*

@@ -97,18 +97,12 @@ int operation_end_volume_user(pid_t pid, unsigned minor, bool kills)
      * The pidfd ensures that the signal cannot reach another process that reuses the PID after the
      * check.
      */
-    const int fd = pidfd_of(pid);
+    AUTO_CLOSE const int fd = pidfd_of(pid);
     if (fd < 0 && errno != ENOSYS)
         return -1;
-    int result = -1;
-    if (!operation_uses_volume(pid, minor))
-        errno = EPERM;
-    else
-        result =
-            fd < 0 ? kill(pid, number) : (int)syscall(SYS_pidfd_send_signal, fd, number, NULL, 0);
-    const int error = errno;
-    if (fd >= 0)
-        close(fd);
-    errno = error;
-    return result;
+    if (operation_uses_volume(pid, minor))
+        return fd < 0 ? kill(pid, number)
+                      : (int)syscall(SYS_pidfd_send_signal, fd, number, NULL, 0);
+    errno = EPERM;
+    return -1;
 }
