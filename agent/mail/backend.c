@@ -1,4 +1,5 @@
 #include "agent/mail/backend.h"
+#include "agent/core/state.h"
 #include "agent/mail/tables.h"
 
 #include "agent/mail/mailer.h"
@@ -33,30 +34,25 @@ static void mail_release(struct backend *backend, void *plan)
     mail_settings_unref(plan);
 }
 
-static enum outcome add_figures(struct mailer *mailer, struct lyd_node *node, struct error *err)
+static void add_figures(struct mailer *mailer, struct lyd_node *node)
 {
     struct mailer_figures figures;
     mailer_read(mailer, &figures);
-    enum outcome outcome = state_add_number(node, "waiting", figures.waiting, err);
-    if (outcome == DONE)
-        outcome = state_add_number(node, "sent", figures.sent, err);
-    if (outcome == DONE)
-        outcome = state_add_number(node, "failed", figures.failed, err);
-    if (outcome == DONE && figures.last_sent)
-        outcome = state_add_time(node, "last-sent", figures.last_sent, err);
-    if (outcome == DONE && *figures.last_error)
-        outcome = state_add(node, "last-error", figures.last_error, err);
-    return outcome;
+    state_put_number(node, "waiting", figures.waiting);
+    state_put_number(node, "sent", figures.sent);
+    state_put_number(node, "failed", figures.failed);
+    state_put_time(node, "last-sent", figures.last_sent);
+    if (*figures.last_error)
+        state_put(node, "last-error", figures.last_error);
 }
 
 static enum outcome mail_operational(struct backend *backend, const struct state_request *request,
                                      struct error *err)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < request->count && outcome == DONE; i++)
+    for (size_t i = 0; i < request->count; i++)
         if (!request->entries[i]->unit->list)
-            outcome = add_figures(backend->data, request->nodes[i], err);
-    return outcome;
+            add_figures(backend->data, request->nodes[i]);
+    return DONE;
 }
 
 static void mail_stop(struct backend *backend)

@@ -9,6 +9,7 @@
 
 #include "agent/access/access.h"
 #include "agent/core/origin.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/metrics/history.h"
 #include "agent/metrics/sources.h"
@@ -133,24 +134,19 @@ static char *ask(struct agent *agent, struct history_client *client, struct text
 
 /* Reading. */
 
-static enum outcome add_values(struct backend_call *call, char *answer, const struct asked *asked)
+static void add_values(struct lyd_node *reply, char *answer, const struct asked *asked)
 {
     int64_t start = strtoll(answer, &answer, 10), step = strtoll(answer, &answer, 10);
     size_t count = strtoull(answer, &answer, 10);
-    struct lyd_node *reply = call->reply, *value;
     char text[CLOCK_TEXT_SIZE], *rest, *word = strtok_r(answer, "\t ", &rest);
-    snprintf(text, sizeof(text), "%lld", (long long)step);
-    bool added = !lyd_new_term(reply, NULL, "resolution", text, 1, NULL);
-    if (asked->metric->unit)
-        added &= !lyd_new_term(reply, NULL, "unit", asked->metric->unit, 1, NULL);
-    for (size_t i = 0; i < count && word && added; i++) {
+    state_put_number(reply, "resolution", (uint64_t)step);
+    state_put(reply, "unit", asked->metric->unit);
+    for (size_t i = 0; i < count && word; i++) {
         clock_text((start + (int64_t)(i + 1) * step) * SECOND, text);
         if (*word != 'U')
-            added = !lyd_new_list(reply, NULL, "value", 1, &value, text) &&
-                    !lyd_new_term(value, NULL, "number", word, 1, NULL);
+            state_put(state_put_row(reply, "value", text, NULL), "number", word);
         word = strtok_r(NULL, " ", &rest);
     }
-    return added ? DONE : fail_memory(&call->error);
 }
 
 void history_run_read(struct backend *backend, struct backend_call *call)
@@ -175,7 +171,10 @@ void history_run_read(struct backend *backend, struct backend_call *call)
         add_number(&request, end);
         add_word(&request, leaf_value(call->request, "resolution"));
         char *answer = ask(agent, &client, &request, err);
-        outcome = answer ? add_values(call, answer, &asked) : err->outcome;
+        if (answer)
+            add_values(call->reply, answer, &asked);
+        else
+            outcome = err->outcome;
     }
     history_client_close(&client);
     text_free(&request);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/restconf/answer.h"
 
 #define REVISION "2017-01-26"
@@ -27,9 +28,13 @@ static const struct outline {
 
 #define OUTLINES COUNT(outlines)
 
-static const char *const capabilities[] = {
-    "defaults:1.0?basic-mode=explicit", "depth:1.0",       "fields:1.0",    "with-defaults:1.0",
-    "with-operational-defaults:1.0",    "with-origin:1.0", "yang-patch:1.0"};
+static const char *const capabilities[] = {CAPABILITY "defaults:1.0?basic-mode=explicit",
+                                           CAPABILITY "depth:1.0",
+                                           CAPABILITY "fields:1.0",
+                                           CAPABILITY "with-defaults:1.0",
+                                           CAPABILITY "with-operational-defaults:1.0",
+                                           CAPABILITY "with-origin:1.0",
+                                           CAPABILITY "yang-patch:1.0"};
 
 struct ly_ctx *api_context_new(void)
 {
@@ -53,43 +58,33 @@ struct ly_ctx *api_context_new(void)
 struct lyd_node *api_state_new(const struct ly_ctx *own)
 {
     struct lyd_node *state = NULL;
-    bool good =
-        !lyd_new_path(NULL, own, "/ietf-restconf-monitoring:restconf-state", NULL, 0, &state);
-    for (size_t i = 0; good && i < COUNT(capabilities); i++) {
-        char uri[128];
-        snprintf(uri, sizeof(uri), CAPABILITY "%s", capabilities[i]);
-        good = !lyd_new_path(state, NULL, "capabilities/capability", uri, 0, NULL);
-    }
-    if (good)
-        return state;
-    lyd_free_all(state);
-    return NULL;
+    lyd_new_path(NULL, own, "/ietf-restconf-monitoring:restconf-state", NULL, 0, &state);
+    for (size_t i = 0; i < COUNT(capabilities); i++)
+        state_put(state, "capabilities/capability", capabilities[i]);
+    return state;
 }
 
 /* Add a module to the YANG library. `parent` is a module-set or the container modules-state. */
-static bool add_module(struct lyd_node *parent, const struct lys_module *module)
+static void add_module(struct lyd_node *parent, const struct lys_module *module)
 {
     const bool is_set = parent->schema->nodetype == LYS_LIST;
-    struct lyd_node *node;
-    return !lyd_new_list(parent, NULL, "module", 0, &node, module->name, module->revision) &&
-           !lyd_new_term(node, NULL, "namespace", module->ns, 0, NULL) &&
-           !lyd_new_term(node, NULL, is_set ? "revision" : "conformance-type",
-                         is_set ? module->revision : "implement", 0, NULL);
+    struct lyd_node *node = state_put_row(parent, "module", module->name, module->revision);
+    state_put(node, "namespace", module->ns);
+    state_put(node, is_set ? "revision" : "conformance-type",
+              is_set ? module->revision : "implement");
 }
 
-bool api_add_modules(const struct ly_ctx *own, struct lyd_node *trees)
+void api_add_modules(const struct ly_ctx *own, struct lyd_node *trees)
 {
-    bool good = true;
     for (struct lyd_node *top = trees; top; top = top->next) {
         if (strcmp(top->schema->module->name, "ietf-yang-library") != 0)
             continue;
         struct lyd_node *parent = !strcmp(LYD_NAME(top), "modules-state")
                                       ? top
                                       : (struct lyd_node *)child_node(top, "module-set");
-        for (size_t i = 0; parent && good && i < OUTLINES; i++)
-            good = add_module(parent, ly_ctx_get_module_implemented(own, outlines[i].name));
+        for (size_t i = 0; parent && i < OUTLINES; i++)
+            add_module(parent, ly_ctx_get_module_implemented(own, outlines[i].name));
     }
-    return good;
 }
 
 enum outcome api_read_host_meta(struct request *request)
@@ -113,12 +108,11 @@ static enum outcome read_in_root(struct request *request, const char *path)
     target_enter(&request->target, bare);
     if (path_follow(models, path, &request->target, &request->rpc.error) != DONE)
         return FAILED;
-    if (lyd_dup_single(bare, NULL, 0, &root) || lyd_new_inner(root, NULL, "data", 0, NULL) ||
-        lyd_new_inner(root, NULL, "operations", 0, NULL) ||
-        lyd_new_term(root, NULL, "yang-library-version", library->revision, 0, NULL)) {
-        lyd_free_all(root);
-        root = NULL;
-    }
+    if (lyd_dup_single(bare, NULL, 0, &root))
+        return fail_memory(&request->rpc.error);
+    state_put_container(root, "data");
+    state_put_container(root, "operations");
+    state_put(root, "yang-library-version", library->revision);
     return request_read_tree(request, root);
 }
 

@@ -22,10 +22,9 @@ struct ly_ctx *api_context_new(void);
 struct lyd_node *api_state_new(const struct ly_ctx *own);
 
 /**
- * Add RESTCONF's own modules to the YANG library, if the trees contain it. Return false if out of
- * memory.
+ * Add RESTCONF's own modules to the YANG library, if the trees contain it.
  */
-bool api_add_modules(const struct ly_ctx *own, struct lyd_node *trees);
+void api_add_modules(const struct ly_ctx *own, struct lyd_node *trees);
 
 /** GET /.well-known/host-meta (RFC 8040, 3.1). */
 enum outcome api_read_host_meta(struct request *request);

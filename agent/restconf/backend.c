@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
 #include "agent/http/listen.h"
@@ -332,22 +333,20 @@ static enum outcome read_state(struct backend *backend, const struct state_reque
                                struct error *err)
 {
     struct restconf *restconf = backend->data;
-    enum outcome outcome = DONE;
     uv_mutex_lock(&restconf->lock);
     const struct certificate_facts facts = restconf->facts;
     uv_mutex_unlock(&restconf->lock);
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         const struct entry *entry = request->entries[i];
-        const int64_t revoked = entry->unit->list ? token_revoked(backend->agent, entry->node) : 0;
-        if (revoked)
-            outcome = state_add_time(request->nodes[i], "revoked", revoked, err);
-        if (entry->unit->list || !facts.end)
-            continue;
-        outcome = state_add(request->nodes[i], "state/fingerprint", facts.fingerprint, err);
-        if (outcome == DONE)
-            outcome = state_add_time(request->nodes[i], "state/expires", facts.end, err);
+        if (entry->unit->list) {
+            state_put_time(request->nodes[i], "revoked",
+                           token_revoked(backend->agent, entry->node));
+        } else if (facts.end) {
+            state_put(request->nodes[i], "state/fingerprint", facts.fingerprint);
+            state_put_time(request->nodes[i], "state/expires", facts.end);
+        }
     }
-    return outcome;
+    return DONE;
 }
 
 static void on_closed(uv_handle_t *handle)

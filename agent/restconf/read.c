@@ -358,8 +358,6 @@ static enum outcome show(struct display *display, struct lyd_node *trees, struct
 enum outcome request_read_tree(struct request *request, struct lyd_node *tree)
 {
     struct display display;
-    if (!tree)
-        return fail_memory(&request->rpc.error);
     enum outcome outcome = display_begin(&display, request);
     if (outcome == DONE)
         outcome = show(&display, NULL, tree);
@@ -469,8 +467,8 @@ static enum outcome read_data(struct display *display, const struct snapshot *ru
     const enum outcome outcome = is_own ? DONE : gather(display, running);
     if (outcome != DONE)
         return outcome;
-    if (!api_add_modules(ctx, rpc->output) ||
-        ((is_own || (!schema && reads_state(request))) && !(own = api_state_new(ctx))))
+    api_add_modules(ctx, rpc->output);
+    if ((is_own || (!schema && reads_state(request))) && !(own = api_state_new(ctx)))
         return fail_memory(&rpc->error);
     if (own && !access_prune(&rpc->access, own))
         own = NULL;

@@ -106,7 +106,7 @@ enum outcome request_read_data(struct request *request);
 
 /**
  * Serve GET and HEAD from a given tree instead of a datastore.
- * @param tree The function takes ownership. NULL is reported as out of memory.
+ * @param tree The function takes ownership.
  */
 enum outcome request_read_tree(struct request *request, struct lyd_node *tree);
 

@@ -9,6 +9,7 @@
 
 #include "agent/access/access.h"
 #include "agent/access/login.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
 #include "agent/restconf/backend.h"
@@ -120,12 +121,12 @@ static enum outcome create(struct agent *agent, struct backend_call *call)
     write_hex(secret, token + strlen(PREFIX));
     if (lifetime)
         strftime(expires, sizeof(expires), "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&end, &parts));
-    const bool told = make_hash(token, hash) &&
-                      !lyd_new_term(call->reply, NULL, "token", token, 1, NULL) &&
-                      (!lifetime || !lyd_new_term(call->reply, NULL, "expires", expires, 1, NULL));
+    const bool hashed = make_hash(token, hash);
+    state_put(call->reply, "token", token);
+    state_put(call->reply, "expires", lifetime ? expires : NULL);
     explicit_bzero(secret, sizeof(secret));
     explicit_bzero(token, sizeof(token));
-    return told ? commit_entry(agent, call, hash, expires) : fail_memory(&call->error);
+    return hashed ? commit_entry(agent, call, hash, expires) : fail_memory(&call->error);
 }
 
 void token_create(struct backend *backend, struct backend_call *call)
@@ -155,25 +156,23 @@ enum outcome token_revoke_entry(struct agent *agent, const struct origin *origin
     return outcome;
 }
 
-/* Tell that the entry stays, and why. Return false if out of memory. */
-static bool tell_of_entry(struct lyd_node *reply, const struct error *refusal)
+/* Tell that the entry stays, and why. */
+static void tell_of_entry(struct lyd_node *reply, const struct error *refusal)
 {
     char text[1024];
     snprintf(text, sizeof(text), "The token is void, but its entry cannot be deleted now. %s",
              error_message(refusal));
-    return !lyd_new_term(reply, NULL, "entry-stays", text, 1, NULL);
+    state_put(reply, "entry-stays", text);
 }
 
-/* Name the members that are away. Return false if out of memory. */
-static bool tell_of_members(const struct agent *agent, struct lyd_node *reply)
+/* Name the members that are away. */
+static void tell_of_members(const struct agent *agent, struct lyd_node *reply)
 {
     struct group_member members[GROUP_MEMBERS_MAX];
     const size_t count = agent->group ? group_members(agent->group, members) : 0;
     for (size_t i = 0; i < count; i++)
-        if (!members[i].present &&
-            lyd_new_term(reply, NULL, "lacking-member", members[i].name, 1, NULL))
-            return false;
-    return true;
+        if (!members[i].present)
+            state_put(reply, "lacking-member", members[i].name);
 }
 
 void token_revoke(struct backend *backend, struct backend_call *call)
@@ -184,13 +183,11 @@ void token_revoke(struct backend *backend, struct backend_call *call)
                                               leaf_value(call->request, "name"), &call->error);
     if (outcome == DONE && !begin_edit(call, "remove", &top))
         outcome = fail_memory(&call->error);
-    if (outcome == DONE &&
-        datastore_edit(backend->agent, DATASTORE_RUNNING, call->origin, top, DEFAULT_MERGE, false,
-                       &refusal) != DONE &&
-        !tell_of_entry(call->reply, &refusal))
-        outcome = fail_memory(&call->error);
-    if (outcome == DONE && !tell_of_members(backend->agent, call->reply))
-        outcome = fail_memory(&call->error);
+    if (outcome == DONE && datastore_edit(backend->agent, DATASTORE_RUNNING, call->origin, top,
+                                          DEFAULT_MERGE, false, &refusal) != DONE)
+        tell_of_entry(call->reply, &refusal);
+    if (outcome == DONE)
+        tell_of_members(backend->agent, call->reply);
     error_clear(&refusal);
     lyd_free_all(top);
     call_done(call, outcome);
