@@ -12,14 +12,12 @@
 #include "agent/metrics/openmetrics.h"
 #include "agent/metrics/pages.h"
 #include "agent/metrics/sampler.h"
-#include "base/file.h"
 #include "base/log.h"
 
-#define BLOCK 131072 /* the bytes that are written at once */
 /* how long a generated page stays cached after its last use */
 #define KEPT_NS UINT64_C(30000000000)
 
-/* The cached text of the page in one format. */
+/* The cached text of the page in one format. The page's data are an array with one for each. */
 struct written {
     /*
      * The sample from which the text was generated, with one reference. NULL if nothing is cached.
@@ -28,12 +26,6 @@ struct written {
     int file; /* The memory file that holds the text. Owned. */
     uint64_t length;
     uint64_t used; /* When it was last asked for (uv_hrtime()). */
-};
-
-/* The page's data. */
-struct kept {
-    struct written written[METRICS_FORMATS];
-    char *block; /* A buffer of BLOCK bytes. Owned. */
 };
 
 static void forget(struct written *written)
@@ -46,35 +38,24 @@ static void forget(struct written *written)
 }
 
 /* Render the metrics into a new memory file. On failure, log the reason and return false. */
-static bool write_text(struct agent *agent, const struct kept *kept, enum metrics_format format,
-                       struct written *written)
+static bool write_text(struct sample *sample, enum metrics_format format, struct written *written)
 {
-    struct error err = {0};
-    struct collection *collection = NULL;
-    int file = page_memory();
-    uint64_t sum = 0;
-    size_t length = 0;
-    bool good = file >= 0 && collection_new(agent, &collection, &err) == DONE;
-    struct metrics_writer writer = {.collection = collection, .format = format, .block = BLOCK};
-    while (good && (length = metrics_writer_take(&writer, kept->block, BLOCK))) {
-        good = file_write(file, kept->block, length);
-        sum += length;
-    }
-    good = good && !writer.text.failed;
-    if (good) {
-        page_seal(file);
-        *written = (struct written){
-            .sample = sample_ref(collection_sample(collection)), .file = file, .length = sum};
-    } else {
-        log_warning(AREA_AGENT, "metrics cannot be served: %s",
-                    err.outcome == DONE ? "there is no memory" : error_message(&err));
+    const int file = page_memory();
+    if (file < 0 || !openmetrics_write(sample, format, file)) {
+        log_warning(AREA_AGENT, "metrics cannot be served: there is no memory");
         if (file >= 0)
             close(file);
+        return false;
     }
-    error_clear(&err);
-    metrics_writer_free(&writer);
-    collection_free(collection);
-    return good;
+    page_seal(file);
+    *written = (struct written){
+        .sample = sample_ref(sample), .file = file, .length = (uint64_t)lseek(file, 0, SEEK_CUR)};
+    return true;
+}
+
+static void release_sample(struct sample *const *sample)
+{
+    sample_unref(*sample);
 }
 
 static bool answer(const struct page_request *request, struct page_answer *answer)
@@ -86,10 +67,8 @@ static bool answer(const struct page_request *request, struct page_answer *answe
     enum metrics_format format = strstr(request->accept, "application/openmetrics-text")
                                      ? METRICS_OPENMETRICS
                                      : METRICS_PROMETHEUS;
-    struct kept *kept = request->data;
-    struct written *written = &kept->written[format];
-    struct sample *sample = sampler_last(request->agent->sampler);
-    sample_unref(sample); /* the pointer is only compared, never dereferenced */
+    struct written *kept = request->data, *written = &kept[format];
+    CLEANUP(release_sample) struct sample *sample = sampler_last(request->agent->sampler);
     if (!sample) {
         page_note(answer, 503, "The metrics are being read for the first time; try again soon.\n");
         return true;
@@ -100,7 +79,7 @@ static bool answer(const struct page_request *request, struct page_answer *answe
     }
     if (written->sample != sample) {
         forget(written);
-        if (!write_text(request->agent, kept, format, written)) {
+        if (!write_text(sample, format, written)) {
             page_note(answer, 500, "The metrics cannot be read; the agent's log says why.\n");
             return true;
         }
@@ -116,28 +95,23 @@ static bool answer(const struct page_request *request, struct page_answer *answe
 
 static void *begin(struct agent *agent, struct exchanges *exchanges)
 {
-    struct kept *kept = calloc(1, sizeof(*kept));
-    if (kept && (kept->block = malloc(BLOCK)))
-        return kept;
-    free(kept);
-    return NULL;
+    return xcalloc(METRICS_FORMATS, sizeof(struct written));
 }
 
 static void rest(void *data)
 {
-    struct kept *kept = data;
+    struct written *kept = data;
     uint64_t now = uv_hrtime();
     for (size_t i = 0; i < METRICS_FORMATS; i++)
-        if (now - kept->written[i].used > KEPT_NS)
-            forget(&kept->written[i]);
+        if (now - kept[i].used > KEPT_NS)
+            forget(&kept[i]);
 }
 
 static void end(void *data)
 {
-    struct kept *kept = data;
+    struct written *kept = data;
     for (size_t i = 0; i < METRICS_FORMATS; i++)
-        forget(&kept->written[i]);
-    free(kept->block);
+        forget(&kept[i]);
     free(kept);
 }
 
