@@ -60,15 +60,12 @@ const struct command *command_find(const char *name)
 enum status command_usage(const char *name, const char *format, ...)
 {
     const struct command *command = command_find(name);
-    char *text = NULL;
     va_list args;
     va_start(args, format);
-    if (vasprintf(&text, format, args) < 0)
-        text = NULL;
+    AUTO_FREE char *text = xvformat(format, args);
     va_end(args);
-    terminal_error("%s\nUsage: noria %s%s%s", text ? text : "wrong command line", name,
-                   command && *command->usage ? " " : "", command ? command->usage : "");
-    free(text);
+    terminal_error("%s\nUsage: noria %s%s%s", text, name, command && *command->usage ? " " : "",
+                   command ? command->usage : "");
     return STATUS_UNKNOWN;
 }
 
@@ -199,8 +196,7 @@ enum status command_failed(struct error *err)
     enum outcome outcome = err->outcome;
     char *message = wording_of_message(error_message(err));
     char *place = err->path ? wording_of_path(err->path) : NULL;
-    terminal_error("%s%s%s", message ? message : error_message(err), place ? "\n  at " : "",
-                   place ? place : "");
+    terminal_error("%s%s%s", message, place ? "\n  at " : "", place ? place : "");
     free(message);
     free(place);
     error_clear(err);

@@ -15,39 +15,26 @@
 /* The maximum size of a module's file, in bytes. */
 #define MODULE_MAX (16 << 20)
 
-static bool read_module(const struct lyd_node *node, struct module *module)
+static void read_module(const struct lyd_node *node, struct module *module)
 {
     size_t features = 0;
-    const struct lyd_node *child;
-    module->name = strdup(data_text(node, "name"));
-    module->revision = strdup(data_text(node, "revision"));
+    module->name = xstrdup(data_text(node, "name"));
+    module->revision = xstrdup(data_text(node, "revision"));
     module->implemented = !strcmp(data_text(node, "conformance-type"), "implement");
-    module->features = calloc(data_count(node, "feature") + 1, sizeof(*module->features));
-    if (!module->name || !module->revision || !module->features)
-        return false;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(LYD_NAME(child), "feature") &&
-            !(module->features[features++] = strdup(lyd_get_value(child))))
-            return false;
-    }
-    return true;
+    module->features = xcalloc(data_count(node, "feature") + 1, sizeof(*module->features));
+    DATA_FOR(node, "feature", feature)
+        module->features[features++] = xstrdup(lyd_get_value(feature));
 }
 
 enum outcome module_list_read(const struct lyd_node *library, struct module_list *modules,
                               struct error *err)
 {
-    const struct lyd_node *node;
     const char *id = data_text(library, "module-set-id");
-    modules->list = calloc(data_count(library, "module") + 1, sizeof(*modules->list));
-    if (!modules->list || (*id && !(modules->id = strdup(id))))
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(library), node)
-    {
-        if (!strcmp(LYD_NAME(node), "module") &&
-            !read_module(node, &modules->list[modules->count++]))
-            return fail_memory(err);
-    }
+    modules->list = xcalloc(data_count(library, "module") + 1, sizeof(*modules->list));
+    if (*id)
+        modules->id = xstrdup(id);
+    DATA_FOR(library, "module", node)
+        read_module(node, &modules->list[modules->count++]);
     if (!modules->count)
         return fail(err, TAG_OPERATION_FAILED, NULL,
                     "The agent does not say which YANG modules it has: access control may hide "
@@ -76,9 +63,7 @@ static bool has_revision(const char *text, const char *revision)
  */
 static bool find_in(const char *folder, int length, const char *name, struct module *module)
 {
-    char *path = NULL;
-    if (asprintf(&path, "%.*s/%s.yang", length, folder, name) < 0)
-        return false;
+    char *path = xformat("%.*s/%s.yang", length, folder, name);
     char *text = file_read_at(AT_FDCWD, path, MODULE_MAX, NULL);
     free(path);
     if (text && has_revision(text, module->revision)) {
@@ -103,24 +88,19 @@ static bool is_plain(const char *name)
 static char *cache_folder(const char *id)
 {
     const char *base = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
-    char *folder;
     if (!id || !is_plain(id))
         return NULL;
     if (base && *base == '/')
-        return asprintf(&folder, "%s/noria/yang/%s", base, id) < 0 ? NULL : folder;
-    if (!home || *home != '/')
-        return NULL;
-    return asprintf(&folder, "%s/.cache/noria/yang/%s", home, id) < 0 ? NULL : folder;
+        return xformat("%s/noria/yang/%s", base, id);
+    return home && *home == '/' ? xformat("%s/.cache/noria/yang/%s", home, id) : NULL;
 }
 
 /* Return "NAME@REVISION", which the caller frees, or NULL if that would not be a safe file name. */
 static char *dated_name(const struct module *module)
 {
-    char *name = NULL;
-    if (!is_plain(module->name) || strchr(module->revision, '/') ||
-        asprintf(&name, "%s@%s", module->name, module->revision) < 0)
+    if (!is_plain(module->name) || strchr(module->revision, '/'))
         return NULL;
-    return name;
+    return xformat("%s@%s", module->name, module->revision);
 }
 
 bool module_find(struct module *module, const char *id)
@@ -150,22 +130,19 @@ static void make_folder(char *path)
 
 void module_keep(struct module *module, const char *id, const char *text)
 {
-    char *cache = cache_folder(id), *dated = dated_name(module), *path = NULL, *draft = NULL;
-    module->text = strdup(text);
-    if (cache && dated && asprintf(&path, "%s/%s.yang", cache, dated) > 0 &&
-        asprintf(&draft, "%s.%d", path, getpid()) > 0) {
-        make_folder(cache);
-        FILE *file = fopen(draft, "wxe");
-        if (file) {
-            bool whole = fputs(text, file) >= 0;
-            if (fclose(file) != 0 || !whole || rename(draft, path) < 0)
-                unlink(draft);
-        }
-    }
-    free(draft);
-    free(path);
-    free(dated);
-    free(cache);
+    AUTO_FREE char *cache = cache_folder(id), *dated = dated_name(module);
+    module->text = xstrdup(text);
+    if (!cache || !dated)
+        return;
+    AUTO_FREE char *path = xformat("%s/%s.yang", cache, dated);
+    AUTO_FREE char *draft = xformat("%s.%d", path, getpid());
+    make_folder(cache);
+    FILE *file = fopen(draft, "wxe");
+    if (!file)
+        return;
+    bool whole = fputs(text, file) >= 0;
+    if (fclose(file) != 0 || !whole || rename(draft, path) < 0)
+        unlink(draft);
 }
 
 /* The callback by which libyang gets the source of a module. */

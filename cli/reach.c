@@ -146,19 +146,14 @@ static int start(char **words, int peer, pid_t *child)
 enum outcome reach_host(const char *host, struct reach *reach, struct error *err)
 {
     const char *given = getenv("NORIA_SSH");
-    char *command = strdup(given && *given ? given : "ssh"), *target = strdup(host), *rest, *word;
+    AUTO_FREE char *command = xstrdup(given && *given ? given : "ssh"), *target = xstrdup(host);
+    char *rest, *word;
     char *words[WORDS_MOST + 8];
     int ends[2], count = 0, number;
-    if (!*host) {
-        free(command);
-        free(target);
+    if (!*host)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Name a host: -H USER@HOST");
-    }
-    if (!command || !target || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0) {
-        free(command);
-        free(target);
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start ssh: %s", strerror(errno));
-    }
     for (word = strtok_r(command, " ", &rest); word && count < WORDS_MOST;
          word = strtok_r(NULL, " ", &rest))
         words[count++] = word;
@@ -175,8 +170,6 @@ enum outcome reach_host(const char *host, struct reach *reach, struct error *err
         close(ends[0]);
         fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start %s: %s", words[0], strerror(number));
     }
-    free(command);
-    free(target);
     return number ? FAILED : take_socket(ends[0], reach, err);
 }
 

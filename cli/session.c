@@ -184,17 +184,11 @@ static enum outcome greet(struct session *session, bool remote, struct error *er
 enum outcome session_open(const char *host, const char *socket, bool with_private,
                           struct session **result, struct error *err)
 {
-    struct session *session = calloc(1, sizeof(*session));
+    struct session *session = xcalloc(1, sizeof(*session));
     *result = NULL;
-    if (!session || !(session->peer = strdup(host ? host : "the agent"))) {
-        free(session);
-        return fail_memory(err);
-    }
-    if ((host && !(session->host = strdup(host))) ||
-        (socket && !(session->socket = strdup(socket)))) {
-        session_close(session);
-        return fail_memory(err);
-    }
+    session->peer = xstrdup(host ? host : "the agent");
+    session->host = xstrdup(host);
+    session->socket = xstrdup(socket);
     session->has_private = with_private;
     enum outcome outcome =
         host ? reach_host(host, &session->reach, err) : reach_local(socket, &session->reach, err);
@@ -242,11 +236,9 @@ static void take_error(const struct lyd_node *node, struct error *err)
     if (!*message)
         message = tag;
     if (err->message) {
-        char *both = NULL;
-        if (asprintf(&both, "%s\n%s", err->message, message) > 0) {
-            free(err->message);
-            err->message = both;
-        }
+        char *both = xformat("%s\n%s", err->message, message);
+        free(err->message);
+        err->message = both;
         return;
     }
     enum error_tag number = TAG_OPERATION_FAILED;
@@ -458,21 +450,19 @@ enum outcome session_call(struct session *session, const char *xml, struct lyd_n
 
 enum outcome session_forward(struct session *session, const char *member, struct error *err)
 {
-    char *name = format_xml(member), *peer = strdup(member), *xml = NULL;
-    if (!name || !peer ||
-        asprintf(&xml,
-                 "<forward-session xmlns=\"urn:noria:yang:noria-device-group\"><member>%s</member>"
-                 "</forward-session>",
-                 name) < 0)
-        xml = NULL;
+    char *name = format_xml(member);
+    char *xml =
+        xformat("<forward-session xmlns=\"urn:noria:yang:noria-device-group\"><member>%s</member>"
+                "</forward-session>",
+                name);
     struct lyd_node *reply = NULL;
-    const enum outcome outcome = xml ? session_call(session, xml, &reply, err) : fail_memory(err);
+    const enum outcome outcome = session_call(session, xml, &reply, err);
     if (data_find(reply, "session-id"))
         session->forwarded_id = (uint32_t)data_number(reply, "session-id");
     lyd_free_all(reply);
-    free(outcome == DONE ? session->peer : peer);
     if (outcome == DONE) {
-        session->peer = peer;
+        free(session->peer);
+        session->peer = xstrdup(member);
         session->forwarded = true;
     }
     free(name);
@@ -513,7 +503,7 @@ enum outcome session_notification(struct session *session, int wait_ms, char **t
                              notification);
     while (type == NC_MSG_WOULDBLOCK && wait_ms < 0);
     if (type == NC_MSG_NOTIF)
-        *time = strdup(data_text(envelope, "eventTime"));
+        *time = xstrdup(data_text(envelope, "eventTime"));
     lyd_free_all(envelope);
     if (type == NC_MSG_NOTIF || type == NC_MSG_WOULDBLOCK)
         return DONE;

@@ -70,9 +70,9 @@ static bool misleads(wchar_t letter)
  */
 static char *clean(const char *text, bool lines)
 {
-    char *result = malloc(strlen(text) + 1), *to = result;
+    char *result = xmalloc(strlen(text) + 1), *to = result;
     mbstate_t state = {0};
-    while (result && *text) {
+    while (*text) {
         wchar_t letter = 0;
         size_t length = mbrtowc(&letter, text, MB_CUR_MAX, &state);
         if (length == (size_t)-1 || length == (size_t)-2) {
@@ -89,8 +89,7 @@ static char *clean(const char *text, bool lines)
         }
         text += length;
     }
-    if (result)
-        *to = '\0';
+    *to = '\0';
     return result;
 }
 
@@ -126,12 +125,8 @@ static void put(enum colour colour, const char *text)
 
 static char *format_safely(const char *format, va_list args, bool lines)
 {
-    char *raw = NULL;
-    if (vasprintf(&raw, format, args) < 0)
-        return NULL;
-    char *text = clean(raw, lines);
-    free(raw);
-    return text;
+    AUTO_FREE char *raw = xvformat(format, args);
+    return clean(raw, lines);
 }
 
 void terminal_print(enum colour colour, const char *format, ...)
@@ -141,7 +136,7 @@ void terminal_print(enum colour colour, const char *format, ...)
     char *text = format_safely(format, args, true);
     va_end(args);
     if (!terminal.mute)
-        put(colour, text ? text : "");
+        put(colour, text);
     free(text);
 }
 
@@ -152,7 +147,7 @@ void terminal_error(const char *format, ...)
     char *text = format_safely(format, args, true);
     va_end(args);
     fflush(stdout);
-    fprintf(stderr, "noria: %s\n", text ? text : "out of memory");
+    fprintf(stderr, "noria: %s\n", text);
     free(text);
 }
 
@@ -170,9 +165,7 @@ struct table {
 
 struct table *table_new(const struct column *columns)
 {
-    struct table *table = calloc(1, sizeof(*table));
-    if (!table)
-        return NULL;
+    struct table *table = xcalloc(1, sizeof(*table));
     table->columns = columns;
     while (columns[table->width].heading)
         table->width++;
@@ -182,25 +175,15 @@ struct table *table_new(const struct column *columns)
 void table_cell(struct table *table, enum colour colour, const char *format, ...)
 {
     va_list args;
-    if (!table)
-        return;
-    if (table->count == table->room) {
-        size_t room = table->room ? table->room * 2 : 64;
-        struct cell *cells = realloc(table->cells, room * sizeof(*cells));
-        if (!cells)
-            return;
-        table->cells = cells;
-        table->room = room;
-    }
     va_start(args, format);
     char *text = format_safely(format, args, false);
     va_end(args);
-    table->cells[table->count++] = (struct cell){text, colour};
+    ARRAY_APPEND(table->cells, table->count, table->room, {text, colour});
 }
 
 size_t table_rows(const struct table *table)
 {
-    return table ? table->count / table->width : 0;
+    return table->count / table->width;
 }
 
 static const char *cell_text(const struct cell *cell)
@@ -297,8 +280,7 @@ static char *take_line(struct cell *cell, const struct column *column, int width
         return text;
     }
     if (column->shrinks != SHRINK_WRAP) {
-        if (asprintf(&line, "%.*s..", (int)fitting(text, width - 2), text) < 0)
-            line = NULL;
+        line = xformat("%.*s..", (int)fitting(text, width - 2), text);
         cell->text = NULL;
         free(text);
         return line;
@@ -308,7 +290,7 @@ static char *take_line(struct cell *cell, const struct column *column, int width
         space--;
     if (space)
         length = space;
-    line = strndup(text, length);
+    line = xstrndup(text, length);
     memmove(text, text + length + (space > 0), strlen(text + length + (space > 0)) + 1);
     return line;
 }
@@ -369,11 +351,9 @@ static void show_row(const struct table *table, const int *widths, struct cell *
 
 void table_show(struct table *table, int indent)
 {
-    if (!table)
-        return;
-    int *widths = calloc(table->width, sizeof(*widths));
-    struct cell *headings = calloc(table->width, sizeof(*headings));
-    if (widths && headings && table_rows(table) && !terminal.mute) {
+    int *widths = xcalloc(table->width, sizeof(*widths));
+    struct cell *headings = xcalloc(table->width, sizeof(*headings));
+    if (table_rows(table) && !terminal.mute) {
         int width = measure(table, widths) + indent, *last = &widths[table->width - 1];
         bool below = terminal.width && width > terminal.width &&
                      table->columns[table->width - 1].shrinks == SHRINK_BELOW;
@@ -384,12 +364,12 @@ void table_show(struct table *table, int indent)
         if (terminal.width)
             fit(table, widths, width - terminal.width);
         for (size_t i = 0; i < table->width; i++)
-            headings[i] = (struct cell){strdup(table->columns[i].heading), FAINT};
+            headings[i] = (struct cell){xstrdup(table->columns[i].heading), FAINT};
         show_line(table, widths, headings, indent);
         for (size_t row = 0; row < table_rows(table); row++)
             show_row(table, widths, &table->cells[row * table->width], indent, below);
     }
-    for (size_t i = 0; headings && i < table->width; i++)
+    for (size_t i = 0; i < table->width; i++)
         free(headings[i].text);
     free(headings);
     free(widths);
@@ -421,8 +401,6 @@ static void put_name(const char *heading)
 
 void table_json(struct table *table)
 {
-    if (!table)
-        return;
     putchar('[');
     for (size_t row = 0; row < table_rows(table); row++) {
         const struct cell *cells = &table->cells[row * table->width];

@@ -46,7 +46,7 @@ bool terminal_end(void);
 /**
  * Make a text safe to show on one line. Control codes, bidirectional formatting codes and invalid
  * UTF-8 become "?", and line breaks become spaces.
- * @return A copy, which the caller frees, or NULL if out of memory.
+ * @return A copy, which the caller frees.
  */
 char *terminal_text(const char *text);
 
@@ -78,7 +78,6 @@ struct table;
 /**
  * Create an empty table.
  * @param columns An array that ends with a column whose heading is NULL. It must outlive the table.
- * @return The table, or NULL if out of memory.
  */
 struct table *table_new(const struct column *columns);
 

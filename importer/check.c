@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "importer/program.h"
 
 /* The max-elements of the leaf-list 'argument'. */
@@ -29,17 +30,15 @@ static bool fits_leaf_list(char *const *arguments, size_t count)
  */
 static char *write_script(char *const *arguments, size_t count, enum import_told told)
 {
-    char *script = NULL;
-    size_t size;
-    FILE *out = import_need(open_memstream(&script, &size));
-    fprintf(out, "test -x \"$0\" && exec \"$0\"%s", told == IMPORT_TOLD_FIRST ? " \"$@\"" : "");
+    struct text script = {0};
+    text_printf(&script, "test -x \"$0\" && exec \"$0\"%s",
+                told == IMPORT_TOLD_FIRST ? " \"$@\"" : "");
     for (size_t i = 0; i < count; i++) {
-        char *word = program_quote(arguments[i]);
-        fprintf(out, " %s", word);
-        free(word);
+        AUTO_FREE char *word = program_quote(arguments[i]);
+        text_printf(&script, " %s", word);
     }
-    fputs(told == IMPORT_TOLD_LAST ? " \"$@\"" : "", out);
-    return import_need(fclose(out) ? NULL : script);
+    text_add_string(&script, told == IMPORT_TOLD_LAST ? " \"$@\"" : "");
+    return text_take(&script);
 }
 
 void import_command(struct import *import, struct place place, const char *keyword,
@@ -72,7 +71,7 @@ void import_command(struct import *import, struct place place, const char *keywo
 
 char *import_encode_url(const char *text)
 {
-    char *encoded = import_need(calloc(strlen(text) + 1, sizeof("%20"))), *to = encoded;
+    char *encoded = xcalloc(strlen(text) + 1, sizeof("%20")), *to = encoded;
     for (const unsigned char *at = (const unsigned char *)text; *at; at++)
         if (*at >= '!' && *at <= '~')
             *to++ = (char)*at;

@@ -17,8 +17,7 @@ struct lyd_node *cluster_top(struct import *import, struct place place)
 
 struct cluster_node *cluster_add_node(struct cluster_nodes *nodes, struct place place)
 {
-    if (!array_grow(&nodes->list, nodes->count, &nodes->room, sizeof(*nodes->list)))
-        import_need(NULL);
+    array_grow(&nodes->list, nodes->count, &nodes->room, sizeof(*nodes->list));
     nodes->list[nodes->count] = (struct cluster_node){.place = place};
     return &nodes->list[nodes->count++];
 }
@@ -26,7 +25,7 @@ struct cluster_node *cluster_add_node(struct cluster_nodes *nodes, struct place 
 void cluster_set(char **text, const char *value)
 {
     free(*text);
-    *text = import_need(strdup(value));
+    *text = xstrdup(value);
 }
 
 static bool is_address(const char *text)
@@ -94,12 +93,12 @@ static void give_id(struct import *import, struct cluster_nodes *nodes, struct c
     unsigned long id = 1;
     if (nodes->id_mask && node->addresses[0] &&
         inet_pton(AF_INET, node->addresses[0], &address) == 1) {
-        node->id = import_text("%lu", (unsigned long)(ntohl(address.s_addr) & nodes->id_mask));
+        node->id = xformat("%lu", (unsigned long)(ntohl(address.s_addr) & nodes->id_mask));
         return;
     }
     while (has_id(nodes, nodes->count, id))
         id++;
-    node->id = import_text("%lu", id);
+    node->id = xformat("%lu", id);
     if (!nodes->without_ids)
         import_left(import, node->place, "node %s: it has no nodeid, and gets %lu", node->name, id);
 }

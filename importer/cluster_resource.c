@@ -74,20 +74,20 @@ static bool is_taken(const struct lyd_node *parent, const char *name)
 char *cluster_new_name(struct import *import, const char *first, const char *second)
 {
     /* A name may have 64 characters. Cut it to 56, to leave room for a numeric suffix. */
-    char *whole = import_text("%s%s%s", first, *second ? "-" : "", second);
+    char *whole = xformat("%s%s%s", first, *second ? "-" : "", second);
     char *base = import_name(whole), *name;
     const struct lyd_node *top = cluster_top(import, (struct place){import_file(import, ""), 1});
     if (strlen(base) > 56)
         base[56] = '\0';
     if (strchr("0123456789", base[0])) {
-        char *longer = import_text("_%s", base);
+        char *longer = xformat("_%s", base);
         free(base);
         base = longer;
     }
-    name = import_need(strdup(base));
+    name = xstrdup(base);
     for (unsigned number = 2; is_taken(top, name); number++) {
         free(name);
-        name = import_text("%s-%u", base, number);
+        name = xformat("%s-%u", base, number);
     }
     free(base);
     free(whole);

@@ -26,14 +26,14 @@ char *import_explain(const struct lysc_node *node, const char *message)
     char *allowed = node && message ? schema_allowed(node, message) : NULL, *why;
     const struct lysc_type *type = type_of(node);
     if (allowed)
-        why = import_text(
-            begins(message, "Unsatisfied length") ? "it must have %s" : "it must be %s", allowed);
+        why = xformat(begins(message, "Unsatisfied length") ? "it must have %s" : "it must be %s",
+                      allowed);
     else if (type && type->basetype == LY_TYPE_IDENT)
-        why = import_text("Noria does not know it");
+        why = xformat("Noria does not know it");
     else if (!message || begins(message, "Unsatisfied pattern") || begins(message, "Invalid "))
-        why = import_text("it has characters that Noria does not take here");
+        why = xformat("it has characters that Noria does not take here");
     else
-        why = import_text("%s", message);
+        why = xformat("%s", message);
     free(allowed);
     return why;
 }
@@ -45,10 +45,10 @@ char *import_instead(const char *why, const struct lysc_node *node, const struct
     const bool leaf = node && node->nodetype == LYS_LEAF;
     const char *fallback = leaf ? libyang_default(node, 0) : NULL;
     if (leaf && kept)
-        return import_text("%s keeps %s%s", begin, lyd_get_value(kept), end);
+        return xformat("%s keeps %s%s", begin, lyd_get_value(kept), end);
     if (fallback)
-        return import_text("%s has the default, %s%s", begin, fallback, end);
-    return import_text("%s is without it%s", begin, end);
+        return xformat("%s has the default, %s%s", begin, fallback, end);
+    return xformat("%s is without it%s", begin, end);
 }
 
 bool import_is_text(const char *value)

@@ -105,7 +105,7 @@ static void take_out_alike(struct lyd_node *leaf)
 static struct lyd_node *node_at(const struct import *import, const char *start, const char *ending)
 {
     const char *end = start ? strstr(start, ending) : NULL;
-    char *path = end ? import_text("%.*s", (int)(end - start), start) : NULL;
+    char *path = end ? xformat("%.*s", (int)(end - start), start) : NULL;
     struct lyd_node *node = NULL;
     if (path)
         lyd_find_path(import->tree, path, 0, &node);
@@ -134,15 +134,14 @@ static struct lyd_node *later_alike(const struct import *import, const char *mes
     if (!one || !other)
         return NULL;
     struct lyd_node *later = is_before(one, other) ? other : one;
-    char *same = import_text("%.*s", (int)(first - names) - 1, names + 1), *rest = NULL;
-    *why = import_text("%s", "it has the same");
+    char *same = xformat("%.*s", (int)(first - names) - 1, names + 1), *rest = NULL;
+    *why = xformat("%s", "it has the same");
     for (char *name = strtok_r(same, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
-        char *longer = import_text("%s %s%s", *why, name, *rest ? "," : "");
+        char *longer = xformat("%s %s%s", *why, name, *rest ? "," : "");
         free(*why);
         *why = longer;
     }
-    char *whole =
-        import_text("%s as %s", *why, lyd_get_value(lyd_child(later == one ? other : one)));
+    char *whole = xformat("%s as %s", *why, lyd_get_value(lyd_child(later == one ? other : one)));
     free(*why);
     *why = whole;
     free(same);
@@ -161,9 +160,9 @@ static struct lyd_node *refused_by(const struct import *import, const struct err
     if (!node && (!err->path || lyd_find_path(import->tree, err->path, 0, &node)))
         return NULL;
     if (!*why)
-        *why = import_text("%s", strncmp(message, reference, strlen(reference))
-                                     ? message
-                                     : "there is none that could be carried over");
+        *why = xformat("%s", strncmp(message, reference, strlen(reference))
+                                 ? message
+                                 : "there is none that could be carried over");
     return node;
 }
 
@@ -215,11 +214,8 @@ static void take_out_kind(struct import *import, const struct lysc_node *schema)
     {
         LYD_TREE_DFS_BEGIN(top, node)
         {
-            if (node->schema == schema) {
-                if (!array_grow(&all, count, &room, sizeof(struct lyd_node *)))
-                    import_need(NULL);
-                all[count++] = node;
-            }
+            if (node->schema == schema)
+                ARRAY_APPEND(all, count, room, node);
             LYD_TREE_DFS_END(top, node);
         }
     }

@@ -34,7 +34,7 @@ char *hosts_find(const struct import *import, const char *host, int family, bool
         line[strcspn(line, "#")] = '\0';
         const char *address = strtok_r(line, BLANKS, &rest);
         if (address && is_wanted(address, family, loopback) && line_has(rest, host))
-            found = import_need(strdup(address));
+            found = xstrdup(address);
     }
     if (hosts)
         fclose(hosts);

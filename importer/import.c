@@ -11,32 +11,6 @@
 
 #include "base/array.h"
 
-void *import_need(void *memory)
-{
-    if (!memory) {
-        fputs("noria-import: out of memory\n", stderr);
-        exit(1);
-    }
-    return memory;
-}
-
-char *import_text(const char *format, ...)
-{
-    va_list args;
-    char *text = NULL;
-    va_start(args, format);
-    if (vasprintf(&text, format, args) < 0)
-        text = NULL;
-    va_end(args);
-    return import_need(text);
-}
-
-static void grow(void *array, size_t count, size_t *room, size_t size)
-{
-    if (!array_grow(array, count, room, size))
-        import_need(NULL);
-}
-
 void import_begin(struct import *import, const struct schema *schema)
 {
     *import = (struct import){.schema = schema};
@@ -62,8 +36,8 @@ const char *import_file(struct import *import, const char *name)
     for (size_t i = 0; i < import->file_count; i++)
         if (!strcmp(import->files[i], name))
             return import->files[i];
-    grow(&import->files, import->file_count, &import->file_room, sizeof(*import->files));
-    return import->files[import->file_count++] = import_need(strdup(name));
+    array_grow(&import->files, import->file_count, &import->file_room, sizeof(*import->files));
+    return import->files[import->file_count++] = xstrdup(name);
 }
 
 /* Whether that was said of a place just now: a line that makes many entries says it of each. */
@@ -82,21 +56,17 @@ static bool is_left(const struct import *import, struct place place, const char 
 __attribute__((format(printf, 4, 0))) static void
 report(struct import *import, struct place place, bool same, const char *format, va_list args)
 {
-    char *text = NULL;
-    if (vasprintf(&text, format, args) < 0)
-        text = NULL;
-    for (char *c = import_need(text); *c; c++)
+    char *text = xvformat(format, args);
+    for (char *c = text; *c; c++)
         if (iscntrl((unsigned char)*c))
             *c = '?'; /* what a file holds is not to steer a terminal */
     if (is_left(import, place, text)) {
         free(text);
         return;
     }
-    grow(&import->leftovers, import->leftover_count, &import->leftover_room,
-         sizeof(*import->leftovers));
-    import->leftovers[import->leftover_count] = (struct leftover){
+    const struct leftover left = {
         .place = place, .order = import->leftover_count, .text = text, .same = same};
-    import->leftover_count++;
+    ARRAY_APPEND(import->leftovers, import->leftover_count, import->leftover_room, left);
 }
 
 void import_left(struct import *import, struct place place, const char *format, ...)
@@ -128,7 +98,7 @@ static uint32_t checksum_of(const char *text)
 
 char *import_name(const char *from)
 {
-    char *name = import_need(strdup(*from ? from : "_"));
+    char *name = xstrdup(*from ? from : "_");
     for (char *c = name; *c; c++)
         if (!isascii((unsigned char)*c) ||
             (!isalnum((unsigned char)*c) && *c != '_' && (c == name || !strchr("-.", *c))))
@@ -140,11 +110,8 @@ char *import_name(const char *from)
 
 static void set_place(struct import *import, struct lyd_node *node, struct place place)
 {
-    struct place *kept = import_need(malloc(sizeof(*kept)));
-    *kept = place;
-    grow(&import->places, import->place_count, &import->place_room, sizeof(*import->places));
-    import->places[import->place_count++] = kept;
-    node->priv = kept;
+    node->priv = xmemdup(&place, sizeof(place));
+    ARRAY_APPEND(import->places, import->place_count, import->place_room, node->priv);
 }
 
 struct place import_place(const struct lyd_node *node)
@@ -284,14 +251,14 @@ static bool set_leaf(struct import *import, struct place place, struct lyd_node 
     if (!value)
         return false;
     if (slash) {
-        char *above = import_text("%.*s", (int)(slash - path), path);
+        char *above = xformat("%.*s", (int)(slash - path), path);
         parent = import_container(import, place, parent, above);
         free(above);
     }
     const struct lys_module *module = NULL;
     const char *colon = strchr(name, ':');
     if (colon) {
-        char *of = import_text("%.*s", (int)(colon - name), name);
+        char *of = xformat("%.*s", (int)(colon - name), name);
         module = ly_ctx_get_module_implemented(import->schema->ctx, of);
         name = colon + 1;
         free(of);

@@ -156,15 +156,6 @@ char *import_instead(const char *why, const struct lysc_node *node, const struct
 bool import_is_text(const char *value);
 
 /**
- * Format a string like asprintf(), and return it. The caller frees it. The program exits if it runs
- * out of memory.
- */
-char *import_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
-
-/** Return the result of an allocation unchanged, or exit the program if it is NULL. */
-void *import_need(void *memory);
-
-/**
  * Turn a text into a name that Noria accepts. Characters that are not allowed become '_'. A name of
  * more than 64 characters is truncated, and ends with a hash of the full name.
  * @return The name, which the caller frees.

@@ -49,7 +49,7 @@ static struct octets convert(const char *from, size_t length, const char *encodi
     iconv_t converter = iconv_open("UTF-8", encoding);
     /* A 2-byte unit of UTF-16 needs at most 3 bytes in UTF-8. */
     size_t room = 2 * length + sizeof(REPLACEMENT);
-    struct octets made = {.data = import_need(malloc(room + 1))};
+    struct octets made = {.data = xmalloc(room + 1)};
     char *to = made.data, *at = (char *)from;
     while (length && converter != (iconv_t)-1 && iconv(converter, &at, &length, &to, &room)) {
         size_t unit = length < 2 ? length : 2;
@@ -160,7 +160,7 @@ char *input_decode(struct import *import, const char *name, const char *octets, 
     while (end > at && (end[-1] == END_OF_FILE || !end[-1]))
         end--;
     /* A byte of Windows-1252 needs at most three bytes in UTF-8. */
-    struct output output = {.begin = import_need(malloc(3 * (size_t)(end - at) + 1)), .line = 1};
+    struct output output = {.begin = xmalloc(3 * (size_t)(end - at) + 1), .line = 1};
     output.to = output.begin;
     while (at < end)
         at = *at == '\r' || *at == '\n' ? take_line_end(&output, at) : take_character(&output, at);
@@ -171,17 +171,17 @@ char *input_decode(struct import *import, const char *name, const char *octets, 
         import_left(import, (struct place){import_file(import, name), output.western},
                     "characters that are not in UTF-8 are taken as Windows-1252 (Western "
                     "European); if that is wrong, save the file in UTF-8");
-    return import_need(realloc(output.begin, (size_t)(output.to - output.begin) + 1));
+    return allocated(realloc(output.begin, (size_t)(output.to - output.begin) + 1));
 }
 
 char *input_take(struct import *import, FILE *stream, const char *name)
 {
     size_t length = 0, room = 1 << 16;
-    char *octets = import_need(malloc(room));
+    char *octets = xmalloc(room);
     while (!feof(stream) && !ferror(stream)) {
         length += fread(octets + length, 1, room - length - 1, stream);
         if (room - length < 2)
-            octets = import_need(realloc(octets, room *= 2));
+            octets = allocated(realloc(octets, room *= 2));
     }
     octets[length] = '\0';
     char *text = ferror(stream) ? NULL : input_decode(import, name, octets, length);

@@ -178,7 +178,7 @@ static FILE *open_input(const struct options *options)
 static struct schema *load(const char *dirs, struct error *err)
 {
     const char *search[32] = {NULL};
-    char *copy = import_need(strdup(dirs)), *rest = copy, *dir;
+    char *copy = xstrdup(dirs), *rest = copy, *dir;
     struct schema *schema = NULL;
     for (size_t i = 0; i < 31 && (dir = strsep(&rest, ":")); i++)
         search[i] = dir;

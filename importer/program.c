@@ -17,10 +17,10 @@ static char *find_in(const char *path, const char *name)
 {
     while (*path) {
         size_t length = strcspn(path, ":");
-        char *folder = import_text("%.*s", (int)length, path);
+        char *folder = xformat("%.*s", (int)length, path);
         /* Resolve symbolic links in the folder's path, such as /bin to /usr/bin. */
         char *real = *folder == '/' ? realpath(folder, NULL) : NULL;
-        char *file = real ? import_text("%s/%s", real, name) : NULL;
+        char *file = real ? xformat("%s/%s", real, name) : NULL;
         struct stat state;
         bool found = file && !stat(file, &state) && S_ISREG(state.st_mode) && !access(file, X_OK);
         free(folder);
@@ -45,10 +45,10 @@ char *program_complete(const char *command)
     command += strspn(command, " \t");
     size_t length = strcspn(command, " \t");
     if (memchr(command, '/', length))
-        return import_text("%s", command);
-    char *name = import_text("%.*s", (int)length, command);
+        return xformat("%s", command);
+    char *name = xformat("%.*s", (int)length, command);
     char *program = *name ? program_find(name) : NULL;
-    char *complete = program ? import_text("%s%s", program, command + length) : NULL;
+    char *complete = program ? xformat("%s%s", program, command + length) : NULL;
     free(program);
     free(name);
     return complete;
@@ -60,16 +60,16 @@ char *program_find_fault(const char *path)
     if (*path != '/')
         return NULL;
     if (stat(path, &state))
-        return program_is_missing(path) ? import_text("this node has no program %s", path) : NULL;
+        return program_is_missing(path) ? xformat("this node has no program %s", path) : NULL;
     return S_ISREG(state.st_mode) && state.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)
                ? NULL
-               : import_text("%s is not executable", path);
+               : xformat("%s is not executable", path);
 }
 
 void program_note_fault(struct import *import, struct place place, const char *keyword,
                         const char *command)
 {
-    char *path = import_text("%.*s", (int)strcspn(command, " \t"), command);
+    char *path = xformat("%.*s", (int)strcspn(command, " \t"), command);
     char *fault = import->other_node ? NULL : program_find_fault(path);
     if (fault)
         import_left(import, place, "%s: %s; mend that, or the commit is refused", keyword, fault);
@@ -123,7 +123,7 @@ static bool is_closed(const char *path, const struct stat *state, struct identit
 char *program_find_denial(const char *path, uid_t user, gid_t group)
 {
     return user && has_on_path(path, (struct identity){user, group}, is_closed)
-               ? import_text("its user may not run %s", path)
+               ? xformat("its user may not run %s", path)
                : NULL;
 }
 
@@ -149,7 +149,7 @@ bool program_gains_root(const char *path)
 static bool has_open_folder(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    char *folder = import_text("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
+    char *folder = xformat("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
     const bool open = has_on_path(folder, (struct identity){0}, is_open_to_others);
     free(folder);
     return open;
@@ -157,7 +157,7 @@ static bool has_open_folder(const char *path)
 
 char *program_quote(const char *text)
 {
-    char *word = import_need(malloc(3 * strlen(text) + sizeof("''"))), *to = word;
+    char *word = xmalloc(3 * strlen(text) + sizeof("''")), *to = word;
     if (!*text)
         to = stpcpy(to, "''");
     for (; *text; text++) {
@@ -183,7 +183,7 @@ char *program_advise_protection(const char *path)
     if (real && (has_open_folder(path) || has_open_folder(real)))
         advice = program_advise_copy(path, "755");
     else if (program_is_unprotected(path))
-        advice = import_text("run 'chown root %s && chmod go-w %s', and import again", word, word);
+        advice = xformat("run 'chown root %s && chmod go-w %s', and import again", word, word);
     free(word);
     free(real);
     return advice;
@@ -193,7 +193,7 @@ char *program_advise_copy(const char *path, const char *mode)
 {
     char *word = program_quote(path);
     const char *slash = strrchr(word, '/');
-    char *advice = import_text(
+    char *advice = xformat(
         "run 'install -D -m %s %s /etc/noria/%s', name the copy in this line, and import again",
         mode, word, slash ? slash + 1 : word);
     free(word);

@@ -86,8 +86,8 @@ bool service_is_ipv6(const struct service *service)
 static char *name_of(const struct service *service)
 {
     if (service->mark[0])
-        return import_text("mark%s-%s", service->ipv6 ? "6" : "", service->mark);
-    return import_text("%s-%s-%s", service->protocol, service->address, service->port);
+        return xformat("mark%s-%s", service->ipv6 ? "6" : "", service->mark);
+    return xformat("%s-%s-%s", service->protocol, service->address, service->port);
 }
 
 struct lyd_node *service_list(struct import *import, struct place place)

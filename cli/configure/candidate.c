@@ -29,16 +29,14 @@ static void read_editors(const struct lyd_node *datastore, struct company *compa
 {
     DATA_FOR(datastore, "editor", editor) {
         const char *user = data_text(editor, "user");
-        char *others = NULL;
         company->edited = true;
         if (company->self && !strcmp(user, company->self)) {
             snprintf(company->own_edit, sizeof(company->own_edit), "%s",
                      data_text(editor, "last-edit"));
             continue;
         }
-        if (asprintf(&others, "%s%s%s", company->others ? company->others : "",
-                     company->others ? ", " : "", user) < 0)
-            continue;
+        char *others = xformat("%s%s%s", company->others ? company->others : "",
+                               company->others ? ", " : "", user);
         free(company->others);
         company->others = others;
     }
@@ -49,9 +47,8 @@ static void read_holder(const struct lyd_node *state, const struct lyd_node *dat
 {
     const char *id = data_text(datastore, "locks/global-lock/locked-by-session");
     const char *user = user_of(state, id);
-    if (*id && strcmp(id, self) != 0 &&
-        asprintf(&company->holder, "%s (session %s)", *user ? user : "somebody", id) < 0)
-        company->holder = NULL;
+    if (*id && strcmp(id, self) != 0)
+        company->holder = xformat("%s (session %s)", *user ? user : "somebody", id);
     company->holder_session = (uint32_t)strtoul(id, NULL, 10);
 }
 
@@ -64,7 +61,7 @@ void company_read(struct session *session, struct company *company)
         return;
     snprintf(self, sizeof(self), "%u", session_id(session));
     const char *user = user_of(data, self);
-    company->self = *user ? strdup(user) : NULL;
+    company->self = *user ? xstrdup(user) : NULL;
     DATA_FOR(data, "datastores/datastore", datastore) {
         if (!data_is(datastore, "name", "candidate"))
             continue;
@@ -173,9 +170,8 @@ static enum outcome print_edit(struct session *session, const struct lyd_node *e
 {
     struct ly_set entries = {0};
     struct lyd_node *present = NULL, *settled = NULL;
-    enum outcome outcome = implied_type_entries(edit, &entries, err);
-    if (outcome == DONE && entries.count)
-        outcome = read_entries(session, &entries, &present, err);
+    implied_type_entries(edit, &entries);
+    enum outcome outcome = entries.count ? read_entries(session, &entries, &present, err) : DONE;
     if (outcome == DONE && entries.count)
         outcome = implied_type_settle(edit, &entries, present, &settled, err);
     if (outcome == DONE && !(*xml = candidate_xml(settled ? settled : edit)))

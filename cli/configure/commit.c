@@ -15,6 +15,7 @@
 #include "cli/configure/misspelt.h"
 #include "cli/configure/needs.h"
 #include "cli/configure/preview.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -80,16 +81,13 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
                                 const char *token, const char *persist_id, struct error *err)
 {
     const char *persist = terms->confirm ? token : NULL;
-    char *xml = NULL;
-    size_t size;
     if (!terms->comment && !terms->alone && !terms->without_count)
         return session_send(session,
                             nc_rpc_commit(terms->confirm != 0, terms->confirm, persist, persist_id,
                                           NC_PARAMTYPE_CONST),
                             NULL, err);
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture request;
+    FILE *out = capture_begin(&request);
     fputs("<commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">", out);
     if (terms->confirm)
         fprintf(out, "<confirmed/><confirm-timeout>%u</confirm-timeout>", terms->confirm);
@@ -101,9 +99,8 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     for (size_t i = 0; i < terms->without_count; i++)
         format_element(out, "without xmlns=\"" GROUP_SYNC_NAMESPACE "\"", terms->without[i]);
     fputs("</commit>", out);
-    enum outcome outcome = fclose(out) ? fail_memory(err) : session_call(session, xml, NULL, err);
-    free(xml);
-    return outcome;
+    AUTO_FREE char *xml = capture_end(&request);
+    return session_call(session, xml, NULL, err);
 }
 
 /*

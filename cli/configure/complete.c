@@ -54,18 +54,16 @@ static enum outcome read_state(struct session *session, const struct lyd_node *p
 }
 
 /* Copy the words, and replace the address of a virtual server or VRRP instance by its name. */
-static enum outcome name_entry(struct session *session, NC_DATASTORE source, char *const *words,
-                               size_t count, struct line *named, struct error *err)
+static void name_entry(struct session *session, NC_DATASTORE source, char *const *words,
+                       size_t count, struct line *named)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; outcome == DONE && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         const char *list = i == 1 ? "virtual-server" : "instance", *name = NULL;
         struct format room;
         if (i && i <= 2 && !strcmp(words[i - 1], list))
             name = look_entry_name(session, source, list, words[i], &room);
-        outcome = line_add(named, name ? name : words[i], err);
+        line_add(named, name ? name : words[i]);
     }
-    return outcome;
 }
 
 enum outcome complete_configuration(struct session *session, const char *command,
@@ -86,10 +84,11 @@ enum outcome complete_configuration(struct session *session, const char *command
     /* The commands with a `list` act on what is running. */
     const NC_DATASTORE source = purposes[i].list ? NC_DATASTORE_RUNNING : NC_DATASTORE_CANDIDATE;
     const struct ly_ctx *ctx = session_schema(session, err);
+    if (!ctx)
+        return FAILED;
     struct line named = {0};
-    enum outcome outcome = ctx ? name_entry(session, source, words, count, &named, err) : FAILED;
-    if (outcome == DONE)
-        outcome = next_filter(ctx, purposes[i].purpose, named.list, count, &filter, err);
+    name_entry(session, source, words, count, &named);
+    enum outcome outcome = next_filter(ctx, purposes[i].purpose, named.list, count, &filter, err);
     if (outcome == DONE && filter && purposes[i].purpose == NEXT_CALL)
         outcome = read_state(session, filter, &tree, err);
     else if (outcome == DONE && (filter || purposes[i].purpose == NEXT_EXISTS))
@@ -114,13 +113,12 @@ bool complete_explain(struct session *session, char **words)
     if (complete_configuration(session, words[0], words + 1, count, &next, &err) != DONE)
         command_failed(&err);
     bool explained = next.count;
-    struct table *table = explained ? table_new(columns) : NULL;
+    struct table *table = table_new(columns);
     for (size_t i = 0; i < next.count; i++) {
         table_cell(table, PLAIN, "%s", next.words[i].word ? next.words[i].word : "<value>");
         table_cell(table, PLAIN, "%s", next.words[i].about);
     }
-    if (table)
-        table_show(table, 0);
+    table_show(table, 0);
     next_clear(&next);
     return explained;
 }

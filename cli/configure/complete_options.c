@@ -23,7 +23,7 @@ void complete_offer(const char *word, const char *about, const char *begin)
 {
     /* Skip a word with unsafe characters, since a shell may print it unescaped. */
     char *safe = terminal_text(word);
-    const bool fits = safe && !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
+    const bool fits = !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
     if (fits && taker)
         taker(taker_arg, word, about);
     else if (fits)

@@ -31,7 +31,6 @@ static bool run_editor(const char *file)
 {
     const char *editor = getenv("VISUAL");
     int status = 0;
-    char *command;
     if (!editor || !*editor)
         editor = getenv("EDITOR");
     if (!editor || !*editor)
@@ -39,8 +38,7 @@ static bool run_editor(const char *file)
     /*
      * Run the editor through a shell, as git does, because $VISUAL or $EDITOR may contain options.
      */
-    if (asprintf(&command, "%s \"$1\"", editor) < 0)
-        return false;
+    char *command = xformat("%s \"$1\"", editor);
     fflush(stdout);
     pid_t child = fork();
     if (!child) {
@@ -178,7 +176,7 @@ static enum outcome check_meanwhile(struct editing *editing, const struct lyd_no
             candidate_read(editing->session, NC_DATASTORE_CANDIDATE, editing->path, &now, err);
     change_drop_secrets(&now);
     if (outcome == DONE)
-        outcome = change_find_conflict(editing->old, tree, now, &path, err);
+        path = change_find_conflict(editing->old, tree, now);
     editing->keep = path;
     if (path)
         outcome = refuse(err, TAG_OPERATION_FAILED, path,

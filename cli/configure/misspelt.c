@@ -83,11 +83,11 @@ static void hint_on_path(struct session *session, const char *path)
             return;
         const bool is_name = at > path && strchr("[:", at[-1]);
         at = end + strlen("']");
-        char *begin = is_name ? strndup(path, (size_t)(at - path)) : NULL;
-        char *entry = begin ? wording_of_path(begin) : NULL;
-        printed = entry && hint_at(session, entry);
-        free(entry);
-        free(begin);
+        if (!is_name)
+            continue;
+        AUTO_FREE char *begin = xstrndup(path, (size_t)(at - path));
+        AUTO_FREE char *entry = wording_of_path(begin);
+        printed = hint_at(session, entry);
     }
 }
 
@@ -100,7 +100,7 @@ static bool may_be_incomplete(const struct error *err)
 
 enum status misspelt_failed(struct session *session, struct error *err)
 {
-    char *path = err->path && may_be_incomplete(err) ? strdup(err->path) : NULL;
+    char *path = err->path && may_be_incomplete(err) ? xstrdup(err->path) : NULL;
     const enum status status = command_failed(err);
     if (path)
         hint_on_path(session, path);

@@ -53,7 +53,7 @@ bool named_entry_words(struct session *session, NC_DATASTORE source, char *const
     else /* Unlike the grammar's error, this one does not take the word for an entry's name. */
         place_look_up(&top, *words, &node, err);
     for (size_t i = 1; outcome == DONE && i < count; i++)
-        outcome = line_add(meant, words[i], err);
+        line_add(meant, words[i]);
     free(found[0]);
     free(found[1]);
     lyd_free_all(tree);

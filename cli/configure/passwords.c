@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cli/configure/candidate.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
 #include "cli/terminal.h"
@@ -44,14 +45,14 @@ static char *read_line(FILE *in)
     errno = 0;
     if (!fgets(line, sizeof(line), in) && errno)
         return NULL;
-    char *copy = strndup(line, strcspn(line, "\r\n"));
+    char *copy = xstrndup(line, strcspn(line, "\r\n"));
     explicit_bzero(line, sizeof(line));
     return copy;
 }
 
 static char *ask_once(const char *prompt)
 {
-    char *typed = getpass(prompt), *copy = typed ? strdup(typed) : NULL;
+    char *typed = getpass(prompt), *copy = xstrdup(typed);
     if (typed)
         explicit_bzero(typed, strlen(typed));
     return copy;
@@ -59,11 +60,8 @@ static char *ask_once(const char *prompt)
 
 static enum outcome ask(const char *what, char **text, struct error *err)
 {
-    char *prompt, *safe = terminal_text(what);
-    int length = safe ? asprintf(&prompt, "New %s: ", safe) : -1;
-    free(safe);
-    if (length < 0)
-        return fail_memory(err);
+    AUTO_FREE char *safe = terminal_text(what);
+    char *prompt = xformat("New %s: ", safe);
     *text = ask_once(prompt);
     char *again = *text && **text ? ask_once("Again: ") : NULL;
     bool differ = *text && **text && (!again || strcmp(*text, again) != 0);
@@ -78,8 +76,10 @@ static enum outcome get(const struct password *password, const char *what, char 
                         struct error *err)
 {
     const char *file = password->in_file && strcmp(password->word, "-") ? password->word : NULL;
-    if (password->word && !password->in_file && strcmp(password->word, "-") != 0)
-        return (*text = strdup(password->word)) ? DONE : fail_memory(err);
+    if (password->word && !password->in_file && strcmp(password->word, "-") != 0) {
+        *text = xstrdup(password->word);
+        return DONE;
+    }
     if (!file && isatty(STDIN_FILENO))
         return ask(what, text, err);
     if (!file && input_is_taken)
@@ -108,15 +108,14 @@ static enum outcome put(struct lyd_node *parent, const char *path, const char *v
 static enum outcome make_hash(struct lyd_node *user, const char *text, struct error *err)
 {
     char salt[CRYPT_GENSALT_OUTPUT_SIZE];
-    struct crypt_data *data = calloc(1, sizeof(*data));
-    const char *hash = data && crypt_gensalt_rn("$6$", 0, NULL, 0, salt, sizeof(salt))
+    struct crypt_data *data = xcalloc(1, sizeof(*data));
+    const char *hash = crypt_gensalt_rn("$6$", 0, NULL, 0, salt, sizeof(salt))
                            ? crypt_rn(text, salt, data, sizeof(*data))
                            : NULL;
     enum outcome outcome = hash ? put(user, "password", hash, err)
                                 : fail(err, TAG_OPERATION_FAILED, NULL,
                                        "Cannot hash the password: %s.", strerror(errno));
-    if (data)
-        explicit_bzero(data, sizeof(*data));
+    explicit_bzero(data, sizeof(*data));
     free(data);
     return outcome;
 }
@@ -130,19 +129,16 @@ static enum outcome read_user(struct session *session, const struct lyd_node *us
                               struct lyd_node **tree, struct lyd_node **held, struct error *err)
 {
     struct lyd_node *filter = NULL, *top;
-    char *path = lyd_path(user, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = allocated(lyd_path(user, LYD_PATH_STD, NULL, 0));
     *tree = *held = NULL;
-    if (!path || lyd_dup_single(user, NULL, LYD_DUP_WITH_PARENTS | LYD_DUP_NO_META, &filter)) {
-        free(path);
+    if (lyd_dup_single(user, NULL, LYD_DUP_WITH_PARENTS | LYD_DUP_NO_META, &filter))
         return fail_memory(err);
-    }
     for (top = filter; lyd_parent(top); top = lyd_parent(top))
         ;
     enum outcome outcome = candidate_read(session, NC_DATASTORE_CANDIDATE, top, tree, err);
     if (*tree && lyd_find_path(*tree, path, 0, held))
         *held = NULL;
     lyd_free_all(top);
-    free(path);
     return outcome;
 }
 
@@ -160,17 +156,15 @@ static const char *setting(const struct lyd_node *user, const struct lyd_node *h
 static enum outcome localize(struct session *session, const char *protocol, const char *engine,
                              const char *text, struct lyd_node **reply, struct error *err)
 {
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture request;
+    FILE *out = capture_begin(&request);
     fputs("<localize-snmp-password xmlns=\"urn:noria:yang:noria-agent\">", out);
     format_element(out, "protocol", protocol);
     format_element(out, "password", text);
     format_element(out, "engine-id", engine);
     fputs("</localize-snmp-password>", out);
-    enum outcome outcome = fclose(out) ? fail_memory(err) : session_call(session, xml, reply, err);
+    char *xml = capture_end(&request);
+    const enum outcome outcome = session_call(session, xml, reply, err);
     wipe(xml);
     return outcome;
 }
@@ -229,12 +223,8 @@ static enum outcome put_as_it_is(struct lyd_node *place, const struct lysc_node 
 static enum outcome make(struct session *session, const struct password *password,
                          struct lyd_node *place, struct error *err)
 {
-    char *words = wording_of_path(password->place), *what = NULL, *text = NULL;
-    if (!words || asprintf(&what, "%s of %s", password->leaf ? password->leaf->name : "password",
-                           words) < 0) {
-        free(words);
-        return fail_memory(err);
-    }
+    char *words = wording_of_path(password->place), *text = NULL;
+    char *what = xformat("%s of %s", password->leaf ? password->leaf->name : "password", words);
     enum outcome outcome = get(password, what, &text, err);
     if (outcome != DONE)
         ;

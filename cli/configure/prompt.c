@@ -13,6 +13,7 @@
 #include "cli/command.h"
 #include "cli/configure/complete.h"
 #include "cli/configure/complete_options.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 #include "cli/terminal.h"
 
@@ -48,11 +49,10 @@ struct typed {
 static char *find_history(void)
 {
     const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
-    char *file = NULL;
-    int length = state && *state == '/' ? asprintf(&file, "%s/noria/history", state)
-                 : home && *home == '/' ? asprintf(&file, "%s/.local/state/noria/history", home)
-                                        : -1;
-    if (length < 0)
+    char *file = state && *state == '/' ? xformat("%s/noria/history", state)
+                 : home && *home == '/' ? xformat("%s/.local/state/noria/history", home)
+                                        : NULL;
+    if (!file)
         return NULL;
     for (char *slash = strchr(file + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
@@ -67,26 +67,20 @@ static char *find_history(void)
 static void read_typed(EditLine *editor, struct typed *typed)
 {
     const LineInfo *info = el_line(editor);
-    char *text = strndup(info->buffer, (size_t)(info->cursor - info->buffer));
+    char *text = xstrndup(info->buffer, (size_t)(info->cursor - info->buffer));
     const char *at = text;
     unsigned number = 1;
     *typed = (struct typed){0};
-    if (text)
-        typed->open = line_read(&at, &number, &typed->words, NULL) == REFUSED;
+    typed->open = line_read(&at, &number, &typed->words, NULL) == REFUSED;
     if (!typed->words.touched)
-        line_add(&typed->words, "", NULL);
+        line_add(&typed->words, "");
     free(text);
-    typed->last = typed->words.count ? typed->words.list[typed->words.count - 1] : "";
+    typed->last = typed->words.list[typed->words.count - 1];
 }
 
 static void add_next(struct next *next, const char *word, const char *about)
 {
-    struct next_word *words = realloc(next->words, (next->count + 1) * sizeof(*words));
-    if (!words)
-        return;
-    next->words = words;
-    words[next->count].word = strdup(word);
-    words[next->count++].about = strdup(about);
+    ARRAY_APPEND(next->words, next->count, next->room, {xstrdup(word), xstrdup(about)});
 }
 
 static void take_offer(void *arg, const char *word, const char *about)
@@ -106,10 +100,9 @@ static void find_arguments(const struct prompt *prompt, char *const *words, size
                            struct next *next)
 {
     const struct command *command = command_find(*words);
-    char **copy = command ? calloc(count, sizeof(*copy)) : NULL;
-    if (!copy)
+    if (!command)
         return;
-    memcpy(copy, words, count * sizeof(*copy));
+    char **copy = xmemdup(words, count * sizeof(*copy));
     complete_redirect(take_offer, next);
     complete_arguments(prompt->session, command, copy, count - 1, words[count - 1]);
     complete_redirect(NULL, NULL);
@@ -191,24 +184,21 @@ static void show_next(const struct next *next, const struct typed *typed)
 /* Replace the partly typed word by its completion. */
 static void put_word(EditLine *editor, const struct typed *typed, const char *word)
 {
-    char *quoted = NULL;
-    size_t size, length = strlen(typed->last);
+    const size_t length = strlen(typed->last);
     const LineInfo *info = el_line(editor);
     bool as_typed = (size_t)(info->cursor - info->buffer) >= length &&
                     !strncmp(info->cursor - length, typed->last, length);
-    FILE *out = as_typed && !typed->open ? open_memstream(&quoted, &size) : NULL;
-    if (!out)
+    if (!as_typed || typed->open)
         return;
-    word_write(out, word);
-    fputc(' ', out);
-    if (!fclose(out)) {
-        /* el_deletestr() counts characters, not bytes. */
-        size_t characters = mbstowcs(NULL, typed->last, 0);
-        if (length && characters != (size_t)-1)
-            el_deletestr(editor, (int)characters);
-        el_insertstr(editor, quoted);
-    }
-    free(quoted);
+    struct capture quoting;
+    word_write(capture_begin(&quoting), word);
+    fputc(' ', quoting.out);
+    AUTO_FREE char *quoted = capture_end(&quoting);
+    /* el_deletestr() counts characters, not bytes. */
+    size_t characters = mbstowcs(NULL, typed->last, 0);
+    if (length && characters != (size_t)-1)
+        el_deletestr(editor, (int)characters);
+    el_insertstr(editor, quoted);
 }
 
 /*
@@ -261,9 +251,8 @@ static unsigned char complete(EditLine *editor, int key)
     if (count == 1) {
         put_word(editor, &typed, first);
     } else if (common > strlen(typed.last)) {
-        char *more = strndup(first + strlen(typed.last), common - strlen(typed.last));
-        if (more)
-            el_insertstr(editor, more);
+        char *more = xstrndup(first + strlen(typed.last), common - strlen(typed.last));
+        el_insertstr(editor, more);
         free(more);
     } else if (next.count || err.message) {
         say_error(&err);
@@ -366,14 +355,11 @@ static bool begin_editor(struct prompt *prompt)
 
 struct prompt *prompt_begin(struct session *session)
 {
-    struct prompt *prompt = calloc(1, sizeof(*prompt));
-    if (!prompt)
-        return NULL;
+    struct prompt *prompt = xcalloc(1, sizeof(*prompt));
     prompt->session = session;
     const char *peer = session_is_local(session) ? "noria" : session_peer(session);
-    if (asprintf(&prompt->text, "%s# ", peer) < 0)
-        prompt->text = NULL;
-    if (prompt->text && (!isatty(STDIN_FILENO) || begin_editor(prompt)))
+    prompt->text = xformat("%s# ", peer);
+    if (!isatty(STDIN_FILENO) || begin_editor(prompt))
         return prompt;
     prompt_end(prompt);
     return NULL;
@@ -408,7 +394,7 @@ const char *prompt_read(struct prompt *prompt)
     el_resize(prompt->editor);
     const char *line = el_gets(prompt->editor, &length);
     free(prompt->line);
-    prompt->line = line ? strdup(line) : NULL;
+    prompt->line = xstrdup(line);
     if (!line)
         putchar('\n');
     return prompt->line;

@@ -13,7 +13,7 @@ struct prompt;
 
 /**
  * Start reading lines. A terminal gets a prompt and line editing, and other input is read as it is.
- * @return A handle for prompt_end(), or NULL if out of memory.
+ * @return A handle for prompt_end(), or NULL if libedit cannot be set up.
  */
 struct prompt *prompt_begin(struct session *session);
 

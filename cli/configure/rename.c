@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "cli/configure/configure.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/rename.h"
@@ -18,10 +19,9 @@ static enum outcome find_running(struct session *session, const struct lyd_node 
                                  struct error *err)
 {
     struct lyd_node *running = NULL;
-    char *path = lyd_path(rename_end_of(place), LYD_PATH_STD, NULL, 0);
+    char *path = allocated(lyd_path(rename_end_of(place), LYD_PATH_STD, NULL, 0));
     const enum outcome outcome =
-        path ? candidate_read(session, NC_DATASTORE_RUNNING, place, &running, err)
-             : fail_memory(err);
+        candidate_read(session, NC_DATASTORE_RUNNING, place, &running, err);
     *found = running && !lyd_find_path(running, path, 0, NULL);
     lyd_free_all(running);
     free(path);
@@ -55,24 +55,18 @@ static enum outcome check_free(struct session *session, struct lyd_node *place, 
 static enum outcome refuse_ambiguous(const struct ly_set *entries, const char *name,
                                      struct error *err)
 {
-    char *lines = NULL;
-    size_t size;
-    FILE *out = open_memstream(&lines, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture advice;
+    FILE *out = capture_begin(&advice);
     for (uint32_t i = 0; i < entries->count; i++) {
         char *words = rename_words_of(entries->dnodes[i]);
-        fprintf(out, "\n  noria rename %s ", words ? words : "...");
+        fprintf(out, "\n  noria rename %s ", words);
         word_write(out, name);
         free(words);
     }
-    const enum outcome outcome =
-        fclose(out) ? fail_memory(err)
-                    : refuse(err, TAG_INVALID_VALUE, NULL,
-                             "Several entries are called '%s'. Use one of these lines:%s",
-                             data_text(entries->dnodes[0], "name"), lines);
-    free(lines);
-    return outcome;
+    AUTO_FREE char *lines = capture_end(&advice);
+    return refuse(err, TAG_INVALID_VALUE, NULL,
+                  "Several entries are called '%s'. Use one of these lines:%s",
+                  data_text(entries->dnodes[0], "name"), lines);
 }
 
 /*
@@ -94,17 +88,17 @@ static enum outcome find_by_name(const struct lyd_node *tree, const char *old_na
                 continue;
             found = entry;
             if (rename_is_possible(entry) && ly_set_add(&entries, entry, 1, NULL))
-                outcome = fail_memory(err);
+                out_of_memory();
         }
     found = entries.count ? entries.dnodes[0] : found;
-    if (outcome == DONE && entries.count > 1)
+    if (entries.count > 1)
         outcome = refuse_ambiguous(&entries, new_name, err);
-    else if (outcome == DONE && !found)
+    else if (!found)
         outcome = refuse(err, TAG_DATA_MISSING, NULL,
                          "No entry is called '%s'. Name an entry and its new name, as in 'noria "
                          "rename virtual-server OLD NEW'.",
                          old_name);
-    else if (outcome == DONE && lyd_dup_single(found, NULL, LYD_DUP_WITH_PARENTS, place))
+    else if (lyd_dup_single(found, NULL, LYD_DUP_WITH_PARENTS, place))
         outcome = fail_memory(err);
     if (*place)
         *place = lyd_parent(*place);

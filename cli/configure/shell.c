@@ -153,9 +153,7 @@ static enum status run(struct shell *shell, struct line *line)
      * Pass a NULL-terminated copy of the array, because commands may move or drop words, and `line`
      * must still free them.
      */
-    char **copy = calloc((size_t)count + 1, sizeof(*copy));
-    if (!copy)
-        return STATUS_UNKNOWN;
+    char **copy = xcalloc((size_t)count + 1, sizeof(*copy));
     memcpy(copy, words, (size_t)count * sizeof(*copy));
     shell->warned = false;
     if (shell->locked) /* Ignore errors here, as the commit reports any conflict. */

@@ -137,18 +137,14 @@ static void note_rule(struct firewall *firewall, uint8_t family, struct firewall
     chain->rules.size = (size_t)(rule.data + rule.size - chain->rules.data);
 }
 
-bool firewall_index(struct firewall *firewall)
+void firewall_index(struct firewall *firewall)
 {
     struct firewall_bytes left = {firewall->messages, firewall->size};
-    for (struct head head; (head = head_of(left)).netlink.nlmsg_type == TYPE(NFT_MSG_NEWCHAIN);) {
-        if (!array_grow(&firewall->chains, firewall->count, &firewall->room,
-                        sizeof *firewall->chains))
-            return false;
-        firewall->chains[firewall->count++] =
-            read_chain(head.nftables.nfgen_family, firewall_next_message(&left));
-    }
+    for (struct head head; (head = head_of(left)).netlink.nlmsg_type == TYPE(NFT_MSG_NEWCHAIN);)
+        ARRAY_APPEND(firewall->chains, firewall->count, firewall->room,
+                     read_chain(head.nftables.nfgen_family, firewall_next_message(&left)));
     if (!firewall->count)
-        return true;
+        return;
     qsort(firewall->chains, firewall->count, sizeof *firewall->chains, compare_chains);
     while (left.size) {
         const struct head head = head_of(left);
@@ -158,7 +154,6 @@ bool firewall_index(struct firewall *firewall)
         else if (head.netlink.nlmsg_type == TYPE(NFT_MSG_NEWRULE))
             note_rule(firewall, head.nftables.nfgen_family, attributes);
     }
-    return true;
 }
 
 /* Requests to the kernel. Each reply is ready as soon as send(2) returns. */
@@ -215,7 +210,9 @@ int firewall_read(struct firewall *firewall)
         error = dump(firewall, NFT_MSG_GETTABLE);
     if (!error)
         error = dump(firewall, NFT_MSG_GETRULE);
-    return error || firewall_index(firewall) ? error : ENOMEM;
+    if (!error)
+        firewall_index(firewall);
+    return error;
 }
 
 void firewall_clear(struct firewall *firewall)

@@ -55,11 +55,8 @@ struct firewall {
  */
 int firewall_read(struct firewall *firewall);
 
-/**
- * Build firewall->chains from firewall->messages, as firewall_read() does. Return false if out of
- * memory.
- */
-bool firewall_index(struct firewall *firewall);
+/** Build firewall->chains from firewall->messages, as firewall_read() does. */
+void firewall_index(struct firewall *firewall);
 
 /** Free what a ruleset owns. */
 void firewall_clear(struct firewall *firewall);

@@ -211,12 +211,11 @@ static const struct lyd_node *find_conflict(const struct lyd_node *old, const st
     return found;
 }
 
-enum outcome change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
-                                  const struct lyd_node *other, char **path, struct error *err)
+char *change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                           const struct lyd_node *other)
 {
     const struct lyd_node *node = find_conflict(old, one, other);
-    *path = node ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
-    return node && !*path ? fail_memory(err) : DONE;
+    return node ? allocated(lyd_path(node, LYD_PATH_STD, NULL, 0)) : NULL;
 }
 
 bool change_drop_secrets(struct lyd_node **tree)

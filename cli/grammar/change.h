@@ -23,10 +23,10 @@ enum outcome change_between(const struct lyd_node *old, const struct lyd_node *n
 /**
  * Find a node that both `one` and `other` have changed from `old`, in different ways. Deleting an
  * entry counts as changing everything in it.
- * @param[out] path The node's path, which the caller frees. NULL if there is no conflict.
+ * @return The node's path, which the caller frees. NULL if there is no conflict.
  */
-enum outcome change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
-                                  const struct lyd_node *other, char **path, struct error *err);
+char *change_find_conflict(const struct lyd_node *old, const struct lyd_node *one,
+                           const struct lyd_node *other);
 
 /**
  * Remove all secrets, such as passwords and keys, from a tree. An edit that is computed from such a

@@ -34,12 +34,9 @@ static bool is_named(const struct named *named, const struct lyd_node *node)
     return false;
 }
 
-static enum outcome note_named(struct named *named, const struct lyd_node *node, struct error *err)
+static void note_named(struct named *named, const struct lyd_node *node)
 {
-    if (!array_grow(&named->nodes, named->count, &named->room, sizeof(struct lyd_node *)))
-        return fail_memory(err);
-    named->nodes[named->count++] = node;
-    return DONE;
+    ARRAY_APPEND(named->nodes, named->count, named->room, node);
 }
 
 /* Return whether two sibling nodes are in different cases of a choice. */
@@ -92,7 +89,8 @@ static enum outcome set_inner(struct walk *walk, const struct lysc_node *node, s
     if (!found && (outcome = walk_insert(walk, made, err)) != DONE)
         return outcome;
     walk_enter(walk, found ? found : made);
-    return note_named(named, walk->at, err);
+    note_named(named, walk->at);
+    return DONE;
 }
 
 /*
@@ -124,33 +122,33 @@ static enum outcome put_value(struct walk *walk, const struct lysc_node *node, c
         if (!error)
             note_line(walk->draft, found);
     }
-    if (found)
-        return note_named(named, found, err);
+    if (found) {
+        note_named(named, found);
+        return DONE;
+    }
     if (lyd_new_term(walk->at, node->module, node->name, value, 0, &made))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot set '%s'.", node->name);
     if (!walk->at && lyd_insert_sibling(walk->draft->tree, made, &walk->draft->tree))
         return fail_memory(err);
     note_line(walk->draft, made);
-    return note_named(named, made, err);
+    note_named(named, made);
+    return DONE;
 }
 
 void draft_doubt(struct draft *draft, const char *format, ...)
 {
     struct line *doubts = draft->doubts;
-    char *doubt;
     va_list args;
     if (!doubts || doubts->count >= DOUBTS_MAX)
         return;
     va_start(args, format);
-    const int length = vasprintf(&doubt, format, args);
+    char *doubt = xvformat(format, args);
     va_end(args);
-    if (length < 0)
-        return;
     size_t same = 0;
     while (same < doubts->count && strcmp(doubts->list[same], doubt) != 0)
         same++;
     if (same == doubts->count)
-        line_add(doubts, doubt, NULL);
+        line_add(doubts, doubt);
     free(doubt);
 }
 
@@ -178,7 +176,8 @@ static enum outcome set_password(struct walk *walk, struct error *err)
         return refuse(err, TAG_MISSING_ELEMENT, NULL, "'password-file' needs the name of a file.");
     }
     walk->has_password = true;
-    return passwords_add(walk->draft->passwords, password, walk->at, err);
+    passwords_add(walk->draft->passwords, password, walk->at);
+    return DONE;
 }
 
 static bool password_follows(const struct walk *walk)
@@ -211,16 +210,14 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
     if (!walk->count && walk->draft->passwords && walk->at && place_is_secret(node) &&
         value_type(node)->basetype == LY_TYPE_STRING) {
         walk->has_password = true;
-        return passwords_add(walk->draft->passwords,
-                             (struct password){.use = PASSWORD_AS_IT_IS, .leaf = node}, walk->at,
-                             err);
+        passwords_add(walk->draft->passwords,
+                      (struct password){.use = PASSWORD_AS_IT_IS, .leaf = node}, walk->at);
+        return DONE;
     }
     if (!walk->count) {
-        char *may_be = value_describe(node);
-        refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs a value: %s.", node->name,
-               may_be ? may_be : "");
-        free(may_be);
-        return REFUSED;
+        AUTO_FREE char *may_be = value_describe(node);
+        return refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs a value: %s.", node->name,
+                      may_be);
     }
     if (is_half_a_hash(walk, node))
         return refuse(err, TAG_INVALID_VALUE, NULL,
@@ -311,8 +308,9 @@ enum outcome draft_set(struct draft *draft, char *const *words, size_t count, st
         return DONE;
     while (draft->doubts && draft->doubts->count > doubts)
         free(draft->doubts->list[--draft->doubts->count]);
-    enum outcome outcome = respell((struct place){.ctx = draft->ctx, .calls = draft->calls},
-                                   RESPELL_SET, words, count, &respelt, err);
+    enum outcome outcome = DONE;
+    respell((struct place){.ctx = draft->ctx, .calls = draft->calls}, RESPELL_SET, words, count,
+            &respelt);
     for (size_t i = 0; outcome == DONE && i < respelt.count; i++)
         outcome = draft_set_literally(draft, respelt.lines[i].list, respelt.lines[i].count, err);
     slips_report_missing_name(draft, words, count, &respelt, outcome, err);
@@ -326,11 +324,9 @@ static enum outcome find_path(struct draft draft, char *const *words, size_t cou
     struct respelt respelt;
     struct named named = {0};
     const struct lysc_node *node;
-    enum outcome outcome = respell((struct place){.ctx = draft.ctx, .calls = draft.calls},
-                                   RESPELL_NAME, words, count, &respelt, err);
-    *tree = NULL;
-    if (outcome != DONE)
-        return outcome;
+    enum outcome outcome = DONE;
+    respell((struct place){.ctx = draft.ctx, .calls = draft.calls}, RESPELL_NAME, words, count,
+            &respelt);
     struct walk walk = walk_begin(&draft, respelt.lines->list, respelt.lines->count);
     while (outcome == DONE && walk.count) {
         outcome = slips_look_up(&walk, &node, err);

@@ -136,11 +136,7 @@ static enum outcome delete_line(struct draft *draft, char *const *words, size_t 
 
 enum outcome draft_delete(struct draft *draft, char *const *words, size_t count, struct error *err)
 {
-    struct respelt respelt;
-    enum outcome outcome =
-        respell((struct place){.ctx = draft->ctx}, RESPELL_NAME, words, count, &respelt, err);
-    if (outcome == DONE)
-        outcome = delete_line(draft, respelt.lines->list, respelt.lines->count, err);
-    respelt_clear(&respelt);
-    return outcome;
+    CLEANUP(respelt_clear) struct respelt respelt = {0};
+    respell((struct place){.ctx = draft->ctx}, RESPELL_NAME, words, count, &respelt);
+    return delete_line(draft, respelt.lines->list, respelt.lines->count, err);
 }

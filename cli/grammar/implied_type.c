@@ -34,8 +34,7 @@ static bool has_operation(const struct lyd_node *entry)
     return child;
 }
 
-enum outcome implied_type_entries(const struct lyd_node *edit, struct ly_set *entries,
-                                  struct error *err)
+void implied_type_entries(const struct lyd_node *edit, struct ly_set *entries)
 {
     for (const struct lyd_node *node = edit; node; node = node->next) {
         if (!node->schema || node->meta) /* An operation such as "remove" is exact. */
@@ -43,11 +42,9 @@ enum outcome implied_type_entries(const struct lyd_node *edit, struct ly_set *en
         const struct lyd_node *type = type_of(node);
         if (node->schema->nodetype == LYS_LIST && (!type || type->priv == &implied) &&
             named_type(node) && !has_operation(node) && ly_set_add(entries, (void *)node, 1, NULL))
-            return fail_memory(err);
-        if (implied_type_entries(lyd_child(node), entries, err) != DONE)
-            return FAILED;
+            out_of_memory();
+        implied_type_entries(lyd_child(node), entries);
     }
-    return DONE;
 }
 
 static enum outcome add_type(struct lyd_node *entry, struct error *err)
@@ -63,7 +60,8 @@ static enum outcome add_type(struct lyd_node *entry, struct error *err)
 enum outcome implied_type_add(struct lyd_node *tree, struct error *err)
 {
     struct ly_set entries = {0};
-    enum outcome outcome = implied_type_entries(tree, &entries, err);
+    enum outcome outcome = DONE;
+    implied_type_entries(tree, &entries);
     for (uint32_t i = 0; outcome == DONE && i < entries.count; i++)
         if (!type_of(entries.dnodes[i]))
             outcome = add_type(entries.dnodes[i], err);

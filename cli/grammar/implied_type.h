@@ -19,8 +19,7 @@ enum outcome implied_type_add(struct lyd_node *tree, struct error *err);
  * Find the entries of an edit that are named after a type, and for which the user has given none.
  * @param[out] entries Receives nodes of `edit`. The caller erases the set.
  */
-enum outcome implied_type_entries(const struct lyd_node *edit, struct ly_set *entries,
-                                  struct error *err);
+void implied_type_entries(const struct lyd_node *edit, struct ly_set *entries);
 
 /**
  * Copy an edit. In the copy, each of `entries` has the type that it is named after only if it has

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "cli/grammar/capture.h"
 
 /* The characters, apart from letters and digits, that need no quoting in a shell. */
 static const char plain[] = "_@%+=:,./-";
@@ -20,19 +21,9 @@ void line_clear(struct line *words)
     *words = (struct line){0};
 }
 
-static enum outcome take_word(struct line *words, char *word, struct error *err)
+void line_add(struct line *words, const char *word)
 {
-    if (!word || !array_grow(&words->list, words->count, &words->room, sizeof(*words->list))) {
-        free(word);
-        return fail_memory(err);
-    }
-    words->list[words->count++] = word;
-    return DONE;
-}
-
-enum outcome line_add(struct line *words, const char *word, struct error *err)
-{
-    return take_word(words, strdup(word), err);
+    ARRAY_APPEND(words->list, words->count, words->room, xstrdup(word));
 }
 
 /* Write a code point as UTF-8. An invalid code point becomes "?". */
@@ -144,18 +135,9 @@ enum outcome line_read(const char **text, unsigned *line, struct line *words, st
     const char *at = skip_to_word(*text, line, false);
     words->line = *line;
     while (closed && *at && *at != '\n') {
-        char *word = NULL;
-        size_t size;
-        FILE *out = open_memstream(&word, &size);
-        if (!out)
-            return fail_memory(err);
-        const char *end = read_word(at, out, &closed);
-        if (fclose(out)) {
-            free(word);
-            return fail_memory(err);
-        }
-        if (take_word(words, word, err) != DONE)
-            return FAILED;
+        struct capture word;
+        const char *end = read_word(at, capture_begin(&word), &closed);
+        ARRAY_APPEND(words->list, words->count, words->room, capture_end(&word));
         for (; at < end; at++)
             *line += *at == '\n';
         words->touched = !*at;

@@ -32,8 +32,8 @@ struct line {
  */
 enum outcome line_read(const char **text, unsigned *line, struct line *words, struct error *err);
 
-/** Append a copy of a word. Return FAILED if out of memory. */
-enum outcome line_add(struct line *words, const char *word, struct error *err);
+/** Append a copy of a word. */
+void line_add(struct line *words, const char *word);
 
 /** Free the words, and leave the line empty. */
 void line_clear(struct line *words);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/member_line.h"
 #include "cli/grammar/pairs.h"
@@ -52,24 +53,19 @@ static void begin_line(struct writer *writer, const char *comment)
 /* Append a leaf to the line of its siblings, or start a new line for it. */
 static void write_leaf(struct writer *writer, const struct lyd_node *leaf, bool *begun)
 {
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return;
+    struct capture words;
+    FILE *out = capture_begin(&words);
     place_write_name(out, &writer->place, leaf->schema);
     if (!value_is_absent(leaf->schema)) {
         fputc(' ', out);
         value_write(out, leaf);
     }
-    if (!fclose(out)) {
-        if (!*begun || writer->width + size > WIDTH)
-            begin_line(writer, "");
-        fprintf(writer->out, "%s%s", *writer->way ? " " : "", text);
-        writer->width += size + 1;
-        *begun = true;
-    }
-    free(text);
+    AUTO_FREE char *text = capture_end(&words);
+    if (!*begun || writer->width + words.size > WIDTH)
+        begin_line(writer, "");
+    fprintf(writer->out, "%s%s", *writer->way ? " " : "", text);
+    writer->width += words.size + 1;
+    *begun = true;
 }
 
 /* Write a comment with only the name of a secret. */
@@ -85,11 +81,8 @@ static void write_secret(struct writer *writer, const struct lyd_node *node)
 /* Return the current path, extended by a node's name and keys. */
 static char *way_into(const struct writer *writer, const struct lyd_node *node)
 {
-    char *way = NULL;
-    size_t size;
-    FILE *out = open_memstream(&way, &size);
-    if (!out)
-        return NULL;
+    struct capture way;
+    FILE *out = capture_begin(&way);
     fputs(writer->way, out);
     place_write_name(out, &writer->place, node->schema);
     fputc(' ', out);
@@ -99,17 +92,14 @@ static char *way_into(const struct writer *writer, const struct lyd_node *node)
         value_write(out, key);
         fputc(' ', out);
     }
-    if (!fclose(out))
-        return way;
-    free(way);
-    return NULL;
+    return capture_end(&way);
 }
 
 /*
  * Extend the writer's path by a node, until leave_node(). The path omits a list's top-level
  * container if the list's name is unambiguous without it.
  */
-static bool enter_node(struct writer *writer, const struct lyd_node *node, struct writer *before)
+static void enter_node(struct writer *writer, const struct lyd_node *node, struct writer *before)
 {
     struct place top = {.ctx = writer->place.ctx};
     *before = *writer;
@@ -120,10 +110,6 @@ static bool enter_node(struct writer *writer, const struct lyd_node *node, struc
     }
     writer->way = way_into(writer, node);
     writer->place.in = node->schema;
-    if (writer->way)
-        return true;
-    *writer = *before;
-    return false;
 }
 
 static void leave_node(struct writer *writer, const struct writer *before)
@@ -197,24 +183,19 @@ static void write_children(struct writer *writer, const struct lyd_node *sibling
 static void write_for_member(struct writer *writer, const char *member, const struct lyd_node *tree)
 {
     struct writer own = *writer;
-    char *mark = NULL;
-    size_t size;
-    FILE *out = open_memstream(&mark, &size);
-    if (!out)
-        return;
+    struct capture prefix;
+    FILE *out = capture_begin(&prefix);
     fprintf(out, "%s" MEMBER_LINE_OPTION " ", writer->mark);
     word_write(out, member);
     fputc(' ', out);
-    if (!fclose(out)) {
-        end_line(writer);
-        own.place = (struct place){.ctx = writer->place.ctx};
-        own.way = "";
-        own.mark = mark;
-        own.width = 0;
-        write_children(&own, tree, false);
-        writer->any = true;
-    }
-    free(mark);
+    AUTO_FREE char *mark = capture_end(&prefix);
+    end_line(writer);
+    own.place = (struct place){.ctx = writer->place.ctx};
+    own.way = "";
+    own.mark = mark;
+    own.width = 0;
+    write_children(&own, tree, false);
+    writer->any = true;
 }
 
 /*
@@ -247,9 +228,9 @@ static bool write_row(struct writer *writer, const struct lyd_node *row,
 static void write_node(struct writer *writer, const struct lyd_node *node)
 {
     struct writer before;
-    if (!(node->schema->nodetype & (LYS_CONTAINER | LYS_LIST)) || write_row(writer, node, NULL) ||
-        !enter_node(writer, node, &before))
+    if (!(node->schema->nodetype & (LYS_CONTAINER | LYS_LIST)) || write_row(writer, node, NULL))
         return;
+    enter_node(writer, node, &before);
     write_children(writer, lyd_child(node),
                    node->schema->nodetype == LYS_LIST || node->schema->flags & LYS_PRESENCE);
     leave_node(writer, &before);
@@ -378,9 +359,9 @@ static void write_difference(struct writer *writer, const struct marks *marks,
             is_shown(node) && !(node->schema->nodetype & LYD_NODE_TERM) && !is_hidden(writer, node)
                 ? pair_of(old, node)
                 : NULL;
-        if (!other || write_changed_row(writer, marks, other, node) ||
-            !enter_node(writer, node, &before))
+        if (!other || write_changed_row(writer, marks, other, node))
             continue;
+        enter_node(writer, node, &before);
         write_difference(writer, marks, lyd_child(other), lyd_child(node));
         leave_node(writer, &before);
     }

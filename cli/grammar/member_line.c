@@ -23,9 +23,8 @@ static bool move_to_rows(struct lyd_node *node, const char *member, struct lyd_n
         }
         return moved;
     }
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
     const bool made =
-        path &&
         !lyd_new_list(rows, NULL, leaf ? "member-value" : "placement", 0, &row, path, member) &&
         !lyd_new_term(row, NULL, leaf ? "value" : "member", leaf ? lyd_get_value(node) : member, 0,
                       NULL);
@@ -64,10 +63,10 @@ static const char *value_of(const struct lyd_node *row, const char *leaf)
  */
 static bool is_as_row(const struct lyd_node *node, const char *path, const char *value)
 {
-    char *own = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    char *own = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
     const bool leaf = node->schema->nodetype == LYS_LEAF;
     const bool same =
-        own && !strcmp(own, path) && (node->schema->flags & LYS_CONFIG_W) &&
+        !strcmp(own, path) && (node->schema->flags & LYS_CONFIG_W) &&
         (value ? leaf && !lysc_is_key(node->schema) && !strcmp(lyd_get_value(node), value)
                : !leaf && has_only_keys(node));
     free(own);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/quantity.h"
@@ -48,13 +49,7 @@ void next_clear(struct next *next)
 /* Append a word and its description. The list takes ownership of both strings. */
 static void add(struct next *next, char *word, char *about)
 {
-    bool room = array_grow(&next->words, next->count, &next->room, sizeof(*next->words));
-    if (room && about) {
-        next->words[next->count++] = (struct next_word){word, about};
-        return;
-    }
-    free(word);
-    free(about);
+    ARRAY_APPEND(next->words, next->count, next->room, {word, about});
 }
 
 /* Write the first sentence of a YANG description on one line. */
@@ -74,28 +69,17 @@ static void write_sentence(FILE *out, const char *text)
 
 static char *sentence(const char *text)
 {
-    char *line = NULL;
-    size_t size;
-    FILE *out = open_memstream(&line, &size);
-    if (!out)
-        return NULL;
-    write_sentence(out, text);
-    if (!fclose(out))
-        return line;
-    free(line);
-    return NULL;
+    struct capture line;
+    write_sentence(capture_begin(&line), text);
+    return capture_end(&line);
 }
 
 /* Return a one-line description of a node. For a leaf, it includes the units and the default. */
 static char *describe_node(const struct lysc_node *node, bool with_type)
 {
-    char *text = NULL, *type = with_type ? value_describe(node) : NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        free(type);
-        return NULL;
-    }
+    char *type = with_type ? value_describe(node) : NULL;
+    struct capture text;
+    FILE *out = capture_begin(&text);
     if (type)
         fprintf(out, "%s: ", type);
     write_sentence(out, node->dsc);
@@ -106,17 +90,14 @@ static char *describe_node(const struct lysc_node *node, bool with_type)
         fprintf(out, " (default: %s)", preset);
     free(preset);
     free(type);
-    if (!fclose(out))
-        return text;
-    free(text);
-    return NULL;
+    return capture_end(&text);
 }
 
 /* Offering values. */
 
 static bool add_identity(const struct lysc_ident *identity, void *arg)
 {
-    add(arg, strdup(identity->name), sentence(identity->dsc));
+    add(arg, xstrdup(identity->name), sentence(identity->dsc));
     return true;
 }
 
@@ -124,7 +105,7 @@ static void add_items(struct next *next, const struct lysc_type_bitenum_item *it
 {
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(items, i)
-    add(next, strdup(items[i].name), sentence(items[i].dsc));
+    add(next, xstrdup(items[i].name), sentence(items[i].dsc));
 }
 
 /*
@@ -144,7 +125,7 @@ static void add_existing(struct next *next, const struct lyd_node *leaf, const c
         value_type(leaf->schema)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
     value = colon ? colon + 1 : value;
     if (!has_just_added(next, value))
-        add(next, strdup(value), strdup(about));
+        add(next, xstrdup(value), xstrdup(about));
 }
 
 /* Offer the possible values of a leafref: all existing instances of its target leaf. */
@@ -198,8 +179,8 @@ static void add_values(struct next *next, const struct lyd_node *tree, const str
     } else if (type->basetype == LY_TYPE_IDENT) {
         value_each_identity(type, add_identity, next);
     } else if (type->basetype == LY_TYPE_BOOL) {
-        add(next, strdup("true"), strdup(""));
-        add(next, strdup("false"), strdup(""));
+        add(next, xstrdup("true"), xstrdup(""));
+        add(next, xstrdup("false"), xstrdup(""));
     } else if (type->basetype == LY_TYPE_UNION) {
         struct lysc_type *const *types = ((const struct lysc_type_union *)type)->types;
         LY_ARRAY_FOR(types, i)
@@ -258,9 +239,8 @@ static enum outcome take_name(struct course *course, const char *word, struct er
         enter(course, node);
         return DONE;
     }
-    if (node->nodetype == LYS_LEAF &&
-        array_grow(&course->given, course->given_count, &course->given_room, sizeof(node)))
-        course->given[course->given_count++] = node;
+    if (node->nodetype == LYS_LEAF)
+        ARRAY_APPEND(course->given, course->given_count, course->given_room, node);
     course->wanted = value_is_absent(node) ? NULL : node;
     return DONE;
 }
@@ -304,11 +284,9 @@ static void course_clear(struct course *course)
 static enum outcome follow(struct course *course, enum next_purpose purpose, char *const *words,
                            size_t count, struct error *err)
 {
-    enum outcome outcome =
-        respell(course->place, purpose == NEXT_EXISTS ? RESPELL_NAME : RESPELL_BEGUN, words, count,
-                &course->respelt, err);
-    if (outcome != DONE)
-        return outcome;
+    enum outcome outcome = DONE;
+    respell(course->place, purpose == NEXT_EXISTS ? RESPELL_NAME : RESPELL_BEGUN, words, count,
+            &course->respelt);
     words = line_of(course)->list;
     count = line_of(course)->count;
     for (size_t i = 0; i < count && outcome == DONE; i++) {
@@ -334,7 +312,7 @@ static void add_unless_there(struct next *next, const char *word, const char *de
     for (size_t i = 0; i < next->count; i++)
         if (next->words[i].word && !strcmp(next->words[i].word, word))
             return;
-    add(next, strdup(word), sentence(description));
+    add(next, xstrdup(word), sentence(description));
 }
 
 /* Offer the names that have a meaning: that of the main director, and the types of an entry. */
@@ -406,19 +384,12 @@ static void add_names(struct next *next, const struct course *course, const stru
 {
     const struct place *place = &course->place;
     for (const struct lysc_node *node = NULL; (node = place_next(place, node));) {
-        char *name = NULL;
-        size_t size;
         if (is_given(course, node) || (purpose == NEXT_EXISTS && tree && !exists(course, node)) ||
             !place_is_offered(place, node))
             continue;
-        FILE *out = open_memstream(&name, &size);
-        if (!out)
-            return;
-        place_write_name(out, place, node);
-        if (fclose(out))
-            free(name);
-        else
-            add(next, name, describe_node(node, false));
+        struct capture name;
+        place_write_name(capture_begin(&name), place, node);
+        add(next, capture_end(&name), describe_node(node, false));
     }
 }
 
@@ -427,10 +398,10 @@ static void add_passwords(struct next *next, const struct place *place)
     enum password_use use = password_word(place, "password");
     /* With PASSWORD_HASH, "password" is a real leaf, and has already been offered. */
     if (use && use != PASSWORD_HASH)
-        add(next, strdup("password"),
-            strdup("The password, of which the key is made; it is asked for if none follows"));
+        add(next, xstrdup("password"),
+            xstrdup("The password, of which the key is made; it is asked for if none follows"));
     if (use)
-        add(next, strdup("password-file"), strdup("A file whose first line is the password"));
+        add(next, xstrdup("password-file"), xstrdup("A file whose first line is the password"));
 }
 
 enum outcome next_find(const struct ly_ctx *ctx, const struct lyd_node *tree,

@@ -41,18 +41,13 @@ static void forget(struct password *password)
     free(password->place);
 }
 
-enum outcome passwords_add(struct passwords *passwords, struct password password,
-                           const struct lyd_node *place, struct error *err)
+void passwords_add(struct passwords *passwords, struct password password,
+                   const struct lyd_node *place)
 {
-    const char *word = password.word;
     size_t at = 0;
-    password.place = lyd_path(place, LYD_PATH_STD, NULL, 0);
-    password.word = word ? strdup(word) : NULL;
-    if (!password.place || (word && !password.word) ||
-        !array_grow(&passwords->list, passwords->count, &passwords->room, sizeof(password))) {
-        forget(&password);
-        return fail_memory(err);
-    }
+    password.place = allocated(lyd_path(place, LYD_PATH_STD, NULL, 0));
+    password.word = xstrdup(password.word);
+    array_grow(&passwords->list, passwords->count, &passwords->room, sizeof(password));
     while (at < passwords->count && (passwords->list[at].leaf != password.leaf ||
                                      strcmp(passwords->list[at].place, password.place) != 0))
         at++;
@@ -61,7 +56,6 @@ enum outcome passwords_add(struct passwords *passwords, struct password password
     else
         passwords->count++;
     passwords->list[at] = password;
-    return DONE;
 }
 
 void passwords_clear(struct passwords *passwords)

@@ -55,8 +55,8 @@ bool password_is_left_out(const struct place *place, const char *word);
  * @param password Its `place` is ignored, and its `word` is copied.
  * @param place The node that the password belongs to.
  */
-enum outcome passwords_add(struct passwords *passwords, struct password password,
-                           const struct lyd_node *place, struct error *err);
+void passwords_add(struct passwords *passwords, struct password password,
+                   const struct lyd_node *place);
 
 /** Wipe and free all passwords. */
 void passwords_clear(struct passwords *passwords);

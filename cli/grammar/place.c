@@ -8,6 +8,7 @@
 
 #include "base/array.h"
 #include "base/like.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/vocabulary.h"
 
 /* The maximum number of names that a message lists. */
@@ -321,11 +322,8 @@ enum outcome place_look_up_entry(const struct place *place, const char *name, co
     *node = find(place, name, &other);
     if (*node && !other)
         return DONE;
-    char *told = NULL;
-    size_t size;
-    FILE *out = open_memstream(&told, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture advice;
+    FILE *out = capture_begin(&advice);
     if (!*node)
         suggest_names(out, place, name, entry);
     else if (!place->in && is_inside(place, *node))
@@ -334,33 +332,20 @@ enum outcome place_look_up_entry(const struct place *place, const char *name, co
     else
         fprintf(out, "'%s:%s' or '%s:%s'", other->module->name, other->name, (*node)->module->name,
                 (*node)->name);
-    enum outcome outcome;
-    if (fclose(out))
-        outcome = fail_memory(err);
-    else if (!*node)
-        outcome = refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "'%s' is not known in %s%s", name,
-                         place_called(place), told);
-    else
-        outcome =
-            refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "There are several '%s': write %s.", name, told);
-    free(told);
-    return outcome;
+    AUTO_FREE char *told = capture_end(&advice);
+    if (!*node)
+        return refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "'%s' is not known in %s%s", name,
+                      place_called(place), told);
+    return refuse(err, TAG_UNKNOWN_ELEMENT, NULL, "There are several '%s': write %s.", name, told);
 }
 
 enum outcome place_refuse_end(const struct place *place, struct error *err)
 {
-    char *names = NULL;
-    size_t size;
-    FILE *out = open_memstream(&names, &size);
-    if (!out)
-        return fail_memory(err);
-    list_all_names(out, place);
-    enum outcome outcome = fclose(out) ? fail_memory(err)
-                                       : refuse(err, TAG_MISSING_ELEMENT, NULL,
-                                                "'%s' needs one of these names behind it: %s",
-                                                place_called(place), names);
-    free(names);
-    return outcome;
+    struct capture list;
+    list_all_names(capture_begin(&list), place);
+    AUTO_FREE char *names = capture_end(&list);
+    return refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs one of these names behind it: %s",
+                  place_called(place), names);
 }
 
 size_t place_keys(const struct lysc_node *list)

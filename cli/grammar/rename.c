@@ -104,8 +104,8 @@ const struct lyd_node *rename_end_of(const struct lyd_node *place)
 
 static void note_path(struct renaming *renaming, const struct lyd_node *node)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    renaming->failed |= !path || line_add(&renaming->moved, path, NULL) != DONE;
+    char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+    line_add(&renaming->moved, path);
     free(path);
 }
 
@@ -126,12 +126,10 @@ static void replace_start(struct renaming *renaming, struct lyd_node *leaf, cons
 {
     const char *value = lyd_get_value(leaf);
     const size_t length = strlen(from);
-    char *changed;
     if (strncmp(value, from, length) != 0 || (value[length] && value[length] != separator))
         return;
-    if (asprintf(&changed, "%s%s", to, value + length) < 0)
-        changed = NULL;
-    renaming->failed |= !changed || lyd_change_term(leaf, changed) != LY_SUCCESS;
+    char *changed = xformat("%s%s", to, value + length);
+    renaming->failed |= lyd_change_term(leaf, changed) != LY_SUCCESS;
     free(changed);
 }
 
@@ -345,9 +343,9 @@ enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, c
                       "NEW'.");
     struct renaming renaming = {.list = named->schema, .from = name_of(named)};
     struct lyd_node *entry = NULL;
-    char *value = NULL, *path = lyd_path(named, LYD_PATH_STD, NULL, 0);
+    char *value = NULL, *path = allocated(lyd_path(named, LYD_PATH_STD, NULL, 0));
     lysc_path(named->schema, LYSC_PATH_DATA, renaming.list_path, sizeof(renaming.list_path));
-    enum outcome outcome = path ? check_list(named, err) : fail_memory(err);
+    enum outcome outcome = check_list(named, err);
     if (outcome == DONE && (!tree || lyd_find_path(tree, path, 0, &entry)))
         outcome = refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'.", named->schema->name,
                          renaming.from);
@@ -364,8 +362,6 @@ enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, c
 
 char *rename_words_of(const struct lyd_node *entry)
 {
-    char *path = lyd_path(entry, LYD_PATH_STD, NULL, 0);
-    char *words = path ? wording_of_path(path) : NULL;
-    free(path);
-    return words;
+    AUTO_FREE char *path = allocated(lyd_path(entry, LYD_PATH_STD, NULL, 0));
+    return wording_of_path(path);
 }

@@ -35,7 +35,7 @@ bool rename_is_possible(const struct lyd_node *entry);
  */
 const struct lyd_node *rename_end_of(const struct lyd_node *place);
 
-/** Return the words that name a list entry, which the caller frees; NULL if out of memory. */
+/** Return the words that name a list entry, which the caller frees. */
 char *rename_words_of(const struct lyd_node *entry);
 
 #endif

@@ -113,7 +113,7 @@ static bool take(FILE *out, struct lyd_node *tree, const struct twins *twins)
     const char *name = lyd_get_value(lyd_child(twins->new));
     char *words = rename_words_of(twins->old);
     struct lyd_node *place = NULL;
-    const bool done = words && !lyd_dup_single(twins->old, NULL, LYD_DUP_WITH_PARENTS, &place) &&
+    const bool done = !lyd_dup_single(twins->old, NULL, LYD_DUP_WITH_PARENTS, &place) &&
                       rename_entry(tree, place, name, NULL) == DONE;
     if (done) {
         fprintf(out, "~ %s is renamed to ", words);

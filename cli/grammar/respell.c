@@ -28,7 +28,6 @@ struct speller {
     /* The line has used a short form for the container `place`, as in "persistence 300". */
     bool shortened;
     const struct lysc_node *type; /* The entry's type that the line has left, or NULL. */
-    bool failed;                  /* Memory has run out. */
 };
 
 /* The expansion of a typed name: a chain of nested schema nodes, and perhaps a value. */
@@ -46,21 +45,18 @@ struct meaning {
 static void put(struct speller *speller, const char *word)
 {
     struct respelt *result = speller->result;
-    speller->failed |= line_add(&result->lines[result->count - 1], word, NULL) != DONE;
+    line_add(&result->lines[result->count - 1], word);
 }
 
 static void put_on_way(struct speller *speller, const char *word)
 {
     put(speller, word);
-    speller->failed |= line_add(&speller->way, word, NULL) != DONE;
+    line_add(&speller->way, word);
 }
 
-static bool begin_line(struct respelt *result)
+static void begin_line(struct respelt *result)
 {
-    if (!array_grow(&result->lines, result->count, &result->room, sizeof(*result->lines)))
-        return false;
-    result->lines[result->count++] = (struct line){0};
-    return true;
+    ARRAY_APPEND(result->lines, result->count, result->room, {0});
 }
 
 /*
@@ -77,7 +73,7 @@ static void go_up(struct speller *speller, size_t levels)
         speller->place.in = lysc_data_parent(in);
     }
     speller->shortened = false;
-    speller->failed |= !begin_line(speller->result);
+    begin_line(speller->result);
     for (size_t i = 0; i < speller->way.count; i++)
         put(speller, speller->way.list[i]);
 }
@@ -212,11 +208,10 @@ static void put_each(struct speller *speller, const char *name, const char *word
 {
     for (const char *at = word, *end = word; *end; at = end + 1) {
         end = strchrnul(at, ',');
-        char *one = strndup(at, (size_t)(end - at));
-        speller->failed |= !one;
+        char *one = xstrndup(at, (size_t)(end - at));
         if (at > word)
             put(speller, name);
-        put(speller, one ? one : "");
+        put(speller, one);
         free(one);
     }
 }
@@ -364,8 +359,7 @@ static void take_main_leaf(struct speller *speller)
 static bool take_type(struct speller *speller)
 {
     struct place inner = speller->place;
-    if (speller->failed || speller->purpose == RESPELL_NAME || !inner.in ||
-        inner.in->nodetype != LYS_LIST)
+    if (speller->purpose == RESPELL_NAME || !inner.in || inner.in->nodetype != LYS_LIST)
         return false;
     const char *key = speller->way.list[speller->way.count - 1];
     const bool given = speller->type && lysc_data_parent(speller->type) == inner.in;
@@ -494,23 +488,18 @@ static bool take_next(struct speller *speller)
     return true;
 }
 
-enum outcome respell(struct place top, enum respell_purpose purpose, char *const *words,
-                     size_t count, struct respelt *result, struct error *err)
+void respell(struct place top, enum respell_purpose purpose, char *const *words, size_t count,
+             struct respelt *result)
 {
     struct speller speller = {
         .place = top, .purpose = purpose, .words = words, .count = count, .result = result};
     *result = (struct respelt){.count = 0};
-    if (!begin_line(result))
-        return fail_memory(err);
-    while (speller.count && !speller.failed && take_next(&speller))
+    begin_line(result);
+    while (speller.count && take_next(&speller))
         ;
     while (speller.count)
         put(&speller, take(&speller));
     line_clear(&speller.way);
-    if (!speller.failed)
-        return DONE;
-    respelt_clear(result);
-    return fail_memory(err);
 }
 
 void respelt_clear(struct respelt *result)

@@ -37,10 +37,9 @@ struct respelt {
 /**
  * Translate a line into the names and values of the schema.
  * @param top The place in the schema at which the line begins.
- * @return FAILED if out of memory.
  */
-enum outcome respell(struct place top, enum respell_purpose purpose, char *const *words,
-                     size_t count, struct respelt *result, struct error *err);
+void respell(struct place top, enum respell_purpose purpose, char *const *words, size_t count,
+             struct respelt *result);
 
 /** Return whether a word is a name at a position in the schema, in any spelling. */
 bool respell_knows(struct place place, const char *word);

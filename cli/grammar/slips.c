@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/grammar/value.h"
@@ -122,22 +123,16 @@ enum outcome slips_look_up(const struct walk *walk, const struct lysc_node **nod
 
 /* Missing names. */
 
-/* Return the words as a line, which the caller frees. Return NULL if out of memory. */
+/* Return the words as a line, which the caller frees. */
 static char *join(char *const *words, size_t count)
 {
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
+    struct capture line;
+    FILE *out = capture_begin(&line);
     for (size_t i = 0; i < count; i++) {
         fputs(i ? " " : "", out);
         word_write(out, words[i]);
     }
-    if (!fclose(out))
-        return text;
-    free(text);
-    return NULL;
+    return capture_end(&line);
 }
 
 /*
@@ -151,9 +146,7 @@ static char *with_name(const struct draft *draft, char *const *words, size_t cou
     const size_t at = respelt->doubtful;
     struct passwords passwords = {0};
     struct draft trial = {.ctx = draft->ctx, .calls = draft->calls, .passwords = &passwords};
-    char **named = calloc(count + 1, sizeof(*named)), *text = NULL;
-    if (!named)
-        return NULL;
+    char **named = xcalloc(count + 1, sizeof(*named)), *text = NULL;
     for (size_t i = 0; i < count; i++)
         named[i + (i >= at)] = words[i];
     named[at] = "main"; /* Not all names can have capitals. */

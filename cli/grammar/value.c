@@ -10,7 +10,9 @@
 #include "agent/schema/libyang_fields.h"
 #include "agent/schema/schema.h"
 #include "base/array.h"
+#include "base/string_match.h"
 #include "base/yang_string.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/pattern.h"
 #include "cli/grammar/place.h"
@@ -100,20 +102,16 @@ static bool compare_name(const struct lysc_ident *identity, void *arg)
     return !wanted->several;
 }
 
-/*
- * Return a copy of a word, with the module prefix added if it names exactly one identity. Return
- * NULL if out of memory.
- */
+/* Return a copy of a word, with the module prefix added if it names exactly one identity. */
 static char *value_of_word(const struct lysc_node *node, const char *word)
 {
     const struct lysc_type *type = value_type(node);
     struct wanted wanted = {.name = word};
-    char *value;
     if (!strchr(word, ':'))
         value_each_identity(type, compare_name, &wanted);
     if (!wanted.found || wanted.several)
-        return strdup(word);
-    return asprintf(&value, "%s:%s", wanted.found->module->name, word) < 0 ? NULL : value;
+        return xstrdup(word);
+    return xformat("%s:%s", wanted.found->module->name, word);
 }
 
 void value_write(FILE *out, const struct lyd_node *leaf)
@@ -125,7 +123,7 @@ void value_write(FILE *out, const struct lyd_node *leaf)
         value = quantity;
     else if (colon && (type->basetype == LY_TYPE_IDENT || type->basetype == LY_TYPE_UNION)) {
         char *whole = value_of_word(leaf->schema, colon + 1);
-        if (whole && !strcmp(whole, value))
+        if (!strcmp(whole, value))
             value = colon + 1;
         free(whole);
     }
@@ -141,7 +139,7 @@ char *value_default(const struct lysc_node *node)
     const char *colon = value_type(node)->basetype == LY_TYPE_IDENT ? strchr(value, ':') : NULL;
     if (quantity_write(value, value_units(node), quantity))
         value = quantity;
-    return *value ? strdup(colon ? colon + 1 : value) : NULL;
+    return *value ? xstrdup(colon ? colon + 1 : value) : NULL;
 }
 
 static bool add_name(const struct lysc_ident *identity, void *arg)
@@ -203,13 +201,10 @@ static void describe_union(FILE *out, const struct lysc_node *node,
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(type->types, i)
     {
-        char *text = NULL;
-        size_t size;
-        FILE *one = open_memstream(&text, &size);
-        if (!one)
-            break;
-        describe(one, node, real_type(type->types[i]));
-        if (!fclose(one) && (!last || strcmp(text, last) != 0))
+        struct capture one;
+        describe(capture_begin(&one), node, real_type(type->types[i]));
+        char *text = capture_end(&one);
+        if (!same_string(text, last))
             fprintf(out, "%s%s", last ? " or " : "", text);
         free(last);
         last = text;
@@ -248,16 +243,9 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
 
 char *value_describe(const struct lysc_node *node)
 {
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
-    describe(out, node, value_type(node));
-    if (!fclose(out))
-        return text;
-    free(text);
-    return NULL;
+    struct capture text;
+    describe(capture_begin(&text), node, value_type(node));
+    return capture_end(&text);
 }
 
 /* Write a multi-line text from a YANG module on one line. */
@@ -310,10 +298,10 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
     }
     char *length = strstr(message, "Unsatisfied length") ? schema_allowed(node, message) : NULL;
     char *may_be = value_describe(node);
-    if (length && may_be) {
+    if (length) {
         const bool any = !strcmp(may_be, "text");
         fprintf(out, ": it can be %s%s%s.", any ? "" : may_be, any ? "" : ", of ", length);
-    } else if (pattern && (pattern->inverted || (may_be && !strcmp(may_be, "text")))) {
+    } else if (pattern && (pattern->inverted || !strcmp(may_be, "text"))) {
         fputs(pattern->inverted ? ": that text is not allowed. " : ". ", out);
         write_unfolded(out, node->dsc ? node->dsc : "");
     } else if (value_units(node) &&
@@ -322,7 +310,7 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
                !value_digits(node) && quantity_write("1", value_units(node), step)) {
         fprintf(out, ": it has to be a multiple of %s.", step);
     } else {
-        fprintf(out, ": it can be %s.", may_be ? may_be : "another one");
+        fprintf(out, ": it can be %s.", may_be);
     }
     free(length);
     free(may_be);
@@ -349,28 +337,19 @@ static void write_other_setting(FILE *out, const struct lysc_node *node, const c
 static enum outcome refuse_value(const struct lysc_node *node, const char *word, struct error *err)
 {
     struct ly_ctx *ctx = (struct ly_ctx *)node->module->ctx;
-    char *rule = NULL;
-    size_t size;
-    FILE *out = open_memstream(&rule, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture explanation;
+    FILE *out = capture_begin(&explanation);
     ly_err_clean(ctx, NULL);
     lyd_value_validate(ctx, node, word, strlen(word), NULL, NULL, NULL);
     const struct ly_err_item *item = ly_err_first(ctx);
     write_rule(out, node, word, item && item->msg ? item->msg : "");
     write_other_setting(out, node, word);
     ly_err_clean(ctx, NULL);
-    enum outcome outcome;
-    if (fclose(out))
-        outcome = fail_memory(err);
-    else if (place_is_secret(node))
-        outcome =
-            refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value for '%s'%s", node->name, rule);
-    else
-        outcome = refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value '%s' for '%s'%s", word,
-                         node->name, rule);
-    free(rule);
-    return outcome;
+    AUTO_FREE char *rule = capture_end(&explanation);
+    if (place_is_secret(node))
+        return refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value for '%s'%s", node->name, rule);
+    return refuse(err, TAG_INVALID_VALUE, NULL, "Invalid value '%s' for '%s'%s", word, node->name,
+                  rule);
 }
 
 /*

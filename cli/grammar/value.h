@@ -69,14 +69,14 @@ void value_write(FILE *out, const struct lyd_node *leaf);
 
 /**
  * Return a leaf's default as a user would type it, such as "5s". The caller frees it.
- * @return NULL if the node has no default or an empty one, or if out of memory.
+ * @return NULL if the node has no default or an empty one.
  */
 char *value_default(const struct lysc_node *node);
 
 /**
  * Describe the valid values of a leaf in a few words, such as "0 to 65535", "an address of IPv4 or
  * IPv6" or "text".
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *value_describe(const struct lysc_node *node);
 

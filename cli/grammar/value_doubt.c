@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 
@@ -75,35 +76,30 @@ static bool clear_host(unsigned char address[16], unsigned long length)
 static char *doubt_network(const struct lysc_node *node, const char *word)
 {
     unsigned char address[16] = {0};
-    char network[INET6_ADDRSTRLEN], *doubt = NULL;
-    char *value = value_read(node, word), *length = value;
+    char network[INET6_ADDRSTRLEN];
+    AUTO_FREE char *value = value_read(node, word);
+    char *length = value;
     const char *host = strsep(&length, "/");
     const int family = strchr(word, ':') ? AF_INET6 : AF_INET;
-    if (length && inet_pton(family, host, address) == 1 &&
-        clear_host(address, strtoul(length, NULL, 10)) &&
-        inet_ntop(family, address, network, sizeof(network)) &&
-        asprintf(&doubt, "'%s %s' is the whole network %s/%s. If you meant one host, write %s.",
-                 node->name, word, network, length, host) < 0)
-        doubt = NULL;
-    free(value);
-    return doubt;
+    if (!length || inet_pton(family, host, address) != 1 ||
+        !clear_host(address, strtoul(length, NULL, 10)))
+        return NULL;
+    return xformat("'%s %s' is the whole network %s/%s. If you meant one host, write %s.",
+                   node->name, word, ip_text(ip_of_octets(family, address), network), length, host);
 }
 
 char *value_doubt(const struct lysc_node *node, const char *word)
 {
-    char is[QUANTITY_SIZE], *other = NULL, *doubt = NULL;
+    char is[QUANTITY_SIZE];
     if (is_network(value_type(node)))
         return doubt_network(node, word);
     if (!value_units(node) || word[strspn(word, "0123456789")] ||
         !quantity_write(word, value_units(node), is))
         return NULL;
     const char *unit = likely_unit(node, strtoull(word, NULL, 10));
-    if (!unit || asprintf(&other, "%s%s", word, unit) < 0)
+    AUTO_FREE char *other = unit ? xformat("%s%s", word, unit) : NULL;
+    if (!other || !value_fits(node, other))
         return NULL;
-    if (value_fits(node, other) &&
-        asprintf(&doubt, "'%s %s' is %s, as a bare number is in %s. If you meant %s, write that.",
-                 node->name, word, is, quantity_name(value_units(node)), other) < 0)
-        doubt = NULL;
-    free(other);
-    return doubt;
+    return xformat("'%s %s' is %s, as a bare number is in %s. If you meant %s, write that.",
+                   node->name, word, is, quantity_name(value_units(node)), other);
 }

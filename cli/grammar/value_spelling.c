@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/vocabulary.h"
@@ -76,24 +77,21 @@ static char *spell_number(const struct lysc_node *node, const struct lysc_type *
     size_t length = strlen(word);
     int found = -1;
     if (length > 2 && length <= 18 && !strncasecmp(word, "0x", 2) &&
-        !word[2 + strspn(word + 2, HEX)]) {
-        snprintf(number, sizeof(number), "%llu", strtoull(word, NULL, 16));
-        return strdup(number);
-    }
+        !word[2 + strspn(word + 2, HEX)])
+        return xformat("%llu", strtoull(word, NULL, 16));
     if ((units || type->basetype == LY_TYPE_DEC64) &&
         quantity_read(word, units, value_digits(node), number) == QUANTITY_EXACT)
-        return strdup(number);
+        return xstrdup(number);
     if (has_own_unit(word, units, &length))
-        return strndup(word, length);
+        return xstrndup(word, length);
     if (ends_with(node->name, "prefix-length") || ends_with(node->name, "netmask")) {
         if (*word == '/')
-            return strdup(word + 1);
+            return xstrdup(word + 1);
         found = length_of_mask(word);
     } else if (!strcmp(node->name, "port") || ends_with(node->name, "-port")) {
         found = port_of_service(word);
     }
-    snprintf(number, sizeof(number), "%d", found);
-    return found < 0 ? NULL : strdup(number);
+    return found < 0 ? NULL : xformat("%d", found);
 }
 
 /* The names of enumerations, bits, identities and booleans. */
@@ -149,18 +147,16 @@ static const char *spell_name(const struct lysc_type *type, const char *word)
 /* Translate a list of bit names, such as "fallback,port", one name at a time. */
 static char *spell_bits(const struct lysc_type *type, const char *word)
 {
-    char copy[WORD_MAX + 1], *rest = NULL, *names = NULL;
+    char copy[WORD_MAX + 1], *rest = NULL;
+    CLEANUP(text_free) struct text names = {0};
     stpcpy(copy, word);
     for (char *one = strtok_r(copy, ", ", &rest); one; one = strtok_r(NULL, ", ", &rest)) {
         const char *name = spell_name(type, one);
-        char *before = names;
-        if (!name || asprintf(&names, "%s%s%s", before ? before : "", before ? " " : "", name) < 0)
-            names = NULL;
-        free(before);
-        if (!names)
-            break;
+        if (!name)
+            return NULL;
+        text_printf(&names, "%s%s", names.length ? " " : "", name);
     }
-    return names;
+    return names.length ? text_take(&names) : NULL;
 }
 
 /* Strings with a fixed format. */
@@ -168,7 +164,7 @@ static char *spell_bits(const struct lysc_type *type, const char *word)
 static char *spell_address(const char *word)
 {
     size_t length = strlen(word);
-    return length > 2 && *word == '[' && word[length - 1] == ']' ? strndup(word + 1, length - 2)
+    return length > 2 && *word == '[' && word[length - 1] == ']' ? xstrndup(word + 1, length - 2)
                                                                  : NULL;
 }
 
@@ -181,14 +177,9 @@ static char *spell_prefix(const char *word)
     const char *slash = strchrnul(word, '/');
     int length = *slash ? length_of_mask(slash + 1) : strchr(word, ':') ? 128 : 32;
     int brackets = *word == '[' && slash - word > 2 && slash[-1] == ']';
-    char *prefix;
-    if (length < 0 && brackets)
-        return asprintf(&prefix, "%.*s%s", (int)(slash - word) - 2, word + 1, slash) < 0 ? NULL
-                                                                                         : prefix;
-    if (length < 0 || asprintf(&prefix, "%.*s/%d", (int)(slash - word) - 2 * brackets,
-                               word + brackets, length) < 0)
-        return NULL;
-    return prefix;
+    if (length < 0)
+        return brackets ? xformat("%.*s%s", (int)(slash - word) - 2, word + 1, slash) : NULL;
+    return xformat("%.*s/%d", (int)(slash - word) - 2 * brackets, word + brackets, length);
 }
 
 /*
@@ -207,14 +198,13 @@ static char *spell_bytes(const char *word, bool colons)
         to = mempcpy(to, word, 2);
         word += 2 + (word[2] && word[3] && strchr(":- ", word[2]));
     }
-    return to > bytes ? strndup(bytes, (size_t)(to - bytes)) : NULL;
+    return to > bytes ? xstrndup(bytes, (size_t)(to - bytes)) : NULL;
 }
 
 static char *spell_text(const struct lysc_type *type, const char *word)
 {
     struct lysc_pattern *const *patterns = ((const struct lysc_type_str *)type)->patterns;
     const char *form = patterns ? patterns[0]->expr : "", *sign = word;
-    char *text;
     if (value_type_is(type, "-prefix"))
         return spell_prefix(word);
     if (value_type_is(type, "-address"))
@@ -222,10 +212,10 @@ static char *spell_text(const struct lysc_type *type, const char *word)
     if (strstr(form, "[0-9a-fA-F]{2}"))
         return spell_bytes(word, strchr(form, ':'));
     if (*word == '.' && strstr(form, "(\\.(0|")) /* Net-SNMP prints an OID with a leading dot. */
-        return strdup(word + 1);
+        return xstrdup(word + 1);
     word += *word == '-' || *word == '+';
     if (strstr(form, "INFINITY") && (!strcasecmp(word, "inf") || !strcasecmp(word, "infinity")))
-        return asprintf(&text, "%.*sINFINITY", (int)(word - sign), sign) < 0 ? NULL : text;
+        return xformat("%.*sINFINITY", (int)(word - sign), sign);
     return NULL;
 }
 

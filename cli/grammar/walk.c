@@ -32,12 +32,9 @@ struct lyd_node *walk_siblings(const struct walk *walk)
 static enum outcome refuse_missing_key(const struct lysc_node *list, const struct lysc_node *key,
                                        struct error *err)
 {
-    char *may_be = value_describe(key);
-    if (!may_be)
-        return fail_memory(err);
-    refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs its %s: %s.", list->name, key->name, may_be);
-    free(may_be);
-    return REFUSED;
+    AUTO_FREE char *may_be = value_describe(key);
+    return refuse(err, TAG_MISSING_ELEMENT, NULL, "'%s' needs its %s: %s.", list->name, key->name,
+                  may_be);
 }
 
 /*

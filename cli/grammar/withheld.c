@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/place.h"
@@ -96,18 +97,16 @@ static void check_secret(struct check *check, const struct lyd_node *parent, con
     if ((entry && !twin(check->tree, entry)) || has_child(twin(check->tree, parent), name) ||
         has_child(twin(check->present, parent), name) || check->missing++ >= NAMED_MAX)
         return;
-    char *path = lyd_path(parent, LYD_PATH_STD, NULL, 0),
-         *words = path ? wording_of_path(path) : NULL;
-    fprintf(check->out, "  %s %s\n", words ? words : "", name);
-    free(words);
-    free(path);
+    AUTO_FREE char *path = lyd_path(parent, LYD_PATH_STD, NULL, 0); /* NULL at the top. */
+    AUTO_FREE char *words = wording_of_path(path ? path : "");
+    fprintf(check->out, "  %s %s\n", words, name);
 }
 
 static void check_marks(struct check *check, struct lyd_node *node)
 {
     for (; node; node = node->next) {
         struct lyd_meta *meta = find_mark(node);
-        char *names = meta ? strdup(lyd_get_meta_value(meta)) : NULL, *rest = names;
+        char *names = meta ? xstrdup(lyd_get_meta_value(meta)) : NULL, *rest = names;
         while (rest)
             check_secret(check, node, strsep(&rest, " "));
         free(names);
@@ -142,7 +141,7 @@ static void check_comments(struct check *check, const struct ly_ctx *ctx, const 
     for (const char *end = text; (end = strstr(end, WITHHELD_COMMENT)); end++) {
         const char *begin = memrchr(text, '\n', (size_t)(end - text));
         begin = begin ? begin + 1 : text;
-        char *comment = *begin == '#' ? strndup(begin + 1, (size_t)(end - begin - 1)) : NULL;
+        char *comment = *begin == '#' ? xstrndup(begin + 1, (size_t)(end - begin - 1)) : NULL;
         if (comment)
             check_comment(check, ctx, comment);
         free(comment);
@@ -152,26 +151,22 @@ static void check_comments(struct check *check, const struct ly_ctx *ctx, const 
 enum outcome withheld_check(const struct ly_ctx *ctx, const char *lines, struct lyd_node *tree,
                             const struct lyd_node *present, struct error *err)
 {
-    char *names = NULL;
-    size_t size;
-    struct check check = {.tree = tree, .present = present, .out = open_memstream(&names, &size)};
-    if (!check.out)
-        return fail_memory(err);
+    struct capture list;
+    struct check check = {.tree = tree, .present = present, .out = capture_begin(&list)};
     if (lines)
         check_comments(&check, ctx, lines);
     check_marks(&check, tree);
     if (check.missing > NAMED_MAX)
         fprintf(check.out, "  and %zu more\n", check.missing - NAMED_MAX);
-    enum outcome outcome = fclose(check.out) ? fail_memory(err) : DONE;
-    if (outcome == DONE && check.missing)
-        outcome = refuse(err, TAG_DATA_MISSING, NULL,
-                         "The file was saved without these secrets, and this node lacks them, "
-                         "too:\n%sNothing was changed. Set each by 'noria set' and load again, or "
-                         "use a file of 'noria config --show-secrets' or 'noria backup'. To do "
-                         "without a secret, remove its %s from the file.",
-                         names, lines ? "comment" : "mark 'withheld'");
-    free(names);
-    return outcome;
+    AUTO_FREE char *names = capture_end(&list);
+    if (!check.missing)
+        return DONE;
+    return refuse(err, TAG_DATA_MISSING, NULL,
+                  "The file was saved without these secrets, and this node lacks them, "
+                  "too:\n%sNothing was changed. Set each by 'noria set' and load again, or "
+                  "use a file of 'noria config --show-secrets' or 'noria backup'. To do "
+                  "without a secret, remove its %s from the file.",
+                  names, lines ? "comment" : "mark 'withheld'");
 }
 
 void withheld_keep(struct lyd_node *present, const struct lyd_node *tree)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 
 static size_t name_length(const char *at)
@@ -39,12 +40,11 @@ static const char *read_key(FILE *out, const char *at)
     const char *end = *at == '=' && (at[1] == '\'' || at[1] == '"') ? strchr(at + 2, at[1]) : NULL;
     if (!end || end[1] != ']')
         return NULL;
-    char *value = out ? strndup(at + 2, (size_t)(end - at - 2)) : NULL;
-    if (value) {
+    if (out) {
+        AUTO_FREE char *value = xstrndup(at + 2, (size_t)(end - at - 2));
         fputc(' ', out);
         word_write(out, value);
     }
-    free(value);
     return end + 2;
 }
 
@@ -238,34 +238,18 @@ static void write_message(FILE *out, const char *message)
     write_text(out, message);
 }
 
-static void write_whole_path(FILE *out, const char *path)
-{
-    fputs(write_path(out, path), out);
-}
-
-static char *written(void (*write)(FILE *out, const char *text), const char *text)
-{
-    char *words = NULL;
-    size_t size;
-    FILE *out = open_memstream(&words, &size);
-    if (!out)
-        return NULL;
-    write(out, text);
-    if (!fclose(out))
-        return words;
-    free(words);
-    return NULL;
-}
-
 char *wording_of_path(const char *path)
 {
-    return written(write_whole_path, path);
+    struct capture words;
+    FILE *out = capture_begin(&words);
+    fputs(write_path(out, path), out);
+    return capture_end(&words);
 }
 
 size_t wording_shared_words(const char *path, char *const *words, size_t count, bool *whole)
 {
     char *text = wording_of_path(path);
-    const char *at = text ? text : "";
+    const char *at = text;
     size_t shared = 0;
     for (; *at && shared < count; shared++) {
         const size_t length = strlen(words[shared]);
@@ -274,12 +258,14 @@ size_t wording_shared_words(const char *path, char *const *words, size_t count, 
         at += length + (at[length] == ' ');
     }
     if (whole)
-        *whole = text && !*at;
+        *whole = !*at;
     free(text);
     return shared;
 }
 
 char *wording_of_message(const char *message)
 {
-    return written(write_message, message);
+    struct capture words;
+    write_message(capture_begin(&words), message);
+    return capture_end(&words);
 }

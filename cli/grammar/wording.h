@@ -11,7 +11,7 @@
 /**
  * Translate a path into words. "/noria-vrrp:vrrp/instance[name='web']/version" becomes "vrrp
  * instance web version".
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *wording_of_path(const char *path);
 
@@ -24,7 +24,7 @@ size_t wording_shared_words(const char *path, char *const *words, size_t count, 
 
 /**
  * Translate the paths in a message into words, and replace libyang's phrases by plain sentences.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *wording_of_message(const char *message);
 

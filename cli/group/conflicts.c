@@ -12,6 +12,7 @@
 
 #include "base/conflict_name.h"
 #include "base/text.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
@@ -45,8 +46,7 @@ static void print_name(const struct lyd_node *setting, bool strong, const char *
                        const char *after)
 {
     char *words = wording_of_path(path_of(setting));
-    terminal_print(strong ? STRONG : PLAIN, "%s%s%s", before, words ? words : path_of(setting),
-                   after);
+    terminal_print(strong ? STRONG : PLAIN, "%s%s%s", before, words, after);
     free(words);
 }
 
@@ -251,7 +251,7 @@ static enum status show_conflicts(struct session *session, const struct decision
     if (total)
         print_merged(status);
     char *cause = wording_of_message(data_text(status, "invalid-merge"));
-    if (cause && *cause)
+    if (*cause)
         terminal_print(PLAIN, "The two sides are not valid together: %s\n", cause);
     if (total)
         print_advice(session, status);
@@ -294,17 +294,14 @@ static bool spells(const char *path, char *const *words, size_t count)
     bool whole;
     if (wording_shared_words(path, words, count, &whole) == count && whole)
         return true;
-    char *printed = wording_of_path(path), *quoted = NULL;
-    size_t size;
-    FILE *out = open_memstream(&quoted, &size);
-    for (size_t i = 0; out && i < count; i++) {
+    struct capture line;
+    FILE *out = capture_begin(&line);
+    for (size_t i = 0; i < count; i++) {
         fputs(i ? " " : "", out);
         write_as_printed(out, words[i]);
     }
-    whole = out && !fclose(out) && printed && !strcmp(printed, quoted);
-    free(printed);
-    free(quoted);
-    return whole;
+    AUTO_FREE char *printed = wording_of_path(path), *quoted = capture_end(&line);
+    return !strcmp(printed, quoted);
 }
 
 /*
@@ -323,14 +320,12 @@ static const char *find_entry(const struct lyd_node *status, char *const *words,
     return NULL;
 }
 
-/* Join words with spaces. The caller frees the result, which is NULL if out of memory. */
+/* Join words with spaces. The caller frees the result. */
 static char *join_words(char *const *words, size_t count)
 {
     struct text text = {0};
-    for (size_t i = 0; i < count; i++) {
-        text_add_string(&text, i ? " " : "");
-        text_add_string(&text, words[i]);
-    }
+    for (size_t i = 0; i < count; i++)
+        text_printf(&text, "%s%s", i ? " " : "", words[i]);
     return text_take(&text);
 }
 
@@ -359,21 +354,16 @@ static size_t print_decision(const struct decision *decision)
 static enum outcome send_decision(struct session *session, const struct decision *decision,
                                   const char *edition, struct error *err)
 {
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture request;
+    FILE *out = capture_begin(&request);
     fputs("<resolve-conflicts xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
     format_element(out, "take", decision->take);
     for (size_t i = 0; i < decision->count; i++)
         format_element(out, "entry", decision->names[i]);
     format_element(out, "edition", edition);
     fputs("</resolve-conflicts>", out);
-    const enum outcome outcome =
-        fclose(out) ? fail_memory(err) : session_call(session, xml, NULL, err);
-    free(xml);
-    return outcome;
+    AUTO_FREE char *xml = capture_end(&request);
+    return session_call(session, xml, NULL, err);
 }
 
 static enum status decide(struct session *session, const struct decision *decision, bool asks)

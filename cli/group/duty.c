@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/milliseconds.h"
+#include "cli/grammar/capture.h"
 #include "cli/group/group.h"
 #include "cli/operate/fail_over.h"
 #include "cli/operate/giver.h"
@@ -26,21 +27,17 @@ enum status duty_change(struct session *session, const struct duty_request *requ
     const bool ends = request->verb == DUTY_TAKE_BACK;
     const char *rpc = ends ? "end-maintenance" : "begin-maintenance";
     struct error err = {0};
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (out) {
-        fprintf(out, "<%s xmlns=\"" GROUP_NAMESPACE "\">", rpc);
-        format_element(out, "reason", ends ? NULL : request->reason);
-        format_element(out, "hand-over", request->verb == DUTY_HAND_OVER ? "true" : NULL);
-        format_element(out, "force", request->force ? "true" : NULL);
-        format_element(out, "dry-run", dry_run ? "true" : NULL);
-        fprintf(out, "</%s>", rpc);
-    }
-    const enum outcome outcome =
-        out && !fclose(out) ? fail_over_call_patiently(session, xml, &err) : fail_memory(&err);
-    free(xml);
-    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+    struct capture request_xml;
+    FILE *out = capture_begin(&request_xml);
+    fprintf(out, "<%s xmlns=\"" GROUP_NAMESPACE "\">", rpc);
+    format_element(out, "reason", ends ? NULL : request->reason);
+    format_element(out, "hand-over", request->verb == DUTY_HAND_OVER ? "true" : NULL);
+    format_element(out, "force", request->force ? "true" : NULL);
+    format_element(out, "dry-run", dry_run ? "true" : NULL);
+    fprintf(out, "</%s>", rpc);
+    AUTO_FREE char *xml = capture_end(&request_xml);
+    return fail_over_call_patiently(session, xml, &err) == DONE ? STATUS_WELL
+                                                                : command_failed(&err);
 }
 
 /*

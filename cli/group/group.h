@@ -116,7 +116,7 @@ void group_warn_of_forwarding(struct session *session, const char *command, cons
  * Describe, in one line each, the configuration entries that no remaining member will have after a
  * member is removed, because they are placed only on that member. Call it before the removal.
  * @param gone The member to be removed, or NULL for this node.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *group_describe_orphans(struct session *session, const char *gone);
 

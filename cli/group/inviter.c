@@ -101,7 +101,7 @@ static enum outcome log_in(struct inviter *inviter, const struct group_token *to
                            struct error *err)
 {
     char password[GROUP_PASSWORD_SIZE];
-    struct text hello = {0};
+    struct text hello = {.may_fail = true};
     group_token_password(token, password);
     if (!has_host_key(inviter->ssh, token))
         return refuse(err, TAG_ACCESS_DENIED, NULL,
@@ -129,8 +129,8 @@ static enum outcome log_in(struct inviter *inviter, const struct group_token *to
 enum outcome inviter_open(const struct group_token *token, struct inviter **result,
                           struct error *err)
 {
-    struct inviter *inviter = *result = calloc(1, sizeof(*inviter));
-    if (!inviter || !(inviter->ssh = ssh_new()) ||
+    struct inviter *inviter = *result = xcalloc(1, sizeof(*inviter));
+    if (!(inviter->ssh = ssh_new()) ||
         ly_ctx_new(NULL, LY_CTX_NO_YANGLIBRARY | LY_CTX_DISABLE_SEARCHDIRS, &inviter->bare))
         return fail_memory(err);
     memcpy(inviter->address, token->address, sizeof(inviter->address));
@@ -146,7 +146,7 @@ const char *inviter_own_address(const struct inviter *inviter)
 enum outcome inviter_call(struct inviter *inviter, const char *xml, struct lyd_node **reply,
                           struct error *err)
 {
-    struct text text = {0};
+    struct text text = {.may_fail = true};
     const bool answered = say(inviter, "<rpc xmlns=\"" BASE "\" message-id=\"1\">") &&
                           say(inviter, xml) && say(inviter, "</rpc>" END) && hear(inviter, &text) &&
                           !lyd_parse_data_mem(inviter->bare, text.data, LYD_XML,

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "cli/configure/needs.h"
+#include "cli/grammar/capture.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -99,17 +100,12 @@ static enum outcome read_node(struct join *join, struct error *err)
     return outcome;
 }
 
-/*
- * Build the XML of the "join" request to the inviter. The caller frees it. Return NULL if out of
- * memory.
- */
+/* Build the XML of the "join" request to the inviter. The caller frees it. */
 static char *join_request(const struct join *join, const char *own_address, bool dry_run)
 {
-    char *xml = NULL, password[GROUP_PASSWORD_SIZE];
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return NULL;
+    char password[GROUP_PASSWORD_SIZE];
+    struct capture request;
+    FILE *out = capture_begin(&request);
     group_token_password(&join->token, password);
     fprintf(out, "<join xmlns=\"" GROUP_NAMESPACE "\"><protocol>%d</protocol>", GROUP_PROTOCOL);
     format_element(out, "password", password);
@@ -120,21 +116,17 @@ static char *join_request(const struct join *join, const char *own_address, bool
     format_element(out, "address", join->address_count ? NULL : own_address);
     format_element(out, "dry-run", dry_run ? "true" : NULL);
     fputs("</join>", out);
-    fclose(out);
-    return xml;
+    return capture_end(&request);
 }
 
 /*
  * Build the XML of the "enter" request to the local agent from the inviter's answer. The caller
- * frees it. Return NULL if out of memory.
+ * frees it.
  */
 static char *enter_request(const struct join *join, const struct lyd_node *answer, bool dry_run)
 {
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return NULL;
+    struct capture request;
+    FILE *out = capture_begin(&request);
     fputs("<enter xmlns=\"" GROUP_NAMESPACE "\">", out);
     format_element(out, "membership", data_text(answer, "membership"));
     if (data_find(answer, "configuration"))
@@ -143,8 +135,7 @@ static char *enter_request(const struct join *join, const struct lyd_node *answe
     format_element(out, "take-group", join->take_group ? "true" : NULL);
     format_element(out, "take-node", join->take_node ? "true" : NULL);
     fputs("</enter>", out);
-    fclose(out);
-    return xml;
+    return capture_end(&request);
 }
 
 /*
@@ -161,7 +152,7 @@ static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node *
     enum outcome outcome = inviter_open(&join->token, &inviter, err);
     if (outcome == DONE) {
         asking = join_request(join, inviter_own_address(inviter), dry_run);
-        outcome = asking ? inviter_call(inviter, asking, &answer, err) : fail_memory(err);
+        outcome = inviter_call(inviter, asking, &answer, err);
     }
     if (outcome == DONE) {
         join->admitted = !dry_run;
@@ -170,7 +161,7 @@ static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node *
     lyd_free_all(answer);
     inviter_close(inviter);
     if (outcome == DONE)
-        outcome = entering ? session_call(join->session, entering, reply, err) : fail_memory(err);
+        outcome = session_call(join->session, entering, reply, err);
     free(asking);
     free(entering);
     return outcome;
@@ -199,24 +190,20 @@ static int compare_lines(const void *one, const void *other)
 static enum outcome refuse_new_lines(const struct lyd_node *shown, const struct lyd_node *reply,
                                      struct error *err)
 {
-    const char **lines = calloc(data_count(shown, "line") + 1, sizeof(*lines));
-    enum outcome outcome = DONE;
+    AUTO_FREE const char **lines = xcalloc(data_count(shown, "line") + 1, sizeof(*lines));
     size_t count = 0;
-    if (!lines)
-        return fail_memory(err);
     DATA_FOR(shown, "line", line)
         lines[count++] = lyd_get_value(line);
     qsort((void *)lines, count, sizeof(*lines), compare_lines);
     DATA_FOR(reply, "line", line) {
         const char *text = lyd_get_value(line);
-        if (outcome == DONE && !bsearch((const void *)&text, (const void *)lines, count,
-                                        sizeof(*lines), compare_lines))
-            outcome = refuse(err, TAG_IN_USE, NULL,
-                             "A commit or an order has changed the differences, and nothing was "
-                             "done. Repeat the command: the token is still good.");
+        if (!bsearch((const void *)&text, (const void *)lines, count, sizeof(*lines),
+                     compare_lines))
+            return refuse(err, TAG_IN_USE, NULL,
+                          "A commit or an order has changed the differences, and nothing was "
+                          "done. Repeat the command: the token is still good.");
     }
-    free((void *)lines);
-    return outcome;
+    return DONE;
 }
 
 /*

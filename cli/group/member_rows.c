@@ -10,6 +10,7 @@
 #include "agent/schema/libyang_fields.h"
 #include "base/text.h"
 #include "cli/configure/configure.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/lines.h"
 #include "cli/grammar/member_line.h"
@@ -69,7 +70,7 @@ static void warn_of_new_entry(struct session *session, const struct lyd_node *ed
         lyd_find_path(edit, data_text(row, "path"), 0, &entry);
     while (entry && entry->schema->nodetype != LYS_LIST)
         entry = lyd_parent(entry);
-    char *path = entry ? lyd_path(entry, LYD_PATH_STD, NULL, 0) : NULL;
+    char *path = entry ? allocated(lyd_path(entry, LYD_PATH_STD, NULL, 0)) : NULL;
     char *words = path ? wording_of_path(path) : NULL;
     if (words && !lyd_dup_single(entry, NULL, LYD_DUP_WITH_PARENTS, &keys)) {
         while (keys->parent)
@@ -105,12 +106,10 @@ enum outcome group_set_for_member(struct session *session, const char *member,
 static void warn_of_placement(const struct lyd_node *row, const char *words)
 {
     struct text members = {0};
-    DATA_FOR(row, "member", name) {
-        text_add_string(&members, members.length ? ", " : "");
-        text_add_string(&members, lyd_get_value(name));
-    }
+    DATA_FOR(row, "member", name)
+        text_printf(&members, "%s%s", members.length ? ", " : "", lyd_get_value(name));
     terminal_error("%s is placed on %s: the other members do not get it", words,
-                   members.length ? members.data : "");
+                   text_string(&members));
     text_free(&members);
 }
 
@@ -228,15 +227,12 @@ char *group_describe_orphans(struct session *session, const char *gone)
             gone = data_text(member, "name");
     DATA_FOR(gone ? rows : NULL, "placement", row) {
         const char *heir = find_heir(status, row, gone);
-        char *words = heir ? wording_of_path(data_text(row, "path")) : NULL, *line;
-        if (words && asprintf(&line,
-                              "No member has %s now, as it is placed on %s. To move it, run 'noria "
-                              "set --member %s %s' and 'noria commit' on a member.\n",
-                              words, gone, heir, words) >= 0) {
-            text_add_string(&text, line);
-            free(line);
-        }
-        free(words);
+        AUTO_FREE char *words = heir ? wording_of_path(data_text(row, "path")) : NULL;
+        if (words)
+            text_printf(&text,
+                        "No member has %s now, as it is placed on %s. To move it, run 'noria "
+                        "set --member %s %s' and 'noria commit' on a member.\n",
+                        words, gone, heir, words);
     }
     lyd_free_all(rows);
     lyd_free_all(data);
@@ -314,21 +310,20 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
      */
     const struct lysc_node *top = path && !lyd_child(path) ? path->schema : NULL;
     path = top ? NULL : path;
-    char *xml = NULL, *filter = path ? candidate_xml(path) : NULL;
-    size_t size;
-    FILE *out = !path || filter ? open_memstream(&xml, &size) : NULL;
-    if (out) {
-        fprintf(
-            out,
+    char *filter = path ? candidate_xml(path) : NULL;
+    if (path && !filter)
+        return fail_memory(err);
+    struct capture request;
+    FILE *out = capture_begin(&request);
+    fprintf(out,
             "<get-config xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\"><source><%s/></source>",
             candidate ? "candidate" : "running");
-        if (filter)
-            fprintf(out, "<filter type=\"subtree\">%s</filter>", filter);
-        format_element(out, "member xmlns=\"" GROUP_SYNC_NAMESPACE "\"", member);
-        fputs("</get-config>", out);
-    }
-    enum outcome outcome =
-        !out || fclose(out) ? fail_memory(err) : check_member(session, member, err);
+    if (filter)
+        fprintf(out, "<filter type=\"subtree\">%s</filter>", filter);
+    format_element(out, "member xmlns=\"" GROUP_SYNC_NAMESPACE "\"", member);
+    fputs("</get-config>", out);
+    char *xml = capture_end(&request);
+    enum outcome outcome = check_member(session, member, err);
     if (outcome == DONE)
         outcome = session_call(session, xml, &reply, err);
     const struct lyd_node *first = libyang_any_tree(data_find(reply, "data"));

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
@@ -23,7 +24,7 @@ void group_print_lines(const struct lyd_node *reply)
          * sentence.
          */
         const char *text = lyd_get_value(line), *rest = strchr(text, '\t');
-        char *path = rest ? strndup(text, (size_t)(rest - text)) : NULL;
+        char *path = rest ? xstrndup(text, (size_t)(rest - text)) : NULL;
         char *words = path ? wording_of_path(path) : NULL;
         terminal_print(PLAIN, "%s%s%s\n", words ? words : "", words ? " " : "",
                        words ? rest + 1 : text);
@@ -55,8 +56,7 @@ static char *invite_request(struct session *session, int argc, char **argv)
                                           {0}};
     const char *addresses[GROUP_LINKS_MAX], *port = NULL, *lifetime = NULL;
     struct format number, seconds;
-    size_t count = 0, size;
-    char *xml = NULL;
+    size_t count = 0;
     optind = 0;
     for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
         if (option == 'p')
@@ -73,17 +73,15 @@ static char *invite_request(struct session *session, int argc, char **argv)
     if (!command_value(session, INVITE "port", port, &number) ||
         !command_value(session, INVITE "lifetime", lifetime, &seconds))
         return NULL;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return NULL;
+    struct capture request;
+    FILE *out = capture_begin(&request);
     fputs("<invite xmlns=\"" GROUP_NAMESPACE "\">", out);
     for (size_t i = 0; i < count; i++)
         format_element(out, "address", addresses[i]);
     format_element(out, "port", port ? number.text : NULL);
     format_element(out, "lifetime", lifetime ? seconds.text : NULL);
     fputs("</invite>", out);
-    fclose(out);
-    return xml;
+    return capture_end(&request);
 }
 
 static void print_invitation(const struct lyd_node *status, const struct lyd_node *reply)
@@ -142,7 +140,7 @@ static enum outcome end_membership(struct session *session, const char *xml, con
     else if (outcome == DONE)
         terminal_print(PLAIN, "This node has left the group.\n");
     group_print_lines(reply);
-    if (outcome == DONE && orphans)
+    if (outcome == DONE)
         terminal_print(PLAIN, "%s", orphans);
     free(orphans);
     lyd_free_all(reply);
@@ -162,7 +160,6 @@ enum status group_leave_command(struct session *session, int argc, char **argv)
 enum status group_remove_command(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    char *xml = NULL;
     static const struct option names[] = {{"alone", no_argument, NULL, 'a'}, {0}};
     const char *alone = "";
     optind = 0;
@@ -174,15 +171,9 @@ enum status group_remove_command(struct session *session, int argc, char **argv)
     if (optind != argc - 1)
         return command_usage(argv[0], "'group remove' needs the name of one member");
     const char *member = argv[optind];
-    char *name = format_xml(member);
-    if (!name ||
-        asprintf(&xml,
-                 "<remove-member xmlns=\"" GROUP_NAMESPACE "\"><name>%s</name>%s</remove-member>",
-                 name, alone) < 0)
-        xml = NULL;
-    const enum outcome outcome =
-        xml ? end_membership(session, xml, member, &err) : fail_memory(&err);
-    free(name);
-    free(xml);
-    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+    AUTO_FREE char *name = format_xml(member);
+    AUTO_FREE char *xml =
+        xformat("<remove-member xmlns=\"" GROUP_NAMESPACE "\"><name>%s</name>%s</remove-member>",
+                name, alone);
+    return end_membership(session, xml, member, &err) == DONE ? STATUS_WELL : command_failed(&err);
 }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/group/group.h"
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -47,20 +48,15 @@ static bool read_options(struct sync *sync, int argc, char **argv)
 static enum outcome call(struct session *session, const char *from, const char *digest,
                          struct lyd_node **reply, struct error *err)
 {
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return fail_memory(err);
+    struct capture request;
+    FILE *out = capture_begin(&request);
     fputs("<sync-from xmlns=\"" GROUP_SYNC_NAMESPACE "\">", out);
     format_element(out, "member", from);
     format_element(out, "dry-run", digest ? NULL : "true");
     format_element(out, "digest", digest);
     fputs("</sync-from>", out);
-    const enum outcome outcome =
-        fclose(out) ? fail_memory(err) : session_call(session, xml, reply, err);
-    free(xml);
-    return outcome;
+    AUTO_FREE char *xml = capture_end(&request);
+    return session_call(session, xml, reply, err);
 }
 
 enum status group_sync_command(struct session *session, int argc, char **argv)

@@ -230,12 +230,10 @@ static void add_port(struct session *session, NC_DATASTORE source, int argc, cha
     struct endpoint_address address = {0}, own;
     struct lyd_node *data = NULL;
     const int at = find_portless(argc, argv, key, &address);
-    char *name = at ? format_xml(argv[key]) : NULL, *filter;
-    if (name && asprintf(&filter, PORTS, name) > 0) {
+    if (at) {
+        AUTO_FREE char *name = format_xml(argv[key]), *filter = xformat(PORTS, name);
         session_get_config(session, source, filter, &data, NULL);
-        free(filter);
     }
-    free(name);
     const struct lyd_node *server = data_find(data, "virtual-server");
     const char *port = "";
     size_t count = 0;

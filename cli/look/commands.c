@@ -70,13 +70,6 @@ const struct command look_commands[] = {
     {.name = NULL},
 };
 
-bool look_has_memory(bool has)
-{
-    if (!has)
-        terminal_error("out of memory");
-    return has;
-}
-
 bool look_read(struct session *session, const char *filter, struct lyd_node **data)
 {
     struct error err = {0};

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/look/display.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -59,8 +60,6 @@ static char *make_request(struct session *session, int argc, char **argv)
                                           {NULL, 0, NULL, 0}};
     const char *client = NULL, *real = NULL, *limit = "100";
     struct format prefix, address, most;
-    char *request = NULL;
-    size_t size;
     int option;
     optind = 0; /* Reset getopt_long(). */
     while ((option = getopt_long(argc, argv, ":n:", names, NULL)) != -1) {
@@ -83,17 +82,15 @@ static char *make_request(struct session *session, int argc, char **argv)
     const char *server = argv[optind];
     if (server && !(server = look_server_name(session, argv[0], server, &room)))
         return NULL;
-    FILE *stream = open_memstream(&request, &size);
-    if (!stream)
-        return NULL;
+    struct capture request;
+    FILE *stream = capture_begin(&request);
     fputs("<show-connections xmlns=\"urn:noria:yang:noria-ipvs\">", stream);
     format_element(stream, "virtual-server", server);
     format_element(stream, "real-address", real ? address.text : NULL);
     format_element(stream, "client-prefix", client ? prefix.text : NULL);
     format_element(stream, "limit", most.text);
     fputs("</show-connections>", stream);
-    fclose(stream);
-    return request;
+    return capture_end(&request);
 }
 
 enum status look_connections(struct session *session, int argc, char **argv)

@@ -12,9 +12,6 @@
 /** The maximum number of alarms, conditions or virtual servers that an overview lists. */
 #define LINES_MOST 15
 
-/** Print an out-of-memory error if `has` is false. Return `has`. */
-bool look_has_memory(bool has);
-
 /**
  * Read the data for a command. With --json, the data are parsed with the YANG schema and their
  * secrets are removed, as look_json() needs.

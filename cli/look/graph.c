@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -81,13 +82,11 @@ static bool read_line(int argc, char **argv, struct graph *graph)
 
 /* Requests. */
 
-static FILE *begin_request(const struct graph *graph, const char *operation, char **request,
-                           size_t *size)
+static FILE *begin_request(const struct graph *graph, const char *operation,
+                           struct capture *request)
 {
     char start[CLOCK_TEXT_SIZE];
-    FILE *stream = open_memstream(request, size);
-    if (!stream)
-        return NULL;
+    FILE *stream = capture_begin(request);
     fprintf(stream, "<%s xmlns=\"urn:noria:yang:noria-metrics-history\">", operation);
     for (size_t i = 0; i < graph->count; i++)
         format_element(stream, "metric", graph->metrics[i]);
@@ -96,15 +95,13 @@ static FILE *begin_request(const struct graph *graph, const char *operation, cha
     return stream;
 }
 
-static enum status call(struct session *session, FILE *stream, const char *operation,
-                        char **request, struct lyd_node **reply)
+static enum status call(struct session *session, const char *operation, struct capture *request,
+                        struct lyd_node **reply)
 {
     struct error err = {0};
-    fprintf(stream, "</%s>", operation);
-    fclose(stream);
-    enum outcome outcome = session_call(session, *request, reply, &err);
-    free(*request);
-    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+    fprintf(request->out, "</%s>", operation);
+    AUTO_FREE char *xml = capture_end(request);
+    return session_call(session, xml, reply, &err) == DONE ? STATUS_WELL : command_failed(&err);
 }
 
 /* Drawing into an image file. */
@@ -143,15 +140,13 @@ static enum status write_image(const struct graph *graph, const char *base64)
 static enum status draw_file(struct session *session, const struct graph *graph)
 {
     static const char operation[] = "draw-metrics-history";
-    size_t size, length = strlen(graph->file);
+    size_t length = strlen(graph->file);
     bool vector = length > 4 && !strcmp(graph->file + length - 4, ".svg");
     struct lyd_node *reply = NULL;
-    char *request;
-    FILE *stream = begin_request(graph, operation, &request, &size);
-    if (!stream)
-        return STATUS_UNKNOWN;
+    struct capture request;
+    FILE *stream = begin_request(graph, operation, &request);
     format_element(stream, "format", vector ? "svg" : "png");
-    enum status status = call(session, stream, operation, &request, &reply);
+    enum status status = call(session, operation, &request, &reply);
     if (status == STATUS_WELL)
         status = write_image(graph, data_text(reply, "image"));
     lyd_free_all(reply);
@@ -245,16 +240,14 @@ static enum status draw_terminal(struct session *session, const struct graph *gr
                           .start = clock_now() / SECOND - graph->seconds,
                           .seconds = graph->seconds};
     struct lyd_node *reply = NULL;
-    char *request, resolution[24];
-    size_t size;
+    struct capture request;
+    char resolution[24];
     chart.width = chart.width < 10 ? 10 : chart.width > COLUMNS_MAX ? COLUMNS_MAX : chart.width;
-    FILE *stream = begin_request(graph, operation, &request, &size);
-    if (!stream)
-        return STATUS_UNKNOWN;
+    FILE *stream = begin_request(graph, operation, &request);
     int64_t column = graph->seconds / chart.width + 1;
     snprintf(resolution, sizeof(resolution), "%lld", (long long)column);
     format_element(stream, "resolution", resolution);
-    enum status status = call(session, stream, operation, &request, &reply);
+    enum status status = call(session, operation, &request, &reply);
     if (status == STATUS_WELL && !look_json(reply)) {
         const char *unit = data_text(reply, "unit");
         fill_chart(&chart, reply);

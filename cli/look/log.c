@@ -59,12 +59,12 @@ static void show_line(const char *line)
     }
     for (const char *at = line; *at;) {
         size_t spaces = strspn(at, " "), length = spaces + strcspn(at + spaces, " ");
-        char *word = strndup(at, length);
-        int width = word ? terminal_columns(word) : 0;
+        char *word = xstrndup(at, length);
+        int width = terminal_columns(word);
         bool breaks = column > INDENT && column + width > terminal.width;
         if (breaks)
             printf("\n%*s", INDENT, "");
-        fputs(!word ? "" : word + (breaks ? spaces : 0), stdout);
+        fputs(word + (breaks ? spaces : 0), stdout);
         column = breaks ? INDENT + width - (int)spaces : column + width;
         free(word);
         at += length;
@@ -72,26 +72,16 @@ static void show_line(const char *line)
     putchar('\n');
 }
 
-/*
- * Format an event as a line that is safe for a terminal. The caller frees it. Return NULL if out of
- * memory.
- */
+/* Format an event as a line that is safe for a terminal. The caller frees it. */
 static char *make_line(const char *when, const struct lyd_node *event, bool whole)
 {
-    char *text = NULL, *line = NULL;
     if (terminal.json) {
-        lyd_print_mem(&text, event, LYD_JSON, LYD_PRINT_SHRINK);
-        if (asprintf(&line, "{\"time\":\"%s\",\"event\":%s}", when, text ? text : "{}") < 0)
-            line = NULL;
-    } else {
-        char *sentence = sentence_of_event(event, whole);
-        text = sentence ? terminal_text(sentence) : NULL;
-        if (!text || asprintf(&line, "%s  %s", format_moment(when).text, text) < 0)
-            line = NULL;
-        free(sentence);
+        AUTO_FREE char *json = NULL;
+        lyd_print_mem(&json, event, LYD_JSON, LYD_PRINT_SHRINK);
+        return xformat("{\"time\":\"%s\",\"event\":%s}", when, json ? json : "{}");
     }
-    free(text);
-    return line;
+    AUTO_FREE char *sentence = sentence_of_event(event, whole), *text = terminal_text(sentence);
+    return xformat("%s  %s", format_moment(when).text, text);
 }
 
 /*
@@ -138,16 +128,15 @@ static void take_event(struct choice *choice, const char *when, const struct lyd
                        .sentence = choice->name_count ? sentence_of_event(event, true) : NULL,
                        .chosen = !choice->name_count};
     for (size_t i = 0; i < choice->name_count; i++)
-        one.chosen |= !strcmp(choice->names[i], LYD_NAME(event)) ||
-                      (one.sentence && has_word(one.sentence, choice->names[i]));
-    if (one.line && choice->holds &&
-        array_grow(&choice->held, choice->count, &choice->room, sizeof(*choice->held))) {
+        one.chosen |=
+            !strcmp(choice->names[i], LYD_NAME(event)) || has_word(one.sentence, choice->names[i]);
+    if (choice->holds) {
         if (sentence_former_name(event, NULL))
             lyd_dup_single(event, NULL, LYD_DUP_RECURSIVE, &one.rename);
-        choice->held[choice->count++] = one;
+        ARRAY_APPEND(choice->held, choice->count, choice->room, one);
         return;
     }
-    if (one.line && one.chosen)
+    if (one.chosen)
         show_line(one.line);
     held_clear(&one);
 }

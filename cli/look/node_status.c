@@ -36,20 +36,14 @@ enum colour look_colour_of(enum tone tone)
 bool look_read_conditions(struct session *session, const struct view_section *const *sections,
                           struct lyd_node **conditions)
 {
-    struct text filter = {0};
+    CLEANUP(text_free) struct text filter = {0};
     text_add_string(&filter,
                     "<conditions xmlns=\"urn:noria:yang:noria-alarms\"><number-of-conditions/>");
     for (; *sections; sections++)
-        for (size_t i = 0; i < 2 && (*sections)->areas[i]; i++) {
-            text_add_string(&filter, "<condition><area>");
-            text_add_string(&filter, (*sections)->areas[i]);
-            text_add_string(&filter, "</area></condition>");
-        }
+        for (size_t i = 0; i < 2 && (*sections)->areas[i]; i++)
+            text_printf(&filter, "<condition><area>%s</area></condition>", (*sections)->areas[i]);
     text_add_string(&filter, "</conditions>");
-    const bool read =
-        look_has_memory(!filter.failed) && look_read(session, filter.data, conditions);
-    text_free(&filter);
-    return read;
+    return look_read(session, filter.data, conditions);
 }
 
 bool look_node_status_read(struct session *session, const struct view_section *section,
@@ -65,10 +59,11 @@ bool look_node_status_read(struct session *session, const struct view_section *s
         read = look_read_conditions(session, (const struct view_section *[]){section, NULL},
                                     &conditions);
     node_status->trees[1] = alarms ? alarms : conditions;
-    if (read && look_has_memory(view_status_read(&node_status->view, node, conditions, alarms)))
-        return true;
-    look_node_status_free(node_status);
-    return false;
+    if (read)
+        view_status_read(&node_status->view, node, conditions, alarms);
+    else
+        look_node_status_free(node_status);
+    return read;
 }
 
 void look_node_status_free(struct look_node_status *node_status)

@@ -69,7 +69,7 @@ bool show_section(const struct view_section *section, const struct lyd_node *dat
         struct view_rows rows = {0};
         if (!brief || !table->detail)
             view_rows_add(&rows, table, top, node_status);
-        if (look_has_memory(!rows.failed) && rows.count) {
+        if (rows.count) {
             terminal_print(PLAIN, "%s", gap ? "\n" : "");
             show_table(section, table, &rows, brief);
             any = true;

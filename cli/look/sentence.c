@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/wording.h"
@@ -130,7 +131,7 @@ static const char *describe_cause(const char *cause)
 static void write_message(FILE *out, const char *text)
 {
     char *words = wording_of_message(text);
-    fputs(words ? words : text, out);
+    fputs(words, out);
     free(words);
 }
 
@@ -322,18 +323,12 @@ static void write_event(FILE *out, const struct lyd_node *event, bool whole)
 
 char *sentence_of_event(const struct lyd_node *event, bool whole)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
+    struct capture sentence;
+    FILE *out = capture_begin(&sentence);
     write_event(out, event, whole);
-    if (!fflush(out) && size && !strchr(".?!", text[size - 1]))
+    if (!fflush(out) && sentence.size && !strchr(".?!", sentence.text[sentence.size - 1]))
         fputc('.', out);
-    if (!fclose(out))
-        return text;
-    free(text);
-    return NULL;
+    return capture_end(&sentence);
 }
 
 bool sentence_is_noise(const struct lyd_node *event)

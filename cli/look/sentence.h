@@ -13,7 +13,7 @@
  * name and its values.
  * @param event The notification's node, parsed with the schema so that its values have types.
  * @param whole Whether to name all changes of a commit, not only the first few.
- * @return The sentence, which the caller frees, or NULL if out of memory.
+ * @return The sentence, which the caller frees.
  */
 char *sentence_of_event(const struct lyd_node *event, bool whole);
 

@@ -55,8 +55,7 @@ static void show_details(const struct view_row *row, const struct view_status *n
     show_rows(row->table->columns, row, 1);
     view_rows_add(&reals, &view_real_servers, lyd_parent(server), node_status);
     terminal_print(PLAIN, "\n");
-    if (look_has_memory(!reals.failed))
-        show_rows(view_real_servers.columns, reals.list, reals.count);
+    show_rows(view_real_servers.columns, reals.list, reals.count);
     free(reals.list);
     DATA_FOR(server, "sorry-server", sorry)
         terminal_print(PLAIN, "Sorry server %s%s\n", format_endpoint(sorry).text,
@@ -108,13 +107,11 @@ enum status look_servers(struct session *session, int argc, char **argv)
     struct asked asked = {.name = look_server_name(session, argv[0], argv[1], &room)};
     if (!asked.name || !look_node_status_read(session, &view_servers, &asked.node_status))
         return STATUS_UNKNOWN;
-    char *name = format_xml(asked.name), *filter = NULL;
-    enum status status = STATUS_UNKNOWN;
-    if (name && asprintf(&filter,
-                         FILTER_SERVERS_BEGIN
-                         "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
-                         name) > 0)
-        status = look_at(session, filter, show_one, &asked);
+    char *name = format_xml(asked.name);
+    char *filter = xformat(FILTER_SERVERS_BEGIN
+                           "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
+                           name);
+    const enum status status = look_at(session, filter, show_one, &asked);
     look_node_status_free(&asked.node_status);
     free(filter);
     free(name);

@@ -60,22 +60,18 @@ void show_tree(const struct lyd_node *node, int depth)
 
 /*
  * Expand a short path: "vrrp/instance" becomes "/noria-vrrp:vrrp/instance".
- * @return The full path, which the caller frees. NULL if no module has that top-level container, or
- *     if out of memory.
+ * @return The full path, which the caller frees. NULL if no module has that top-level container.
  */
 static char *complete(const struct ly_ctx *ctx, const char *path)
 {
     const struct lys_module *module;
     uint32_t index = 0;
-    size_t length = strcspn(path, "/[");
-    char *name = strndup(path, length), *whole = NULL;
-    while (name && !whole && (module = ly_ctx_get_module_iter(ctx, &index)))
+    AUTO_FREE char *name = xstrndup(path, strcspn(path, "/["));
+    while ((module = ly_ctx_get_module_iter(ctx, &index)))
         if (module->implemented && module->compiled &&
-            lys_find_child(NULL, module, name, 0, LYS_CONTAINER, 0) &&
-            asprintf(&whole, "/%s:%s", module->name, path) < 0)
-            whole = NULL;
-    free(name);
-    return whole;
+            lys_find_child(NULL, module, name, 0, LYS_CONTAINER, 0))
+            return xformat("/%s:%s", module->name, path);
+    return NULL;
 }
 
 static const struct lysc_node *child_named(const struct lysc_node *parent, const char *name)

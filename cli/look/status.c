@@ -9,6 +9,8 @@
 #include <string.h>
 
 #include "base/path_name.h"
+#include "base/text.h"
+#include "cli/grammar/capture.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -55,11 +57,9 @@ static uint64_t length_of(const struct lyd_node *agent, const char *path)
  */
 static bool read_faulty_servers(struct session *session, struct node_state *state)
 {
-    char *filter = NULL, *names[LINES_MOST];
-    size_t size;
-    FILE *stream = open_memstream(&filter, &size);
-    if (!look_has_memory(stream))
-        return false;
+    char *names[LINES_MOST];
+    struct capture request;
+    FILE *stream = capture_begin(&request);
     const size_t count = view_faulty_servers(&state->node_status, names, LINES_MOST);
     fputs(FILTER_SERVERS_BEGIN, stream);
     for (size_t i = 0; i < count; i++) {
@@ -69,10 +69,8 @@ static bool read_faulty_servers(struct session *session, struct node_state *stat
         free(names[i]);
     }
     fputs(FILTER_SERVERS_END, stream);
-    const bool done =
-        look_has_memory(!fclose(stream)) && (!count || look_read(session, filter, &state->servers));
-    free(filter);
-    return done;
+    AUTO_FREE char *filter = capture_end(&request);
+    return !count || look_read(session, filter, &state->servers);
 }
 
 static bool has_all_servers(const struct node_state *state)
@@ -99,43 +97,29 @@ static bool read_uncut(struct session *session, struct node_state *state)
         if (show_section(view_registry[i], state->data, &state->node_status, true))
             sections[count++] = view_registry[i];
     terminal.mute = false;
-    return !count || (look_read_conditions(session, sections, &state->conditions) &&
-                      look_has_memory(view_status_read(&state->uncut, state->node_status.node,
-                                                       state->conditions, NULL)));
-}
-
-/*
- * Build the filter for everything except the virtual servers.
- * @return The filter, which the caller frees, or NULL if out of memory.
- */
-static char *filter_of_node(void)
-{
-    char *filter = NULL;
-    size_t size;
-    FILE *stream = open_memstream(&filter, &size);
-    if (!stream)
-        return NULL;
-    fprintf(stream, "%s%s%s%s%s", filter_agent, filter_editors, filter_node_status, filter_alarms,
-            GROUP_FILTER);
-    for (const struct view_section *const *section = view_registry; *section; section++)
-        fputs((*section)->filter, stream);
-    fclose(stream);
-    return filter;
+    if (!count)
+        return true;
+    if (!look_read_conditions(session, sections, &state->conditions))
+        return false;
+    view_status_read(&state->uncut, state->node_status.node, state->conditions, NULL);
+    return true;
 }
 
 static bool read_state(struct session *session, struct node_state *state)
 {
-    char *filter = filter_of_node();
-    bool done = filter && look_read(session, filter, &state->data);
-    free(filter);
-    if (!done)
+    CLEANUP(text_free) struct text filter = {0}; /* Everything except the virtual servers. */
+    text_printf(&filter, "%s%s%s%s%s", filter_agent, filter_editors, filter_node_status,
+                filter_alarms, GROUP_FILTER);
+    for (const struct view_section *const *section = view_registry; *section; section++)
+        text_add_string(&filter, (*section)->filter);
+    if (!look_read(session, filter.data, &state->data))
         return false;
     state->agent = data_sibling(state->data, "agent");
     state->alarms = data_sibling(state->data, "alarms");
     state->server_count = length_of(state->agent, SERVER_LIST);
-    if (!look_has_memory(view_status_read(&state->node_status, data_sibling(state->data, "verdict"),
-                                          NULL, state->alarms)) ||
-        !read_uncut(session, state))
+    view_status_read(&state->node_status, data_sibling(state->data, "verdict"), NULL,
+                     state->alarms);
+    if (!read_uncut(session, state))
         return false;
     return has_all_servers(state) ? look_read(session, view_servers.filter, &state->servers)
                                   : read_faulty_servers(session, state);
@@ -176,9 +160,7 @@ static void write_headline(FILE *out, const struct node_state *state, enum tone 
 static void show_headline(const struct node_state *state, enum tone tone)
 {
     char line[1024] = "";
-    FILE *out = fmemopen(line, sizeof(line) - 1, "w");
-    if (!look_has_memory(out))
-        return;
+    FILE *out = allocated(fmemopen(line, sizeof(line) - 1, "w"));
     write_headline(out, state, tone);
     fclose(out);
     break_line(line);

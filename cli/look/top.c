@@ -66,7 +66,7 @@ static void show_busiest(const struct lyd_node *servers, const struct view_statu
         {0}};
     struct view_rows rows = {0};
     view_rows_add(&rows, view_servers.tables, servers, node_status);
-    if (look_has_memory(!rows.failed) && rows.count)
+    if (rows.count)
         qsort_r(rows.list, rows.count, sizeof(*rows.list), compare, (void *)order);
     show_rows(columns, rows.list, lines && lines < rows.count ? lines : rows.count);
     free(rows.list);

@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
 #include "base/file.h"
 #include "base/pidfd.h"
 
@@ -39,9 +40,7 @@ _Static_assert(sizeof(struct header) == BLOCK, "a header is a block");
 
 struct archive *archive_new(const char *folder)
 {
-    struct archive *archive = calloc(1, sizeof(*archive));
-    if (!archive)
-        return NULL;
+    struct archive *archive = xcalloc(1, sizeof(*archive));
     archive->folder = folder;
     archive->fd = memfd_create("archive", MFD_CLOEXEC);
     if (archive->fd >= 0)

@@ -50,22 +50,17 @@ static enum outcome begin_request(struct session *session, const char *name,
 static bool save(const char *name, const struct lyd_value_binary *bytes)
 {
     struct stat status;
-    char *temporary;
     if (!strcmp(name, "-"))
         return file_write(STDOUT_FILENO, bytes->data, bytes->size);
     if (!lstat(name, &status) && !S_ISREG(status.st_mode))
         return errno = S_ISDIR(status.st_mode) ? EISDIR : EEXIST, false;
-    if (asprintf(&temporary, "%s.XXXXXX", name) < 0)
-        return false;
-    const int fd = mkostemp(temporary, O_CLOEXEC);
+    AUTO_FREE char *temporary = xformat("%s.XXXXXX", name);
+    AUTO_CLOSE const int fd = mkostemp(temporary, O_CLOEXEC);
     const bool saved = fd >= 0 && file_write(fd, bytes->data, bytes->size) && !fsync(fd) &&
                        !rename(temporary, name) && file_sync_name(name);
     const int reason = errno;
     if (fd >= 0 && !saved)
         unlink(temporary);
-    if (fd >= 0)
-        close(fd);
-    free(temporary);
     errno = reason;
     return saved;
 }

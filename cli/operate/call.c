@@ -58,8 +58,8 @@ static void show_order(struct session *session, struct lyd_node *action)
     lyd_free_tree(action);
     while (lyd_parent(top))
         top = lyd_parent(top);
-    char *filter = candidate_xml(top), *path = lyd_path(place, LYD_PATH_STD, NULL, 0);
-    if (filter && path && session_get(session, filter, &data, NULL) == DONE && data)
+    char *filter = candidate_xml(top), *path = allocated(lyd_path(place, LYD_PATH_STD, NULL, 0));
+    if (filter && session_get(session, filter, &data, NULL) == DONE && data)
         lyd_find_path(data, path, 0, &now);
     const char *kind = data_text(now, "order/kind"), *until = data_text(now, "order/until");
     if (*kind && *until)

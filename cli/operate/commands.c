@@ -103,18 +103,12 @@ const struct command operate_commands[] = {
 bool operate_read(struct session *session, const char *name, struct operate_server *server)
 {
     struct error err = {0};
-    char *text = format_xml(name), *filter = NULL;
+    AUTO_FREE char *text = format_xml(name);
+    AUTO_FREE char *filter = xformat(
+        FILTER_SERVERS_BEGIN "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
+        text);
     *server = (struct operate_server){0};
-    if (!text || asprintf(&filter,
-                          "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
-                          "<virtual-server><name>%s</name></virtual-server></virtual-servers>",
-                          text) < 0)
-        filter = NULL;
-    free(text);
-    enum outcome outcome =
-        filter ? session_get(session, filter, &server->data, &err) : fail_memory(&err);
-    free(filter);
-    if (outcome != DONE)
+    if (session_get(session, filter, &server->data, &err) != DONE)
         return command_failed(&err), false;
     server->server = data_find(data_sibling(server->data, "virtual-servers"), "virtual-server");
     if (server->server && *name) /* An empty name in the filter would match every virtual server. */

@@ -385,9 +385,9 @@ static bool has_source(const struct diagnosis *diagnosis, const char *address,
 static void check_answers(struct diagnosis *diagnosis)
 {
     size_t count = 0, most = data_count(diagnosis->server, "real-server");
-    struct node_peer *peers = calloc(most + 1, sizeof(*peers));
+    struct node_peer *peers = xcalloc(most + 1, sizeof(*peers));
     DATA_FOR(diagnosis->server, "real-server", real) {
-        if (!peers || data_is(real, "enabled", "false"))
+        if (data_is(real, "enabled", "false"))
             continue;
         /* If the real server's port is 0, clients reach it on the virtual server's port. */
         const struct lyd_node *ported = data_number(real, "port") ? real : diagnosis->server;
@@ -550,7 +550,7 @@ static char *find_only_server(struct session *session)
                        "<virtual-server><name/></virtual-server>" FILTER_SERVERS_END,
                        &data, NULL);
     char *name = data_count(data, "virtual-server") == 1
-                     ? strdup(data_text(data, "virtual-server/name"))
+                     ? xstrdup(data_text(data, "virtual-server/name"))
                      : NULL;
     lyd_free_all(data);
     return name;

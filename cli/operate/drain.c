@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cli/configure/candidate.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
@@ -97,9 +98,9 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
                            target->server, target->server);
         return STATUS_UNKNOWN;
     }
-    target->address = strdup(data_text(found, "address"));
-    target->port = strdup(data_text(found, "port"));
-    return target->address && target->port ? STATUS_WELL : STATUS_UNKNOWN;
+    target->address = xstrdup(data_text(found, "address"));
+    target->port = xstrdup(data_text(found, "port"));
+    return STATUS_WELL;
 }
 
 /*
@@ -211,17 +212,11 @@ static enum status read_target(struct session *session, int argc, char **argv,
     return status;
 }
 
-/*
- * Build the XML of the action or RPC with this name for the target.
- * @return The XML, which the caller frees, or NULL if out of memory.
- */
+/* Build the XML of the action or RPC with this name for the target. The caller frees it. */
 static char *make_request(const struct target *target, const char *name)
 {
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return NULL;
+    struct capture request;
+    FILE *out = capture_begin(&request);
     if (!target->host) {
         fputs("<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server>",
               out);
@@ -241,10 +236,7 @@ static char *make_request(const struct target *target, const char *name)
         fputs("</real-server>", out);
     if (!target->host)
         fputs("</virtual-server></virtual-servers>", out);
-    if (!fclose(out))
-        return xml;
-    free(xml);
-    return NULL;
+    return capture_end(&request);
 }
 
 /*
@@ -414,7 +406,7 @@ static enum status order(struct session *session, int argc, char **argv, struct 
     if (status != STATUS_WELL)
         return status;
     char *xml = make_request(target, argv[0]);
-    enum outcome outcome = xml ? session_call(session, xml, &reply, &err) : fail_memory(&err);
+    enum outcome outcome = session_call(session, xml, &reply, &err);
     target->lacking = group_print_lacking(reply);
     lyd_free_all(reply);
     free(xml);

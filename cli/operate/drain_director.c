@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
@@ -42,21 +43,16 @@ static enum status call(struct session *session, const char *rpc,
                         const struct director_drain *drain)
 {
     struct error err = {0};
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (out) {
-        fprintf(out, "<%s xmlns=\"" ANNOUNCE_NAMESPACE "\">", rpc);
-        format_element(out, "director", drain->name);
-        format_element(out, "reason", drain->reason);
-        format_element(out, "duration", drain->duration);
-        format_element(out, "force", drain->force ? "true" : NULL);
-        fprintf(out, "</%s>", rpc);
-    }
-    const enum outcome outcome =
-        out && !fclose(out) ? session_call(session, xml, NULL, &err) : fail_memory(&err);
-    free(xml);
-    return outcome == DONE ? STATUS_WELL : command_failed(&err);
+    struct capture request;
+    FILE *out = capture_begin(&request);
+    fprintf(out, "<%s xmlns=\"" ANNOUNCE_NAMESPACE "\">", rpc);
+    format_element(out, "director", drain->name);
+    format_element(out, "reason", drain->reason);
+    format_element(out, "duration", drain->duration);
+    format_element(out, "force", drain->force ? "true" : NULL);
+    fprintf(out, "</%s>", rpc);
+    AUTO_FREE char *xml = capture_end(&request);
+    return session_call(session, xml, NULL, &err) == DONE ? STATUS_WELL : command_failed(&err);
 }
 
 /*

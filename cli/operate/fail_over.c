@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/milliseconds.h"
+#include "cli/grammar/capture.h"
 #include "cli/look/display.h"
 #include "cli/operate/giver.h"
 #include "cli/operate/losses.h"
@@ -66,27 +67,18 @@ enum outcome fail_over_call_patiently(struct session *session, const char *xml, 
     }
 }
 
-/*
- * Build the XML of an action on a VRRP instance.
- * @return The XML, which the caller frees, or NULL if out of memory.
- */
+/* Build the XML of an action on a VRRP instance. The caller frees it. */
 static char *write_action(const char *action, const char *input, const struct fail_over *request)
 {
-    char *xml = NULL;
-    size_t size;
-    FILE *out = open_memstream(&xml, &size);
-    if (!out)
-        return NULL;
+    struct capture xml;
+    FILE *out = capture_begin(&xml);
     fputs("<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance>", out);
     format_element(out, "name", request->name);
     fprintf(out, "<%s>%s", action, input);
     format_element(out, "reason", request->reason);
     format_element(out, "force", request->force ? "true" : NULL);
     fprintf(out, "</%s></instance></vrrp>", action);
-    if (!fclose(out))
-        return xml;
-    free(xml);
-    return NULL;
+    return capture_end(&xml);
 }
 
 /*
@@ -102,9 +94,8 @@ static enum status call(struct session *session, const char *action, const char 
     char *forced = write_action(action, input, &request);
     request.force = false;
     char *plain = write_action(action, input, &request);
-    enum outcome outcome = !plain || !forced ? fail_memory(&err)
-                           : force           ? session_call(session, plain, NULL, &err)
-                                             : fail_over_call_patiently(session, plain, &err);
+    enum outcome outcome = force ? session_call(session, plain, NULL, &err)
+                                 : fail_over_call_patiently(session, plain, &err);
     if (force && (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))) {
         error_clear(&err);
         outcome = session_call(session, forced, NULL, &err);

@@ -12,18 +12,6 @@
 
 #define SHORT 4
 
-static bool add(struct secrets *secrets, const char *value)
-{
-    if (!value || !*value)
-        return true;
-    if (!array_grow(&secrets->values, secrets->count, &secrets->room, sizeof(*secrets->values)))
-        return false;
-    char *copy = strdup(value);
-    if (copy)
-        secrets->values[secrets->count++] = copy;
-    return copy;
-}
-
 /*
  * Return whether a leaf's value must be masked: the leaf is secret, or is a key of a secret list.
  * Numbers and similar types are not masked, as they reveal nothing.
@@ -39,14 +27,15 @@ static bool is_secret(const struct lysc_node *node)
                     (node->flags & LYS_KEY && node->parent && place_is_secret(node->parent)));
 }
 
-static bool collect(struct secrets *secrets, const struct lyd_node *siblings)
+static void collect(struct secrets *secrets, const struct lyd_node *siblings)
 {
-    for (const struct lyd_node *node = siblings; node; node = node->next)
-        if ((node->schema && is_secret(node->schema) && !(node->flags & LYD_DEFAULT) &&
-             !add(secrets, lyd_get_value(node))) ||
-            !collect(secrets, lyd_child(node)))
-            return false;
-    return true;
+    for (const struct lyd_node *node = siblings; node; node = node->next) {
+        const bool secret = node->schema && is_secret(node->schema) && !(node->flags & LYD_DEFAULT);
+        const char *value = secret ? lyd_get_value(node) : NULL;
+        if (value && *value)
+            ARRAY_APPEND(secrets->values, secrets->count, secrets->room, xstrdup(value));
+        collect(secrets, lyd_child(node));
+    }
 }
 
 static int compare_values(const void *a, const void *b)
@@ -54,12 +43,11 @@ static int compare_values(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings)
+void secrets_collect(struct secrets *secrets, const struct lyd_node *siblings)
 {
-    const bool complete = collect(secrets, siblings);
+    collect(secrets, siblings);
     if (secrets->count)
         qsort(secrets->values, secrets->count, sizeof(*secrets->values), compare_values);
-    return complete;
 }
 
 /*

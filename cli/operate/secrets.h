@@ -13,8 +13,8 @@ struct secrets {
     size_t count, room;
 };
 
-/** Add the values of all secret nodes in the trees to the set. Return false if out of memory. */
-bool secrets_collect(struct secrets *secrets, const struct lyd_node *siblings);
+/** Add the values of all secret nodes in the trees to the set. */
+void secrets_collect(struct secrets *secrets, const struct lyd_node *siblings);
 
 /**
  * Overwrite every secret in a text with asterisks. A secret shorter than four characters is masked

@@ -134,9 +134,10 @@ static bool add_state(struct support *support, struct error *err)
     if (!session_schema(support->session, err) ||
         session_get(support->session, NULL, &data, err) != DONE)
         return false;
-    bool added = secrets_collect(&support->secrets, data);
+    bool added = true;
+    secrets_collect(&support->secrets, data);
     change_drop_secrets(&data);
-    if (added && !lyd_print_mem(&json, data, LYD_JSON, LYD_PRINT_WITHSIBLINGS) && json) {
+    if (!lyd_print_mem(&json, data, LYD_JSON, LYD_PRINT_WITHSIBLINGS) && json) {
         secrets_blot(&support->secrets, json);
         added = archive_add(support->archive, "state.json", json, strlen(json));
     }

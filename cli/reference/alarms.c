@@ -36,17 +36,12 @@ struct alarm_types {
  * Collect the alarm types derived from an identity. An identity from which others are derived is
  * abstract, and is left out.
  */
-static bool collect(struct alarm_types *types, const struct lysc_ident *identity)
+static void collect(struct alarm_types *types, const struct lysc_ident *identity)
 {
     for (size_t i = 0; i < LY_ARRAY_COUNT(identity->derived); i++)
-        if (!collect(types, identity->derived[i]))
-            return false;
-    if (identity->derived)
-        return true;
-    if (!array_grow(&types->all, types->count, &types->room, sizeof(*types->all)))
-        return false;
-    types->all[types->count++] = (struct alarm_type){identity->name, identity->dsc};
-    return true;
+        collect(types, identity->derived[i]);
+    if (!identity->derived)
+        ARRAY_APPEND(types->all, types->count, types->room, {identity->name, identity->dsc});
 }
 
 static int compare_names(const void *one, const void *other)
@@ -59,11 +54,10 @@ bool page_write_alarms(FILE *out, const struct ly_ctx *ctx)
 {
     const struct lys_module *module = ly_ctx_get_module_implemented(ctx, "noria-alarms");
     struct alarm_types types = {0};
-    bool good = false;
     for (size_t i = 0; module && i < LY_ARRAY_COUNT(module->identities); i++)
         if (!strcmp(module->identities[i].name, "noria-alarm"))
-            good = collect(&types, &module->identities[i]);
-    if (good && types.all) {
+            collect(&types, &module->identities[i]);
+    if (types.all) {
         qsort(types.all, types.count, sizeof(*types.all), compare_names);
         fputs(introduction, out);
         for (size_t i = 0; i < types.count; i++) {
@@ -73,5 +67,5 @@ bool page_write_alarms(FILE *out, const struct ly_ctx *ctx)
         fputs(".SH SEE ALSO\n.BR noria (1),\n.BR noria.conf (5),\n.BR noriad (8)\n", out);
     }
     free(types.all);
-    return good;
+    return types.count;
 }

@@ -11,13 +11,13 @@
 /**
  * Write noria.conf(5), the reference of all settings.
  * @param examples The folder of the examples.
- * @return false if out of memory, or if an example cannot be read.
+ * @return false if an example cannot be read.
  */
 bool page_write_settings(FILE *out, const struct ly_ctx *ctx, const char *examples);
 
 /**
  * Write the manual page noria-alarms(7).
- * @return false if out of memory, or if the modules define no alarms.
+ * @return false if the modules define no alarms.
  */
 bool page_write_alarms(FILE *out, const struct ly_ctx *ctx);
 

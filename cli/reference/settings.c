@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "base/array.h"
+#include "cli/grammar/capture.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
@@ -193,16 +194,13 @@ static bool is_alike(const struct lysc_node *one, const struct lysc_node *other)
 /*
  * Build a node's heading: the parent's heading `way`, the node's name, and its keys in capitals,
  * such as "virtual-server NAME".
- * @return The heading, which the caller frees, or NULL if out of memory.
+ * @return The heading, which the caller frees.
  */
 static char *way_into(const char *way, const struct lysc_node *node)
 {
     const struct lysc_node *key;
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
+    struct capture heading;
+    FILE *out = capture_begin(&heading);
     if (!place_is_short(&(struct place){.ctx = node->module->ctx}, node))
         fprintf(out, "%s%s", way, *way ? " " : "");
     fputs(node->name, out);
@@ -211,23 +209,19 @@ static char *way_into(const char *way, const struct lysc_node *node)
         for (const char *at = key->name; *at; at++)
             fputc(*at >= 'a' && *at <= 'z' ? *at - 'a' + 'A' : *at, out);
     }
-    return fclose(out) ? NULL : text;
+    return capture_end(&heading);
 }
 
-static bool write_place(struct page *page, const char *before, const struct lysc_node *node)
+static void write_place(struct page *page, const char *before, const struct lysc_node *node)
 {
     const struct place place = {.ctx = node->module->ctx, .in = node};
     const struct lysc_node *child;
     char *way = way_into(before, node);
-    bool good =
-        way && array_grow(&page->described, page->count, &page->room, sizeof(*page->described));
-    if (!good)
-        return free(way), false;
-    page->described[page->count++] = (struct described){node, way};
+    ARRAY_APPEND(page->described, page->count, page->room, {node, way});
     roff_line(page->out, *before ? ".SS " : ".SH ", way, "");
     for (size_t i = 0; i + 1 < page->count; i++)
         if (is_alike(page->described[i].node, node))
-            return roff_line(page->out, "As ", page->described[i].way, "."), true;
+            return roff_line(page->out, "As ", page->described[i].way, ".");
     roff_line(page->out, "", node->dsc, "");
     if (!*before)
         usual_write(page->out, node->name);
@@ -237,45 +231,40 @@ static bool write_place(struct page *page, const char *before, const struct lysc
     for (child = NULL; (child = place_next(&place, child));)
         if (child->nodetype & LYD_NODE_TERM)
             write_leaf(page->out, child);
-    for (child = NULL; good && (child = place_next(&place, child));)
+    for (child = NULL; (child = place_next(&place, child));)
         if (!(child->nodetype & LYD_NODE_TERM))
-            good = write_place(page, way, child);
-    return good;
+            write_place(page, way, child);
 }
 
 /* Call 'write' for each top-level container, in the order of the manual page. */
-static bool write_parts(struct page *page, const struct ly_ctx *ctx,
-                        bool (*write)(struct page *, const struct lysc_node *))
+static void write_parts(struct page *page, const struct ly_ctx *ctx,
+                        void (*write)(struct page *, const struct lysc_node *))
 {
     const struct place top = {.ctx = ctx};
     for (size_t rank = 0; rank <= usual_part_count; rank++)
         for (const struct lysc_node *part = NULL; (part = place_next(&top, part));)
-            if (!lysc_data_parent(part) && usual_rank(part->name) == rank && !write(page, part))
-                return false;
-    return true;
+            if (!lysc_data_parent(part) && usual_rank(part->name) == rank)
+                write(page, part);
 }
 
 /*
  * Write a container's entry in the table of contents, with the first sentence of its description.
  */
-static bool write_contents_entry(struct page *page, const struct lysc_node *part)
+static void write_contents_entry(struct page *page, const struct lysc_node *part)
 {
     const char *text = part->dsc ? part->dsc : "";
     size_t length = 0;
     while (text[length] && !(text[length] == '.' && strchr(" \n", text[length + 1])))
         length++;
-    char *sentence = strndup(text, length);
-    if (!sentence)
-        return false;
+    char *sentence = xstrndup(text, length);
     roff_line(page->out, ".TP 18n\n\\fB", part->name, "\\fR");
     roff_line(page->out, "", sentence, ".");
     free(sentence);
-    return true;
 }
 
-static bool write_part(struct page *page, const struct lysc_node *part)
+static void write_part(struct page *page, const struct lysc_node *part)
 {
-    return write_place(page, "", part);
+    write_place(page, "", part);
 }
 
 bool page_write_settings(FILE *out, const struct ly_ctx *ctx, const char *examples)
@@ -284,9 +273,9 @@ bool page_write_settings(FILE *out, const struct ly_ctx *ctx, const char *exampl
     fputs(introduction, out);
     bool good = usual_write_examples(out, examples);
     fputs(contents, out);
-    good = good && write_parts(&page, ctx, write_contents_entry);
+    write_parts(&page, ctx, write_contents_entry);
     fputs(syntax, out);
-    good = good && write_parts(&page, ctx, write_part);
+    write_parts(&page, ctx, write_part);
     fputs(".SH SEE ALSO\n.BR noria (1),\n.BR noria-alarms (7),\n.BR noriad (8)\n", out);
     for (size_t i = 0; i < page.count; i++)
         free(page.described[i].way);

@@ -102,7 +102,7 @@ static void take_membership(const struct cman *cman)
     if (pair)
         import_leaf(import, xml_place(&cman->file, cluster), cman->top, "quorum/two-node", "true");
     long votes = take_nodes(cman);
-    char *expected = import_text("%ld", pair ? 1 : votes);
+    char *expected = xformat("%ld", pair ? 1 : votes);
     xml_accept(cluster, "expected_votes", expected);
     free(expected);
 }

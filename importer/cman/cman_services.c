@@ -116,7 +116,7 @@ static bool take_netfs(const struct resource *resource)
     const char *host = xml_take_or(resource->element, "host", "");
     const char *export = xml_take_or(resource->element, "export", "");
     bool cifs = !strcmp(type, "cifs");
-    char *device = import_text(cifs ? "//%s/%s" : "%s:%s", host, export);
+    char *device = xformat(cifs ? "//%s/%s" : "%s:%s", host, export);
     set(resource, "device", device);
     free(device);
     set(resource, "fstype", *type ? type : "nfs");
@@ -128,7 +128,7 @@ static bool take_netfs(const struct resource *resource)
 static bool take_ip(const struct resource *resource)
 {
     const char *address = xml_take_or(resource->element, "address", "");
-    char *alone = import_text("%.*s", (int)strcspn(address, "/"), address);
+    char *alone = xformat("%.*s", (int)strcspn(address, "/"), address);
     bool whole = set(resource, "ip", alone);
     free(alone);
     if (strchr(address, '/'))

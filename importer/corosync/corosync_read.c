@@ -38,12 +38,11 @@ static char *trim(char *text, const char *trailing)
 static void add(struct parser *parser, const char *key, const char *value)
 {
     struct corosync_file *file = parser->file;
-    if (!array_grow(&file->settings, file->count, &file->room, sizeof(*file->settings)))
-        import_need(NULL);
+    array_grow(&file->settings, file->count, &file->room, sizeof(*file->settings));
     size_t depth = parser->depth < DEPTH ? parser->depth : DEPTH;
     const struct corosync_setting *section =
         depth ? &file->settings[parser->sections[depth - 1]] : NULL;
-    char *path = import_text("%.200s%s%s", section ? section->path : "", section ? "/" : "", key);
+    char *path = xformat("%.200s%s%s", section ? section->path : "", section ? "/" : "", key);
     size_t node = !value && !strcmp(path, "nodelist/node") ? ++file->nodes
                   : section                                ? section->node
                                                            : 0;
@@ -89,7 +88,7 @@ void corosync_file_open(struct corosync_file *file, struct import *import, const
                         const char *name)
 {
     struct parser parser = {.file = file, .place = {import_file(import, name), 1}};
-    *file = (struct corosync_file){.import = import, .text = import_need(strdup(text))};
+    *file = (struct corosync_file){.import = import, .text = xstrdup(text)};
     for (char *rest = file->text, *line; (line = strsep(&rest, "\n")); parser.place.line++)
         take_line(&parser, trim(line, BLANKS));
     if (parser.depth)

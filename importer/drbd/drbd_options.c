@@ -113,7 +113,7 @@ static void set(const struct option *option, const char *value)
 {
     const struct place place = option->statement->place;
     const LY_DATA_TYPE type = ((const struct lysc_node_leaf *)option->leaf)->type->basetype;
-    char *path = import_text("%s/%s", option->container, option->name), *made = NULL;
+    char *path = xformat("%s/%s", option->container, option->name), *made = NULL;
     char number[24];
     if (type == LY_TYPE_BOOL) {
         bool yes = !strcmp(value, "yes");
@@ -138,9 +138,9 @@ static void set(const struct option *option, const char *value)
         import_secret(option->import, place, option->resource, path, value);
     } else {
         if (!strcmp(option->name, "protocol") && value[0] && !value[1])
-            made = import_text("%c", toupper((unsigned char)*value));
+            made = xformat("%c", toupper((unsigned char)*value));
         else if (!strcmp(option->name, "resync-after") && !strchr(value, '/'))
-            made = import_text("%s/0", value);
+            made = xformat("%s/0", value);
         import_leaf(option->import, place, option->resource, path, made ? made : value);
     }
     free(made);

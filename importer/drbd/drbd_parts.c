@@ -28,9 +28,7 @@ static void add_part(void *arg, const struct drbd_statement *own,
                      const struct drbd_statement *inherited)
 {
     struct parts *parts = arg;
-    if (!array_grow(&parts->list, parts->count, &parts->room, sizeof(*parts->list)))
-        import_need(NULL);
-    parts->list[parts->count++] = (struct part){own, inherited};
+    ARRAY_APPEND(parts->list, parts->count, parts->room, {own, inherited});
 }
 
 static const struct drbd_statement *find_in(const struct drbd_statement *section,

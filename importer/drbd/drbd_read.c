@@ -102,9 +102,7 @@ static void missing(struct reader *reader, struct place place, const char *keywo
 
 static void add_word(struct drbd_statement *statement, struct drbd_token token)
 {
-    if (!array_grow(&statement->words, statement->count, &statement->room, sizeof(char *)))
-        import_need(NULL);
-    statement->words[statement->count++] = token.text;
+    ARRAY_APPEND(statement->words, statement->count, statement->room, token.text);
     statement->odd = statement->odd || token.odd;
 }
 
@@ -217,7 +215,7 @@ include(struct reader *reader, const struct drbd_statement *statement, struct dr
 
 static struct drbd_statement *new_statement(struct drbd_token first)
 {
-    struct drbd_statement *statement = import_need(calloc(1, sizeof(*statement)));
+    struct drbd_statement *statement = xcalloc(1, sizeof(*statement));
     statement->place = first.place;
     statement->hidden = first.hidden;
     add_word(statement, first);
@@ -272,15 +270,13 @@ static bool is_new(struct reader *reader, const char *file)
 {
     char *name = realpath(file, NULL);
     if (!name)
-        name = import_need(strdup(file));
+        name = xstrdup(file);
     for (size_t i = 0; i < reader->file_count; i++)
         if (!strcmp(reader->files[i], name)) {
             free(name);
             return false;
         }
-    if (!array_grow(&reader->files, reader->file_count, &reader->file_room, sizeof(char *)))
-        import_need(NULL);
-    reader->files[reader->file_count++] = name;
+    ARRAY_APPEND(reader->files, reader->file_count, reader->file_room, name);
     return true;
 }
 
@@ -313,8 +309,8 @@ include(struct reader *reader, const struct drbd_statement *statement, struct dr
     const struct place place = statement->place;
     const char *slash = strrchr(place.file, '/');
     char *path = pattern[0] == '/' || !slash
-                     ? import_text("%s", pattern)
-                     : import_text("%.*s/%s", (int)(slash - place.file), place.file, pattern);
+                     ? xformat("%s", pattern)
+                     : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
     glob_t found = {0};
     bool deep = reader->file_depth == FILE_DEPTH;
     if (deep || reader->import->alone || glob(path, 0, NULL, &found))

@@ -45,15 +45,13 @@ const char *drbd_value(struct import *import, const struct drbd_statement *state
 void drbd_leave(struct drbd_resource *resource, struct place place, const char *format, ...)
 {
     va_list args;
-    char *why = NULL;
     if (resource->left)
         return;
     va_start(args, format);
-    if (vasprintf(&why, format, args) < 0)
-        why = NULL;
+    char *why = xvformat(format, args);
     va_end(args);
     import_left(resource->import, place, "resource %s is left out: %s",
-                resource->statement->words[1], (const char *)import_need(why));
+                resource->statement->words[1], why);
     free(why);
     resource->left = true;
 }
@@ -64,9 +62,9 @@ void drbd_leave(struct drbd_resource *resource, struct place place, const char *
  */
 static char *join(const struct drbd_statement *statement, size_t from)
 {
-    char *all = import_text("%s", "");
+    char *all = xformat("%s", "");
     for (size_t i = from; i < statement->count; i++) {
-        char *more = import_text("%s%s", all, statement->words[i]);
+        char *more = xformat("%s%s", all, statement->words[i]);
         free(all);
         all = more;
     }
@@ -164,14 +162,13 @@ static void take_node(struct drbd_resource *resource, const struct drbd_statemen
                    floating ? "its address is missing" : "its name and a block must follow");
         return;
     }
-    if (!array_grow(&resource->nodes, resource->node_count, &resource->node_room,
-                    sizeof(*resource->nodes)))
-        import_need(NULL);
+    array_grow(&resource->nodes, resource->node_count, &resource->node_room,
+               sizeof(*resource->nodes));
     struct drbd_node *node = &resource->nodes[resource->node_count++];
     *node = (struct drbd_node){.statement = statement, .place = statement->place};
     if (floating)
         drbd_take_address(resource, &node->endpoint, statement, 1);
-    node->name = import_need(strdup(floating ? node->endpoint.address : statement->words[1]));
+    node->name = xstrdup(floating ? node->endpoint.address : statement->words[1]);
     for (char *c = node->name; floating && *c; c++)
         *c = *c == ':' ? '-' : *c;
     if (floating && !resource->left)

@@ -67,7 +67,7 @@ static char *take_quoted(struct drbd_scanner *scanner, size_t *length)
             import_left(scanner->import, scanner->place,
                         "a quotation mark is not closed in its line; drbdadm refuses the file");
     }
-    char *text = import_need(malloc(raw + 1)), *to = text;
+    char *text = xmalloc(raw + 1), *to = text;
     *length = 0;
     for (size_t i = 0; i < raw; i++, ++*length) {
         i += from[i] == '\\' && i + 1 < raw;
@@ -89,7 +89,7 @@ static char *take_plain(struct drbd_scanner *scanner, size_t *length)
             scanner->at++;
         while (((unsigned char)*scanner->at & 0xC0) == 0x80);
     *length = (size_t)(scanner->at - from);
-    return import_need(strndup(from, *length));
+    return xstrndup(from, *length);
 }
 
 /* Mark a token as hidden if it may be part of a secret. */

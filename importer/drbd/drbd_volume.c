@@ -42,8 +42,7 @@ struct drbd_volume *drbd_volume(struct drbd_volumes *volumes, struct place place
     size_t at = place_of(volumes, number);
     if (at < volumes->count && volumes->list[at].number == number)
         return &volumes->list[at];
-    if (!array_grow(&volumes->list, volumes->count, &volumes->room, sizeof(*volumes->list)))
-        import_need(NULL);
+    array_grow(&volumes->list, volumes->count, &volumes->room, sizeof(*volumes->list));
     memmove(volumes->list + at + 1, volumes->list + at,
             (volumes->count++ - at) * sizeof(*volumes->list));
     volumes->list[at] = (struct drbd_volume){.number = number, .place = place};

@@ -83,7 +83,7 @@ static struct lyd_node *add_member(struct line *line, const char *name, const ch
 static bool is_address(const char *word)
 {
     unsigned char octets[16];
-    char *alone = import_text("%.*s", (int)strcspn(word, "/"), word);
+    char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
     bool is = inet_pton(AF_INET, alone, octets) == 1 || inet_pton(AF_INET6, alone, octets) == 1;
     free(alone);
     return is;
@@ -154,8 +154,7 @@ static char *arguments_of(char *word, const char *script)
 static void take_ldirectord(struct line *line, struct lyd_node *member, const char *file)
 {
     static const char *const folders[] = {"/etc/ha.d", "/etc/ha.d/conf"};
-    char *paths[] = {import_text("%s/%s", folders[0], file),
-                     import_text("%s/%s", folders[1], file)};
+    char *paths[] = {xformat("%s/%s", folders[0], file), xformat("%s/%s", folders[1], file)};
     bool second = !line->import->alone && access(paths[0], F_OK) && !access(paths[1], F_OK);
     cluster_parameter(line->import, line->place, member, "configfile",
                       *file == '/' ? file : paths[second]);
@@ -194,7 +193,7 @@ static void take_script(struct line *line, const struct script *script, char *re
 static bool is_in_resource_d(const struct line *line, const char *name)
 {
     const char *file = line->place.file, *slash = strrchr(file, '/');
-    char *path = import_text("%.*sresource.d/%s", slash ? (int)(slash - file) + 1 : 0, file, name);
+    char *path = xformat("%.*sresource.d/%s", slash ? (int)(slash - file) + 1 : 0, file, name);
     bool found = !line->import->alone && !access(path, F_OK);
     free(path);
     return found;
@@ -301,8 +300,8 @@ void haresources_take(struct import *import, const char *text, const char *file,
                       const char *stickiness, const struct cluster_nodes *nodes)
 {
     struct place place = {import_file(import, file), 1}, start = place;
-    char *copy = import_need(strdup(text)), *rest = copy, *piece;
-    char *whole = import_need(strdup(""));
+    char *copy = xstrdup(text), *rest = copy, *piece;
+    char *whole = xstrdup("");
     for (; (piece = strsep(&rest, "\n")); place.line++) {
         piece[strcspn(piece, "#")] = '\0';
         size_t length = strlen(piece);
@@ -311,7 +310,7 @@ void haresources_take(struct import *import, const char *text, const char *file,
         bool continued = length && piece[length - 1] == '\\';
         if (!*whole)
             start = place;
-        char *longer = import_text("%s%.*s", whole, (int)(length - continued), piece);
+        char *longer = xformat("%s%.*s", whole, (int)(length - continued), piece);
         free(whole);
         whole = longer;
         if (continued)

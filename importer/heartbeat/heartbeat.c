@@ -80,9 +80,7 @@ static const char *const implied[][2] = {
 
 static void add(struct reader *reader, struct setting setting)
 {
-    if (!array_grow(&reader->settings, reader->count, &reader->room, sizeof(setting)))
-        import_need(NULL);
-    reader->settings[reader->count++] = setting;
+    ARRAY_APPEND(reader->settings, reader->count, reader->room, setting);
 }
 
 static void read_line(struct reader *reader, struct place place, char *line)
@@ -225,7 +223,7 @@ static void take_options(struct reader *reader, struct lyd_node *top)
  */
 static void take_default_times(struct reader *reader, struct lyd_node *top, long dead)
 {
-    char *initial = import_text("%ldms", dead > 10000 ? dead : dead < 6000 ? 12000 : 2 * dead);
+    char *initial = xformat("%ldms", dead > 10000 ? dead : dead < 6000 ? 12000 : 2 * dead);
     if (!has(reader, "initdead"))
         cluster_option(reader->import, reader->start, top, "initdead", initial);
     /*
@@ -241,7 +239,7 @@ static void take_default_times(struct reader *reader, struct lyd_node *top, long
 static void take_resources(struct reader *reader, const char *file)
 {
     const char *slash = strrchr(file, '/');
-    char *path = import_text("%.*sharesources", slash ? (int)(slash - file) + 1 : 0, file);
+    char *path = xformat("%.*sharesources", slash ? (int)(slash - file) + 1 : 0, file);
     char *text = reader->import->alone ? NULL : input_read(reader->import, reader->start, path);
     if (text)
         haresources_take(reader->import, text, path, reader->stays ? "INFINITY" : "0",
@@ -301,7 +299,7 @@ void import_heartbeat(struct import *import, const char *text, const char *file)
 {
     struct reader reader = {.import = import, .start = {import_file(import, file), 1}};
     struct place place = reader.start;
-    char *copy = import_need(strdup(text)), *rest = copy, *line;
+    char *copy = xstrdup(text), *rest = copy, *line;
     for (; (line = strsep(&rest, "\n")); place.line++)
         read_line(&reader, place, line);
     const struct setting *manager = take(&reader, "pacemaker", "crm");

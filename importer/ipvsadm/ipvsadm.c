@@ -48,15 +48,14 @@ static void set(struct command *command, const char *leaf, const char *value)
 
 static void take_flags(struct command *command)
 {
-    char *flags = import_need(strdup(argument(command))), *rest = NULL,
-         *bits = import_text("%s", "");
+    char *flags = xstrdup(argument(command)), *rest = NULL, *bits = xstrdup("");
     for (char *flag = strtok_r(flags, ",", &rest); flag; flag = strtok_r(NULL, ",", &rest)) {
         const char *bit = service_scheduler_flag(flag);
         if (!bit) {
             import_left(command->import, command->place, "-b %s: an unknown flag", flag);
             continue;
         }
-        char *more = import_text("%s%s%s", bits, *bits ? " " : "", bit);
+        char *more = xformat("%s%s%s", bits, *bits ? " " : "", bit);
         free(bits);
         bits = more;
     }
@@ -337,7 +336,7 @@ static void take_line(struct import *import, struct place place, char *line)
 void import_ipvsadm(struct import *import, const char *text, const char *file)
 {
     struct place place = {.file = import_file(import, file)};
-    char *copy = import_need(strdup(text)), *rest = copy, *line;
+    char *copy = xstrdup(text), *rest = copy, *line;
     while ((line = strsep(&rest, "\n"))) {
         place.line++;
         if (!strncmp(line, "IP Virtual Server version", strlen("IP Virtual Server version"))) {

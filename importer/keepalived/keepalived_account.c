@@ -75,19 +75,19 @@ char *account_command(struct import *import, const struct statement *all,
     struct account account = account_of_hook(all, hook);
     const char *keyword = hook->words[0], *command = hook->words[1];
     if (account_same(account, runner))
-        return import_text("%s", command);
+        return xformat("%s", command);
     const bool changes = !strcmp(runner.user, root.user) && strcmp(account.user, root.user) != 0;
     if (!changes || (account.group && !strcmp(account.group, "root"))) {
         import_left(import, hook->place, "%s: it runs with the group of its user", keyword);
         account.group = NULL;
     }
     if (!changes)
-        return import_text("%s", command);
+        return xformat("%s", command);
     const char *group = account.group ? account.group : find_own_group(account.user);
     if (!group)
         import_left(import, hook->place,
                     "%s: it runs with the group %s; if its user has another one, name that group",
                     keyword, account.user);
-    return import_text("/usr/bin/setpriv --reuid=%s --regid=%s --clear-groups %s", account.user,
-                       group ? group : account.user, command);
+    return xformat("/usr/bin/setpriv --reuid=%s --regid=%s --clear-groups %s", account.user,
+                   group ? group : account.user, command);
 }

@@ -191,12 +191,11 @@ void builder_take(struct builder *builder, struct place place, const char *text)
                 import_left(builder->import, place,
                             "a quote is not closed; what follows it is left out");
             if (words.count) {
-                struct statement *statement = import_need(calloc(1, sizeof(*statement)));
-                *statement =
-                    (struct statement){.place = place,
-                                       .line = import_need(strndup(text, (size_t)(end - text))),
-                                       .words = words.list,
-                                       .count = words.count};
+                struct statement *statement = xcalloc(1, sizeof(*statement));
+                *statement = (struct statement){.place = place,
+                                                .line = xstrndup(text, (size_t)(end - text)),
+                                                .words = words.list,
+                                                .count = words.count};
                 if (*end == '{' && take_unknown_block(builder, statement)) {
                     text = end + 1;
                     continue;

@@ -116,7 +116,7 @@ static void take_url(const struct reading *reading, const struct statement *stat
     /* keepalived sends any text. Noria's paths begin with a slash, or are a proxy's URL. */
     const bool valid = *value == '/' || (!strncmp(value, "http://", strlen("http://")) &&
                                          strchr(value + strlen("http://"), '/'));
-    char *key = import_text("%s%s", valid ? "" : "/", value);
+    char *key = xformat("%s%s", valid ? "" : "/", value);
     struct lyd_node *url =
         import_entry(reading->import, path->place, reading->node, "url", key, NULL);
     free(key);
@@ -270,12 +270,12 @@ static void take_misc(struct import *import, const struct source *source, struct
 /* "Ab12f 3 456": octets, of which the last one of a word may have a single digit. */
 static char *octets_of(const struct statement *statement)
 {
-    char *octets = import_text("%s", "");
+    char *octets = xformat("%s", "");
     for (size_t i = 1; i < statement->count; i++) {
         const char *word = statement->words[i];
         for (size_t at = 0, size = strlen(word); at < size; at += 2) {
-            char *more = at + 1 < size ? import_text("%s%.2s", octets, word + at)
-                                       : import_text("%s0%c", octets, word[at]);
+            char *more = at + 1 < size ? xformat("%s%.2s", octets, word + at)
+                                       : xformat("%s0%c", octets, word[at]);
             free(octets);
             octets = more;
         }
@@ -517,7 +517,7 @@ static struct lyd_node *make_check(struct import *import, const struct source *s
         same += name && !strncmp(name, type, strlen(type)) &&
                 (!name[strlen(type)] || name[strlen(type)] == '-');
     }
-    char *name = same > 1 ? import_text("%s-%u", type, same) : import_text("%s", type);
+    char *name = same > 1 ? xformat("%s-%u", type, same) : xformat("%s", type);
     struct lyd_node *node = import_entry(import, source->check->place, health, "check", name, NULL);
     free(name);
     return node;

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
 #include "importer/keepalived/keepalived_tokens.h"
 #include "importer/program.h"
 #include "importer/service.h"
@@ -142,7 +143,7 @@ static char *find_word(const char *words, const char *word, bool any_case)
         size_t size = strcspn(words, " ");
         if (size == length &&
             !(any_case ? strncasecmp(words, word, size) : strncmp(words, word, size)))
-            return import_text("%.*s", (int)size, words);
+            return xformat("%.*s", (int)size, words);
         words += size;
     }
     return NULL;
@@ -156,7 +157,7 @@ static bool correct_word(struct import *import, struct statement *statement)
     if (word) {
         statement_set(statement, 1, word);
     } else {
-        char *wanted = import_text("one of %s", rule->words);
+        char *wanted = xformat("one of %s", rule->words);
         taken = replace(import, statement, strchr(rule->words, ' ') ? wanted : rule->words);
         free(wanted);
     }
@@ -206,8 +207,7 @@ static bool lacks_multicast(const char *keyword, const char *address)
 /* Correct an IP address. Like keepalived, ignore a trailing "/mask" or "-end" of a range. */
 static bool correct_address(struct import *import, struct statement *statement)
 {
-    char *address =
-        import_text("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
+    char *address = xformat("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
     bool taken = service_text_is_ipv4(address) || service_text_is_ipv6(address);
     if (taken && lacks_multicast(statement->words[0], address))
         taken = replace(import, statement, "a multicast group of the link");
@@ -293,18 +293,16 @@ static bool is_redirection(const struct words *words)
  */
 static char *write_for_shell(const struct words *words)
 {
-    char *command = NULL;
-    size_t size;
-    FILE *out = import_need(open_memstream(&command, &size));
-    fputs("/bin/sh -c \"", out);
+    struct text command = {0};
+    text_add_string(&command, "/bin/sh -c \"");
     for (size_t i = 0; i < words->count; i++) {
-        fputs(i ? " '" : "", out);
+        text_add_string(&command, i ? " '" : "");
         for (const char *at = words->list[i]; *at; at++)
-            fprintf(out, "%s%c", strchr("\"\\", *at) ? "\\" : "", *at);
-        fputs(i ? "'" : "", out);
+            text_printf(&command, "%s%c", strchr("\"\\", *at) ? "\\" : "", *at);
+        text_add_string(&command, i ? "'" : "");
     }
-    fputc('"', out);
-    return import_need(fclose(out) ? NULL : command);
+    text_add_string(&command, "\"");
+    return text_take(&command);
 }
 
 static bool is_bash(const char *path)

@@ -80,15 +80,14 @@ void correct_own_macs(struct import *import, struct statement *instance, bool ip
  */
 static char *key_of(const struct statement *line, const char *interface)
 {
-    char *address = import_text("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
+    char *address = xformat("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
     char text[INET6_ADDRSTRLEN];
     struct in6_addr bytes;
     if (inet_pton(AF_INET6, address, &bytes) != 1)
         return address;
     free(address);
     inet_ntop(AF_INET6, &bytes, text, sizeof(text));
-    return import_text("%s %s", text,
-                       IN6_IS_ADDR_LINKLOCAL(&bytes) ? device_of(line, interface) : "");
+    return xformat("%s %s", text, IN6_IS_ADDR_LINKLOCAL(&bytes) ? device_of(line, interface) : "");
 }
 
 /* An address, and the first line that has it. */
@@ -111,9 +110,9 @@ static void free_claim(void *claim)
 static void claim(void **owned, struct statement *block, const char *interface)
 {
     for (struct statement *line = block->child; line; line = line->next) {
-        struct claim *own = import_need(malloc(sizeof(*own)));
+        struct claim *own = xmalloc(sizeof(*own));
         *own = (struct claim){key_of(line, interface), line};
-        const struct claim *first = *(struct claim **)import_need(tsearch(own, owned, compare));
+        const struct claim *first = *(struct claim **)allocated(tsearch(own, owned, compare));
         if (first == own)
             continue;
         statement_set(first->line, first->line->count, "shared");

@@ -33,10 +33,10 @@ static void *collect(const struct statement *all)
     for (; all; all = all->next) {
         if (strcmp(all->words[0], "vrrp_instance") != 0 || find(&instances, all->words[1]))
             continue;
-        struct member *member = import_need(calloc(1, sizeof(*member)));
+        struct member *member = xcalloc(1, sizeof(*member));
         member->name = all->words[1];
         member->left = all->left;
-        import_need(tsearch(member, &instances, compare));
+        allocated(tsearch(member, &instances, compare));
     }
     return instances;
 }

@@ -61,7 +61,7 @@ struct family {
 /* Return whether an address is valid and of the instance's family. If not, report it. */
 static bool fits(struct family *family, const struct statement *line, const char *text)
 {
-    char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
+    char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
     bool ipv6 = service_text_is_ipv6(address), valid = ipv6 || service_text_is_ipv4(address);
     free(address);
     if (valid && (!family->known || family->ipv6 == ipv6)) {
@@ -323,9 +323,9 @@ static void correct_mac(const struct instance *instance)
             statement_remove_at(line, i, 1);
         } else if (strchr(word, ':') &&
                    (strlen(word) == 14 || (strlen(word) == 15 && word[14] == ':'))) {
-            char *whole = import_text(
-                "%.14s:%02lx", word,
-                strtoul(statement_argument(get(instance, "virtual_router_id")), NULL, 10));
+            char *whole =
+                xformat("%.14s:%02lx", word,
+                        strtoul(statement_argument(get(instance, "virtual_router_id")), NULL, 10));
             statement_set(line, i, whole);
             free(whole);
         }

@@ -44,9 +44,9 @@ static bool is(const struct statement *statement, const char *keyword)
 static char *find_account_fault(struct account account)
 {
     if (!getpwnam(account.user))
-        return import_text("this node has no user %s", account.user);
+        return xformat("this node has no user %s", account.user);
     return account.group && !getgrnam(account.group)
-               ? import_text("this node has no group %s", account.group)
+               ? xformat("this node has no group %s", account.group)
                : NULL;
 }
 
@@ -89,7 +89,7 @@ static void choose_fallback(struct correction *correction, const struct statemen
         if (!named)
             statement_add(&correction->all->child, statement->place, "script_user", user);
     } else if (!keepalived_default_user()) {
-        correction->fallback_fault = import_text(
+        correction->fallback_fault = xformat(
             "enable_script_security needs a script_user, as this node has no user %s", user);
     }
 }
@@ -149,8 +149,7 @@ static bool correct_security(const struct correction *correction, const struct s
 {
     char *advice = program_advise_protection(program);
     if (correction->secure && program_is_unprotected(program)) {
-        *fault =
-            (struct fault){import_text("other users than root can change %s", program), advice};
+        *fault = (struct fault){xformat("other users than root can change %s", program), advice};
         return true;
     }
     const bool refused = advice && is_of_vrrp(statement);
@@ -213,9 +212,8 @@ static bool correct_program(const struct correction *correction, const struct st
 static char *find_folder_fault(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    char *folder = import_text("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
-    char *fault =
-        program_is_missing(folder) ? import_text("this node has no folder %s", folder) : NULL;
+    char *folder = xformat("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
+    char *fault = program_is_missing(folder) ? xformat("this node has no folder %s", folder) : NULL;
     free(folder);
     return fault;
 }
@@ -245,9 +243,9 @@ static bool correct_statement(struct correction *correction, const struct statem
     if (account.user)
         fault.reason = find_account_fault(account);
     else
-        fault = (struct fault){
-            import_text("%s", correction->fallback_fault),
-            import_text("begin global_defs with a valid script_user, and import again")};
+        fault =
+            (struct fault){xformat("%s", correction->fallback_fault),
+                           xformat("begin global_defs with a valid script_user, and import again")};
     if (!fault.reason && fifo)
         fault.reason = find_folder_fault(statement->words[1]);
     else if (!fault.reason && !correct_program(correction, statement, account, &fault))

@@ -83,7 +83,7 @@ static void correct_options(struct import *import, struct statement *line)
 /* Correct one line with an address. Return whether keepalived accepts the address. */
 static bool correct_address(struct import *import, struct statement *line)
 {
-    char *address = import_text("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
+    char *address = xformat("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
     bool ipv6 = service_text_is_ipv6(address), taken = ipv6 || service_text_is_ipv4(address);
     free(address);
     if (!taken) {
@@ -140,7 +140,7 @@ static bool mixes_families(const struct statement *line)
 {
     bool ipv4 = false, ipv6 = false;
     for (size_t i = 0; i < line->count; i++) {
-        char *address = import_text("%.*s", (int)strcspn(line->words[i], "/"), line->words[i]);
+        char *address = xformat("%.*s", (int)strcspn(line->words[i], "/"), line->words[i]);
         ipv4 |= service_text_is_ipv4(address);
         ipv6 |= service_text_is_ipv6(address);
         free(address);
@@ -207,7 +207,7 @@ static const char *wrong_network(const struct statement *line)
         if ((strcmp(line->words[i], "from") && strcmp(line->words[i], "to")) ||
             !strcmp(text, "all") || !strcmp(text, "any") || !strcmp(text, "default"))
             continue;
-        char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
+        char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
         bool valid = service_text_is_ipv4(address) || service_text_is_ipv6(address);
         free(address);
         if (!valid)

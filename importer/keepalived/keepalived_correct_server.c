@@ -107,8 +107,8 @@ static bool correct_target(struct import *import, struct statement *statement)
     struct service service;
     const char *given = statement_argument(statement);
     const char *text = statement->count > 2 ? statement->words[2] : "0";
-    char *address = import_text("%.*s", given ? (int)strcspn(given, "-/") : 0, given ? given : "");
-    char *port = import_text("%.*s", (int)strspn(text, "0123456789"), text);
+    char *address = xformat("%.*s", given ? (int)strcspn(given, "-/") : 0, given ? given : "");
+    char *port = xformat("%.*s", (int)strspn(text, "0123456789"), text);
     bool taken = *port && service_of_address(&service, "tcp", address, port);
     if (!taken) {
         import_same(import, statement->place,
@@ -299,7 +299,7 @@ static void add_default(const struct server *server, const char *keyword, const 
     struct statement *statement = server->statement;
     if (statement_find(statement->child, keyword, synonym))
         return;
-    char *more = import_text("%s%s%s %s", *told, **told ? ", " : "", keyword, value);
+    char *more = xformat("%s%s%s %s", *told, **told ? ", " : "", keyword, value);
     free(*told);
     *told = more;
     statement_add(&statement->child, statement->place, keyword, value);
@@ -307,7 +307,7 @@ static void add_default(const struct server *server, const char *keyword, const 
 
 static void add_defaults(const struct server *server)
 {
-    char *told = import_text("%s", "");
+    char *told = xformat("%s", "");
     if (!server->mark)
         add_default(server, "protocol", NULL, "UDP", &told);
     add_default(server, "lb_algo", "lvs_sched", "wlc", &told);

@@ -52,9 +52,9 @@ static void add(struct tracking *tracking, const char *kind, const char *name, b
 {
     if (find(tracking, kind, name))
         return; /* keepalived uses the first definition of a name */
-    struct defined *defined = import_need(malloc(sizeof(*defined)));
-    *defined = (struct defined){kind, import_need(strdup(name)), usable, weight};
-    import_need(tsearch(defined, &tracking->names, compare));
+    struct defined *defined = xmalloc(sizeof(*defined));
+    *defined = (struct defined){kind, xstrdup(name), usable, weight};
+    allocated(tsearch(defined, &tracking->names, compare));
 }
 
 /* Recording the definitions of what can be tracked. */

@@ -45,7 +45,7 @@ void statement_drop_repeated(struct import *import, struct statement **first, co
     size_t count = 0;
     for (const struct statement *line = *first; line; line = line->next)
         count++;
-    struct seen_line *seen = import_need(calloc(count + 1, sizeof(*seen))), *unused = seen;
+    struct seen_line *seen = xcalloc(count + 1, sizeof(*seen)), *unused = seen;
     for (struct statement **at = first; *at;) {
         if (keyword && strcmp((*at)->words[0], keyword) != 0) {
             at = &(*at)->next;
@@ -73,7 +73,7 @@ void statement_drop_repeated(struct import *import, struct statement **first, co
 struct statement *statement_add(struct statement **first, struct place place, const char *keyword,
                                 const char *value)
 {
-    struct statement *added = import_need(calloc(1, sizeof(*added)));
+    struct statement *added = xcalloc(1, sizeof(*added));
     added->place = place;
     while (*first)
         first = &(*first)->next;
@@ -86,14 +86,14 @@ struct statement *statement_add(struct statement **first, struct place place, co
 
 void statement_set(struct statement *statement, size_t at, const char *word)
 {
-    char *copy = import_need(strdup(word));
+    char *copy = xstrdup(word);
     if (at < statement->count) {
         free(statement->words[at]);
         statement->words[at] = copy;
         return;
     }
     statement->words =
-        import_need(realloc(statement->words, (statement->count + 2) * sizeof(*statement->words)));
+        xreallocarray(statement->words, statement->count + 2, sizeof(*statement->words));
     statement->words[statement->count++] = copy;
     statement->words[statement->count] = NULL;
 }

@@ -101,7 +101,7 @@ static void add_rest(struct import *import, struct lyd_node *member, struct span
     inet_ntop(span.family, span.first, first, sizeof(first));
     inet_ntop(span.family, span.last, last, sizeof(last));
     const struct place place = import_place(member);
-    char *text = import_text("rest-%s-%s-%lu", first, last, span.number), *name = import_name(text);
+    char *text = xformat("rest-%s-%s-%lu", first, last, span.number), *name = import_name(text);
     struct lyd_node *server = lyd_parent(member);
     struct lyd_node *rest = import_find_entry(import, server, "member", name, NULL)
                                 ? NULL
@@ -122,9 +122,8 @@ static void add_rest(struct import *import, struct lyd_node *member, struct span
  */
 static const struct span *claim(struct import *import, void **served, const struct span *span)
 {
-    struct span *copy = import_need(malloc(sizeof(*copy)));
-    *copy = *span;
-    const struct span *rival = *(struct span **)import_need(tsearch(copy, served, compare_spans));
+    struct span *copy = xmemdup(span, sizeof(*span));
+    const struct span *rival = *(struct span **)allocated(tsearch(copy, served, compare_spans));
     if (rival == copy)
         return NULL;
     free(copy);

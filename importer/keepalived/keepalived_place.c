@@ -128,7 +128,7 @@ static char *milliseconds_of(const char *text, unsigned parts)
         time /= parts;
     else if (strcmp(unit, "ms") != 0 && strcmp(unit, "msec") != 0 && strcmp(unit, "msecs") != 0)
         return NULL;
-    return import_text("%.0f", time > 0 && time < 1 ? 1 : time);
+    return xformat("%.0f", time > 0 && time < 1 ? 1 : time);
 }
 
 /*
@@ -189,7 +189,7 @@ static void take_address(struct import *import, const struct statement *line,
                          struct lyd_node *parent, const char *list, const char *interface)
 {
     const char *text = line->words[0], *slash = strchr(text, '/');
-    char *address = import_text("%.*s", (int)strcspn(text, "/"), text);
+    char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
     if (!strcmp(list, "virtual-address") && statement_value(line, "dev") &&
         import_find_entry(import, parent, list, address, NULL)) {
         import_left(
@@ -225,8 +225,8 @@ static char *prefix_of(const char *text, const char *like)
 {
     bool ipv6 = strchr(is_everywhere(text) ? like : text, ':') || !strcmp(text, "default6");
     if (is_everywhere(text))
-        return import_text("%s", ipv6 ? "::/0" : "0.0.0.0/0");
-    return import_text("%s%s", text, strchr(text, '/') ? "" : ipv6 ? "/128" : "/32");
+        return xformat("%s", ipv6 ? "::/0" : "0.0.0.0/0");
+    return xformat("%s%s", text, strchr(text, '/') ? "" : ipv6 ? "/128" : "/32");
 }
 
 /* The first word that no other one takes. @return The number of words if there is none. */

@@ -55,13 +55,13 @@ static void define(struct reader *reader, const char *name, size_t length, const
 {
     struct definition *one = find_definition(reader, name, length);
     if (!one) {
-        one = import_need(calloc(1, sizeof(*one)));
-        one->name = import_need(strndup(name, length));
+        one = xcalloc(1, sizeof(*one));
+        one->name = xstrndup(name, length);
         one->next = reader->definitions;
         reader->definitions = one;
     }
     free(one->value);
-    one->value = value ? import_need(strdup(value + strspn(value, " \t\n"))) : NULL;
+    one->value = value ? xstrdup(value + strspn(value, " \t\n")) : NULL;
 }
 
 static size_t name_length(const char *text)
@@ -114,10 +114,10 @@ static const char *find_id(const struct reader *reader, struct utsname *node)
 static char *find_folder(struct import *import, struct place place)
 {
     struct stat state;
-    char *file = import_text("%s", place.file);
+    char *file = xformat("%s", place.file);
     char *real =
         !stat(file, &state) && S_ISREG(state.st_mode) ? realpath(dirname(file), NULL) : NULL;
-    char *folder = real ? real : import_text("/etc/keepalived");
+    char *folder = real ? real : xformat("/etc/keepalived");
     if (!real || import->other_node)
         import_left(import, place, "_PWD: keepalived's folder is not known, so %s is used", folder);
     free(file);
@@ -133,7 +133,7 @@ static char *choose_number(struct import *import, struct place place, const char
         import_left(import, place,
                     "_RANDOM: keepalived draws a number at each start; the lowest, %lu, is used",
                     lowest);
-    return import_text("%lu", lowest);
+    return xformat("%lu", lowest);
 }
 
 /* What a reference stands for. @return To be freed. */
@@ -141,7 +141,7 @@ static char *value_of(struct reader *reader, struct place place, const struct re
 {
     const struct definition *one = reference->definition;
     if (one->value)
-        return import_text("%s", one->value);
+        return xformat("%s", one->value);
     if (!strcmp(one->name, "_PWD"))
         return find_folder(reader->import, place);
     if (!strcmp(one->name, "_RANDOM"))
@@ -154,7 +154,7 @@ static char *value_of(struct reader *reader, struct place place, const struct re
                     "_INSTANCE: the import uses this node's name, %s; if keepalived runs with "
                     "another ID, pass it by --config-id",
                     id);
-    return import_text("%s", id);
+    return xformat("%s", id);
 }
 
 /* Count one more expansion. Return false, and note that once, if it is beyond a limit. */
@@ -175,7 +175,7 @@ static bool may_expand(struct reader *reader, struct place place, bool fits)
  */
 static char *expand(struct reader *reader, struct place place, const char *line)
 {
-    char *text = import_text("%s", line);
+    char *text = xformat("%s", line);
     struct reference found;
     bool repeats = false;
     for (size_t from = 0, count = 0; !repeats && find_reference(reader, text + from, &found);) {
@@ -185,7 +185,7 @@ static char *expand(struct reader *reader, struct place place, const char *line)
         }
         from = (size_t)(found.begin - text);
         char *value = value_of(reader, place, &found);
-        char *longer = import_text("%.*s%s%s", (int)from, text, value, found.end);
+        char *longer = xformat("%.*s%s%s", (int)from, text, value, found.end);
         repeats = *value == '~';
         free(value);
         free(text);
@@ -236,9 +236,9 @@ static void take_repeated(struct reader *reader, struct place place, const char 
                           unsigned level)
 {
     const char *end = !strncmp(line, "~SEQ", strlen("~SEQ")) ? strchrnul(line, ')') : line;
-    char *given = import_text("%.*s", (int)(end - line), line);
+    char *given = xformat("%.*s", (int)(end - line), line);
     char *head = expand(reader, place, given);
-    char *text = import_text("%s%s", head ? head : given, end);
+    char *text = xformat("%s%s", head ? head : given, end);
     struct repeat repeat;
     const bool understood = repeat_read(text, &repeat);
     if (!understood)
@@ -278,8 +278,8 @@ static void include(struct reader *reader, struct place place, const char *patte
     glob_t found = {0};
     const char *slash = strrchr(place.file, '/');
     char *path = pattern[0] == '/' || !slash
-                     ? import_text("%s", pattern)
-                     : import_text("%.*s/%s", (int)(slash - place.file), place.file, pattern);
+                     ? xformat("%s", pattern)
+                     : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
     if (level >= DEPTH / 2)
         import_left(reader->import, place, "include %s: the includes are nested too deeply",
                     pattern);
@@ -363,7 +363,7 @@ static char *next_line(struct reader *reader, const char **text, struct place *p
     bool more = true;
     while (more && **text) {
         size_t length = strcspn(*text, "\n");
-        char *line = import_need(strndup(*text, length));
+        char *line = xstrndup(*text, length);
         *text += length + ((*text)[length] == '\n');
         place->line++;
         more = words_decomment(line, false);
@@ -372,11 +372,11 @@ static char *next_line(struct reader *reader, const char **text, struct place *p
                         "a '\\' at the end of a line continues only a definition; here, keepalived "
                         "reads it as a part of the last word");
             reader->builder.continued = (struct place){place->file, place->line + 1};
-            joined = import_text("%s\\", line);
+            joined = xformat("%s\\", line);
             free(line);
             return joined;
         }
-        char *both = joined ? import_text("%s\n%s", joined, line) : NULL;
+        char *both = joined ? xformat("%s\n%s", joined, line) : NULL;
         if (both) {
             free(joined);
             free(line);

@@ -51,8 +51,8 @@ static bool has_option(const struct statement *block, const char *option)
 void keepalived_regex(const struct reading *reading, const struct statement *statement)
 {
     const char *text = statement->count > 1 ? statement->words[1] : "";
-    char *head = import_text(
-        "%s", strchr(text, '.') && !has_option(reading->block, "dotall") ? "(?-s)" : "");
+    char *head =
+        xformat("%s", strchr(text, '.') && !has_option(reading->block, "dotall") ? "(?-s)" : "");
     size_t verbs = 0; /* Items such as "(*UTF)" must come first. */
     while (!strncmp(text + verbs, "(*", 2) && strchr(text + verbs, ')'))
         verbs += strcspn(text + verbs, ")") + 1;
@@ -64,12 +64,11 @@ void keepalived_regex(const struct reading *reading, const struct statement *sta
             import_leaf(reading->import, statement->place, reading->node, "regex-option", own);
             continue;
         }
-        char *more =
-            own[1] == '*' ? import_text("%s%s", own, head) : import_text("%s%s", head, own);
+        char *more = own[1] == '*' ? xformat("%s%s", own, head) : xformat("%s%s", head, own);
         free(head);
         head = more;
     }
-    char *regex = import_text("%.*s%s%s", (int)verbs, text, head, text + verbs);
+    char *regex = xformat("%.*s%s%s", (int)verbs, text, head, text + verbs);
     import_leaf(reading->import, statement->place, reading->node, "regex", regex);
     free(regex);
     free(head);

@@ -43,8 +43,7 @@ static void cut(char *text, struct parts *parts)
         braces = *text == '{' || (braces && *text != '}');
         if (*text && (*text != ',' || braces))
             continue;
-        if (!array_grow(&parts->list, parts->count, &parts->room, sizeof(*parts->list)))
-            import_need(NULL);
+        array_grow(&parts->list, parts->count, &parts->room, sizeof(*parts->list));
         bool end = !*text;
         *text = '\0';
         parts->list[parts->count++] = trim(from);
@@ -64,8 +63,7 @@ static bool is_name(const char *text)
 
 static void add_value(struct repeat *repeat, size_t at, char *value)
 {
-    if (!array_grow(&repeat->values, at, &repeat->room, sizeof(*repeat->values)))
-        import_need(NULL);
+    array_grow(&repeat->values, at, &repeat->room, sizeof(*repeat->values));
     repeat->values[at] = value;
 }
 
@@ -87,9 +85,9 @@ static bool count_up(struct repeat *repeat, const struct parts *parts, bool hexa
     long step = given > 2 ? numbers[1] : last >= first ? 1 : -1;
     if (!step || (last - first) / step > REPEAT_MAX)
         return false;
-    repeat->names[repeat->name_count++] = import_text("%s", parts->list[0]);
+    repeat->names[repeat->name_count++] = xformat("%s", parts->list[0]);
     for (long at = first; step > 0 ? at <= last : at >= last; at += step)
-        add_value(repeat, repeat->count++, import_text(hexadecimal ? "%lx" : "%ld", at));
+        add_value(repeat, repeat->count++, xformat(hexadecimal ? "%lx" : "%ld", at));
     return repeat->count;
 }
 
@@ -118,7 +116,7 @@ static bool go_through(struct repeat *repeat, const struct parts *parts)
     for (size_t i = 0; i < names; i++) {
         if (!is_name(words[i]))
             return false;
-        repeat->names[repeat->name_count++] = import_text("%s", words[i]);
+        repeat->names[repeat->name_count++] = xformat("%s", words[i]);
     }
     for (size_t i = 1; i < parts->count && names; i++) {
         const size_t given = take_group(parts->list[i], words);
@@ -128,8 +126,7 @@ static bool go_through(struct repeat *repeat, const struct parts *parts)
             if (strpbrk(words[k], " \t"))
                 return false;
         for (size_t k = 0; k < names; k++)
-            add_value(repeat, repeat->count * names + k,
-                      import_text("%s", k < given ? words[k] : ""));
+            add_value(repeat, repeat->count * names + k, xformat("%s", k < given ? words[k] : ""));
         repeat->count++;
     }
     return repeat->count;
@@ -143,7 +140,7 @@ bool repeat_read(const char *line, struct repeat *repeat)
     const char *open = line + word + strspn(line + word, " \t"), *end = strchr(open, ')');
     if (!end || *open != '(')
         return false;
-    parts.text = import_text("%.*s", (int)(end - open - 1), open + 1);
+    parts.text = xformat("%.*s", (int)(end - open - 1), open + 1);
     cut(parts.text, &parts);
     repeat->rest = end + 1;
     bool understood = false;

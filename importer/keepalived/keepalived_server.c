@@ -47,7 +47,7 @@ static void take_flag(const struct reading *reading, const struct statement *sta
 {
     struct lyd_node *before = import_find(reading->node, "scheduler-flags");
     const char *bit = service_scheduler_flag(statement->words[0]);
-    char *bits = before ? import_text("%s %s", lyd_get_value(before), bit) : import_text("%s", bit);
+    char *bits = before ? xformat("%s %s", lyd_get_value(before), bit) : xformat("%s", bit);
     if (!before || !strstr(lyd_get_value(before), bit))
         import_leaf(reading->import, statement->place, reading->node, "scheduler-flags", bits);
     free(bits);
@@ -354,18 +354,18 @@ static bool mark_is_ipv6(const struct statement *server)
 static char *last_of_range(const char *first, const char *last)
 {
     if (service_text_is_ipv4(last) || service_text_is_ipv6(last))
-        return import_text("%s", last);
+        return xformat("%s", last);
     const char *end = strrchr(first, strchr(first, ':') ? ':' : '.');
-    return import_text("%.*s%s", end ? (int)(end - first + 1) : 0, first, last);
+    return xformat("%.*s%s", end ? (int)(end - first + 1) : 0, first, last);
 }
 
 static void take_addresses(struct import *import, const struct statement *statement,
                            struct lyd_node *server, const char *protocol)
 {
     const char *word = statement->words[0];
-    char *name = import_name(word), *first = import_text("%.*s", (int)strcspn(word, "-/"), word);
+    char *name = import_name(word), *first = xformat("%.*s", (int)strcspn(word, "-/"), word);
     const char *port = statement->count > 1 ? statement->words[1] : "0";
-    char *key = import_text("a%s-%s", name, port);
+    char *key = xformat("a%s-%s", name, port);
     struct lyd_node *member = import_entry(import, statement->place, server, "member", key, NULL);
     if (member) {
         const char *more = word + strlen(first);
@@ -390,7 +390,7 @@ static void take_mark(struct import *import, const struct statement *statement,
     const char *mark = statement_argument(statement);
     if (statement->count > 2)
         ipv6 = !strcmp(statement->words[2], "inet6");
-    char *key = import_text("mark%s-%s", ipv6 ? "6" : "", mark ? mark : "");
+    char *key = xformat("mark%s-%s", ipv6 ? "6" : "", mark ? mark : "");
     struct lyd_node *member = import_entry(import, statement->place, server, "member", key, NULL);
     if (member) {
         import_leaf(import, statement->place, member, "firewall-mark", mark ? mark : "");
@@ -413,8 +413,8 @@ static struct lyd_node *make_group(struct import *import, const struct statement
                     group);
         return NULL;
     }
-    char *own = import_text("%s%s%s", group, strcmp(protocol, "tcp") ? "-" : "",
-                            strcmp(protocol, "tcp") ? protocol : "");
+    char *own = xformat("%s%s%s", group, strcmp(protocol, "tcp") ? "-" : "",
+                        strcmp(protocol, "tcp") ? protocol : "");
     char *name = import_name(own);
     struct lyd_node *node = import_entry(import, server->place, service_list(import, server->place),
                                          "virtual-server", name, NULL);
@@ -461,7 +461,7 @@ static void make_view(struct view *view, const struct statement *server)
     size_t count = 0;
     for (const struct statement *one = server->child; one; one = one->next)
         count += strcmp(one->words[0], "real_server") != 0;
-    *view = (struct view){*server, import_need(calloc(count + 1, sizeof(*view->settings)))};
+    *view = (struct view){*server, xcalloc(count + 1, sizeof(*view->settings))};
     struct statement **end = &view->statement.child, *to = view->settings;
     for (const struct statement *one = server->child; one; one = one->next)
         if (strcmp(one->words[0], "real_server")) {

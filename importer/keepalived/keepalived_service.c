@@ -45,15 +45,15 @@ static size_t find_use_in_file(const regex_t *pattern, const char *path)
 /* Return where a command acts on keepalived, or NULL. The caller frees the text. */
 static char *find_place(const regex_t *pattern, const char *line, const struct words *command)
 {
-    char *copy = import_text("%s", line);
+    char *copy = xformat("%s", line);
     const bool direct = find_use(pattern, copy);
     free(copy);
     if (direct)
-        return import_text("the command");
+        return xformat("the command");
     for (size_t i = 0; i < command->count; i++) {
         const size_t number = find_use_in_file(pattern, command->list[i]);
         if (number)
-            return import_text("line %zu of %s", number, command->list[i]);
+            return xformat("line %zu of %s", number, command->list[i]);
     }
     return NULL;
 }

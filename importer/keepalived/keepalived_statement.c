@@ -34,9 +34,9 @@ bool statement_on(const struct statement *statement, bool fallback)
 
 char *statement_rest(const struct statement *statement, size_t from)
 {
-    char *rest = import_text("%s", from < statement->count ? statement->words[from] : "");
+    char *rest = xformat("%s", from < statement->count ? statement->words[from] : "");
     for (size_t i = from + 1; i < statement->count; i++) {
-        char *more = import_text("%s %s", rest, statement->words[i]);
+        char *more = xformat("%s %s", rest, statement->words[i]);
         free(rest);
         rest = more;
     }

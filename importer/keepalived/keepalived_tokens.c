@@ -21,7 +21,7 @@ void words_clear(struct words *words)
 
 void words_add(struct words *words, char *word)
 {
-    words->list = import_need(realloc(words->list, (words->count + 2) * sizeof(*words->list)));
+    words->list = xreallocarray(words->list, words->count + 2, sizeof(*words->list));
     words->list[words->count++] = word;
     words->list[words->count] = NULL;
 }
@@ -84,13 +84,13 @@ bool words_plain(const char *line, size_t length, struct words *words)
             line = memchr(from, '"', (size_t)(end - from));
             if (!line)
                 return false;
-            words_add(words, import_need(strndup(from, (size_t)(line - from))));
+            words_add(words, xstrndup(from, (size_t)(line - from)));
             line++;
             continue;
         }
         while (line < end && *line != '"' && !isspace((unsigned char)*line))
             line++;
-        words_add(words, import_need(strndup(from, (size_t)(line - from))));
+        words_add(words, xstrndup(from, (size_t)(line - from)));
     }
 }
 
@@ -155,11 +155,11 @@ static bool take_word(const char **text, char *to)
 
 bool words_quoted(const char *line, struct words *words)
 {
-    char *word = import_need(malloc(strlen(line) + 1));
+    char *word = xmalloc(strlen(line) + 1);
     bool whole = true;
     for (line += strspn(line, BLANKS); *line && whole; line += strspn(line, BLANKS)) {
         whole = take_word(&line, word);
-        words_add(words, import_need(strdup(word)));
+        words_add(words, xstrdup(word));
     }
     free(word);
     if (!whole)

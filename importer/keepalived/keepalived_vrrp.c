@@ -111,7 +111,7 @@ static void take_ipvlan(const struct reading *reading, const struct statement *s
         const char *word = statement->words[i];
         bool mode = !strcmp(word, "bridge") || !strcmp(word, "private") || !strcmp(word, "vepa");
         bool address = strchr(word, ':') || strspn(word, "0123456789./") == strlen(word);
-        char *alone = import_text("%.*s", (int)strcspn(word, "/"), word);
+        char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
         import_leaf(reading->import, statement->place, ipvlan,
                     mode      ? "mode"
                     : address ? "address"
@@ -126,7 +126,7 @@ static void take_ipvlan(const struct reading *reading, const struct statement *s
     const char *id = statement_argument(statement_find(reading->block, "virtual_router_id", NULL));
     if (!prefix || !id || import_find(ipvlan, "interface"))
         return;
-    char *name = import_text("%s.%s", prefix, id); /* Noria's default has no such prefix */
+    char *name = xformat("%s.%s", prefix, id); /* Noria's default has no such prefix */
     import_leaf(reading->import, statement->place, ipvlan, "interface", name);
     free(name);
 }

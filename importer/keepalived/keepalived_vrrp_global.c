@@ -209,7 +209,7 @@ static void take_rates(const struct reading *reading, const struct statement *st
 {
     struct lyd_node *above =
         import_container(reading->import, statement->place, reading->node, "announcements");
-    char *name = import_text("group-%u", number);
+    char *name = xformat("group-%u", number);
     struct reading group = *reading;
     group.node = import_entry(reading->import, statement->place, above, "group", name, NULL);
     group.block = statement->child;

@@ -41,7 +41,7 @@ static void move_quote(char *command)
 static void set_command(const struct reading *reading, const struct statement *statement,
                         const char *leaf, const char *command)
 {
-    char *text = import_need(calloc(4 * strlen(command) + 1, 1)), *to = text, quote = '\0';
+    char *text = xcalloc(4 * strlen(command) + 1, 1), *to = text, quote = '\0';
     for (const char *at = command; *at; at++) {
         const bool escaped = *at == '\\' && at[1];
         at += escaped;
@@ -117,8 +117,7 @@ void keepalived_vrrp_delay(const struct reading *reading, const struct statement
     const char *leaf =
         strcmp(statement->words[0], "preempt_delay") ? "startup-delay" : "preempt/hold-time";
     const char *point = strchr(statement->words[1], '.');
-    char *name = import_text("%s-fraction", leaf),
-         *fraction = import_text("0%s", point ? point : "");
+    char *name = xformat("%s-fraction", leaf), *fraction = xformat("0%s", point ? point : "");
     if (import_number(reading->import, statement->place, reading->node, leaf,
                       strtol(statement->words[1], NULL, 10)) &&
         (point || !lyd_find_path(reading->node, name, 0, NULL)))
@@ -147,11 +146,11 @@ static void take_process(const struct reading *reading, const struct statement *
 {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
                                 "0123456789_./@%+=:,-";
-    char *command = import_text("%s", "");
+    char *command = xformat("%s", "");
     for (size_t i = 1; i < statement->count; i++) {
         const char *word = statement->words[i];
         const char *quote = !*word || word[strspn(word, plain)] ? "\"" : "";
-        char *longer = import_text("%s%s%s%s%s", command, i > 1 ? " " : "", quote, word, quote);
+        char *longer = xformat("%s%s%s%s%s", command, i > 1 ? " " : "", quote, word, quote);
         free(command);
         command = longer;
     }
@@ -270,8 +269,7 @@ static void take_tracked(const struct reading *reading, const struct tracked *ki
 {
     struct import *import = reading->import;
     bool interface = !strcmp(kind->keyword, "track_interface");
-    char *name =
-        interface ? import_text("%s", statement->words[0]) : import_name(statement->words[0]);
+    char *name = interface ? xformat("%s", statement->words[0]) : import_name(statement->words[0]);
     struct lyd_node *node =
         import_entry(import, statement->place, reading->node, kind->list, name, NULL);
     free(name);

@@ -179,7 +179,7 @@ static void take_range(struct import *import, const struct section *section,
     for (uint32_t at = ntohl(from.s_addr); at <= ntohl(to.s_addr); at++) {
         struct in_addr address = {htonl(at)};
         struct service real = end;
-        char *copy = import_need(strdup(rest));
+        char *copy = xstrdup(rest);
         inet_ntop(AF_INET, &address, real.address, sizeof(real.address));
         make_real(import, section, setting, &real, copy, server);
         free(copy);
@@ -191,7 +191,7 @@ static void take_range(struct import *import, const struct section *section,
 static void take_real(struct import *import, const struct section *section,
                       const struct setting *setting, struct lyd_node *server)
 {
-    char *line = import_need(strdup(setting->value)), *rest = line;
+    char *line = xstrdup(setting->value), *rest = line;
     char *address = next_word(&rest), *arrow = address ? strstr(address, "->") : NULL;
     struct service real;
     if (arrow) {
@@ -214,7 +214,7 @@ static void take_fallback(struct import *import, const struct section *section,
     struct service sorry;
     if (!setting)
         return;
-    char *line = import_need(strdup(setting->value)), *rest = line;
+    char *line = xstrdup(setting->value), *rest = line;
     char *address = next_word(&rest);
     const char *named = next_word(&rest), *method = named ? method_of(named) : "dr";
     struct lyd_node *node = NULL;
@@ -260,8 +260,8 @@ static void take_description(struct import *import, const struct section *sectio
     const struct setting *last = comment ? comment : name;
     if (!last)
         return;
-    char *text = import_text("%s%s%s", name ? name->value : "", name && comment ? ": " : "",
-                             comment ? comment->value : "");
+    char *text = xformat("%s%s%s", name ? name->value : "", name && comment ? ": " : "",
+                         comment ? comment->value : "");
     import_leaf(import, last->place, server, "description", text);
     free(text);
 }
@@ -283,15 +283,15 @@ static void take_flags(struct import *import, const struct section *section,
                        struct lyd_node *server)
 {
     const struct setting *flags = ldirectord_setting(section, "schedflags");
-    char *copy = flags ? import_need(strdup(flags->value)) : NULL, *rest = copy, *word;
-    char *bits = import_text("%s", "");
+    char *copy = flags ? xstrdup(flags->value) : NULL, *rest = copy, *word;
+    char *bits = xstrdup("");
     while (copy && (word = strsep(&rest, ","))) {
         const char *bit = service_scheduler_flag(word);
         if (!bit)
             import_left(import, flags->place, "schedflags: %s is not known", word);
         if (!bit || strstr(bits, bit))
             continue;
-        char *more = import_text("%s%s%s", bits, *bits ? " " : "", bit);
+        char *more = xformat("%s%s%s", bits, *bits ? " " : "", bit);
         free(bits);
         bits = more;
     }
@@ -370,10 +370,8 @@ static void add_setting(struct section *section, struct place place, char *key, 
         value[length - 1] = '\0';
         value++;
     }
-    if (!array_grow(&section->settings, section->count, &section->room, sizeof(struct setting)))
-        import_need(NULL);
-    section->settings[section->count++] = (struct setting){
-        .place = place, .key = import_need(strdup(key)), .value = import_need(strdup(value))};
+    ARRAY_APPEND(section->settings, section->count, section->room,
+                 {.place = place, .key = xstrdup(key), .value = xstrdup(value)});
 }
 
 static void empty(struct section *section)
@@ -437,7 +435,7 @@ static bool take_line(struct import *import, struct place place, char *line, str
 static void read_lines(struct import *import, const char *text, struct place place,
                        struct section *all, struct section *section)
 {
-    char *copy = import_need(strdup(text)), *rest = copy, *line;
+    char *copy = xstrdup(text), *rest = copy, *line;
     while ((line = strsep(&rest, "\n"))) {
         place.line++;
         const char *first = line + strspn(line, " \t\r");

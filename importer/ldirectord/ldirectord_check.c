@@ -90,7 +90,7 @@ static char *own_name(void)
 {
     struct utsname node = {0};
     uname(&node);
-    return import_text("ldirectord@%s", node.nodename);
+    return xformat("ldirectord@%s", node.nodename);
 }
 
 /* Who logs in. */
@@ -133,7 +133,7 @@ static void take_web(const struct source *source, const struct kind *kind, struc
 {
     const char *request = source->request ? source->request : "";
     struct lyd_node *web = import_container(source->import, source->place, check, kind->name);
-    char *path = import_text("%s%s", request[0] == '/' ? "" : "/", request);
+    char *path = xformat("%s%s", request[0] == '/' ? "" : "/", request);
     if (strstr(request, "://"))
         import_left(source->import, source->place,
                     "request: the check asks the real server, not this host; to ask the host, set "
@@ -154,8 +154,8 @@ static void take_proxy(const struct source *source, const struct kind *kind, str
     struct lyd_node *web = import_container(source->import, source->place, check, "http");
     const char *request = source->request ? source->request : "";
     bool whole = !strncmp(request, "http://", strlen("http://"));
-    char *url = whole ? import_text("%s%s", request, strchr(request + 7, '/') ? "" : "/")
-                      : import_text("%s%s", request[0] == '/' ? "" : "/", request);
+    char *url = whole ? xformat("%s%s", request, strchr(request + 7, '/') ? "" : "/")
+                      : xformat("%s%s", request[0] == '/' ? "" : "/", request);
     struct lyd_node *entry = add_url(source, web, url);
     set_exchange(source, web, entry);
     set(source, web, "virtual-host", ldirectord_value(source->section, "virtualhost", NULL));
@@ -172,7 +172,7 @@ static void take_dns(const struct source *source, const struct kind *kind, struc
     if (request && inet_pton(AF_INET, request, &address) == 1) {
         const uint8_t *octets = (const uint8_t *)&address;
         char *name =
-            import_text("%u.%u.%u.%u.in-addr.arpa", octets[3], octets[2], octets[1], octets[0]);
+            xformat("%u.%u.%u.%u.in-addr.arpa", octets[3], octets[2], octets[1], octets[0]);
         set(source, dns, "type", "PTR");
         set(source, dns, "name", name);
         free(name);
@@ -263,7 +263,7 @@ static void take_sip(const struct source *source, const struct kind *kind, struc
 {
     const char *login = ldirectord_value(source->section, "login", NULL);
     struct lyd_node *sip = make(source, kind, check);
-    char *name = own_name(), *uri = import_text("sip:%s", login ? login : name);
+    char *name = own_name(), *uri = xformat("sip:%s", login ? login : name);
     set(source, sip, "uri", uri);
     set(source, sip, "status-code", "200");
     if (!strcmp(source->section->service.protocol, "tcp"))
@@ -277,7 +277,7 @@ static void take_tcp(const struct source *source, const struct kind *kind, struc
 {
     struct lyd_node *tcp = import_container(source->import, source->place, check, "tcp");
     const char *from = source->request ? source->request : "";
-    char *send = import_need(malloc(2 * strlen(from) + 1)), *to = send;
+    char *send = xmalloc(2 * strlen(from) + 1), *to = send;
     for (; *from; from++) {
         if (*from == '\\' && from[1] != 'n')
             *to++ = '\\';
@@ -293,9 +293,8 @@ static void take_tcp(const struct source *source, const struct kind *kind, struc
 static void take_command(const struct source *source, bool perl, struct lyd_node *check)
 {
     struct lyd_node *command = import_container(source->import, source->place, check, "command");
-    char *line =
-        import_need(strdup(ldirectord_value(source->section, "checkcommand", "/bin/true")));
-    char **words = import_need(calloc(strlen(line) + 1, sizeof(*words))), *rest = line, *word;
+    char *line = xstrdup(ldirectord_value(source->section, "checkcommand", "/bin/true"));
+    char **words = xcalloc(strlen(line) + 1, sizeof(*words)), *rest = line, *word;
     size_t count = 0;
     if (perl)
         words[count++] = "/usr/bin/perl";
@@ -461,7 +460,7 @@ static void add_file(struct import *import, const struct setting *folder, const 
     if (!check)
         return;
     struct lyd_node *watched = import_container(import, folder->place, check, "file");
-    char *path = import_text("%s/%s", folder->value, file);
+    char *path = xformat("%s/%s", folder->value, file);
     import_leaf(import, folder->place, watched, "path", path);
     import_leaf(import, folder->place, watched, "absent", "true");
     import_number(import, folder->place, check, "retry", 0);
@@ -477,8 +476,8 @@ void ldirectord_maintenance(struct import *import, const struct section *section
         return;
     struct lyd_node *health = import_container(import, folder->place, real, "noria-health:health");
     bool ipv6 = strchr(address, ':');
-    char *host = import_text("%s%s%s", ipv6 ? "[" : "", address, ipv6 ? "]" : "");
-    char *both = import_text("%s:%s", host, port);
+    char *host = xformat("%s%s%s", ipv6 ? "[" : "", address, ipv6 ? "]" : "");
+    char *both = xformat("%s:%s", host, port);
     add_file(import, folder, "maintenance", host, health);
     add_file(import, folder, "maintenance-port", both, health);
     import_left(import, folder->place,
@@ -501,8 +500,7 @@ void ldirectord_port(struct import *import, struct place place, const struct sec
     if (ldirectord_setting(section, "checkport") ||
         !has_port(ldirectord_value(section, "checktype", "negotiate")))
         return;
-    char *checked =
-        strcmp(port, "0") ? import_text("%s", port) : import_text("%u", kind ? kind->port : 0);
+    char *checked = strcmp(port, "0") ? xformat("%s", port) : xformat("%u", kind ? kind->port : 0);
     if (!strcmp(served, "0") && section->service.port[0])
         served = section->service.port;
     if (strcmp(checked, "0") != 0 && strcmp(checked, served) != 0)

@@ -88,7 +88,7 @@ static bool correct(struct import *import, struct setting *setting, const struct
     const char *value = setting->value;
     bool any_case = rule->kind == CAPITALS;
     if (rule->kind == NUMBER || rule->kind == NUMBER_0) {
-        char *given = import_need(strdup(value));
+        char *given = xstrdup(value);
         bool number = take_number(setting, rule->kind);
         if (!number)
             import_left(import, setting->place,

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+#include "base/text.h"
 #include "importer/hosts.h"
 #include "importer/ldirectord/ldirectord.h"
 
@@ -26,12 +28,13 @@ static size_t host_length(const char *text)
  * Write the host name at the start of a text to `out`, replaced by its address if /etc/hosts has
  * one. Return the text after the host name.
  */
-static const char *put_host(const struct import *import, const char *text, int family, FILE *out)
+static const char *put_host(const struct import *import, const char *text, int family,
+                            struct text *out)
 {
     size_t length = host_length(text);
-    char *host = import_text("%.*s", (int)length, text);
+    char *host = xstrndup(text, length);
     char *address = strpbrk(host, LETTERS) ? hosts_find(import, host, family, true) : NULL;
-    fprintf(out, address && family == AF_INET6 ? "[%s]" : "%s", address ? address : host);
+    text_printf(out, address && family == AF_INET6 ? "[%s]" : "%s", address ? address : host);
     free(address);
     free(host);
     return text + length;
@@ -39,18 +42,15 @@ static const char *put_host(const struct import *import, const char *text, int f
 
 static void look_up(const struct import *import, struct setting *setting, int family)
 {
-    char *value = NULL;
-    size_t size;
-    FILE *out = import_need(open_memstream(&value, &size));
-    const char *rest = put_host(import, setting->value, family, out);
-    if (!strncmp(rest, "->", 2)) {
-        fputs("->", out);
-        rest = put_host(import, rest + 2, family, out);
+    struct text value = {0};
+    const char *rest = put_host(import, setting->value, family, &value);
+    if (starts_with(rest, "->")) {
+        text_add_string(&value, "->");
+        rest = put_host(import, rest + 2, family, &value);
     }
-    fputs(rest, out);
-    fclose(out);
+    text_add_string(&value, rest);
     free(setting->value);
-    setting->value = import_need(value);
+    setting->value = text_take(&value);
 }
 
 void ldirectord_look_up(const struct import *import, struct section *section)

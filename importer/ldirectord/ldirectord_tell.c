@@ -34,7 +34,7 @@ static void take_command(struct import *import, const struct section *section,
 static void set_addresses(struct import *import, const struct setting *setting,
                           struct lyd_node *recipient)
 {
-    char *copy = import_need(strdup(setting->value)), *rest = copy, *word;
+    char *copy = xstrdup(setting->value), *rest = copy, *word;
     while ((word = strsep(&rest, ", \t")))
         if (*word)
             import_leaf(import, setting->place, recipient, "address", word);
@@ -87,7 +87,7 @@ static void set_once(struct import *import, const struct setting *setting, struc
 {
     const struct lyd_node *above = container ? import_find(mail, container) : mail;
     const struct lyd_node *set = above ? import_find(above, leaf) : NULL;
-    char *path = import_text("%s%s%s", container ? container : "", container ? "/" : "", leaf);
+    char *path = xformat("%s%s%s", container ? container : "", container ? "/" : "", leaf);
     if (setting && set && strcmp(lyd_get_value(set), setting->value) != 0)
         import_left(import, setting->place, "%s: Noria has one value for all e-mail, and uses %s",
                     setting->key, lyd_get_value(set));

@@ -40,22 +40,20 @@ static void read_mounts(struct node *node, const char *text, const char *file)
     struct place place = {import_file(node->import, file), 0};
     for (const char *line = text; *line; line += *line == '\n') {
         const size_t length = strcspn(line, "\n");
-        char *copy = import_text("%.*s\n", (int)length, line), buffer[4096];
+        char *copy = xformat("%.*s\n", (int)length, line), buffer[4096];
         struct mntent entry;
-        FILE *stream = import_need(fmemopen(copy, length + 1, "r"));
+        FILE *stream = allocated(fmemopen(copy, length + 1, "r"));
         place.line++;
         line += length;
         if (length + 2 > sizeof(buffer)) {
             import_left(node->import, place, "a line of %zu characters is left out", length);
         } else if (getmntent_r(stream, &entry, buffer, sizeof(buffer))) {
-            if (!array_grow(&node->mounts, node->count, &node->room, sizeof(*node->mounts)))
-                import_need(NULL);
-            node->mounts[node->count++] =
-                (struct mount){.place = place,
-                               .device = import_text("%s", entry.mnt_fsname),
-                               .folder = import_text("%s", entry.mnt_dir),
-                               .type = import_text("%s", entry.mnt_type),
-                               .options = import_text("%s", entry.mnt_opts)};
+            ARRAY_APPEND(node->mounts, node->count, node->room,
+                         {.place = place,
+                          .device = xstrdup(entry.mnt_fsname),
+                          .folder = xstrdup(entry.mnt_dir),
+                          .type = xstrdup(entry.mnt_type),
+                          .options = xstrdup(entry.mnt_opts)});
         }
         fclose(stream);
         free(copy);
@@ -92,17 +90,16 @@ static struct mount *find_mount(const struct node *node, const struct lvm_node *
                                 const struct lvm_node *volume)
 {
     const char *ids[] = {lvm_value(group->child, "id"), lvm_value(volume->child, "id")};
-    char *name = import_text("%s-%s%s%s", group->name, volume->name, group->name, volume->name);
-    char *id = import_text("%s%s", ids[0] ? ids[0] : "", ids[1] ? ids[1] : "");
+    char *name = xformat("%s-%s%s%s", group->name, volume->name, group->name, volume->name);
+    char *id = xformat("%s%s", ids[0] ? ids[0] : "", ids[1] ? ids[1] : "");
     char *end = map_name(name, group->name);
     struct mount *found = NULL;
     *end = '-';
     map_name(end + 1, volume->name);
     add_id(add_id(id, ids[0]), ids[1]);
-    char *paths[] = {import_text("/dev/%s/%s", group->name, volume->name),
-                     import_text("/dev/mapper/%s", name),
-                     import_text("/dev/disk/by-id/dm-name-%s", name),
-                     import_text("/dev/disk/by-id/dm-uuid-LVM-%s", id)};
+    char *paths[] = {xformat("/dev/%s/%s", group->name, volume->name),
+                     xformat("/dev/mapper/%s", name), xformat("/dev/disk/by-id/dm-name-%s", name),
+                     xformat("/dev/disk/by-id/dm-uuid-LVM-%s", id)};
     for (size_t i = 0; i < COUNT(paths); i++) {
         for (size_t j = 0; j < node->count && !found; j++)
             if (!strcmp(node->mounts[j].device, paths[i]))
@@ -343,7 +340,7 @@ static void take_folder(const struct node *node, const char *folder)
     const int count = scandir(folder, &names, NULL, compare_names);
     bool found = false;
     for (int i = 0; i < count; i++) {
-        char *path = import_text("%s/%s", folder, names[i]->d_name);
+        char *path = xformat("%s/%s", folder, names[i]->d_name);
         char *text = *names[i]->d_name == '.' ? NULL : input_read(node->import, place, path);
         struct lvm_node *first = text ? lvm_read(node->import, text, path) : NULL;
         found = take_groups(node, first) || found;
@@ -399,7 +396,7 @@ static void end(struct node *node)
 static char *folder_of(const char *file)
 {
     const char *slash = strrchr(file, '/');
-    return import_text("%.*s", slash ? (int)(slash - file) + 1 : 0, file);
+    return xformat("%.*s", slash ? (int)(slash - file) + 1 : 0, file);
 }
 
 void import_lvm(struct import *import, const char *text, const char *file)
@@ -408,13 +405,13 @@ void import_lvm(struct import *import, const char *text, const char *file)
     struct lvm_node *first = lvm_read(import, text, file);
     char *folder = folder_of(file);
     const bool is_copy = lvm_find(first, "contents");
-    char *path = import_text("%s%s", folder, is_copy ? "../../fstab" : "../fstab");
+    char *path = xformat("%s%s", folder, is_copy ? "../../fstab" : "../fstab");
     char *other = read_beside(&node, path);
     if (other)
         read_mounts(&node, other, path);
     free(path);
     free(other);
-    path = import_text("%sbackup", folder);
+    path = xformat("%sbackup", folder);
     if (is_copy) {
         take_groups(&node, first);
         for (size_t i = 0; i < node.count; i++)
@@ -438,14 +435,14 @@ void import_lvm(struct import *import, const char *text, const char *file)
 void import_fstab(struct import *import, const char *text, const char *file)
 {
     struct node node = {.import = import};
-    char *folder = folder_of(file), *path = import_text("%slvm/lvm.conf", folder);
+    char *folder = folder_of(file), *path = xformat("%slvm/lvm.conf", folder);
     char *conf = read_beside(&node, path);
     read_mounts(&node, text, file);
     if (conf)
         take_conf(&node, lvm_read(import, conf, path));
     free(conf);
     free(path);
-    path = import_text("%slvm/backup", folder);
+    path = xformat("%slvm/backup", folder);
     if (!import->alone)
         take_folder(&node, path);
     free(path);

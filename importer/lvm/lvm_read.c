@@ -41,12 +41,12 @@ static char *take_word(struct reader *reader)
     if (*begin != '"') {
         while (!is_end(*reader->at))
             reader->at++;
-        return import_text("%.*s", (int)(reader->at - begin), begin);
+        return xformat("%.*s", (int)(reader->at - begin), begin);
     }
     const char *end = begin + 1;
     while (*end && *end != '"')
         end += *end == '\\' && end[1] ? 2 : 1;
-    char *word = import_need(calloc(1, (size_t)(end - begin))), *to = word;
+    char *word = xcalloc(1, (size_t)(end - begin)), *to = word;
     for (reader->at++; *reader->at && *reader->at != '"'; reader->at++) {
         if (*reader->at == '\\' && (reader->at[1] == '"' || reader->at[1] == '\\'))
             reader->at++;
@@ -67,9 +67,7 @@ static void add_value(struct reader *reader, struct lvm_node *node)
         reader->at += *reader->at != '\0';
         return;
     }
-    if (!array_grow(&node->values, node->count, &node->room, sizeof(char *)))
-        import_need(NULL);
-    node->values[node->count++] = value;
+    ARRAY_APPEND(node->values, node->count, node->room, value);
 }
 
 static void take_values(struct reader *reader, struct lvm_node *node)
@@ -102,7 +100,7 @@ static struct lvm_node *take_section(struct reader *reader, unsigned depth)
 {
     struct lvm_node *first = NULL, **last = &first;
     for (skip(reader); *reader->at && *reader->at != '}'; skip(reader)) {
-        struct lvm_node *node = import_need(calloc(1, sizeof(*node)));
+        struct lvm_node *node = xcalloc(1, sizeof(*node));
         node->place = reader->place;
         node->name = take_word(reader);
         *last = node;

@@ -11,8 +11,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (!firewall.messages)
         return 0;
     memcpy(firewall.messages, data, size);
-    const bool indexed = firewall_index(&firewall);
-    for (uint32_t hook = 0; indexed && hook < NF_INET_NUMHOOKS; hook++) {
+    firewall_index(&firewall);
+    for (uint32_t hook = 0; hook < NF_INET_NUMHOOKS; hook++) {
         struct firewall_trace trace = {.firewall = &firewall,
                                        .packet = {.is_v6 = hook == NF_INET_FORWARD,
                                                   .protocol = IPPROTO_TCP,

@@ -164,7 +164,7 @@ static void test_no_call_breaks_anything(void **state)
         struct lyd_node *filter = NULL;
         for (unsigned count = 1 + pick(8); count; count--) {
             char *word = random_word(NULL, NEXT_CALL, &words);
-            line_add(&words, word, NULL);
+            line_add(&words, word);
             free(word);
         }
         enum outcome outcome = draft_set(&draft, words.list, words.count, &error);
@@ -189,7 +189,7 @@ static void test_no_line_breaks_anything(void **state)
         struct lyd_node *tree = NULL;
         for (unsigned count = 1 + pick(8); count; count--) {
             char *word = random_word(draft.tree, pick(2) ? NEXT_SET : NEXT_EXISTS, &words);
-            line_add(&words, word, NULL);
+            line_add(&words, word);
             free(word);
         }
         enum outcome outcome =

@@ -26,7 +26,7 @@ static void secrets_become_stars(void **state)
     struct secrets secrets = {0};
     assert_false(lyd_parse_data_mem(schema->ctx, xml, LYD_XML, LYD_PARSE_ONLY, 0, &data));
     for (int twice = 0; twice < 2; twice++)
-        assert_true(secrets_collect(&secrets, data));
+        secrets_collect(&secrets, data);
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         char text[64];
         snprintf(text, sizeof(text), "%s", cases[i][0]);
