@@ -9,6 +9,7 @@
 
 #include "agent/mail/settings.h"
 #include "agent/mib/keepalived.h"
+#include "base/string_match.h"
 
 /* What is looked at while rows are filled, or NULL. */
 static struct mail_settings *settings;
@@ -19,20 +20,14 @@ void keepalived_mail_look(const struct schema *schema, const struct snapshot *ru
     settings = running ? mail_settings_new(schema, running) : NULL;
 }
 
-static bool has_name(char *const *names, const char *name)
-{
-    while (*names && (!name || strcmp(*names, name) != 0))
-        names++;
-    return *names;
-}
-
 /* Whether somebody is told of a kind of event; of a virtual server, or of all if it has no name. */
 static bool tells(unsigned kinds, const char *name)
 {
     for (size_t i = 0; settings && i < settings->recipient_count; i++) {
         const struct mail_recipient *recipient = &settings->recipients[i];
         if (recipient->kinds & kinds &&
-            (!*recipient->servers || has_name(recipient->servers, name)))
+            (!*recipient->servers ||
+             (name && string_is_listed(name, (const char *const *)recipient->servers))))
             return true;
     }
     return false;

@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 
 #define SECOND INT64_C(1000000000)
 
@@ -24,12 +25,8 @@ bool mail_wants(const struct mail_recipient *recipient, const struct lyd_node *e
     const char *server = leaf_value(event, "virtual-server");
     if (!(recipient->kinds & mail_kind_of(event)) || leaf_is(event, "mail", "false"))
         return false;
-    if (!server || !*recipient->servers)
-        return true;
-    for (char **name = recipient->servers; *name; name++)
-        if (!strcmp(*name, server))
-            return true;
-    return false;
+    return !server || !*recipient->servers ||
+           string_is_listed(server, (const char *const *)recipient->servers);
 }
 
 /* Any event: its name, and its leaves by theirs. */

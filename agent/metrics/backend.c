@@ -21,6 +21,7 @@
 #include "agent/node/metrics.h"
 #include "agent/orders/metrics.h"
 #include "base/log.h"
+#include "base/timer.h"
 
 #define METRICS "/noria-metrics:metrics"
 #define INTERVAL_MS 5000 /* the interval between checks of the HTTP server */
@@ -35,16 +36,14 @@ struct metrics {
     struct exchanges *exchanges; /* The link to noria-http; NULL until a server is first opened. */
     struct thresholds *thresholds;
     struct own_commands *own;
-    uv_timer_t timer;
+    uv_timer_t *timer;
 };
 
 /* How often the metrics are sampled, in seconds. */
 static uint32_t interval_of(const struct schema *schema, const struct snapshot *running)
 {
     const struct lyd_node *top = lookup_container(schema, running, METRICS);
-    const struct lyd_node *node = child_node(top, "sampling");
-    const char *interval = leaf_value(node, "interval");
-    return interval ? (uint32_t)strtoul(interval, NULL, 10) : SAMPLING_SECONDS;
+    return (uint32_t)leaf_number_or(top, "sampling/interval", SAMPLING_SECONDS);
 }
 
 /* The server. */
@@ -150,7 +149,7 @@ void metrics_start(struct agent *agent)
     snapshot_unref(running);
     metrics_history_start(agent);
     begin_server(metrics);
-    uv_timer_start(&metrics->timer, look_after_server, INTERVAL_MS, INTERVAL_MS);
+    uv_timer_start(metrics->timer, look_after_server, INTERVAL_MS, INTERVAL_MS);
     metrics->thresholds = thresholds_start(agent);
 }
 
@@ -159,7 +158,7 @@ void metrics_stop(struct agent *agent)
     struct metrics *metrics = agent->metrics;
     if (!metrics)
         return;
-    uv_timer_stop(&metrics->timer);
+    uv_timer_stop(metrics->timer);
     thresholds_stop(metrics->thresholds);
     close_server(metrics);
     exchanges_free(metrics->exchanges);
@@ -182,8 +181,7 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     metrics->settings = metrics_settings_new(backend->schema, running);
     metrics->own = own_commands_new(backend->agent);
     metrics->backend = backend;
-    uv_timer_init(backend->loop, &metrics->timer);
-    metrics->timer.data = metrics;
+    metrics->timer = timer_new(backend->loop, metrics);
     backend->data = backend->agent->metrics = metrics;
     return DONE;
 }
@@ -254,23 +252,18 @@ static void release(struct backend *backend, void *plan)
     agent_post(backend->agent, follow_running, backend->agent);
 }
 
-static void on_closed(uv_handle_t *handle)
-{
-    struct metrics *metrics = handle->data;
-    metrics_settings_free(metrics->settings);
-    free(metrics);
-}
-
 static void stop(struct backend *backend)
 {
     struct metrics *metrics = backend->data;
-    if (metrics)
-        own_commands_free(metrics->own);
     backend->data = backend->agent->metrics = NULL;
     sampler_free(backend->agent->sampler);
     backend->agent->sampler = NULL;
-    if (metrics)
-        uv_close((uv_handle_t *)&metrics->timer, on_closed);
+    if (!metrics)
+        return;
+    own_commands_free(metrics->own);
+    timer_free(metrics->timer);
+    metrics_settings_free(metrics->settings);
+    free(metrics);
 }
 
 static void judge(struct backend *backend, const struct snapshot *running,

@@ -1,6 +1,5 @@
 #include "agent/metrics/exchange.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -18,6 +17,7 @@
 #include "agent/metrics/worker.h"
 #include "agent/program/companion.h"
 #include "base/background.h"
+#include "base/ip_address.h"
 #include "base/ipc.h"
 #include "base/log.h"
 
@@ -214,11 +214,11 @@ static void check_login(void *arg)
 
 static bool is_this_node(const char *host)
 {
-    struct in6_addr v6;
-    struct in_addr v4;
-    return inet_pton(AF_INET, host, &v4) == 1    ? ntohl(v4.s_addr) >> 24 == IN_LOOPBACKNET
-           : inet_pton(AF_INET6, host, &v6) == 1 ? IN6_IS_ADDR_LOOPBACK(&v6)
-                                                 : false;
+    struct ip_address address;
+    if (!ip_parse(host, &address))
+        return false;
+    return address.family == AF_INET ? address.octets[0] == IN_LOOPBACKNET
+                                     : ip_equal(address, ip_of_octets(AF_INET6, &in6addr_loopback));
 }
 
 /* The access settings of the listening socket through which a client has connected. */

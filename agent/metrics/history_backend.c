@@ -17,6 +17,8 @@
 #include "agent/transaction/renames.h"
 #include "base/log.h"
 #include "base/stall.h"
+#include "base/string_match.h"
+#include "base/timer.h"
 #include "distribution.h"
 
 #define NAME "noria-history"
@@ -35,7 +37,7 @@ struct metrics_history {
     struct child_watch *watch;
     /* When the program was last started, and the delay before its next restart. */
     uint64_t since, wait;
-    uv_timer_t again;
+    uv_timer_t *again;
     struct worker *worker; /* The thread that feeds the program, or NULL. */
     struct history_feed *feed;
     struct rename_follower renames;
@@ -98,11 +100,11 @@ static void on_again(uv_timer_t *timer)
 
 static void on_line(void *arg, const char *line)
 {
-    static const char trouble[] = "trouble ", damaged[] = "damaged ";
+    const char *trouble = after_prefix(line, "trouble "), *damaged = after_prefix(line, "damaged ");
     struct metrics_history *history = arg;
-    if (!strncmp(line, damaged, strlen(damaged))) {
+    if (damaged) {
         log_error(AREA_AGENT, "%s is damaged: the history may lack values, or have wrong ones",
-                  line + strlen(damaged));
+                  damaged);
         return;
     }
     /*
@@ -110,9 +112,9 @@ static void on_line(void *arg, const char *line)
      * nothing, because it might exit at once.
      */
     backend_report_up(history->backend);
-    if (!strncmp(line, trouble, strlen(trouble)))
+    if (trouble)
         agent_fault_begins(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, "%s.",
-                           line + strlen(trouble));
+                           trouble);
     else
         agent_fault_ends(history->backend->agent, AGENT_HISTORY_NOT_KEPT, HISTORY, NULL, NULL);
 }
@@ -130,7 +132,7 @@ static void on_end(void *arg, const struct program_result *result)
                             result->errors.text);
     if (uv_hrtime() - history->since > STEADY_NS)
         history->wait = AGAIN_MS;
-    uv_timer_start(&history->again, on_again, history->wait, 0);
+    uv_timer_start(history->again, on_again, history->wait, 0);
     history->wait = history->wait * 2 < AGAIN_MOST ? history->wait * 2 : AGAIN_MOST;
 }
 
@@ -174,7 +176,7 @@ static void begin(struct metrics_history *history)
 
 static void end(struct metrics_history *history)
 {
-    uv_timer_stop(&history->again);
+    uv_timer_stop(history->again);
     sampler_leave(history->backend->agent->sampler, on_sample, history);
     if (history->feed)
         history_feed_cut(history->feed);
@@ -223,8 +225,7 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
         return FAILED;
     }
     history->backend = backend;
-    uv_timer_init(backend->loop, &history->again);
-    history->again.data = history;
+    history->again = timer_new(backend->loop, history);
     history->renames = (struct rename_follower){.told = on_rename, .arg = history};
     renames_follow(backend->agent->transactions, &history->renames);
     backend->data = history;
@@ -263,13 +264,6 @@ static void release(struct backend *backend, void *plan)
     history_settings_free(plan);
 }
 
-static void on_closed(uv_handle_t *handle)
-{
-    struct metrics_history *history = handle->data;
-    history_settings_free(history->settings);
-    free(history);
-}
-
 static void stop(struct backend *backend)
 {
     struct metrics_history *history = backend->data;
@@ -277,7 +271,9 @@ static void stop(struct backend *backend)
     if (!history)
         return;
     renames_unfollow(backend->agent->transactions, &history->renames);
-    uv_close((uv_handle_t *)&history->again, on_closed);
+    timer_free(history->again);
+    history_settings_free(history->settings);
+    free(history);
 }
 
 static const char *const claims[] = {HISTORY, NULL};

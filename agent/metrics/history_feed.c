@@ -1,5 +1,4 @@
 #include <fnmatch.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,18 +46,6 @@ struct history_feed *history_feed_new(struct agent *agent, const struct history_
     return feed;
 }
 
-static void add(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void add(struct text *text, const char *format, ...)
-{
-    char words[256];
-    va_list args;
-    va_start(args, format);
-    vsnprintf(words, sizeof(words), format, args);
-    va_end(args);
-    text_add_string(text, words);
-}
-
 /* Choosing which metrics of each source are recorded. */
 
 static bool is_kept(const struct history_feed *feed, const struct metric_source *source,
@@ -90,9 +77,9 @@ static void define_groups(struct history_feed *feed, const struct sample *sample
             if (!is_kept(feed, source, &source->metrics[column]))
                 continue;
             if (!fed->count)
-                add(&feed->text, "group\t%zu\t%s\t", i, source->resource);
-            add(&feed->text, "%s%s", fed->count ? " " : "",
-                history_metric_name(source->metrics[column].name, name));
+                text_printf(&feed->text, "group\t%zu\t%s\t", i, source->resource);
+            text_printf(&feed->text, "%s%s", fed->count ? " " : "",
+                        history_metric_name(source->metrics[column].name, name));
             fed->columns[fed->count++] = column;
         }
         if (fed->count)
@@ -174,8 +161,7 @@ static void add_renames(struct history_feed *feed, const struct sample *sample)
             const struct metric_source *source = sample->sources[i].source;
             if (!*source->labels || strcmp(*source->labels, label) != 0)
                 continue;
-            add(&feed->text, "rename\t%s\t%s", source->resource, from);
-            add(&feed->text, "\t%s\n", to);
+            text_printf(&feed->text, "rename\t%s\t%s\t%s\n", source->resource, from, to);
         }
         at = (size_t)(strchr(to, '\0') + 1 - renames.data);
     }
@@ -252,7 +238,7 @@ bool history_feed_send(struct history_feed *feed, struct sample *sample)
         define_groups(feed, sample);
     }
     add_renames(feed, sample);
-    add(&feed->text, "at\t%lld\n", (long long)(sample->time / SECOND));
+    text_printf(&feed->text, "at\t%lld\n", (long long)(sample->time / SECOND));
     for (size_t i = 0; i < sample->count; i++)
         if (feed->sources[i].count)
             add_values(feed, sample, i);

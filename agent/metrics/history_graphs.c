@@ -55,15 +55,10 @@ static bool find(void *arg, const char *kind, const char *resource, const char *
     char name[HISTORY_METRIC_SIZE];
     if (graphs->client.fd < 0 || uv_hrtime() > graphs->until)
         return false;
-    text_add_string(&request, "read\t");
-    text_add_string(&request, kind);
-    text_add_string(&request, "\t");
+    text_printf(&request, "read\t%s\t", kind);
     history_add_resource(&request, resource);
-    text_add_string(&request, "\t");
-    text_add_string(&request, history_metric_name(metric, name));
-    text_add_string(&request, show("\tAVERAGE\t%lld\t%lld\t%d", (long long)graphs->start,
-                                   (long long)graphs->end, RESOLUTION)
-                                  .text);
+    text_printf(&request, "\t%s\tAVERAGE\t%lld\t%lld\t%d", history_metric_name(metric, name),
+                (long long)graphs->start, (long long)graphs->end, RESOLUTION);
     char *answer = history_client_ask(&graphs->client, request.data, &err);
     if (answer)
         read_values(answer, graph);

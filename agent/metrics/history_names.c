@@ -32,21 +32,17 @@ void history_add_resource(struct text *text, const char *resource)
     if (!*resource)
         text_add_string(text, "_");
     for (const char *at = resource; *at; at++) {
-        char octet[4];
         bool plain =
             isalnum((unsigned char)*at) || strchr("-_:", *at) || (*at == '.' && at != resource);
         if (plain)
-            snprintf(octet, sizeof(octet), "%c", *at);
+            text_add(text, at, 1);
         else if (*at == ' ')
-            snprintf(octet, sizeof(octet), "+");
+            text_add_string(text, "+");
         else
-            snprintf(octet, sizeof(octet), "%%%02X", (unsigned char)*at);
-        text_add_string(text, octet);
+            text_printf(text, "%%%02X", (unsigned char)*at);
     }
     if (text->failed || text->length - begin <= RESOURCE_MOST)
         return;
-    char hash[20];
-    snprintf(hash, sizeof(hash), "~%016llx", (unsigned long long)hash_text(0, resource));
     text->length = begin + RESOURCE_MOST;
-    text_add_string(text, hash);
+    text_printf(text, "~%016llx", (unsigned long long)hash_text(0, resource));
 }

@@ -13,12 +13,12 @@
 #include "agent/datastore/lookup.h"
 #include "agent/metrics/history.h"
 #include "agent/metrics/sources.h"
+#include "agent/metrics/threshold.h"
 #include "base/clock.h"
 
 #define LIMIT_MS 30000
 #define DAY INT64_C(86400)
 #define SECOND INT64_C(1000000000)
-#define LINES_MAX 8
 
 /* A metric that a client has asked for. */
 struct asked {
@@ -31,16 +31,12 @@ static enum outcome match_metric(struct backend *backend, const struct metric_so
                                  void *arg)
 {
     struct asked *asked = arg;
-    size_t length = strlen(source->resource);
-    if (strncmp(asked->name, source->resource, length) != 0 || asked->name[length] != '-')
+    const int column = threshold_column(source, asked->name);
+    if (column < 0)
         return DONE;
-    for (const struct metric *metric = source->metrics; metric->name; metric++)
-        if (metric_is_common(source, metric) && !strcmp(metric->name, asked->name + length + 1)) {
-            asked->source = source;
-            asked->metric = metric;
-            return FAILED; /* not an error: this ends the search */
-        }
-    return DONE;
+    asked->source = source;
+    asked->metric = &source->metrics[column];
+    return FAILED; /* not an error: this ends the search */
 }
 
 static enum outcome find_metric(struct agent *agent, const char *name, struct asked *asked,
@@ -96,13 +92,6 @@ static void add_word(struct text *text, const char *word)
         if ((unsigned char)text->data[i] < ' ')
             text->data[i] = ' ';
     text_add_string(text, "\t");
-}
-
-static void add_number(struct text *text, int64_t number)
-{
-    char digits[24];
-    snprintf(digits, sizeof(digits), "%lld", (long long)number);
-    add_word(text, digits);
 }
 
 /*
@@ -167,8 +156,7 @@ void history_run_read(struct backend *backend, struct backend_call *call)
         add_word(&request, "read");
         add_place(&request, &asked, leaf_value(call->request, "resource"));
         add_word(&request, highest ? "MAX" : "AVERAGE");
-        add_number(&request, start);
-        add_number(&request, end);
+        text_printf(&request, "%lld\t%lld\t", (long long)start, (long long)end);
         add_word(&request, leaf_value(call->request, "resolution"));
         char *answer = ask(agent, &client, &request, err);
         if (answer)
@@ -186,20 +174,14 @@ void history_run_read(struct backend *backend, struct backend_call *call)
 static enum outcome add_lines(struct agent *agent, const struct lyd_node *input,
                               const char *resource, struct text *request, struct error *err)
 {
-    const struct lyd_node *node;
-    enum outcome outcome = DONE;
-    LY_LIST_FOR(lyd_child(input), node)
-    {
+    CHILDREN(input, "metric", node) {
         struct asked asked;
-        if (strcmp(LYD_NAME(node), "metric") != 0 || outcome != DONE)
-            continue;
-        outcome = find_metric(agent, lyd_get_value(node), &asked, err);
-        if (outcome != DONE)
-            break;
+        if (find_metric(agent, lyd_get_value(node), &asked, err) != DONE)
+            return REFUSED;
         add_place(request, &asked, resource);
         add_word(request, asked.metric->name);
     }
-    return outcome;
+    return DONE;
 }
 
 /* Append the graph's title, axis label and number base, which are taken from the first metric. */
@@ -257,8 +239,7 @@ void history_run_draw(struct backend *backend, struct backend_call *call)
         add_word(&request, vector ? "SVG" : "PNG");
         add_word(&request, leaf_value(call->request, "width"));
         add_word(&request, leaf_value(call->request, "height"));
-        add_number(&request, start);
-        add_number(&request, end);
+        text_printf(&request, "%lld\t%lld\t", (long long)start, (long long)end);
         outcome = add_frame(agent, call->request, resource, &request, err);
     }
     if (outcome == DONE)

@@ -19,10 +19,7 @@ struct own_commands *own_commands_new(struct agent *agent);
 /** Start the commands that are configured in 'running', and stop all others. */
 void own_commands_follow(struct own_commands *commands, const struct snapshot *running);
 
-/**
- * Stop all commands. The set is freed once the event loop has closed their timers. The argument may
- * be NULL.
- */
+/** Stop all commands, and free the set. The argument may be NULL. */
 void own_commands_free(struct own_commands *commands);
 
 /**

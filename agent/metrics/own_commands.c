@@ -8,6 +8,7 @@
 #include "agent/program/program.h"
 #include "base/hash_table.h"
 #include "base/log.h"
+#include "base/timer.h"
 
 #define OWN "/noria-metrics:metrics/own-metric"
 #define OUTPUT_MAX 256 /* the most bytes of output that are read */
@@ -23,7 +24,7 @@ struct own_command {
     struct own_commands *commands;
     struct entry *entry; /* The command's configuration. */
     const char *name;    /* Borrowed from 'entry'. */
-    uv_timer_t timer;
+    uv_timer_t *timer;
     struct program *program; /* NULL between runs. */
     double value;
     bool known;               /* At least one run has ended. */
@@ -34,8 +35,6 @@ struct own_commands {
     struct agent *agent;
     uv_mutex_t lock;
     struct hash_table table;
-    size_t open; /* The number of timer handles not closed yet. */
-    bool ended;
 };
 
 static const char *value_of(const struct own_command *command, const char *leaf)
@@ -83,14 +82,13 @@ static void on_time(uv_timer_t *timer)
     struct own_command *command = timer->data;
     struct own_commands *commands = command->commands;
     const char *name = value_of(command, "user"), *missing = NULL;
-    const struct lyd_node *child;
     char *arguments[66] = {(char *)value_of(command, "command")};
     size_t count = 1;
     if (command->program)
         return;
-    LY_LIST_FOR(lyd_child(command->entry->node), child)
-    if (!strcmp(child->schema->name, "argument") && count < 65)
-        arguments[count++] = (char *)lyd_get_value(child);
+    CHILDREN(command->entry->node, "argument", child)
+        if (count < 65)
+            arguments[count++] = (char *)lyd_get_value(child);
     struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
     if (name && !user) {
         note(command, METRIC_ABSENT, "has no user to run it as");
@@ -104,7 +102,7 @@ static void on_time(uv_timer_t *timer)
             .variables = (const struct program_variable[]){{NULL, NULL}},
             .user = user,
             .output_max = OUTPUT_MAX,
-            .limit_ms = (uint32_t)strtoul(value_of(command, "time-limit"), NULL, 10) * SECOND_MS,
+            .limit_ms = (uint32_t)leaf_number(command->entry->node, "time-limit") * SECOND_MS,
             .done = on_done,
             .arg = command,
         });
@@ -113,23 +111,6 @@ static void on_time(uv_timer_t *timer)
 
 /* Starting and stopping commands. */
 
-static void commands_free(struct own_commands *commands)
-{
-    hash_table_clear(&commands->table);
-    uv_mutex_destroy(&commands->lock);
-    free(commands);
-}
-
-static void on_closed(uv_handle_t *handle)
-{
-    struct own_command *command = handle->data;
-    struct own_commands *commands = command->commands;
-    entry_unref(command->entry);
-    free(command);
-    if (!--commands->open && commands->ended)
-        commands_free(commands);
-}
-
 static void end(struct own_command *command)
 {
     struct own_commands *commands = command->commands;
@@ -137,7 +118,9 @@ static void end(struct own_command *command)
     hash_table_remove(&commands->table, &command->link);
     uv_mutex_unlock(&commands->lock);
     program_cancel(command->program);
-    uv_close((uv_handle_t *)&command->timer, on_closed);
+    timer_free(command->timer);
+    entry_unref(command->entry);
+    free(command);
 }
 
 static void begin(struct own_commands *commands, const struct entry *entry)
@@ -147,11 +130,8 @@ static void begin(struct own_commands *commands, const struct entry *entry)
     command->entry = entry_ref(entry);
     command->name = value_of(command, "name");
     command->value = METRIC_ABSENT;
-    uint64_t interval = strtoul(value_of(command, "interval"), NULL, 10) * SECOND_MS;
-    uv_timer_init(&commands->agent->loop, &command->timer);
-    commands->open++;
-    command->timer.data = command;
-    uv_timer_start(&command->timer, on_time, 0, interval);
+    command->timer = timer_new(&commands->agent->loop, command);
+    uv_timer_start(command->timer, on_time, 0, leaf_number(entry->node, "interval") * SECOND_MS);
     uv_mutex_lock(&commands->lock);
     hash_table_add_text(&commands->table, &command->link, command->name);
     uv_mutex_unlock(&commands->lock);
@@ -168,7 +148,6 @@ struct own_commands *own_commands_new(struct agent *agent)
 void own_commands_follow(struct own_commands *commands, const struct snapshot *running)
 {
     const struct unit *unit = schema_unit_find(commands->agent->schema, OWN);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
     struct own_command *next = hash_table_next(&commands->table, NULL);
     for (struct own_command *command; (command = next);) {
         next = hash_table_next(&commands->table, command);
@@ -176,12 +155,10 @@ void own_commands_follow(struct own_commands *commands, const struct snapshot *r
         if (!entry || !entry_same(entry, command->entry))
             end(command);
     }
-    for (size_t i = first; i < first + count; i++) {
-        const struct entry *entry = running->entries[i];
+    EACH_ENTRY(commands->agent->schema, running, OWN, entry)
         if (leaf_value(entry->node, "command") &&
             !hash_table_find_text(&commands->table, leaf_value(entry->node, "name")))
             begin(commands, entry);
-    }
 }
 
 void own_commands_free(struct own_commands *commands)
@@ -189,11 +166,11 @@ void own_commands_free(struct own_commands *commands)
     if (!commands)
         return;
     struct own_command *command;
-    commands->ended = true;
     while ((command = hash_table_next(&commands->table, NULL)))
         end(command);
-    if (!commands->open)
-        commands_free(commands);
+    hash_table_clear(&commands->table);
+    uv_mutex_destroy(&commands->lock);
+    free(commands);
 }
 
 bool own_commands_value(struct own_commands *commands, const char *name, double *value)

@@ -9,6 +9,7 @@
 #include "agent/metrics/pages.h"
 #include "agent/page/page.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 #define SHARED_NS UINT64_C(1000000000)
 
@@ -25,7 +26,7 @@ struct made {
 static bool is_for(const struct made *made, const char *user)
 {
     return made->html.length && uv_hrtime() - made->since < SHARED_NS &&
-           (made->user && user ? !strcmp(made->user, user) : !made->user && !user);
+           same_string(made->user, user);
 }
 
 static enum outcome make(struct made *made, struct agent *agent, const char *user,

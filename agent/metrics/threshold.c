@@ -94,13 +94,12 @@ static enum outcome look_at(struct backend *backend, const struct metric_source 
 
 static enum outcome refuse_metric(const struct search *search, const char *path, struct error *err)
 {
-    char names[NEAREST * (NAME_SIZE + 8)] = "";
+    CLEANUP(text_free) struct text names = {0};
     for (size_t i = 0; i < NEAREST && *search->nearest[i].name; i++)
-        snprintf(names + strlen(names), sizeof(names) - strlen(names), "%s%s", i ? ", " : "",
-                 search->nearest[i].name);
-    if (*names)
+        text_printf(&names, "%s%s", i ? ", " : "", search->nearest[i].name);
+    if (names.length)
         return refuse(err, TAG_INVALID_VALUE, path, "There is no metric \"%s\". Names like it: %s.",
-                      search->wanted, names);
+                      search->wanted, names.data);
     return refuse(err, TAG_INVALID_VALUE, path,
                   "There is no metric \"%s\": 'noria show metrics/metric' lists them.",
                   search->wanted);
@@ -110,17 +109,17 @@ static enum outcome check_label(const struct threshold *threshold,
                                 const struct metric_source *source, const char *path,
                                 struct error *err)
 {
-    char names[NAME_SIZE] = "";
+    CLEANUP(text_free) struct text names = {0};
     if (!threshold->together || !strcmp(threshold->together, "*"))
         return DONE;
     for (size_t i = 0; source->labels[i]; i++) {
         if (!strcmp(threshold->together, source->labels[i]))
             return DONE;
-        snprintf(names + strlen(names), sizeof(names) - strlen(names), "%s, ", source->labels[i]);
+        text_printf(&names, "%s, ", source->labels[i]);
     }
     return refuse(err, TAG_INVALID_VALUE, path,
                   "Resources of %s have no label \"%s\": set 'together-by' to one of %s*.",
-                  threshold->metric, threshold->together, names);
+                  threshold->metric, threshold->together, text_string(&names));
 }
 
 static enum outcome check(struct agent *agent, const struct threshold *threshold, struct error *err)

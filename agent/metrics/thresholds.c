@@ -13,6 +13,7 @@
 #include "agent/metrics/threshold.h"
 #include "base/hash_table.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 #define KIND agent_kind(AGENT_THRESHOLD_CROSSED)
 #define SECOND 1e9
@@ -242,7 +243,7 @@ static bool has_left(const struct look *look, const char *resource, const char *
  */
 static void join_group(struct watched *watched, const char *label)
 {
-    if (label && watched->label && !strcmp(label, watched->label))
+    if (same_string(label, watched->label))
         return;
     free(watched->label);
     watched->label = xstrdup(label);

@@ -52,11 +52,11 @@ static void add_path(struct text *html, const struct page_graph *graph, double t
         bool known = i < graph->count && !isnan(graph->values[i]);
         struct place place = place_of(graph, i < graph->count ? i : i - 1, top);
         if (known && !open && filled)
-            text_add_string(html, show("M%.1f %gV%.1f", place.x, HEIGHT, place.y).text);
+            text_printf(html, "M%.1f %gV%.1f", place.x, HEIGHT, place.y);
         else if (known)
-            text_add_string(html, show("%c%.1f %.1f", open ? 'L' : 'M', place.x, place.y).text);
+            text_printf(html, "%c%.1f %.1f", open ? 'L' : 'M', place.x, place.y);
         else if (open && filled)
-            text_add_string(html, show("V%gZ", HEIGHT).text);
+            text_printf(html, "V%gZ", HEIGHT);
         open = known;
     }
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "base/string_match.h"
 #include "view/format.h"
 
 /* The contents of status.html, which the build embeds as a string (page.cmake). */
@@ -62,11 +63,10 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
  */
 static struct shown title_of(const char *headline)
 {
-    static const char outage[] = "Something does not serve: ";
+    const char *name = after_prefix(headline, "Something does not serve: ");
     const char *kind = strrchr(headline, '(');
-    if (strncmp(headline, outage, strlen(outage)) != 0 || !kind)
+    if (!name || !kind)
         return show("%.*s", (int)strcspn(headline, ":;"), headline);
-    const char *name = headline + strlen(outage);
     return kind - name > 100 ? show("Something does not serve")
                              : show("%.*sdoes not serve", (int)(kind - name), name);
 }

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "agent/access/access.h"
+#include "agent/datastore/lookup.h"
+#include "base/string_match.h"
 
 #define SERVER_LIST "/noria-virtual-server:virtual-servers/virtual-server"
 #define NODE_STATUS "/noria-alarms:verdict"
@@ -27,9 +29,8 @@ static void choices_free(const struct schema *schema, struct entry_choice *choic
 
 static bool is_below(const struct unit *unit, const char *container)
 {
-    size_t length = strlen(container);
-    return !strncmp(unit->path, container, length) &&
-           (!unit->path[length] || unit->path[length] == '/');
+    const char *rest = after_prefix(unit->path, container);
+    return rest && (!*rest || *rest == '/');
 }
 
 static bool is_shown(const struct unit *unit)
@@ -161,9 +162,8 @@ static enum outcome read_servers(struct agent *agent, struct access *access,
 static bool may_read_metrics(const struct agent *agent, const struct access *access,
                              const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, "/noria-metrics:metrics");
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    return entry && access_reads(access, entry->node);
+    const struct lyd_node *top = lookup_container(agent->schema, running, "/noria-metrics:metrics");
+    return top && access_reads(access, top);
 }
 
 enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,

@@ -14,21 +14,6 @@ void answer_header(struct answer *answer, const char *name, const char *value)
     text_add(&answer->headers, value, strlen(value) + 1);
 }
 
-void answer_add(struct answer *answer, const char *format, ...)
-{
-    char *text;
-    va_list values;
-    va_start(values, format);
-    const int length = vasprintf(&text, format, values);
-    va_end(values);
-    if (length < 0) {
-        answer->body.failed = true;
-        return;
-    }
-    text_add(&answer->body, text, (size_t)length);
-    free(text);
-}
-
 static int add_piece(const char *piece, size_t length, void *body)
 {
     text_add(body, piece, length);
@@ -171,13 +156,13 @@ static void add_identifier(struct request *request, const char *name, const char
 {
     struct answer *answer = &request->answer;
     if (request->format == FORMAT_JSON) {
-        answer_add(answer, "\"%s\":", name);
+        text_printf(&answer->body, "\"%s\":", name);
         answer_add_json(answer, *value ? new_string(value, strlen(value)) : json_string(""));
-        answer_add(answer, ",");
+        text_printf(&answer->body, ",");
     } else {
-        answer_add(answer, "<%s>", name);
+        text_printf(&answer->body, "<%s>", name);
         rpc_add_escaped(&answer->body, value, strlen(value));
-        answer_add(answer, "</%s>", name);
+        text_printf(&answer->body, "</%s>", name);
     }
 }
 

@@ -10,10 +10,6 @@
 /** Add a header to the HTTP reply. */
 void answer_header(struct answer *answer, const char *name, const char *value);
 
-/** Append text to the reply's body, formatted as by printf(). */
-void answer_add(struct answer *answer, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-
 /**
  * Append JSON to the reply's body, and take over the reference to `json`. If `json` is NULL, as
  * after a failed allocation, the reply is marked as failed.

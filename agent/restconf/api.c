@@ -91,8 +91,8 @@ enum outcome api_read_host_meta(struct request *request)
 {
     request->answer.status = 200;
     request->answer.type = "application/xrd+xml";
-    answer_add(&request->answer, "<XRD xmlns='http://docs.oasis-open.org/ns/xri/xrd-1.0'>"
-                                 "<Link rel='restconf' href='" RESTCONF_ROOT "'/></XRD>");
+    text_printf(&request->answer.body, "<XRD xmlns='http://docs.oasis-open.org/ns/xri/xrd-1.0'>"
+                                       "<Link rel='restconf' href='" RESTCONF_ROOT "'/></XRD>");
     return DONE;
 }
 
@@ -134,9 +134,9 @@ enum outcome api_read_operations(struct request *request)
     const char *separator = "";
     uint32_t index = 0;
     answer->status = 200;
-    answer_add(answer, "%s",
-               json ? "{\"ietf-restconf:operations\":{"
-                    : "<operations xmlns=\"" RESTCONF_NAMESPACE "\">");
+    text_printf(&answer->body, "%s",
+                json ? "{\"ietf-restconf:operations\":{"
+                     : "<operations xmlns=\"" RESTCONF_NAMESPACE "\">");
     while ((module = ly_ctx_get_module_iter(request->models->agent, &index)))
         for (const struct lysc_node_action *rpc = module->implemented ? module->compiled->rpcs
                                                                       : NULL;
@@ -144,11 +144,12 @@ enum outcome api_read_operations(struct request *request)
             if (!rpc_can_run(request->rpc.agent, &rpc->node))
                 continue;
             if (json)
-                answer_add(answer, "%s\"%s:%s\":[null]", separator, module->name, rpc->name);
+                text_printf(&answer->body, "%s\"%s:%s\":[null]", separator, module->name,
+                            rpc->name);
             else
-                answer_add(answer, "<%s xmlns=\"%s\"/>", rpc->name, module->ns);
+                text_printf(&answer->body, "<%s xmlns=\"%s\"/>", rpc->name, module->ns);
             separator = ",";
         }
-    answer_add(answer, "%s", json ? "}}" : "</operations>");
+    text_printf(&answer->body, "%s", json ? "}}" : "</operations>");
     return DONE;
 }

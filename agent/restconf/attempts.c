@@ -2,18 +2,11 @@
 
 #include <stddef.h>
 
-/* Return the FNV-1a hash of host and user, each including its NUL. */
+#include "base/hash_table.h"
+
 static uint64_t hash_pair(const char *host, const char *user)
 {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    const char *const texts[] = {host, user};
-    for (size_t i = 0; i < 2; i++) {
-        const char *at = texts[i];
-        do
-            hash = (hash ^ (unsigned char)*at) * UINT64_C(0x100000001b3);
-        while (*at++);
-    }
-    return hash;
+    return hash_text(hash_text(0, host), user);
 }
 
 static unsigned count_of(const struct attempt *attempt, int64_t now)

@@ -16,6 +16,7 @@
 #include "agent/restconf/server.h"
 #include "agent/restconf/token.h"
 #include "base/clock.h"
+#include "base/timer.h"
 
 /*
  * How often the certificate files, the login limits and the child process noria-restconf are
@@ -39,7 +40,7 @@ struct restconf {
     struct identity_stamp stamp;
     struct error refusal;    /* The error from the last attempt to read the certificate files. */
     struct revoked *revoked; /* Owned. */
-    uv_timer_t timer;
+    uv_timer_t *timer;
     uv_mutex_t lock; /* Guards `facts`, which readers of the state access. */
     struct certificate_facts facts;
 };
@@ -223,7 +224,7 @@ static void settle(struct restconf *restconf)
     error_clear(&err);
     publish(restconf);
     if (enabled || restconf->server)
-        uv_timer_start(&restconf->timer, on_timer, LOOK_MS, 0);
+        uv_timer_start(restconf->timer, on_timer, LOOK_MS, 0);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -265,7 +266,7 @@ bool restconf_stop(struct agent *agent)
     if (!restconf)
         return true;
     struct restconf_server *server = restconf->server;
-    uv_timer_stop(&restconf->timer);
+    uv_timer_stop(restconf->timer);
     close_all(restconf);
     restconf->server = NULL;
     return !server || restconf_server_end(server);
@@ -281,8 +282,7 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
                                   .settings = settings_of(backend->schema, running),
                                   .terms = {.socket = -1, .identity = -1}};
     uv_mutex_init(&restconf->lock);
-    uv_timer_init(backend->loop, &restconf->timer);
-    restconf->timer.data = restconf;
+    restconf->timer = timer_new(backend->loop, restconf);
     if (!(restconf->revoked = revoked_open(backend->agent)))
         return fail_memory(err);
     if (!is_enabled(restconf->settings))
@@ -349,19 +349,14 @@ static enum outcome read_state(struct backend *backend, const struct state_reque
     return DONE;
 }
 
-static void on_closed(uv_handle_t *handle)
-{
-    struct restconf *restconf = handle->data;
-    uv_mutex_destroy(&restconf->lock);
-    free(restconf);
-}
-
 static void stop(struct backend *backend)
 {
     struct restconf *restconf = backend->data;
     revoked_close(restconf->revoked);
     entry_unref(restconf->settings);
-    uv_close((uv_handle_t *)&restconf->timer, on_closed);
+    timer_free(restconf->timer);
+    uv_mutex_destroy(&restconf->lock);
+    free(restconf);
     backend->data = NULL;
 }
 

@@ -14,7 +14,7 @@ static enum outcome read_input(struct request *request)
     const struct lys_module *module = request->target.schema->module;
     const struct element_name input = {"input", module->name, module->ns};
     struct error *err = &request->rpc.error;
-    const char *content = request->content.length ? request->content.data : "";
+    const char *content = text_string(&request->content);
     /* Clients that always send a body use "{}" for no input. */
     if (!*content || !strcmp(content, "{}"))
         return DONE;
@@ -75,10 +75,10 @@ static enum outcome write_output(struct request *request)
      * "output", so replace the name.
      */
     if (request->format == FORMAT_JSON) {
-        answer_add(&request->answer, "{\"%s:output%s", module->name, strstr(text, "\":"));
+        text_printf(&request->answer.body, "{\"%s:output%s", module->name, strstr(text, "\":"));
     } else {
         *strrchr(text, '<') = '\0';
-        answer_add(&request->answer, "<output%s</output>", text + strcspn(text, " "));
+        text_printf(&request->answer.body, "<output%s</output>", text + strcspn(text, " "));
     }
     free(text);
     return DONE;

@@ -26,7 +26,7 @@ void long_list_print(struct long_list *list, struct request *request)
     struct answer *answer = &request->answer;
     const bool json = request->format == FORMAT_JSON;
     if (json)
-        answer_add(answer, "{\"%s:%s\":[", list->schema->module->name, list->schema->name);
+        text_printf(&answer->body, "{\"%s:%s\":[", list->schema->module->name, list->schema->name);
     text_join(&answer->body, &list->text);
     text_add_string(&answer->body, json ? "]}" : "");
 }
@@ -35,8 +35,8 @@ static void print_within_json(struct long_list *list, struct answer *answer)
 {
     struct text *body = &answer->body;
     body->length -= strlen("}");
-    answer_add(answer, "%s\"%s\":[", body->data[body->length - 1] == '{' ? "" : ",",
-               list->schema->name);
+    text_printf(&answer->body, "%s\"%s\":[", body->data[body->length - 1] == '{' ? "" : ",",
+                list->schema->name);
     text_join(body, &list->text);
     text_add_string(body, "]}");
 }
@@ -49,7 +49,7 @@ static void print_within_xml(struct long_list *list, struct answer *answer)
     body->length -= empty ? strlen("/>") : strlen("</>") + strlen(container);
     text_add_string(body, empty ? ">" : "");
     text_join(body, &list->text);
-    answer_add(answer, "</%s>", container);
+    text_printf(&answer->body, "</%s>", container);
 }
 
 void long_list_print_within(struct long_list *list, struct request *request)

@@ -199,9 +199,7 @@ static void enter(const struct place *above, const struct lysc_node *node, struc
     struct text path = {0};
     char *name = openapi_name(node);
     place->parameters = allocated(json_copy(above->parameters));
-    text_add_string(&path, above->path);
-    text_add_string(&path, "/");
-    text_add_string(&path, name);
+    text_printf(&path, "%s/%s", above->path, name);
     for (const struct lysc_node *key = node->nodetype == LYS_LIST ? lysc_node_child(node) : NULL;
          lysc_is_key(key); key = key->next)
         add_key(key, &path, place->parameters);

@@ -186,10 +186,8 @@ static void write_component_name(const struct lysc_node *node, struct text *name
         write_component_name(parent, name);
         text_add_string(name, ".");
     }
-    if (!parent || parent->module != node->module) {
-        text_add_string(name, node->module->name);
-        text_add_string(name, ".");
-    }
+    if (!parent || parent->module != node->module)
+        text_printf(name, "%s.", node->module->name);
     text_add_string(name, node->name);
 }
 

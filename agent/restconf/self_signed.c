@@ -1,6 +1,5 @@
 #include "agent/restconf/self_signed.h"
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <limits.h>
 #include <openssl/err.h>
@@ -9,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/ip_address.h"
 #include "base/node_name.h"
 #include "base/offload.h"
 
@@ -21,12 +21,6 @@
 #define ADDRESSES_MAX 64
 #define SERIAL_BITS 127
 
-static void add_name(struct text *names, const char *kind, const char *name)
-{
-    text_add_string(names, kind);
-    text_add_string(names, name);
-}
-
 static void add_addresses(struct text *names)
 {
     struct ifaddrs *all = NULL;
@@ -34,16 +28,12 @@ static void add_addresses(struct text *names)
     if (getifaddrs(&all))
         return;
     for (const struct ifaddrs *one = all; one && count < ADDRESSES_MAX; one = one->ifa_next) {
-        const struct sockaddr_in *v4 = (const void *)one->ifa_addr;
-        const struct sockaddr_in6 *v6 = (const void *)one->ifa_addr;
+        const union socket_address *address = (const void *)one->ifa_addr;
         char text[INET6_ADDRSTRLEN];
-        if (v4 && v4->sin_family == AF_INET)
-            inet_ntop(AF_INET, &v4->sin_addr, text, sizeof(text));
-        else if (v6 && v6->sin6_family == AF_INET6 && !IN6_IS_ADDR_LINKLOCAL(&v6->sin6_addr))
-            inet_ntop(AF_INET6, &v6->sin6_addr, text, sizeof(text));
-        else
+        if (!*ip_text(ip_of_socket(one->ifa_addr), text) ||
+            (address->any.sa_family == AF_INET6 && IN6_IS_ADDR_LINKLOCAL(&address->v6.sin6_addr)))
             continue;
-        add_name(names, ",IP:", text);
+        text_printf(names, ",IP:%s", text);
         count++;
     }
     freeifaddrs(all);
@@ -67,12 +57,12 @@ static bool add_names(X509 *certificate, const char *address)
     struct text names = {0};
     if (gethostname(host, HOST_NAME_MAX) || !*host || host[strspn(host, letters)])
         strcpy(host, "localhost");
-    add_name(&names, "DNS:localhost,DNS:", host);
+    text_printf(&names, "DNS:localhost,DNS:%s", host);
     if (node_name_find(full, OFFLOAD_MS, NULL) && strcmp(full, host) != 0 &&
         !full[strspn(full, letters)])
-        add_name(&names, ",DNS:", full);
+        text_printf(&names, ",DNS:%s", full);
     if (strcmp(address, "0.0.0.0") != 0 && strcmp(address, "::") != 0)
-        add_name(&names, ",IP:", address);
+        text_printf(&names, ",IP:%s", address);
     add_addresses(&names);
     X509_NAME *subject = X509_get_subject_name(certificate);
     const bool added = X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,

@@ -17,6 +17,7 @@
 #include "base/checked_text.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define NAME "checksums"
@@ -42,11 +43,11 @@ static long long last_update(const char *path)
 
 static void list_files(const char *folder, struct text *list)
 {
-    char line[PATH_MAX];
+    char pattern[PATH_MAX];
     unsigned long sum;
     glob_t files = {0};
-    snprintf(line, sizeof(line), "%s/*/*.rrd", folder);
-    glob(line, GLOB_NOSORT, NULL, &files);
+    snprintf(pattern, sizeof(pattern), "%s/*/*.rrd", folder);
+    glob(pattern, GLOB_NOSORT, NULL, &files);
     const int64_t deadline = milliseconds_now() + STORE_MS;
     for (size_t i = 0; i < files.gl_pathc && milliseconds_now() < deadline; i++) {
         const char *path = files.gl_pathv[i];
@@ -55,10 +56,9 @@ static void list_files(const char *folder, struct text *list)
          * between, the file then counts as updated, not as damaged.
          */
         const long long last = last_update(path);
-        if (strncmp(path, folder, strlen(folder)) != 0 || !sum_file(path, &sum))
+        if (!starts_with(path, folder) || !sum_file(path, &sum))
             continue;
-        snprintf(line, sizeof(line), "%08lx %lld %s\n", sum, last, path + strlen(folder));
-        text_add_string(list, line);
+        text_printf(list, "%08lx %lld %s\n", sum, last, path + strlen(folder));
     }
     globfree(&files);
 }

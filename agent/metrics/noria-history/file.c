@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define PATH_SIZE 4096
@@ -21,9 +22,7 @@ static bool has_highest(size_t archive)
 static void add_archive(struct text *layout, const char *function, unsigned long steps,
                         unsigned long rows)
 {
-    char text[DEFINITION_SIZE];
-    snprintf(text, sizeof(text), " %s:%lu:%lu", function, steps, rows);
-    text_add_string(layout, text);
+    text_printf(layout, " %s:%lu:%lu", function, steps, rows);
 }
 
 /* Describe the layout that a file should have, as a text for comparison. */
@@ -31,13 +30,9 @@ static void wanted_layout(struct text *layout, const struct store_options *optio
                           char (*metrics)[METRIC_NAME_SIZE], size_t count)
 {
     unsigned step = options->archives[0].resolution;
-    char text[DEFINITION_SIZE];
-    snprintf(text, sizeof(text), "%u", step);
-    text_add_string(layout, text);
-    for (size_t i = 0; i < count; i++) {
-        text_add_string(layout, " ");
-        text_add_string(layout, metrics[i]);
-    }
+    text_printf(layout, "%u", step);
+    for (size_t i = 0; i < count; i++)
+        text_printf(layout, " %s", metrics[i]);
     for (size_t i = 0; i < options->archive_count; i++) {
         const struct archive *archive = &options->archives[i];
         add_archive(layout, "AVERAGE", archive->resolution / step, archive->rows);
@@ -54,22 +49,20 @@ static void found_layout(struct text *layout, const rrd_info_t *info, time_t *la
 {
     const char *function = "";
     unsigned long rows = 0;
-    char text[DEFINITION_SIZE];
     for (; info; info = info->next) {
         const char *key = info->key, *member = strchr(key, '.');
         if (!strcmp(key, "step")) {
-            snprintf(text, sizeof(text), "%lu", info->value.u_cnt);
-            text_add_string(layout, text);
+            text_printf(layout, "%lu", info->value.u_cnt);
         } else if (!strcmp(key, "last_update")) {
             *last = (time_t)info->value.u_cnt;
-        } else if (!strncmp(key, "ds[", 3) && member && !strcmp(member, ".index")) {
+        } else if (starts_with(key, "ds[") && same_string(member, ".index")) {
             text_add_string(layout, " ");
             text_add(layout, key + 3, (size_t)(member - key) - 4);
-        } else if (!strncmp(key, "rra[", 4) && member && !strcmp(member, ".cf")) {
+        } else if (starts_with(key, "rra[") && same_string(member, ".cf")) {
             function = info->value.u_str;
-        } else if (!strncmp(key, "rra[", 4) && member && !strcmp(member, ".rows")) {
+        } else if (starts_with(key, "rra[") && same_string(member, ".rows")) {
             rows = info->value.u_cnt;
-        } else if (!strncmp(key, "rra[", 4) && member && !strcmp(member, ".pdp_per_row")) {
+        } else if (starts_with(key, "rra[") && same_string(member, ".pdp_per_row")) {
             add_archive(layout, function, info->value.u_cnt, rows);
         }
     }

@@ -8,6 +8,7 @@
 
 #include "base/checked_text.h"
 #include "base/file.h"
+#include "base/string_match.h"
 
 #define PATH_SIZE 4096
 #define NAME "journal"
@@ -86,7 +87,7 @@ size_t journal_read(const char *folder, void (*take)(char *line), void (*damaged
 
 void journal_add(struct journal *journal, const char *line)
 {
-    bool group = !strncmp(line, "group\t", 6);
+    bool group = starts_with(line, "group\t");
     struct text *texts[] = {&journal->sample, group ? &journal->groups : NULL};
     for (size_t i = 0; i < 2 && texts[i]; i++) {
         text_add_string(texts[i], line);

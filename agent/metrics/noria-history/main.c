@@ -34,6 +34,7 @@
 #include "agent/metrics/noria-history/journal.h"
 #include "agent/metrics/noria-history/rename.h"
 #include "agent/metrics/noria-history/store.h"
+#include "base/string_match.h"
 #include "base/task.h"
 #include "base/text.h"
 
@@ -104,7 +105,6 @@ static void answer_read(const struct client *client, char **words)
 {
     struct values values = {0};
     struct text answer = {.may_fail = true};
-    char number[40];
     const char *wrong =
         store_read(store, words[1], words[2], words[3], words[4], strtoll(words[5], NULL, 10),
                    strtoll(words[6], NULL, 10), strtoul(words[7], NULL, 10), &values);
@@ -112,15 +112,10 @@ static void answer_read(const struct client *client, char **words)
         refuse(client, wrong);
         return;
     }
-    snprintf(number, sizeof(number), "ok\t%lld", (long long)values.start);
-    text_add_string(&answer, number);
-    snprintf(number, sizeof(number), "\t%lu\t%zu\t", values.step, values.count);
-    text_add_string(&answer, number);
-    for (size_t i = 0; i < values.count; i++) {
-        snprintf(number, sizeof(number), isnan(values.values[i]) ? "U " : "%.9g ",
-                 values.values[i]);
-        text_add_string(&answer, number);
-    }
+    text_printf(&answer, "ok\t%lld\t%lu\t%zu\t", (long long)values.start, values.step,
+                values.count);
+    for (size_t i = 0; i < values.count; i++)
+        text_printf(&answer, isnan(values.values[i]) ? "U " : "%.9g ", values.values[i]);
     text_add_string(&answer, "\n");
     if (answer.failed)
         refuse(client, "There is no memory");
@@ -214,8 +209,8 @@ static bool run_request(struct client *client, char **words, size_t count)
  */
 static bool is_for_journal(const char *line)
 {
-    return strncmp(line, "read\t", 5) != 0 && strncmp(line, "draw\t", 5) != 0 &&
-           strncmp(line, "rename\t", 7) != 0;
+    return !starts_with(line, "read\t") && !starts_with(line, "draw\t") &&
+           !starts_with(line, "rename\t");
 }
 
 /* Handle one request line. @param client NULL if the line is replayed from the journal. */

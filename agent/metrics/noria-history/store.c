@@ -14,6 +14,7 @@
 #include "agent/metrics/noria-history/file.h"
 #include "base/alloc.h"
 #include "base/hash_table.h"
+#include "base/milliseconds.h"
 
 #define PATH_SIZE 4096
 #define GROUPS_MAX 64
@@ -471,15 +472,13 @@ bool store_is_due(struct store *store)
 
 bool store_write(struct store *store)
 {
-    struct timespec begun, now;
-    clock_gettime(CLOCK_MONOTONIC, &begun);
+    const int64_t begun = milliseconds_now();
     for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
         if (series->round == store->round)
             continue;
         series->round = store->round;
         store->flushed &= write_series(store, series);
-        clock_gettime(CLOCK_MONOTONIC, &now);
-        if ((now.tv_sec - begun.tv_sec) * 1000 + (now.tv_nsec - begun.tv_nsec) / 1000000 > TURN_MS)
+        if (milliseconds_now() - begun > TURN_MS)
             return true;
     }
     return false;

@@ -1,7 +1,6 @@
 /*
  * Forwards each HTTP request to the agent, and sends the agent's reply to the client.
  */
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include "agent/metrics/http_messages.h"
 #include "agent/metrics/noria-http/server.h"
 #include "base/alloc.h"
+#include "base/ip_address.h"
 #include "base/ipc.h"
 #include "base/milliseconds.h"
 
@@ -136,15 +136,7 @@ static const char *host_of(struct MHD_Connection *connection, char host[INET6_AD
 {
     const union MHD_ConnectionInfo *info =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-    const struct sockaddr *address = info ? info->client_addr : NULL;
-    *host = '\0';
-    if (address && address->sa_family == AF_INET)
-        inet_ntop(AF_INET, &((const struct sockaddr_in *)(const void *)address)->sin_addr, host,
-                  INET6_ADDRSTRLEN);
-    else if (address && address->sa_family == AF_INET6)
-        inet_ntop(AF_INET6, &((const struct sockaddr_in6 *)(const void *)address)->sin6_addr, host,
-                  INET6_ADDRSTRLEN);
-    return host;
+    return ip_text(ip_of_socket(info ? info->client_addr : NULL), host);
 }
 
 static bool ask(const struct request *request, const char *url)

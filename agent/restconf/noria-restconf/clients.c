@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include "base/alloc.h"
+#include "base/ip_address.h"
 #include "base/milliseconds.h"
 
 static bool is_stranger(const struct client *client)
@@ -38,22 +39,13 @@ bool clients_make_room(struct clients *clients)
     return chosen;
 }
 
-const char *client_host(const struct sockaddr *address, char host[INET6_ADDRSTRLEN])
-{
-    const struct sockaddr_in *narrow = (const void *)address;
-    const struct sockaddr_in6 *wide = (const void *)address;
-    return address->sa_family == AF_INET
-               ? inet_ntop(AF_INET, &narrow->sin_addr, host, INET6_ADDRSTRLEN)
-               : inet_ntop(AF_INET6, &wide->sin6_addr, host, INET6_ADDRSTRLEN);
-}
-
 struct client *client_add(struct clients *clients, int socket, const struct sockaddr *address)
 {
     struct client *client = xmalloc(sizeof(*client));
     *client = (struct client){.next = clients->first,
                               .socket = socket,
                               .login_deadline = milliseconds_now() + clients->login_ms};
-    for (const char *at = client_host(address, client->host); *at; at++)
+    for (const char *at = ip_text(ip_of_socket(address), client->host); *at; at++)
         client->bucket = (unsigned char)(client->bucket * 31 + *at);
     clients->first = client;
     clients->count++;

@@ -58,9 +58,6 @@ struct clients {
  */
 bool clients_make_room(struct clients *clients);
 
-/** Write a client's address to `host` as text, and return `host`. */
-const char *client_host(const struct sockaddr *address, char host[INET6_ADDRSTRLEN]);
-
 /** Register a new connection, to be removed with client_remove(). */
 struct client *client_add(struct clients *clients, int socket, const struct sockaddr *address);
 

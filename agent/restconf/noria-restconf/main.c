@@ -18,6 +18,7 @@
 #include "agent/restconf/noria-restconf/relay.h"
 #include "base/array.h"
 #include "base/descriptor_limit.h"
+#include "base/ip_address.h"
 #include "base/milliseconds.h"
 #include "base/sandbox.h"
 
@@ -156,7 +157,7 @@ static void turn_away(int socket, const struct sockaddr *address)
     char host[INET6_ADDRSTRLEN];
     close(socket);
     ipc_begin(&message, RESTCONF_FULL, 0);
-    ipc_add(&message, client_host(address, host));
+    ipc_add(&message, ip_text(ip_of_socket(address), host));
     if (server.daemon)
         ipc_send(server.relay.agent, &message);
 }

@@ -1,7 +1,6 @@
 #include "agent/restconf/syntax/path.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,10 +56,8 @@ static enum outcome refuse_key_count(const struct lysc_node *schema, struct erro
     struct text keys = {0};
     if (schema->nodetype == LYS_LEAFLIST)
         text_add_string(&keys, ",VALUE");
-    for (const struct lysc_node *key = lysc_node_child(schema); lysc_is_key(key); key = key->next) {
-        text_add_string(&keys, ",");
-        text_add_string(&keys, key->name);
-    }
+    for (const struct lysc_node *key = lysc_node_child(schema); lysc_is_key(key); key = key->next)
+        text_printf(&keys, ",%s", key->name);
     if (keys.length)
         refuse(err, TAG_INVALID_VALUE, NULL,
                "An entry is named as %s=%s. Within a key, write a comma as %%2C and a slash as "
@@ -140,10 +137,8 @@ static void write_key(const struct lyd_node *key, const char *separator, struct 
 {
     text_add_string(path, separator);
     for (const char *at = lyd_get_value(key); *at; at++) {
-        char code[4];
         const bool plain = isascii(*at) && (isalnum((unsigned char)*at) || strchr("-._~", *at));
-        snprintf(code, sizeof(code), plain ? "%c" : "%%%02X", (unsigned char)*at);
-        text_add_string(path, code);
+        text_printf(path, plain ? "%c" : "%%%02X", (unsigned char)*at);
     }
 }
 
@@ -153,10 +148,8 @@ void path_write(const struct lyd_node *node, struct text *path)
     if (parent)
         path_write(parent, path);
     text_add_string(path, "/");
-    if (!parent || parent->schema->module != node->schema->module) {
-        text_add_string(path, node->schema->module->name);
-        text_add_string(path, ":");
-    }
+    if (!parent || parent->schema->module != node->schema->module)
+        text_printf(path, "%s:", node->schema->module->name);
     text_add_string(path, node->schema->name);
     if (node->schema->nodetype == LYS_LEAFLIST)
         write_key(node, "=", path);

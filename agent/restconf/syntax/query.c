@@ -1,9 +1,10 @@
 #include "agent/restconf/syntax/query.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/restconf/syntax/path.h"
+#include "base/number.h"
+#include "base/string_match.h"
 
 const struct parameter_kind query_parameters[QUERY_PARAMETERS] = {
     [QUERY_CONTENT] = {"content", {"config", "nonconfig", "all"}},
@@ -17,10 +18,7 @@ const struct parameter_kind query_parameters[QUERY_PARAMETERS] = {
 
 bool query_has_value(enum parameter parameter, const char *value)
 {
-    const char *const *known = query_parameters[parameter].values;
-    while (*known && strcmp(*known, value) != 0)
-        known++;
-    return *known;
+    return string_is_listed(value, query_parameters[parameter].values);
 }
 
 static enum outcome refuse_value(const struct parameter_kind *kind, struct error *err)
@@ -37,10 +35,10 @@ static enum outcome refuse_value(const struct parameter_kind *kind, struct error
 
 static enum outcome read_depth(const char *value, uint32_t *depth, struct error *err)
 {
-    const unsigned long number = strtoul(value, NULL, 10);
+    uint64_t number;
     if (!strcmp(value, "unbounded"))
         return DONE;
-    if (value[strspn(value, "0123456789")] || !number || number > UINT16_MAX)
+    if (!number_parse(value, UINT16_MAX, &number) || !number)
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "The parameter depth may be 1 to 65535, or unbounded.");
     *depth = (uint32_t)number;
