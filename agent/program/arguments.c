@@ -8,18 +8,12 @@
 
 void arguments_format(struct arguments *arguments, const char *format, ...)
 {
-    char *text;
     va_list values;
     va_start(values, format);
-    const bool added =
-        array_grow(&arguments->list, arguments->count + 1, &arguments->room, sizeof(text)) &&
-        vasprintf(&text, format, values) >= 0;
+    array_grow(&arguments->list, arguments->count + 1, &arguments->room, sizeof(char *));
+    arguments->list[arguments->count++] = xvformat(format, values);
+    arguments->list[arguments->count] = NULL;
     va_end(values);
-    if (added)
-        arguments->list[arguments->count++] = text;
-    if (arguments->list)
-        arguments->list[arguments->count] = NULL;
-    arguments->failed = arguments->failed || !added;
 }
 
 void arguments_add_array(struct arguments *arguments, const char *const *array, size_t count)

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <time.h>
 
+#include "base/alloc.h"
 #include "base/ipc.h"
 #include "base/stall.h"
 #include "base/task.h"
@@ -165,9 +166,7 @@ static void on_look(uv_timer_t *timer)
 
 struct child_watch *child_watch_start(uv_loop_t *loop, const struct child_watch_options *options)
 {
-    struct child_watch *watch = malloc(sizeof(*watch));
-    if (!watch)
-        return NULL;
+    struct child_watch *watch = xmalloc(sizeof(*watch));
     *watch = (struct child_watch){.options = *options};
     uv_timer_init(loop, &watch->timer);
     schedule(watch, CALM_MS);

@@ -43,7 +43,7 @@ struct child_watch_options {
     void *arg;
 };
 
-/** Start watching a child. Return NULL if out of memory. */
+/** Start watching a child. */
 struct child_watch *child_watch_start(uv_loop_t *loop, const struct child_watch_options *options);
 
 /** Stop a watch, which may be NULL. The event loop frees it later. */

@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/text.h"
 #include "privilege/root.h"
 
 #define OUTPUT_MAX 4096
@@ -31,19 +32,15 @@ enum outcome command_fail(struct error *err, const char *path, const char *name,
 
 char *command_summary(const char *diagnostics, const char *separator, char *(*filter)(char *line))
 {
-    char *text = NULL, *copy = strdup(diagnostics), *rest = NULL;
-    size_t size;
-    FILE *out = copy ? open_memstream(&text, &size) : NULL;
-    for (char *line = out ? strtok_r(copy, "\n", &rest) : NULL; line;
-         line = strtok_r(NULL, "\n", &rest)) {
+    AUTO_FREE char *copy = xstrdup(diagnostics);
+    char *rest = NULL;
+    struct text summary = {0};
+    for (char *line = strtok_r(copy, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         const char *kept = filter(line + strspn(line, " \t"));
         if (kept && *kept)
-            fprintf(out, "%s%s", ftell(out) ? separator : "", kept);
+            text_printf(&summary, "%s%s", summary.length ? separator : "", kept);
     }
-    if (out)
-        fclose(out);
-    free(copy);
-    return text;
+    return text_take(&summary);
 }
 
 void command_start(uv_loop_t *loop, struct program_options options, struct program **program)
@@ -148,7 +145,7 @@ static void run_wrapped(struct run *run, struct arguments *all)
                                             .limit_ms = command->limit_ms,
                                             .done = on_done,
                                             .arg = run};
-    if (all->failed || command->arguments.failed || !program_run(&options, command->hurry))
+    if (command->arguments.failed || !program_run(&options, command->hurry))
         on_done(run, &no_memory);
 }
 

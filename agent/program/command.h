@@ -25,14 +25,14 @@ enum outcome command_fail(struct error *err, const char *path, const char *name,
 /**
  * Join a program's diagnostics into one line. Any thread.
  * @param filter Gets a copy of each line without its indent, and returns the part to keep, or NULL.
- * @return The line, to be freed, or NULL if out of memory.
+ * @return The line, to be freed.
  */
 char *command_summary(const char *diagnostics, const char *separator, char *(*filter)(char *line));
 
 /**
- * Like program_start(), but report every failure through options.done(). If out of memory, done()
- * is called at once. If `output_max` and `errors_max` are both 0, the result's `output` holds the
- * first 4 KiB of standard output and standard error together.
+ * Like program_start(), but if options.arguments is NULL, done() is called at once with a fault. If
+ * `output_max` and `errors_max` are both 0, the result's `output` holds the first 4 KiB of standard
+ * output and standard error together.
  * @param[out] program Set before done() is called. May be NULL.
  */
 void command_start(uv_loop_t *loop, struct program_options options, struct program **program);

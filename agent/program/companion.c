@@ -86,8 +86,6 @@ static void start(struct companion *companion)
                                       .done = on_end,
                                       .arg = companion};
     companion->program = program_start(companion->loop, &options);
-    if (!companion->program)
-        uv_timer_start(&companion->again, on_again, AGAIN_MS, 0);
 }
 
 /*
@@ -110,13 +108,9 @@ static struct program_user *find_user(void)
 struct companion *companion_start(uv_loop_t *loop, const struct companion_options *options)
 {
     int ends[2];
-    struct companion *companion = calloc(1, sizeof(*companion));
-    if (!companion || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends)) {
-        int reason = errno;
-        free(companion);
-        errno = reason;
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
         return NULL;
-    }
+    struct companion *companion = xmalloc(sizeof(*companion));
     *companion = (struct companion){.loop = loop,
                                     .options = *options,
 

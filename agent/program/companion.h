@@ -41,7 +41,7 @@ struct companion_options {
 /**
  * Start a companion (an unprivileged helper process). If its program cannot be started, the failure
  * is logged and the start is retried indefinitely.
- * @return NULL, with errno set, if out of memory or descriptors.
+ * @return NULL, with errno set, if out of descriptors.
  */
 struct companion *companion_start(uv_loop_t *loop, const struct companion_options *options);
 

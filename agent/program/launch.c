@@ -6,6 +6,7 @@
 
 #include "agent/program/node_file.h"
 #include "agent/program/program.h"
+#include "base/alloc.h"
 #include "base/offload.h"
 
 /* The kernel reads this many bytes of a script's first line (BINPRM_BUF_SIZE). */
@@ -27,15 +28,13 @@ void launch_close_files(const struct privilege_program *start)
             close(start->files[i]);
 }
 
-/* Copy a NULL-terminated vector of strings into one allocation. Return NULL if out of memory. */
+/* Copy a NULL-terminated vector of strings into one allocation. */
 static char **copy_words(char *const *words)
 {
     size_t count = 0, size = 0;
     for (; words[count]; count++)
         size += strlen(words[count]) + 1;
-    char **copy = malloc((count + 1) * sizeof(*copy) + size);
-    if (!copy)
-        return NULL;
+    char **copy = xmalloc((count + 1) * sizeof(*copy) + size);
     char *text = (char *)(copy + count + 1);
     for (size_t i = 0; i < count; i++) {
         copy[i] = text;
@@ -45,15 +44,14 @@ static char **copy_words(char *const *words)
     return copy;
 }
 
-static bool copy_start(struct launch *launch)
+static void copy_start(struct launch *launch)
 {
     struct privilege_program *start = &launch->start;
-    if (start->user && !(start->user = launch->user = program_user_copy(start->user)))
-        return false;
+    if (start->user)
+        start->user = launch->user = program_user_copy(start->user);
     start->arguments = launch->arguments = copy_words(start->arguments);
     start->environment = launch->environment = copy_words(start->environment);
-    start->folder = launch->folder = strdup(start->folder);
-    return start->arguments && start->environment && start->folder;
+    start->folder = launch->folder = xstrdup(start->folder);
 }
 
 static void free_launch(struct launch *launch)
@@ -92,11 +90,10 @@ struct launch *launch_begin(uv_loop_t *loop, const struct privilege_program *sta
                             void (*ready)(void *arg, struct privilege_program *start), void *arg)
 {
     const struct offload_call call = {.subject = start->arguments[0], .function = read_program};
-    struct launch *launch = malloc(sizeof(*launch));
-    if (!launch)
-        return NULL;
+    struct launch *launch = xmalloc(sizeof(*launch));
     *launch = (struct launch){.start = *start, .ready = ready, .arg = arg};
-    if (copy_start(launch) && (launch->probe = offload_start(loop, &call, on_read, launch)))
+    copy_start(launch);
+    if ((launch->probe = offload_start(loop, &call, on_read, launch)))
         return launch;
     free_launch(launch);
     return NULL;

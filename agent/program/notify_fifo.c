@@ -38,13 +38,11 @@ struct notify_fifos {
 static void report(const struct fifo *fifo, const char *ending)
 {
     const struct lyd_node *script = child_node(fifo->entry->node, "script");
-    char *path = lyd_path(script, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = allocated(lyd_path(script, LYD_PATH_STD, NULL, 0));
     if (ending)
         log_warning(fifo->all->area, "the reader of the FIFO %s %s",
                     leaf_value(fifo->entry->node, "path"), ending);
-    if (path)
-        hook_alarm_note(fifo->all->backend->agent, path, lyd_get_value(script), ending);
-    free(path);
+    hook_alarm_note(fifo->all->backend->agent, path, lyd_get_value(script), ending);
 }
 
 static void on_ended(void *arg, const struct program_result *result)
@@ -59,27 +57,24 @@ static void start_reader(struct fifo *fifo, const char *script)
 {
     static const struct program_variable none[] = {{NULL, NULL}};
     const char *name = leaf_value(fifo->entry->node, "user"), *missing = NULL;
-    struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
-    size_t count = 0;
-    char **own = command_line_split(script, &count);
-    char **words = own ? calloc(count + 2, sizeof(*words)) : NULL;
-    if (words && (user || !name)) {
-        memcpy(words, own, count * sizeof(*words));
-        words[count] = (char *)leaf_value(fifo->entry->node, "path");
-        const struct program_options options = {.arguments = words,
-                                                .configured = true,
-                                                .variables = none,
-                                                .user = user,
-                                                .done = on_ended,
-                                                .arg = fifo};
-        fifo->reader = program_start(fifo->all->backend->loop, &options);
+    AUTO_FREE struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
+    if (name && !user) {
+        report(fifo, "is not run: its user is not known on this node");
+        return;
     }
-    report(fifo, fifo->reader ? NULL
-                 : missing    ? "is not run: its user is not known on this node"
-                              : "is not run: no memory");
-    free(words);
-    free(own);
-    free(user);
+    size_t count = 0;
+    AUTO_FREE char **own = command_line_split(script, &count);
+    AUTO_FREE char **words = xcalloc(count + 2, sizeof(*words));
+    memcpy(words, own, count * sizeof(*words));
+    words[count] = (char *)leaf_value(fifo->entry->node, "path");
+    const struct program_options options = {.arguments = words,
+                                            .configured = true,
+                                            .variables = none,
+                                            .user = user,
+                                            .done = on_ended,
+                                            .arg = fifo};
+    fifo->reader = program_start(fifo->all->backend->loop, &options);
+    report(fifo, NULL);
 }
 
 static void start_readers(struct notify_fifos *fifos)
@@ -129,15 +124,13 @@ static enum outcome refuse_fifo(const struct lyd_node *node, int error, struct e
     return REFUSED;
 }
 
-/* Return the FIFOs of a snapshot, not yet open, or NULL if out of memory. */
+/* Return the FIFOs of a snapshot, not yet open. */
 static struct notify_fifos *new_fifos(const struct backend *backend,
                                       const struct notify_fifo_list *list,
                                       const struct snapshot *snapshot)
 {
     const struct entry_list entries = lookup_list(backend->schema, snapshot, list->path);
-    struct notify_fifos *fifos = calloc(1, sizeof(*fifos) + entries.count * sizeof(*fifos->list));
-    if (!fifos)
-        return NULL;
+    struct notify_fifos *fifos = xcalloc(1, sizeof(*fifos) + entries.count * sizeof(*fifos->list));
     *fifos = (struct notify_fifos){.backend = backend, .area = list->area, .count = entries.count};
     for (size_t i = 0; i < entries.count; i++)
         fifos->list[i] =
@@ -150,8 +143,6 @@ enum outcome notify_fifos_open(const struct backend *backend, const struct notif
                                struct error *err)
 {
     struct notify_fifos *made = *fifos = new_fifos(backend, list, running);
-    if (!made)
-        return fail_memory(err);
     for (size_t i = 0; i < made->count; i++)
         if (!open_fifo(&made->list[i]))
             log_warning(made->area, "cannot open the FIFO %s: %s",
@@ -170,8 +161,6 @@ enum outcome notify_fifos_plan(const struct backend *backend, const struct notif
     if (!changed)
         return DONE;
     struct notify_fifos *made = *planned = new_fifos(backend, list, changes->after);
-    if (!made)
-        return fail_memory(err);
     for (size_t i = 0; i < made->count; i++)
         if (!open_fifo(&made->list[i]))
             return refuse_fifo(made->list[i].entry->node, errno, err);

@@ -24,7 +24,7 @@ struct notify_fifo_list {
  * At the agent's start, open the FIFOs and start their readers. A FIFO that cannot be opened now is
  * tried again with each line.
  * @param[out] fifos To be freed with notify_fifos_free().
- * @return FAILED if out of memory.
+ * @return Always DONE.
  */
 enum outcome notify_fifos_open(const struct backend *backend, const struct notify_fifo_list *list,
                                const struct snapshot *running, struct notify_fifos **fifos,

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agent/program/launch.h"
+#include "base/alloc.h"
 #include "base/file.h"
 #include "base/pidfd.h"
 
@@ -399,10 +400,7 @@ void program_leave(struct program *program)
 
 /* Starting a program. */
 
-/*
- * Build an environment array that holds PATH and `variables`, in one allocation. Return NULL if out
- * of memory.
- */
+/* Build an environment array that holds PATH and `variables`, in one allocation. */
 static char **environment_of(const struct program_variable *variables)
 {
     const char *path = getenv("PATH");
@@ -410,9 +408,7 @@ static char **environment_of(const struct program_variable *variables)
     size_t count = 0, size = strlen(first.value) + 6;
     for (const struct program_variable *at = variables; at->name; at++, count++)
         size += at->value ? strlen(at->name) + strlen(at->value) + 2 : 0;
-    char **environment = malloc((count + 2) * sizeof(*environment) + size);
-    if (!environment)
-        return NULL;
+    char **environment = xmalloc((count + 2) * sizeof(*environment) + size);
     char **slot = environment, *text = (char *)(environment + count + 2);
     for (const struct program_variable *at = &first; at->name;
          at = at == &first ? variables : at + 1) {
@@ -530,7 +526,7 @@ static void start_process(struct program *program, uv_loop_t *loop,
         .files = {-1, -1, -1},
         .fault = PROGRAM_NO_PROCESS,
     };
-    const bool opened = start.environment && open_files(program, loop, options, start.files);
+    const bool opened = open_files(program, loop, options, start.files);
     if (opened && !(start.configured && *start.arguments && **start.arguments == '/'))
         execute(program, &start);
     else if (!opened || !(program->launch = launch_begin(loop, &start, execute, program)))
@@ -542,9 +538,7 @@ static void start_process(struct program *program, uv_loop_t *loop,
 
 static struct program *program_new(uv_loop_t *loop)
 {
-    struct program *program = calloc(1, sizeof(*program));
-    if (!program)
-        return NULL;
+    struct program *program = xcalloc(1, sizeof(*program));
     program->pidfd = program->outputs[0].fd = program->outputs[1].fd = -1;
     program->outputs[0].program = program->outputs[1].program = program;
     program->grace = GRACE_MS;
@@ -556,8 +550,6 @@ static struct program *program_new(uv_loop_t *loop)
 struct program *program_start(uv_loop_t *loop, const struct program_options *options)
 {
     struct program *program = program_new(loop);
-    if (!program)
-        return NULL;
     program->line = options->line;
     program->done = options->done;
     program->arg = options->arg;
@@ -576,8 +568,6 @@ struct program *program_adopt(uv_loop_t *loop, pid_t pid,
     if (getpgid(pid) < 0 && errno == ESRCH)
         return NULL;
     struct program *program = program_new(loop);
-    if (!program)
-        return NULL;
     program->adopted = true;
     program->pid = pid;
     program->done = done;

@@ -117,8 +117,8 @@ struct program_options {
  * grace_ms. done() is called when the whole group is gone, or some seconds after SIGKILL if a
  * process is stuck in the kernel. A program that exits by itself may leave other processes of its
  * group running.
- * @return The program, which is valid until done() is called. NULL if out of memory; done() is then
- *     not called. All other failures are reported through done().
+ * @return The program, which is valid until done() is called. All failures are reported through
+ *     done().
  */
 struct program *program_start(uv_loop_t *loop, const struct program_options *options);
 
@@ -162,7 +162,7 @@ bool program_signal(const struct program *program, int number);
  * Run a program and wait for it to end. Call it on a thread that may block, never on the core
  * thread. done() is called on the same thread before the function returns.
  * @param hurry Once this flag becomes true, the program has two more seconds. May be NULL.
- * @return false if out of memory or descriptors. done() is then not called.
+ * @return false if out of descriptors. done() is then not called.
  */
 bool program_run(const struct program_options *options, const atomic_bool *hurry);
 
@@ -172,12 +172,12 @@ bool program_run(const struct program_options *options, const atomic_bool *hurry
  *     agent's user.
  * @param group A group to use instead of the user's own, or NULL.
  * @param[out] missing Set to "user" or "group" if that name does not exist, otherwise to NULL.
- * @return NULL if a name does not exist or if out of memory. If the name service has never
+ * @return NULL if a name does not exist. If the name service has never
  *     answered, the user is reported as missing, and errno is ETIMEDOUT.
  */
 struct program_user *program_user_new(const char *name, const char *group, const char **missing);
 
-/** Return a copy of a user, to be freed, or NULL if out of memory. */
+/** Return a copy of a user, to be freed. */
 struct program_user *program_user_copy(const struct program_user *user);
 
 /** The buffer size for program_ending(), including the terminating NUL. */

@@ -26,7 +26,6 @@ struct command_queue {
     struct command_callbacks callbacks;
     struct queued *commands;
     size_t count, room, at;
-    bool incomplete; /* memory has run out */
     bool started;
     struct program *program;
 };
@@ -37,36 +36,27 @@ static const struct command_fault agent_ends = {
 
 struct command_queue *command_queue_new(void)
 {
-    return calloc(1, sizeof(struct command_queue));
+    return xcalloc(1, sizeof(struct command_queue));
 }
 
-/* Insert a command at a position in the queue. Return NULL if out of memory. */
+/* Insert a command at a position in the queue. */
 static struct queued *insert(struct command_queue *queue, size_t at, const char *const *arguments)
 {
-    if (!array_grow(&queue->commands, queue->count, &queue->room, sizeof(*queue->commands))) {
-        queue->incomplete = true;
-        return NULL;
-    }
+    array_grow(&queue->commands, queue->count, &queue->room, sizeof(*queue->commands));
     struct queued *command = &queue->commands[at];
     memmove(command + 1, command, (queue->count++ - at) * sizeof(*command));
     *command = (struct queued){0};
     arguments_add_all(&command->arguments, arguments);
-    queue->incomplete = queue->incomplete || command->arguments.failed;
-    return queue->incomplete ? NULL : command;
-}
-
-static void add_subject(struct command_queue *queue, struct queued *command, const char *subject)
-{
-    arguments_add(&command->subjects, subject);
-    queue->incomplete = queue->incomplete || command->subjects.failed;
+    return command;
 }
 
 void command_queue_add(struct command_queue *queue, const char *subject,
                        const char *const *arguments)
 {
-    struct queued *command = queue ? insert(queue, queue->count, arguments) : NULL;
-    if (command)
-        add_subject(queue, command, subject);
+    if (!queue)
+        return;
+    struct queued *command = insert(queue, queue->count, arguments);
+    arguments_add(&command->subjects, subject);
 }
 
 void command_queue_allow_failure(struct command_queue *queue)
@@ -104,13 +94,13 @@ static struct queued *find_same(const struct command_queue *queue, const char *s
 void command_queue_join(struct command_queue *queue, const char *subject,
                         const char *const *arguments)
 {
-    if (!queue || queue->incomplete)
+    if (!queue)
         return;
     struct queued *command = find_same(queue, subject, arguments);
-    if (!command && !(command = insert(queue, queue->count, arguments)))
-        return;
+    if (!command)
+        command = insert(queue, queue->count, arguments);
     command->joined = true;
-    add_subject(queue, command, subject);
+    arguments_add(&command->subjects, subject);
 }
 
 void command_queue_free(struct command_queue *queue)
@@ -208,11 +198,9 @@ static void split(struct command_queue *queue)
                                   (const char *const *)queue->commands[queue->at].arguments.list);
     struct arguments *subjects = &queue->commands[queue->at].subjects;
     const size_t half = subjects->count / 2;
-    if (!other)
-        return;
     other->joined = true;
     for (size_t i = half; i < subjects->count; i++) {
-        add_subject(queue, other, subjects->list[i]);
+        arguments_add(&other->subjects, subjects->list[i]);
         free(subjects->list[i]);
     }
     subjects->list[subjects->count = half] = NULL;
@@ -257,11 +245,9 @@ static void give_output(struct command_queue *queue, const char *text)
     if (callbacks->output) {
         callbacks->output(callbacks->arg, queue->commands[queue->at].subjects.list[0], text);
     } else if (callbacks->line) {
-        char *copy = strdup(text), *rest = copy;
-        queue->incomplete = !copy;
-        while (rest && *rest)
+        AUTO_FREE char *copy = xstrdup(text);
+        for (char *rest = copy; rest && *rest;)
             on_line(queue, strsep(&rest, "\n"));
-        free(copy);
     }
 }
 
@@ -298,15 +284,15 @@ static void on_done(void *arg, const struct program_result *result)
 static void run_next(struct command_queue *queue)
 {
     queue->started = true;
-    if (queue->incomplete || queue->at == queue->count) {
-        end(queue, queue->incomplete ? &no_memory : NULL);
+    if (queue->at == queue->count) {
+        end(queue, NULL);
         return;
     }
     const struct command_runner *runner = queue->runner;
     const struct queued *command = &queue->commands[queue->at];
     const unsigned limit = queue->callbacks.limit_ms ? queue->callbacks.limit_ms : runner->limit_ms;
     const size_t kept = OUTPUT_MAX + command->subjects.count * EACH_OUTPUT;
-    struct arguments all = {0};
+    CLEANUP(arguments_free) struct arguments all = {0};
     arguments_add_all(&all, (const char *const *)command->arguments.list);
     if (command->joined)
         arguments_add_all(&all, (const char *const *)command->subjects.list);
@@ -319,12 +305,9 @@ static void run_next(struct command_queue *queue)
         .line = queue->callbacks.line ? on_line : NULL,
         .done = on_done,
         .arg = queue};
-    if (!all.failed && !runner->feed)
+    if (!runner->feed)
         queue->program = program_start(runner->loop, &options);
-    const bool runs =
-        queue->program || (!all.failed && runner->feed && runner->feed(runner->arg, &options));
-    arguments_free(&all);
-    if (!runs)
+    else if (!runner->feed(runner->arg, &options))
         end(queue, &no_memory);
 }
 

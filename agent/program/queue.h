@@ -92,7 +92,7 @@ struct command_runner {
     bool ended;                  /**< command_runner_end() was called: new queues fail at once. */
 };
 
-/** Create an empty queue. Return NULL if out of memory; all the functions below accept NULL. */
+/** Create an empty queue. All the functions below also accept NULL. */
 struct command_queue *command_queue_new(void);
 
 /**
@@ -119,8 +119,8 @@ void command_queue_join(struct command_queue *queue, const char *subject,
                         const char *const *arguments);
 
 /**
- * Run a queue, and free it afterwards. done() is called at once if the queue is empty, or if memory
- * ran out while it was built.
+ * Run a queue, and free it afterwards. done() is called at once if the queue is empty. If it is
+ * NULL, done() gets a fault at once.
  */
 void command_queue_run(struct command_runner *runner, struct command_queue *queue,
                        const struct command_callbacks *callbacks);

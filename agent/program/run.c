@@ -52,13 +52,13 @@ bool program_run(const struct program_options *options, const atomic_bool *hurry
     look.data = &waiting;
     uv_unref((uv_handle_t *)&look);
     waiting.program = program_start(&loop, options);
-    if (hurry && waiting.program)
+    if (hurry)
         uv_timer_start(&look, look_at_hurry, 0, HURRY_LOOK_MS);
     uv_run(&loop, UV_RUN_DEFAULT);
     uv_walk(&loop, close_rest, &waiting);
     uv_run(&loop, UV_RUN_DEFAULT);
     uv_loop_close(&loop);
-    return waiting.program != NULL;
+    return true;
 }
 
 const char *program_ending(const struct program_result *result, char text[PROGRAM_ENDING_SIZE])

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/program/program.h"
+#include "base/alloc.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
 #include "base/offload.h"
@@ -97,9 +98,7 @@ static struct program_user *look_up(const char *name, const char *group, const c
     do {
         free(user);
         room = count;
-        user = malloc(sizeof(*user) + (size_t)room * sizeof(*user->groups));
-        if (!user)
-            return NULL;
+        user = xmalloc(sizeof(*user) + (size_t)room * sizeof(*user->groups));
         *user = known;
     } while (name && getgrouplist(name, known.gid, user->groups, &count) < 0 && count > room);
     user->group_count = name ? (size_t)count : 0;
@@ -108,23 +107,19 @@ static struct program_user *look_up(const char *name, const char *group, const c
 
 struct program_user *program_user_copy(const struct program_user *user)
 {
-    const size_t size = sizeof(*user) + user->group_count * sizeof(*user->groups);
-    struct program_user *copy = malloc(size);
-    return copy ? memcpy(copy, user, size) : NULL;
+    return xmemdup(user, sizeof(*user) + user->group_count * sizeof(*user->groups));
 }
 
-/*
- * Find or add the cache entry for a user and a group. The caller holds the lock. Return NULL if out
- * of memory.
- */
+/* Find or add the cache entry for a user and a group. The caller holds the lock. */
 static struct answer *find_answer(const char *name, const char *group)
 {
     const size_t name_size = strlen(name) + 1, group_size = strlen(group) + 1;
     struct answer *answer = answers;
     while (answer && (strcmp(answer->name, name) != 0 || strcmp(answer->group, group) != 0))
         answer = answer->next;
-    if (answer || !(answer = calloc(1, sizeof(*answer) + name_size + group_size)))
+    if (answer)
         return answer;
+    answer = xcalloc(1, sizeof(*answer) + name_size + group_size);
     memcpy(answer->name, name, name_size);
     answer->group = memcpy(answer->name + name_size, group, group_size);
     answer->next = answers;
@@ -154,11 +149,9 @@ struct program_user *program_user_new(const char *name, const char *group, const
         return NULL;
     pthread_mutex_lock(&lock);
     struct answer *answer = find_answer(name ? name : "", group ? group : "");
-    const unsigned limit = answer && answer->user ? AGAIN_MS : FIRST_MS;
-    const bool fresh = answer && answer->user && milliseconds_now() - answer->renewed < FRESH_MS;
+    const unsigned limit = answer->user ? AGAIN_MS : FIRST_MS;
+    const bool fresh = answer->user && milliseconds_now() - answer->renewed < FRESH_MS;
     pthread_mutex_unlock(&lock);
-    if (!answer)
-        return NULL;
     /*
      * While a call hangs, offload_wait() fails new calls with the same `subject` at once. So first
      * lookups use a different subject than cache refreshes, and a hung refresh cannot make them
