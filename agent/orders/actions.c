@@ -15,7 +15,7 @@
 /* Record in the call's error which input element is wrong, and return REFUSED. */
 static enum outcome refuse_element(struct backend_call *call, const char *element)
 {
-    call->error.element = strdup(element);
+    call->error.element = xstrdup(element);
     return REFUSED;
 }
 

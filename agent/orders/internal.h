@@ -66,8 +66,8 @@ struct orders {
 
 /* Functions of orders.c. */
 
-/** Restore an operator's order that was read from the state file. Return false if out of memory. */
-bool orders_recall(struct orders *orders, const char *target, const struct order *order);
+/** Restore an operator's order that was read from the state file. */
+void orders_recall(struct orders *orders, const char *target, const struct order *order);
 
 /*
  * Functions of lines.c. These two are the callbacks of struct state_file_type that write and read

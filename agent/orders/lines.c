@@ -84,8 +84,7 @@ enum outcome orders_read_file(void *arg, char *data, size_t size, struct error *
         line = (type->parse ? type->parse : orders_parse)(line, end, target, &order);
         if (!line || !is_kind(type, order.kind))
             return fail(err, TAG_OPERATION_FAILED, NULL, "It holds a line that is not understood.");
-        if (!orders_recall(orders, target, &order))
-            return fail_memory(err);
+        orders_recall(orders, target, &order);
     }
     return DONE;
 }

@@ -20,8 +20,7 @@ void orders_notify(const struct orders *orders, const char *target, const struct
     snprintf(resource, sizeof(resource), "%s[%s=%c%s%c]", type->unit ? type->unit : type->list,
              type->key ? type->key : "name", quote, target, quote);
     char *name = path_name(resource, true);
-    log_notice(type->area, "%s: order %s by %s%s%s", name ? name : resource,
-               type->kinds[order->kind].name,
+    log_notice(type->area, "%s: order %s by %s%s%s", name, type->kinds[order->kind].name,
                cause == ORDER_ENDED ? "the end of its time" : order->owner,
                *order->reason ? ": " : "", order->reason);
     free(name);

@@ -48,12 +48,10 @@ static struct order_target *find(const struct orders *orders, const char *name)
 static struct order_target *find_or_add(struct orders *orders, const char *name)
 {
     struct order_target *target = find(orders, name);
-    if (target || !(target = calloc(1, sizeof(*target))))
+    if (target)
         return target;
-    if (!(target->name = strdup(name))) {
-        free(target);
-        return NULL;
-    }
+    target = xcalloc(1, sizeof(*target));
+    target->name = xstrdup(name);
     target->number = ++orders->last;
     uv_mutex_lock(&orders->lock);
     hash_table_add_text(&orders->targets, &target->link, target->name);
@@ -144,10 +142,7 @@ static void flatten(char *text)
 
 static struct order *copy(const struct orders *orders, const struct order *order)
 {
-    struct order *made = malloc(sizeof(*made));
-    if (!made)
-        return NULL;
-    *made = *order;
+    struct order *made = xmemdup(order, sizeof(*order));
     if (!orders->type->print) {
         flatten(made->owner);
         flatten(made->reason);
@@ -211,13 +206,6 @@ const char *orders_why_unstored(const struct orders *orders)
 
 /* Issuing operator orders. */
 
-static void giving_free(struct order_giving *giving)
-{
-    free(giving->target);
-    free(giving->order);
-    free(giving);
-}
-
 /*
  * Put an order into effect after its write. The caller has checked that the target has no newer
  * order in force.
@@ -256,34 +244,28 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
         drop(orders, target);
     giving->done(giving->arg, outcome, &error);
     error_clear(&error);
-    giving_free(giving);
+    free(giving->target);
+    free(giving->order);
+    free(giving);
 }
 
 /*
- * Allocate the record that tracks the write of an operator's order to disk. If out of memory, call
- * done() and return NULL.
+ * Allocate the record that tracks the write of an operator's order to disk.
  * @param order NULL if the order is already in force.
  */
 static struct order_giving *
 begin_giving(struct orders *orders, const char *name, const struct order *order,
              void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
-    struct order_giving *giving = calloc(1, sizeof(*giving));
-    if (giving) {
-        *giving = (struct order_giving){
-            .waiter.stored = stored, .orders = orders, .done = done, .arg = arg};
-        giving->target = strdup(name);
-        giving->order = order ? copy(orders, order) : NULL;
-        giving->number = ++orders->last;
-    }
-    if (giving && giving->target && (giving->order || !order))
-        return giving;
-    struct error error = {0};
-    if (giving)
-        giving_free(giving);
-    done(arg, fail_memory(&error), &error);
-    error_clear(&error);
-    return NULL;
+    struct order_giving *giving = xmalloc(sizeof(*giving));
+    *giving = (struct order_giving){.waiter.stored = stored,
+                                    .orders = orders,
+                                    .number = ++orders->last,
+                                    .target = xstrdup(name),
+                                    .order = order ? copy(orders, order) : NULL,
+                                    .done = done,
+                                    .arg = arg};
+    return giving;
 }
 
 /*
@@ -306,20 +288,14 @@ static enum outcome check_name(const char *name, struct error *err)
 void orders_give(struct orders *orders, const char *name, const struct order *order,
                  void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
-    struct error error = {0};
-    struct order_target *target = NULL;
-    if (check_name(name, &error) == DONE && !(target = find_or_add(orders, name)))
-        fail_memory(&error);
-    if (!target) {
+    CLEANUP(error_clear) struct error error = {0};
+    if (check_name(name, &error) != DONE) {
         done(arg, error.outcome, &error);
-        error_clear(&error);
         return;
     }
-    struct order_giving *giving = begin_giving(orders, name, order, done, arg);
-    if (!giving)
-        return;
-    target->newest = giving;
-    state_file_store(orders->file, &giving->waiter);
+    struct order_target *target = find_or_add(orders, name);
+    target->newest = begin_giving(orders, name, order, done, arg);
+    state_file_store(orders->file, &target->newest->waiter);
 }
 
 void orders_set(struct orders *orders, const char *name, const struct order *order,
@@ -327,15 +303,10 @@ void orders_set(struct orders *orders, const char *name, const struct order *ord
 {
     struct order_giving *giving = done ? begin_giving(orders, name, NULL, done, arg) : NULL;
     struct order_target *target = find_or_add(orders, name);
-    struct order *made = target && order->kind ? copy(orders, order) : NULL;
-    if (target && (made || !order->kind)) {
-        /* This order supersedes any order that is still waiting to be written. */
-        target->newest = NULL;
-        target->number = ++orders->last;
-        hold(orders, target, made, order, ORDER_GIVEN);
-    } else {
-        log_error(orders->type->area, "no memory for an order on %s", name);
-    }
+    /* This order supersedes any order that is still waiting to be written. */
+    target->newest = NULL;
+    target->number = ++orders->last;
+    hold(orders, target, order->kind ? copy(orders, order) : NULL, order, ORDER_GIVEN);
     if (giving)
         state_file_store(orders->file, &giving->waiter);
     else
@@ -402,11 +373,7 @@ void orders_copy(struct orders *orders, const char *from, const char *to)
     if (!source || !source->order || find(orders, to))
         return;
     struct order *made = copy(orders, source->order);
-    struct order_target *target = made ? find_or_add(orders, to) : NULL;
-    if (!target) {
-        free(made);
-        return; /* Out of memory; orders_update_copy() will retry. */
-    }
+    struct order_target *target = find_or_add(orders, to);
     uv_mutex_lock(&orders->lock);
     target->order = made;
     uv_mutex_unlock(&orders->lock);
@@ -468,26 +435,21 @@ static bool is_configured(const struct orders *orders, const char *name)
 
 /* Opening and closing. */
 
-bool orders_recall(struct orders *orders, const char *name, const struct order *order)
+void orders_recall(struct orders *orders, const char *name, const struct order *order)
 {
     if (orders->type->unit && !is_configured(orders, name))
-        return true;
+        return;
     struct order_target *target = find_or_add(orders, name);
-    struct order *made = target ? copy(orders, order) : NULL;
-    if (!made)
-        return false;
+    if (term_rest(order->since, order->until) || orders->type->kinds[order->kind].lasts) {
+        hold(orders, target, copy(orders, order), NULL, ORDER_STORED);
+        return;
+    }
     /*
      * An order that has expired is not put into effect again. It ends in the first pass of the
      * event loop.
      */
-    bool over = !term_rest(order->since, order->until) && !orders->type->kinds[order->kind].lasts;
-    if (!over) {
-        hold(orders, target, made, NULL, ORDER_STORED);
-        return true;
-    }
-    target->order = made;
+    target->order = copy(orders, order);
     expect_end(orders, target);
-    return true;
 }
 
 static void on_loss_timer(uv_timer_t *timer)
@@ -517,11 +479,8 @@ static void judge_loss(struct orders *orders)
 
 struct orders *orders_open(const struct orders_type *type, struct agent *agent, void *arg)
 {
-    struct orders *orders = calloc(1, sizeof(*orders));
-    if (!orders || uv_mutex_init(&orders->lock)) {
-        free(orders);
-        return NULL;
-    }
+    struct orders *orders = xcalloc(1, sizeof(*orders));
+    uv_mutex_init(&orders->lock);
     orders->type = type;
     orders->agent = agent;
     orders->arg = arg;
@@ -547,10 +506,6 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
     if (type->unit) {
         transactions_follow(agent->transactions, &orders->follower);
         renames_follow(agent->transactions, &orders->renames);
-    }
-    if (!orders->file) {
-        orders_close(orders);
-        return NULL;
     }
     judge_loss(orders);
     return orders;

@@ -131,7 +131,7 @@ struct orders;
  * Load an engine's operator orders from their state file, and put each into effect with
  * type->hold().
  * @param arg Passed to the callbacks in `type`.
- * @return The orders, to be closed with orders_close(), or NULL if out of memory.
+ * @return The orders, to be closed with orders_close().
  */
 struct orders *orders_open(const struct orders_type *type, struct agent *agent, void *arg);
 
@@ -146,8 +146,8 @@ void orders_close(struct orders *orders);
  * ORDER_NONE. The change takes effect when its write to disk has finished.
  * @param target The target's name. It is refused unless it is shorter than ORDER_TARGET_SIZE and
  *     free of control characters.
- * @param done Called from the event loop after the write, or at once on refusal or if out of
- *     memory. The callback may take ownership of the error, but need not.
+ * @param done Called from the event loop after the write, or at once on refusal. The callback may
+ * take ownership of the error, but need not.
  */
 void orders_give(struct orders *orders, const char *target, const struct order *order,
                  void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);
