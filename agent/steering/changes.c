@@ -15,23 +15,14 @@ static void drop_service_if_empty(struct steering *steering, struct steering_ser
     uv_mutex_unlock(&steering->lock);
 }
 
-/* The names of those that have changed. @return NULL for want of memory. */
+/* The names of those that have changed. */
 static char **names_of_changed(const struct steering *steering, size_t *count)
 {
-    const struct steering_service *service;
+    char **names = NULL;
     size_t room = 0;
     *count = 0;
-    for (service = steering->changed; service; service = service->next_changed)
-        room++;
-    char **names = calloc(room + 1, sizeof(*names));
-    for (service = steering->changed; service && names; service = service->next_changed) {
-        if ((names[*count] = strdup(service->name))) {
-            (*count)++;
-            continue;
-        }
-        steering_names_free(names, *count);
-        return NULL;
-    }
+    for (const struct steering_service *one = steering->changed; one; one = one->next_changed)
+        ARRAY_APPEND(names, *count, room, xstrdup(one->name));
     return names;
 }
 
@@ -51,10 +42,6 @@ void steering_tell(struct steering *steering)
 {
     size_t count;
     char **names = names_of_changed(steering, &count);
-    if (!names) { /* the next turn of the loop may have memory */
-        steering_soon(steering);
-        return;
-    }
     clear_changed(steering);
     struct steering_follower *next, *follower = steering->followers;
     for (; follower && count; follower = next) {

@@ -21,7 +21,6 @@ struct listing {
     struct steering *steering;
     struct order_book book;
     enum order_scope scope;
-    bool failed;
 };
 
 struct comparison {
@@ -39,8 +38,7 @@ static const struct shared_scope *scope_of(const struct listing *listing)
 
 static void add(struct listing *listing, const char *target, const struct order *order)
 {
-    if (!order_book_give(&listing->book, listing->scope, target, ANY_MEMBER, order))
-        listing->failed = true;
+    order_book_give(&listing->book, listing->scope, target, ANY_MEMBER, order);
 }
 
 static void add_held(void *arg, const char *target)
@@ -75,9 +73,7 @@ static char *write_list(struct agent *agent)
     struct listing own = {.steering = agent->steering};
     json_t *slots = json_array();
     list_own(&own);
-    char *text = !own.failed && order_book_to_json(&own.book, slots)
-                     ? json_dumps(slots, JSON_COMPACT)
-                     : NULL;
+    char *text = order_book_to_json(&own.book, slots) ? json_dumps(slots, JSON_COMPACT) : NULL;
     json_decref(slots);
     order_book_clear(&own.book);
     return text;
@@ -139,7 +135,7 @@ static void compare_lists(const struct comparison *comparison, const char *list)
     struct order_book theirs = {0};
     json_t *slots = json_loads(list, 0, NULL);
     list_own(&own);
-    const bool whole = order_book_merge(&theirs, slots) && !own.failed;
+    const bool whole = order_book_merge(&theirs, slots);
     if (!whole && comparison->lines)
         text_add_string(comparison->lines, "The orders cannot be compared: all of them stay.\n");
     for (enum order_scope scope = 0; whole && scope < ORDER_SCOPES; scope++) {

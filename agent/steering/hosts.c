@@ -136,34 +136,32 @@ static bool each_real(const struct agent *agent, const struct snapshot *running,
 
 /*
  * Store an operator's order to drain a host in memory, or remove the host's order if order->kind is
- * HOST_NONE. Return false if out of memory.
+ * HOST_NONE.
  */
-static bool put(struct steering *steering, const char *address, const struct order *order,
+static void put(struct steering *steering, const char *address, const struct order *order,
                 bool told)
 {
     struct hosts *hosts = &steering->hosts;
     struct host *host = find(steering, address);
-    bool room = true;
     uv_mutex_lock(&steering->lock);
     if (!order->kind && host)
         *host = hosts->hosts[--hosts->count];
-    else if (order->kind && !host &&
-             (room = array_grow(&hosts->hosts, hosts->count, &hosts->room, sizeof(*host))))
+    if (order->kind && !host) {
+        array_grow(&hosts->hosts, hosts->count, &hosts->room, sizeof(*host));
         host = &hosts->hosts[hosts->count++];
-    if (order->kind && host) {
+    }
+    if (order->kind) {
         *host = (struct host){
             .order = *order, .question = told ? 0 : progress_ask(steering), .told = told};
         snprintf(host->address, sizeof(host->address), "%s", address);
     }
     uv_mutex_unlock(&steering->lock);
-    return room;
 }
 
 static bool hold(void *arg, const char *address, const struct order *order, enum order_cause cause)
 {
     struct steering *steering = arg;
-    if (!put(steering, address, order, cause == ORDER_STORED))
-        return false;
+    put(steering, address, order, cause == ORDER_STORED);
     /*
      * ORDER_STORED means that the order was loaded from disk at start-up. In that case
      * steering_maintain_all() updates the real servers later.
@@ -188,10 +186,9 @@ static const struct orders_type type = {
     .hold = hold,
 };
 
-bool hosts_open(struct steering *steering)
+void hosts_open(struct steering *steering)
 {
     steering->hosts.orders = orders_open(&type, steering->agent, steering);
-    return steering->hosts.orders;
 }
 
 /* Progress of a host's drain. */
@@ -364,11 +361,7 @@ static void stored(void *arg, enum outcome outcome, struct error *err)
 static void give(struct backend_call *call, const char *address, const struct order *order)
 {
     struct steering *steering = call->backend->agent->steering;
-    struct host_giving *giving = malloc(sizeof(*giving));
-    if (!giving) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct host_giving *giving = xmalloc(sizeof(*giving));
     *giving = (struct host_giving){call, steering, *order};
     orders_give(steering->hosts.orders, address, order, stored, giving);
 }

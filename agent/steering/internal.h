@@ -148,10 +148,8 @@ void steering_tidy(struct steering *steering, struct steering_record *record);
 
 /* The following functions are in orders.c. */
 
-/**
- * Load the stored operators' orders on real servers, such as drains. Return false if out of memory.
- */
-bool steering_orders_open(struct steering *steering);
+/** Load the stored operators' orders on real servers, such as drains. */
+void steering_orders_open(struct steering *steering);
 
 /**
  * Return whether an operator gave this order (an override such as a drain) directly for the real
@@ -236,8 +234,8 @@ void workplaces_notify(const struct steering *steering);
 
 /* The following functions are in hosts.c. */
 
-/** Load the stored operators' orders to drain hosts. Return false if out of memory. */
-bool hosts_open(struct steering *steering);
+/** Load the stored operators' orders to drain hosts. */
+void hosts_open(struct steering *steering);
 
 /**
  * If an operator has ordered the host with this address to drain, fill `order` with the drain that
@@ -276,11 +274,8 @@ void hosts_resume(struct backend *backend, struct backend_call *call);
 
 /* The following functions are in serving.c. */
 
-/**
- * Load the stored operators' orders on whole virtual servers, such as stand-by. Return false if out
- * of memory.
- */
-bool serving_open(struct steering *steering);
+/** Load the stored operators' orders on whole virtual servers, such as stand-by. */
+void serving_open(struct steering *steering);
 
 /**
  * Write the operators' orders on virtual servers that are not on disk yet, complete the waiting

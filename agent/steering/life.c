@@ -35,8 +35,8 @@ static void on_turn(uv_idle_t *turn)
     struct steering *steering = turn->data;
     uv_idle_stop(turn);
     /* The group starts later than steering, and before the loop. */
-    if (!steering->shared && steering->agent->group && !shared_orders_open(steering))
-        log_error(AREA_STEERING, "out of memory: orders do not reach other members");
+    if (!steering->shared && steering->agent->group)
+        shared_orders_open(steering);
     shared_orders_turn(steering);
     serving_enforce(steering);
     steering_tell(steering);
@@ -67,24 +67,10 @@ static const struct state_file_type verdicts = {
     .read = read_verdicts,
 };
 
-/* @return false for want of memory. */
-static bool load(struct steering *steering)
-{
-    struct agent *agent = steering->agent;
-    if (!serving_open(steering) || !steering_orders_open(steering) || !hosts_open(steering))
-        return false;
-    steering->verdicts =
-        state_file_open(&verdicts, &agent->loop, agent->options.state_dir, steering);
-    return steering->verdicts;
-}
-
 enum outcome steering_start(struct agent *agent, struct error *err)
 {
-    struct steering *steering = calloc(1, sizeof(*steering));
-    if (!steering || uv_mutex_init(&steering->lock)) {
-        free(steering);
-        return fail_memory(err);
-    }
+    struct steering *steering = xcalloc(1, sizeof(*steering));
+    uv_mutex_init(&steering->lock);
     steering->agent = agent;
     steering->on_turn = on_turn;
     uv_idle_init(&agent->loop, &steering->turn);
@@ -94,8 +80,11 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     steering->progress = (struct group_progress){.question = clock_now(), .due = true};
     agent->steering = steering;
     steering->ways = ways_open(agent->options.run_dir);
-    if (!steering->ways || !load(steering))
-        return fail_memory(err);
+    serving_open(steering);
+    steering_orders_open(steering);
+    hosts_open(steering);
+    steering->verdicts =
+        state_file_open(&verdicts, &agent->loop, agent->options.state_dir, steering);
     steering_forget(steering, NULL);
     steering_maintain_all(steering);
     steering->transactions =

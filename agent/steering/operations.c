@@ -58,8 +58,6 @@ static void end_one(struct giving *giving)
         tell(giving);
     enum outcome outcome = answer(giving);
     const struct order order = steering_general_order(&giving->order);
-    if (outcome == DONE && giving->targets.failed)
-        outcome = fail_memory(&giving->call->error);
     if (outcome == DONE)
         shared_orders_give(giving->call->backend->agent->steering, giving->call, ORDER_ON_REAL,
                            giving->targets.data, giving->targets.length, &order);
@@ -199,12 +197,8 @@ static void give_all(struct giving *giving, const struct lyd_node *server,
 
 static void run(struct backend_call *call, enum steering_order_kind kind)
 {
-    struct giving *giving = calloc(1, sizeof(*giving));
+    struct giving *giving = xmalloc(sizeof(*giving));
     const struct lyd_node *target = lyd_parent(call->request);
-    if (!giving) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
     *giving = (struct giving){.call = call, .waiting = 1};
     giving->all = strcmp(LYD_NAME(target), "real-server") != 0;
     giving->outcome = read_order(call, kind, &giving->order);

@@ -19,8 +19,9 @@ static struct order_page *page_for(struct order_book *book, enum order_scope sco
                                    const char *target)
 {
     struct order_page *page = order_book_find(book, scope, target);
-    if (page || !(page = calloc(1, sizeof(*page) + strlen(target) + 1)))
+    if (page)
         return page;
+    page = xcalloc(1, sizeof(*page) + strlen(target) + 1);
     page->scope = scope;
     memcpy(page->target, target, strlen(target) + 1);
     hash_table_add_text(&book->pages[scope], &page->link, page->target);
@@ -29,20 +30,16 @@ static struct order_page *page_for(struct order_book *book, enum order_scope sco
 
 /*
  * Return the slot of a group member in `page`. If the member has no slot yet, create one with
- * `stamp` 0. Return NULL if `page` is NULL, or if out of memory.
+ * `stamp` 0.
  */
 static struct order_slot *slot_for(struct order_page *page, uint32_t member)
 {
-    for (size_t i = 0; page && i < page->count; i++)
+    for (size_t i = 0; i < page->count; i++)
         if (page->slots[i].member == member)
             return &page->slots[i];
-    struct order_slot *slots =
-        page ? realloc(page->slots, (page->count + 1) * sizeof(*slots)) : NULL;
-    if (!slots)
-        return NULL;
-    page->slots = slots;
-    slots[page->count] = (struct order_slot){.member = member, .fate = ORDER_REVOKED};
-    return &slots[page->count++];
+    page->slots = xreallocarray(page->slots, page->count + 1, sizeof(*page->slots));
+    page->slots[page->count] = (struct order_slot){.member = member, .fate = ORDER_REVOKED};
+    return &page->slots[page->count++];
 }
 
 const struct order_slot *order_page_newest(const struct order_page *page)
@@ -72,8 +69,6 @@ struct order_page *order_book_give(struct order_book *book, enum order_scope sco
 {
     struct order_page *page = page_for(book, scope, target);
     struct order_slot *own = slot_for(page, member);
-    if (!own)
-        return NULL;
     const int64_t next = order_page_newest(page)->stamp + 1;
     for (size_t i = 0; i < page->count; i++)
         page->slots[i].fate = ORDER_REVOKED;
@@ -145,8 +140,8 @@ static bool merge_slot(struct order_book *book, json_t *json)
         return false;
     struct order_page *page = page_for(book, (enum order_scope)scope, target);
     struct order_slot *slot = slot_for(page, (uint32_t)member);
-    if (!slot || stamp < slot->stamp || (stamp == slot->stamp && fate <= slot->fate))
-        return slot; // NOLINT(clang-analyzer-unix.Malloc): the book has the page
+    if (stamp < slot->stamp || (stamp == slot->stamp && fate <= slot->fate))
+        return true; // NOLINT(clang-analyzer-unix.Malloc): the book has the page
     slot->stamp = stamp;
     slot->fate = (enum order_fate)fate;
     slot->order = (struct order){.kind = (unsigned)kind,
@@ -182,8 +177,8 @@ void order_book_prune(struct order_book *book, int64_t before)
         for (; page; page = next) {
             const struct order_slot *winner = order_page_winner(page);
             next = hash_table_next(&book->pages[scope], page);
-            if (!page->count || (order_page_newest(page)->stamp < before && !page->in_force &&
-                                 (!winner || winner->fate != ORDER_LIVE)))
+            if (order_page_newest(page)->stamp < before && !page->in_force &&
+                (!winner || winner->fate != ORDER_LIVE))
                 drop(book, page);
         }
     }

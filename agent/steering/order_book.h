@@ -91,7 +91,7 @@ struct order_page *order_book_find(const struct order_book *book, enum order_sco
 /**
  * Record that an operator has given an order, such as a drain, for `target` on the group member
  * `member`. The kind ORDER_NONE records a revocation.
- * @return The page with the target's orders, or NULL if out of memory.
+ * @return The page with the target's orders.
  */
 struct order_page *order_book_give(struct order_book *book, enum order_scope scope,
                                    const char *target, uint32_t member, const struct order *order);
@@ -102,7 +102,7 @@ struct order_page *order_book_give(struct order_book *book, enum order_scope sco
  */
 struct order_slot *order_page_winner(const struct order_page *page);
 
-/** Return the element of page->slots with the highest `stamp`, or NULL if the page has no slots. */
+/** Return the element of page->slots with the highest `stamp`. A page has at least one. */
 const struct order_slot *order_page_newest(const struct order_page *page);
 
 /**
@@ -114,7 +114,7 @@ bool order_book_to_json(const struct order_book *book, json_t *array);
 
 /**
  * Merge operators' orders from a JSON array, as order_book_to_json() writes it, into `book`.
- * @return false if an element was skipped, because it was invalid or memory ran out.
+ * @return false if an element was skipped, because it was invalid.
  */
 bool order_book_merge(struct order_book *book, json_t *array);
 

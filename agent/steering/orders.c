@@ -73,22 +73,20 @@ static bool put_order(struct steering *steering, const struct steering_key *key,
         record->question = progress_ask(steering);
     else if (record->order && record->order->kind == STEERING_ORDER_DRAIN)
         progress_soon(steering);
-    bool put = steering_record_order(record, order);
+    steering_record_order(record, order);
     steering_tidy(steering, record);
     uv_mutex_unlock(&steering->lock);
     steering_note(steering, service);
-    return put;
+    return true;
 }
 
 /* What is not configured any more is forgotten when all has been read (steering_forget()). */
-static bool recall_order(struct steering *steering, const struct steering_key *key,
+static void recall_order(struct steering *steering, const struct steering_key *key,
                          const struct steering_order *order)
 {
     uv_mutex_lock(&steering->lock);
-    struct steering_record *record = steering_table_add(&steering->table, key);
-    const bool put = record && steering_record_order(record, order);
+    steering_record_order(steering_table_add(&steering->table, key), order);
     uv_mutex_unlock(&steering->lock);
-    return put;
 }
 
 static bool hold(void *arg, const char *target, const struct order *general, enum order_cause cause)
@@ -99,8 +97,10 @@ static bool hold(void *arg, const char *target, const struct order *general, enu
     struct steering_key key;
     if (!steering_key_of_target(target, &names, &key))
         return false;
-    if (cause == ORDER_STORED)
-        return recall_order(steering, &key, &order);
+    if (cause == ORDER_STORED) {
+        recall_order(steering, &key, &order);
+        return true;
+    }
     shared_orders_note(steering, ORDER_ON_REAL, target,
                        steering_is_operators(&order) ? order.since : 0);
     bool put = put_order(steering, &key, &order);
@@ -146,10 +146,9 @@ const char *steering_order_name(enum steering_order_kind kind)
     return kinds[kind].name;
 }
 
-bool steering_orders_open(struct steering *steering)
+void steering_orders_open(struct steering *steering)
 {
     steering->orders = orders_open(&type, steering->agent, steering);
-    return steering->orders;
 }
 
 static enum outcome check(struct steering *steering, const struct steering_key *key,

@@ -60,13 +60,6 @@ bool steering_quorum_lost(struct agent *agent, const char *virtual_server)
     return lost;
 }
 
-static void copy_row(const struct steering_record *record, struct steering_row *row)
-{
-    row->port = record->port;
-    snprintf(row->address, sizeof(row->address), "%s", record->address);
-    steering_record_read(record, &row->server);
-}
-
 bool steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
                      size_t *count)
 {
@@ -79,16 +72,17 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
     uv_mutex_lock(&steering->lock);
     const struct steering_service *service =
         steering_table_service(&steering->table, virtual_server);
-    const struct steering_record *record, *first = service ? service->records : NULL;
-    for (record = first; record; record = record->next_of_service)
-        room += record->order != NULL;
-    if (room)
-        *rows = calloc(room, sizeof(**rows));
-    for (record = first; record && *rows; record = record->next_of_service)
-        if (record->order)
-            copy_row(record, &(*rows)[(*count)++]);
+    for (const struct steering_record *record = service ? service->records : NULL; record;
+         record = record->next_of_service) {
+        if (!record->order)
+            continue;
+        struct steering_row row = {.port = record->port};
+        snprintf(row.address, sizeof(row.address), "%s", record->address);
+        steering_record_read(record, &row.server);
+        ARRAY_APPEND(*rows, *count, room, row);
+    }
     uv_mutex_unlock(&steering->lock);
-    return *count == room;
+    return true;
 }
 
 static bool has_order(const struct steering_service *service, enum steering_order_kind kind)
@@ -110,18 +104,12 @@ bool steering_ordered(struct agent *agent, enum steering_order_kind kind, char *
     uv_mutex_lock(&steering->lock);
     const struct steering_table *table = &steering->table;
     const struct steering_service *at = NULL;
-    *names = calloc(table->services.count + 1, sizeof(**names));
-    bool whole = *names;
-    while (whole && (at = hash_table_next(&table->services, at)))
-        if (has_order(at, kind) && (whole = ((*names)[*count] = strdup(at->name)) != NULL))
-            (*count)++;
+    *names = xcalloc(table->services.count + 1, sizeof(**names));
+    while ((at = hash_table_next(&table->services, at)))
+        if (has_order(at, kind))
+            (*names)[(*count)++] = xstrdup(at->name);
     uv_mutex_unlock(&steering->lock);
-    if (!whole) {
-        steering_names_free(*names, *count);
-        *names = NULL;
-        *count = 0;
-    }
-    return whole;
+    return true;
 }
 
 void steering_names_free(char **names, size_t count)

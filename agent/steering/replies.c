@@ -11,16 +11,7 @@
 void replies_add(struct steering *steering, struct backend_call *call)
 {
     struct replies *replies = &steering->replies;
-    if (!array_grow(&replies->calls, replies->count, &replies->room,
-                    sizeof(struct backend_call *))) {
-        /*
-         * Out of memory. The operator's order is already in force, so an early reply is better than
-         * an error.
-         */
-        call_done(call, DONE);
-        return;
-    }
-    replies->calls[replies->count++] = call;
+    ARRAY_APPEND(replies->calls, replies->count, replies->room, call);
     replies_send(steering);
 }
 

@@ -97,12 +97,10 @@ static const struct entry *find(const struct serving *serving, const struct snap
 void serving_prepare(struct backend *backend, struct backend_step *step)
 {
     struct serving *serving = backend->agent->steering->serving;
-    struct underway *underway = malloc(sizeof(*underway));
-    if (underway) {
-        *underway = (struct underway){step->changes, serving->underway};
-        serving->underway = step->plan = underway;
-    }
-    step_done(step, underway ? DONE : fail_memory(&step->error));
+    struct underway *underway = xmalloc(sizeof(*underway));
+    *underway = (struct underway){step->changes, serving->underway};
+    serving->underway = step->plan = underway;
+    step_done(step, DONE);
 }
 
 void serving_release(struct backend *backend, void *plan)
@@ -133,11 +131,8 @@ static bool hold(void *arg, const char *name, const struct order *order, enum or
     struct serving *serving = arg;
     struct target *target = hash_table_find_text(&serving->targets, name);
     if (!target) {
-        if (!(target = calloc(1, sizeof(*target))) || !(target->name = strdup(name))) {
-            free(target);
-            log_error(AREA_STEERING, "no memory for the order on virtual server %s", name);
-            return false;
-        }
+        target = xcalloc(1, sizeof(*target));
+        target->name = xstrdup(name);
         target->in_force = cause == ORDER_STORED ? order->kind : RELEASE;
         uv_mutex_lock(&serving->steering->lock);
         hash_table_add_text(&serving->targets, &target->link, target->name);
@@ -203,15 +198,11 @@ static void answer(struct serving *serving, const struct error *err)
 void serving_enforce(struct steering *steering)
 {
     struct serving *serving = steering->serving;
-    const struct entry **entries =
-        serving->due ? calloc(serving->targets.count + 1, sizeof(const struct entry *)) : NULL;
+    if (!serving->due)
+        return;
+    const struct entry **entries = xcalloc(serving->targets.count, sizeof(const struct entry *));
     struct error err = {0};
     size_t count = 0;
-    if (!entries) {
-        if (serving->due)
-            steering_soon(steering); /* Out of memory: retry in the next iteration of the loop. */
-        return;
-    }
     serving->due = false;
     for (struct target *one = hash_table_next(&serving->targets, NULL), *next; one; one = next) {
         next = hash_table_next(&serving->targets, one);
@@ -273,12 +264,8 @@ static enum outcome check(const struct giving *giving, unsigned kind, struct err
         if (!entry)
             outcome = refuse(err, TAG_DATA_MISSING, NULL, "There is no virtual server %s.",
                              lyd_get_value(name));
-        else if (!serves_by(kind, entry->node) || steering_serves(agent, entry->node))
-            continue;
-        else if (array_grow(&entries, count, &room, sizeof(const struct entry *)))
-            entries[count++] = entry;
-        else
-            outcome = fail_memory(err);
+        else if (serves_by(kind, entry->node) && !steering_serves(agent, entry->node))
+            ARRAY_APPEND(entries, count, room, entry);
     }
     for (const struct serving_follower *one = serving->followers; one && count && outcome == DONE;
          one = one->next)
@@ -330,11 +317,7 @@ void serving_order(struct backend *backend, struct backend_call *call)
     const struct lyd_node *server = lyd_parent(call->request);
     const char *verb = server ? LYD_NAME(call->request) : leaf_value(call->request, "kind");
     unsigned kind = !strcmp(verb, "serve") ? SERVE : !strcmp(verb, "stand-by") ? STAND_BY : RELEASE;
-    struct giving *giving = malloc(sizeof(*giving));
-    if (!giving) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct giving *giving = xmalloc(sizeof(*giving));
     *giving = (struct giving){.serving = backend->agent->steering->serving,
                               .call = call,
                               .names = child_node(server ? server : call->request, "name"),
@@ -390,7 +373,7 @@ void serving_unfollow(struct agent *agent, struct serving_follower *follower)
 
 /* Starting and stopping. */
 
-bool serving_open(struct steering *steering)
+void serving_open(struct steering *steering)
 {
     static const struct orders_type type = {.file = "serving-orders",
                                             .object = "virtual-server",
@@ -398,12 +381,9 @@ bool serving_open(struct steering *steering)
                                             .kinds = kinds,
                                             .unit = UNIT,
                                             .hold = hold};
-    struct serving *serving = steering->serving = calloc(1, sizeof(*serving));
-    if (!serving)
-        return false;
+    struct serving *serving = steering->serving = xcalloc(1, sizeof(*serving));
     serving->steering = steering;
     serving->orders = orders_open(&type, steering->agent, serving);
-    return serving->orders;
 }
 
 void serving_close(struct steering *steering)
@@ -411,8 +391,6 @@ void serving_close(struct steering *steering)
     struct serving *serving = steering->serving;
     struct error err = {0};
     struct target *target;
-    if (!serving)
-        return;
     orders_close(serving->orders);
     fail(&err, TAG_OPERATION_FAILED, NULL, "The agent is stopping.");
     answer(serving, &err);

@@ -142,7 +142,7 @@ static void settle(struct shared_orders *shared, struct order_page *page, struct
             return;
         winner->fate = ORDER_LAPSED;
     }
-    if (holds && page->count) {
+    if (holds) {
         struct order end = {.since = clock_now()};
         memcpy(end.owner, order_page_newest(page)->order.owner, sizeof(end.owner));
         put(shared, page, &end, receipt);
@@ -222,7 +222,7 @@ static void import(void *arg, const char *target)
     const struct order_page *page = order_book_find(&shared->book, importing->scope, target);
     struct order held;
     if (!scopes[importing->scope]->held(shared->steering, target, &held) ||
-        (page && page->count && order_page_newest(page)->stamp >= held.since))
+        (page && order_page_newest(page)->stamp >= held.since))
         return;
     order_book_give(&shared->book, importing->scope, target,
                     group_self(shared->steering->agent->group), &held);
@@ -362,9 +362,8 @@ static json_t *enter_orders(struct shared_orders *shared, enum order_scope scope
     bool whole = true;
     for (const char *target = targets; target < targets + size; target += strlen(target) + 1) {
         struct order_page *page = order_book_give(&shared->book, scope, target, self, order);
-        whole = page && order_page_to_json(page, slots) && whole;
-        if (page)
-            settle(shared, page, NULL);
+        whole = order_page_to_json(page, slots) && whole;
+        settle(shared, page, NULL);
     }
     if (whole)
         return slots;
@@ -390,12 +389,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
     json_t *slots = enter_orders(shared, scope, targets, size, &given);
     const bool sent =
         send_json(shared, json_pack("{so sI}", "slots", slots, "serial", ++shared->serial));
-    struct sharing *sharing = malloc(sizeof(*sharing)), **last = &shared->sharings;
-    if (!sharing) {
-        state_file_changed(shared->file);
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct sharing *sharing = xmalloc(sizeof(*sharing)), **last = &shared->sharings;
     *sharing = (struct sharing){.waiter.stored = sharing_stored,
                                 .shared = shared,
                                 .call = call,
@@ -435,7 +429,7 @@ static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *me
 {
     const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
     const bool whole = order_book_merge(&shared->book, json_object_get(message, "slots"));
-    struct receipt *receipt = serial && whole ? malloc(sizeof(*receipt)) : NULL;
+    struct receipt *receipt = serial && whole ? xmalloc(sizeof(*receipt)) : NULL;
     if (!whole)
         log_warning(AREA_STEERING, "some orders of another member are not understood here");
     if (receipt)
@@ -526,22 +520,16 @@ static const struct state_file_type file_type = {
     .read = read_book,
 };
 
-bool shared_orders_open(struct steering *steering)
+void shared_orders_open(struct steering *steering)
 {
     struct agent *agent = steering->agent;
-    struct shared_orders *shared = calloc(1, sizeof(*shared));
-    if (!shared)
-        return false;
+    struct shared_orders *shared = xmalloc(sizeof(*shared));
     /*
      * Start the serial numbers from the clock, so that an acknowledgement from before a restart
      * cannot match a new call.
      */
     *shared = (struct shared_orders){.steering = steering, .serial = clock_now(), .open_timers = 2};
     shared->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, shared);
-    if (!shared->file) {
-        free(shared);
-        return false;
-    }
     uv_timer_init(&agent->loop, &shared->answer);
     uv_timer_init(&agent->loop, &shared->prune);
     shared->answer.data = shared->prune.data = steering->shared = shared;
@@ -551,7 +539,6 @@ bool shared_orders_open(struct steering *steering)
     group_listen(agent->group, RING_ORDERS,
                  &(struct ring_listener){on_message, on_changed, shared});
     follow_membership(shared);
-    return true;
 }
 
 static void on_closed(uv_handle_t *timer)

@@ -28,9 +28,8 @@ struct shared_orders;
 /**
  * Load the stored record of the group's operators' orders, such as drains, and start listening to
  * the group's messages. Call it once agent->group is set.
- * @return false if out of memory.
  */
-bool shared_orders_open(struct steering *steering);
+void shared_orders_open(struct steering *steering);
 
 /**
  * Complete the waiting calls, and store the record of the group's operators' orders. Call it after

@@ -23,17 +23,9 @@ static struct standing_fact *find(const struct standing *standing, const char *k
 
 static struct standing_fact *add(struct standing *standing, const char *kind, const char *name)
 {
-    char *copy = strdup(name);
-    if (!copy ||
-        !array_grow(&standing->facts, standing->count, &standing->room, sizeof(*standing->facts))) {
-        log_error(AREA_STEERING, "out of memory: the state of %s is unknown to other engines",
-                  name);
-        free(copy);
-        return NULL;
-    }
-    struct standing_fact *fact = &standing->facts[standing->count++];
-    *fact = (struct standing_fact){.kind = kind, .name = copy};
-    return fact;
+    ARRAY_APPEND(standing->facts, standing->count, standing->room,
+                 (struct standing_fact){.kind = kind, .name = xstrdup(name)});
+    return &standing->facts[standing->count - 1];
 }
 
 void standing_set(struct agent *agent, const char *kind, const char *name, int value)
@@ -44,8 +36,8 @@ void standing_set(struct agent *agent, const char *kind, const char *name, int v
     struct standing_fact *fact = find(standing, kind, name);
     if (fact && (fact->value == value || fact->frozen))
         return;
-    if (!fact && !(fact = add(standing, kind, name)))
-        return;
+    if (!fact)
+        fact = add(standing, kind, name);
     fact->value = value;
     if (!strcmp(kind, STANDING_INSTANCE)) {
         readiness_set_serving(agent, SERVICE_INSTANCE, name, value == STANDING_MASTER);
@@ -108,11 +100,10 @@ static void copy_fact(struct steering *steering, const char *kind, const struct 
     if (!source)
         return;
     const int value = source->value;
-    struct standing_fact *fact = NULL;
     if (rename->phase == RENAME_APPLIES)
         standing_set(steering->agent, kind, rename->to, value);
-    else if ((fact = add(&steering->standing, kind, rename->to)))
-        fact->value = value;
+    else
+        add(&steering->standing, kind, rename->to)->value = value;
 }
 
 /* The volumes let go of the old name before keepalived has the new one: their limits must stay. */

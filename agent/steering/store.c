@@ -151,25 +151,22 @@ static void read_verdict(struct steering_table *table, struct cursor *cursor)
     verdict.otherwise = marks & 2;
     verdict.since = take_number(cursor, INT64_MIN, INT64_MAX);
     struct steering_key key = take_key(cursor, &names);
-    struct steering_record *record = cursor->bad ? NULL : steering_table_add(table, &key);
-    if (record) {
-        record->verdict = verdict;
-        record->recalled = true;
-    }
-    cursor->bad = !record;
+    if (cursor->bad)
+        return;
+    struct steering_record *record = steering_table_add(table, &key);
+    record->verdict = verdict;
+    record->recalled = true;
 }
 
 static void read_lost(struct steering_table *table, struct cursor *cursor, bool otherwise)
 {
     struct steering_names names;
     take_text(cursor, names.service, sizeof(names.service));
-    struct steering_service *service =
-        cursor->bad ? NULL : steering_table_add_service(table, names.service);
-    if (service) {
-        service->quorum_lost = service->recalled = true;
-        service->otherwise = otherwise;
-    }
-    cursor->bad = !service;
+    if (cursor->bad)
+        return;
+    struct steering_service *service = steering_table_add_service(table, names.service);
+    service->quorum_lost = service->recalled = true;
+    service->otherwise = otherwise;
 }
 
 enum outcome steering_read_verdicts(struct steering_table *table, const char *data, size_t size,

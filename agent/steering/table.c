@@ -34,11 +34,8 @@ struct steering_service *steering_table_add_service(struct steering_table *table
     struct steering_service *service = steering_table_service(table, name);
     if (service)
         return service;
-    service = calloc(1, sizeof(*service));
-    if (!service || !(service->name = strdup(name))) {
-        free(service);
-        return NULL;
-    }
+    service = xcalloc(1, sizeof(*service));
+    service->name = xstrdup(name);
     hash_table_add_text(&table->services, &service->link, service->name);
     return service;
 }
@@ -73,13 +70,8 @@ struct steering_record *steering_table_add(struct steering_table *table,
     if (record)
         return record;
     struct steering_service *service = steering_table_add_service(table, key->virtual_server);
-    if (!service)
-        return NULL;
-    record = calloc(1, sizeof(*record));
-    if (!record || !(record->address = strdup(key->address))) {
-        free(record);
-        return NULL;
-    }
+    record = xcalloc(1, sizeof(*record));
+    record->address = xstrdup(key->address);
     record->port = key->port;
     record->service = service;
     record->verdict.weight = STEERING_WEIGHT_CONFIGURED;
@@ -123,19 +115,15 @@ static void set_due(struct steering_order *order)
     order->due = order->until ? order->begun + (uint64_t)term_rest(order->since, order->until) : 0;
 }
 
-bool steering_record_order(struct steering_record *record, const struct steering_order *order)
+void steering_record_order(struct steering_record *record, const struct steering_order *order)
 {
-    if (order->kind == STEERING_ORDER_NONE) {
-        free(record->order);
-        record->order = NULL;
-        return true;
-    }
-    if (!record->order && !(record->order = malloc(sizeof(*record->order))))
-        return false;
-    *record->order = *order;
-    set_due(record->order);
+    struct steering_order *copy = order->kind ? xmemdup(order, sizeof(*order)) : NULL;
+    free(record->order);
+    record->order = copy;
+    if (!copy)
+        return;
+    set_due(copy);
     record->connections = -1;
-    return true;
 }
 
 bool steering_record_is_empty(const struct steering_record *record)

@@ -64,17 +64,14 @@ struct steering_table {
 struct steering_service *steering_table_service(const struct steering_table *table,
                                                 const char *name);
 
-/**
- * Return the virtual server with the given name, adding it if it is missing. Return NULL if out of
- * memory.
- */
+/** Return the virtual server with the given name, adding it if it is missing. */
 struct steering_service *steering_table_add_service(struct steering_table *table, const char *name);
 
 /** Return the record of a real server, or NULL. The key must have an address. */
 struct steering_record *steering_table_find(const struct steering_table *table,
                                             const struct steering_key *key);
 
-/** Return the record of a real server, adding it if it is missing. Return NULL if out of memory. */
+/** Return the record of a real server, adding it if it is missing. */
 struct steering_record *steering_table_add(struct steering_table *table,
                                            const struct steering_key *key);
 
@@ -95,9 +92,8 @@ void steering_record_read(const struct steering_record *record, struct steering_
 
 /**
  * Set the order, such as an operator's drain, in a real server's record. The kind
- * STEERING_ORDER_NONE removes the order. Return false if out of memory.
- */
-bool steering_record_order(struct steering_record *record, const struct steering_order *order);
+ * STEERING_ORDER_NONE removes the order.  */
+void steering_record_order(struct steering_record *record, const struct steering_order *order);
 
 /** Return whether a record holds no information, so that it can be removed. */
 bool steering_record_is_empty(const struct steering_record *record);

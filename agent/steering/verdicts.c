@@ -94,14 +94,11 @@ void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, b
     uv_mutex_lock(&steering->lock);
     if (!service)
         service = steering_table_add_service(&steering->table, virtual_server);
-    if (service) {
-        service->quorum_lost = lost;
-        service->otherwise = otherwise;
-        service->unconfirmed = lost && steering_is_unconfirmed(steering);
-    }
+    service->quorum_lost = lost;
+    service->otherwise = otherwise;
+    service->unconfirmed = lost && steering_is_unconfirmed(steering);
     uv_mutex_unlock(&steering->lock);
-    if (service)
-        steering_note(steering, service);
+    steering_note(steering, service);
     store_at_once(steering);
     state_file_changed(steering->verdicts);
 }

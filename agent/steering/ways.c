@@ -185,13 +185,11 @@ static void unmark(struct ways *ways, struct way *way)
     way->mark = 0;
 }
 
-static bool set_mark(struct ways *ways, struct way *way, uint32_t mark)
+static void set_mark(struct ways *ways, struct way *way, uint32_t mark)
 {
-    if (!array_grow(&ways->by_mark, ways->marked, &ways->marked_room, sizeof(struct way *)))
-        return false;
+    array_grow(&ways->by_mark, ways->marked, &ways->marked_room, sizeof(struct way *));
     insert(ways->by_mark, &ways->marked, place_of_mark(ways, mark), way);
     way->mark = mark;
-    return true;
 }
 
 /* Return the next unused firewall mark in the range, or 0 if all are taken. */
@@ -214,8 +212,10 @@ void ways_move(struct ways *ways, struct way *way)
         way->left = way->mark;
     unmark(ways, way);
     way->settled = way->ready = false;
-    if (mark && set_mark(ways, way, mark))
-        note(ways, way, mark);
+    if (!mark)
+        return;
+    set_mark(ways, way, mark);
+    note(ways, way, mark);
 }
 
 void ways_set_range(struct ways *ways, uint32_t first, uint32_t last)
@@ -233,8 +233,6 @@ void ways_set_range(struct ways *ways, uint32_t first, uint32_t last)
 
 static void free_way(struct way *way)
 {
-    if (!way)
-        return;
     free(way->virtual_server);
     free(way->address);
     free(way->director);
@@ -244,19 +242,13 @@ static void free_way(struct way *way)
 /* Add a struct way for a real server, without assigning a firewall mark yet. */
 static struct way *add_unmarked(struct ways *ways, const struct steering_key *key)
 {
-    struct way *way = calloc(1, sizeof(*way));
-    if (way) {
-        way->virtual_server = strdup(key->virtual_server);
-        way->address = strdup(key->address);
-        way->port = key->port;
-    }
-    if (way && way->virtual_server && way->address &&
-        array_grow(&ways->by_key, ways->count, &ways->room, sizeof(struct way *))) {
-        insert(ways->by_key, &ways->count, place_of(ways, key), way);
-        return way;
-    }
-    free_way(way);
-    return NULL;
+    struct way *way = xcalloc(1, sizeof(*way));
+    way->virtual_server = xstrdup(key->virtual_server);
+    way->address = xstrdup(key->address);
+    way->port = key->port;
+    array_grow(&ways->by_key, ways->count, &ways->room, sizeof(struct way *));
+    insert(ways->by_key, &ways->count, place_of(ways, key), way);
+    return way;
 }
 
 struct way *ways_add(struct ways *ways, const struct steering_key *key)
@@ -264,7 +256,7 @@ struct way *ways_add(struct ways *ways, const struct steering_key *key)
     struct way *way = ways_find(ways, key);
     if (!way)
         way = add_unmarked(ways, key);
-    if (way && !way->mark)
+    if (!way->mark)
         ways_move(ways, way);
     return way;
 }
@@ -303,18 +295,14 @@ static void read_line(struct ways *ways, const char *line)
     struct way *way = ways_find(ways, &key);
     if (way)
         take_away(ways, way);
-    if (!mark || !(way = add_unmarked(ways, &key)))
-        return;
-    if (!set_mark(ways, way, mark))
-        take_away(ways, way);
+    if (mark)
+        set_mark(ways, add_unmarked(ways, &key), mark);
 }
 
 struct ways *ways_open(const char *folder)
 {
     char path[PATH_MAX], line[256];
-    struct ways *ways = calloc(1, sizeof(*ways));
-    if (!ways)
-        return NULL;
+    struct ways *ways = xcalloc(1, sizeof(*ways));
     ways->folder = folder;
     ways->first = ways->next = WAYS_FIRST_MARK;
     ways->last = WAYS_LAST_MARK;
@@ -353,11 +341,7 @@ static void notify_engine(struct agent *agent, const char *name)
     uv_mutex_lock(&agent->steering->lock);
     struct steering_service *service = steering_table_add_service(&agent->steering->table, name);
     uv_mutex_unlock(&agent->steering->lock);
-    if (service)
-        steering_note(agent->steering, service);
-    else
-        log_error(AREA_STEERING, "no memory: checks of %s by way of its address cannot be run",
-                  name);
+    steering_note(agent->steering, service);
 }
 
 void steering_want_way(struct agent *agent, const struct steering_key *key)

@@ -48,7 +48,6 @@ struct ways;
  * Load the health checks' firewall marks (struct way) that a previous run of the agent has stored.
  * `wanted` is false in all of them.
  * @param folder The run folder. Borrowed.
- * @return NULL if out of memory.
  */
 struct ways *ways_open(const char *folder);
 
@@ -63,7 +62,7 @@ void ways_set_range(struct ways *ways, uint32_t first, uint32_t last);
 
 /**
  * Return the struct way (the firewall mark for health checks) of a real server, creating it if
- * necessary. Return NULL if out of memory.
+ * necessary.
  */
 struct way *ways_add(struct ways *ways, const struct steering_key *key);
 
