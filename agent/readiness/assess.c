@@ -103,10 +103,11 @@ static struct object *add_object(struct assessment *assessment, const char *reso
     char path[PATH_SIZE];
     snprintf(path, sizeof(path), "%.*s", (int)strcspn(resource, "]") + 1, resource);
     struct object *object = hash_table_find_text(&assessment->objects, path);
-    if (!object && (object = calloc(1, sizeof(*object) + strlen(path) + 1)))
-        hash_table_add_text(&assessment->objects, &object->link,
-                            memcpy(object->path, path, strlen(path) + 1));
-    assessment->failed |= !object;
+    if (object)
+        return object;
+    object = xcalloc(1, sizeof(*object) + strlen(path) + 1);
+    hash_table_add_text(&assessment->objects, &object->link,
+                        memcpy(object->path, path, strlen(path) + 1));
     return object;
 }
 
@@ -131,7 +132,7 @@ static void add_condition(struct assessment *assessment, const struct condition 
     own.binding = condition->advisory ? READINESS_READY : own.readiness;
     own.down.others = own.readiness == READINESS_NOT;
     own.unready.others = own.readiness != READINESS_READY;
-    for (enum service_kind kind = 0; object && kind < SERVICE_KINDS; kind++)
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
         if (!services || services & SERVICE_BIT(kind))
             merge(of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
 }
@@ -472,16 +473,14 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .schema = schema,
         .running = running,
         .instances =
-            calloc(lookup_list(schema, running, INSTANCES).count + 1, sizeof(struct instance)),
+            xcalloc(lookup_list(schema, running, INSTANCES).count, sizeof(struct instance)),
         .report = json_pack("{so so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
                             report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_OUTAGES,
                             report_new_part(), REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
-    assessment.failed = !assessment.instances;
     if (findings)
         add_findings(&assessment, findings);
-    if (assessment.instances)
-        assess_all(&assessment);
+    assess_all(&assessment);
     for (struct object *next, *object = hash_table_next(&assessment.objects, NULL); object;
          object = next) {
         next = hash_table_next(&assessment.objects, object);

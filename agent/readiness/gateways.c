@@ -65,12 +65,8 @@ static void add_subnet(struct gateway_links *links, const struct ifaddrs *link)
         if (subnet.mask.octets[subnet.own.family == AF_INET ? 3 : 15] == 0xff)
             return;
     }
-    if (find_subnet(links, subnet.interface, &subnet.own))
-        return;
-    if (array_grow(&links->subnets, links->count, &links->room, sizeof subnet))
-        links->subnets[links->count++] = subnet;
-    else
-        links->failed = true;
+    if (!find_subnet(links, subnet.interface, &subnet.own))
+        ARRAY_APPEND(links->subnets, links->count, links->room, subnet);
 }
 
 static void read_links(struct gateway_links *links)

@@ -163,30 +163,18 @@ static void on_closed(uv_handle_t *timer)
     free(guard);
 }
 
-static char *make_path(const char *folder, const char *prefix, const char *file)
-{
-    char *path;
-    return folder && asprintf(&path, "%s/%s%s", folder, prefix, file) >= 0 ? path : NULL;
-}
-
 struct guard *guard_begin(const struct guard_owner *owner, const char *file)
 {
-    struct guard *guard = calloc(1, sizeof(*guard));
-    if (!guard)
-        return NULL;
+    struct guard *guard = xmalloc(sizeof(*guard));
     char *folder = realpath(owner->agent->options.run_dir, NULL);
-    folder = folder ? folder : strdup(owner->agent->options.run_dir);
+    folder = folder ? folder : xstrdup(owner->agent->options.run_dir);
     *guard = (struct guard){.owner = *owner,
                             .folder = folder,
-                            .path = make_path(folder, "", file),
-                            .temporary = make_path(folder, "new-", file),
+                            .path = xformat("%s/%s", folder, file),
+                            .temporary = xformat("%s/new-%s", folder, file),
                             .token = uv_hrtime()};
     uv_timer_init(&owner->agent->loop, &guard->timer);
     guard->timer.data = guard;
-    if (!guard->path || !guard->temporary) {
-        uv_close((uv_handle_t *)&guard->timer, on_closed);
-        return NULL;
-    }
     unlink(guard->path);
     return guard;
 }

@@ -19,7 +19,7 @@ struct guard;
  * dies.
  */
 struct guard_list {
-    struct text items;
+    struct text items; /**< The backend sets `failed` if it cannot make an item. */
     /**
      * How many seconds the agent must be unresponsive before noria-guard acts. A value below
      * GUARD_SECONDS is raised to that.
@@ -56,7 +56,6 @@ void guard_list_item(struct guard_list *list, const struct guard_item *item);
  * previous run of the agent is made to exit.
  * @param owner The backend's callbacks, which are copied.
  * @param file The name of the process's input file in the agent's runtime folder. It is copied.
- * @return NULL if out of memory.
  */
 struct guard *guard_begin(const struct guard_owner *owner, const char *file);
 

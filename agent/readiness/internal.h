@@ -187,9 +187,9 @@ void services_renamed(void *arg, const struct rename *rename);
 
 /**
  * Load from disk whether this member is in service, has handed its services over, or is in
- * maintenance. Return false if out of memory.
+ * maintenance.
  */
-bool services_duty_open(struct services *services);
+void services_duty_open(struct services *services);
 
 /** The rpcs begin-maintenance and end-maintenance. */
 void services_begin_maintenance(struct backend *backend, struct backend_call *call);

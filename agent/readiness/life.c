@@ -20,9 +20,7 @@ static void open_timer(struct services *services, uv_timer_t *timer)
 
 enum outcome readiness_start(struct agent *agent, struct error *err)
 {
-    struct services *services = calloc(1, sizeof(*services));
-    if (!services)
-        return fail_memory(err);
+    struct services *services = xcalloc(1, sizeof(*services));
     agent->services = services;
     services->agent = agent;
     uv_mutex_init(&services->lock);
@@ -30,13 +28,15 @@ enum outcome readiness_start(struct agent *agent, struct error *err)
     open_timer(services, &services->news);
     open_timer(services, &services->tick);
     open_timer(services, &services->assessor.timer);
-    services->own = json_pack("{so s{}}", REPORT_SERVING, report_new_part(), REPORT_REMAINING);
+    services->own =
+        allocated(json_pack("{so s{}}", REPORT_SERVING, report_new_part(), REPORT_REMAINING));
     services->reports = (struct reports){.members = {{.report = services->own}}, .count = 1};
     services->commits = (struct transactions_follower){.ended = on_commit, .arg = agent};
     transactions_follow(agent->transactions, &services->commits);
     services->renames = (struct rename_follower){.told = services_renamed, .arg = services};
     renames_follow(agent->transactions, &services->renames);
-    return services->own && services_duty_open(services) ? DONE : fail_memory(err);
+    services_duty_open(services);
+    return DONE;
 }
 
 void services_release(struct services *services)

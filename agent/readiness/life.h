@@ -11,6 +11,7 @@ extern const struct backend_ops readiness_backend;
 
 /**
  * Load the stored maintenance state, and set agent->services. Call it before the backends start.
+ * @return Always DONE.
  */
 enum outcome readiness_start(struct agent *agent, struct error *err);
 

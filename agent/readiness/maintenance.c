@@ -43,10 +43,9 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
 static const struct orders_type type = {
     .file = "maintenance", .area = AREA_GROUP, .kinds = kinds, .hold = hold};
 
-bool services_duty_open(struct services *services)
+void services_duty_open(struct services *services)
 {
     services->orders = orders_open(&type, services->agent, services);
-    return services->orders;
 }
 
 bool readiness_in_maintenance(const struct agent *agent)

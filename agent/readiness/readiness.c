@@ -100,8 +100,9 @@ bool readiness_has_gateway(const struct agent *agent, const char *server)
 static struct named_gate *find_named(struct hash_table *gates, const char *name, bool make)
 {
     struct named_gate *named = hash_table_find(gates, hash_text(0, name), has_name, name);
-    if (named || !make || !(named = calloc(1, sizeof(*named) + strlen(name) + 1)))
+    if (named || !make)
         return named;
+    named = xcalloc(1, sizeof(*named) + strlen(name) + 1);
     memcpy(named->name, name, strlen(name) + 1);
     hash_table_add(gates, &named->link, hash_text(0, name));
     return named;
@@ -125,7 +126,7 @@ static void rename_gate(struct services *services, enum service_kind kind,
         named->gate = former ? *former : (struct gate){0};
         named->renamed_until = INT64_MAX;
         free(named->former);
-        named->former = strdup(rename->from);
+        named->former = xstrdup(rename->from);
     } else if (rename->phase != RENAME_PLANNED) {
         named->renamed_until = milliseconds_now() + RENAME_MS;
         services_wake_at(services, named->renamed_until);
@@ -217,11 +218,9 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
 
 void readiness_override(struct agent *agent, enum service_kind kind, const char *name)
 {
-    struct gate *gate =
-        agent->services ? find_gate(&agent->services->gates[kind], name, true) : NULL;
-    if (!gate)
+    if (!agent->services)
         return;
-    gate->forced = true;
+    find_named(&agent->services->gates[kind], name, true)->gate.forced = true;
     services_wake_at(agent->services, milliseconds_now());
 }
 

@@ -32,10 +32,8 @@ json_t *report_new_part(void)
 {
     json_t *part = json_object();
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
-        if (json_object_set_new(part, service_keys[kind], json_object())) {
-            json_decref(part);
-            return NULL;
-        }
+        if (json_object_set_new(part, service_keys[kind], json_object()))
+            out_of_memory();
     return part;
 }
 

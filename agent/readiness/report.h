@@ -85,7 +85,7 @@ json_int_t service_fault_bits(const char *server);
 
 /**
  * Create a section of a readiness report, such as "fitness", with an empty JSON object for each
- * kind of service. Return NULL if out of memory.
+ * kind of service.
  */
 json_t *report_new_part(void);
 

@@ -238,12 +238,11 @@ void readiness_review(struct agent *agent)
 void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg)
 {
     struct services *services = agent->services;
-    struct services_waiter *waiter =
-        services && !services->assessor.stopped ? malloc(sizeof(*waiter)) : NULL;
-    if (!waiter) {
+    if (!services || services->assessor.stopped) {
         done(arg);
         return;
     }
+    struct services_waiter *waiter = xmalloc(sizeof(*waiter));
     *waiter = (struct services_waiter){done, arg, services_ask(services),
                                        milliseconds_now() + REFRESH_MS, NULL};
     struct services_waiter **last = &services->waiters;
