@@ -147,8 +147,7 @@ char *format_xml(const char *text)
 
 void format_element(FILE *out, const char *name, const char *text)
 {
-    char *content = text ? format_xml(text) : NULL;
+    AUTO_FREE char *content = text ? format_xml(text) : NULL;
     if (content)
         fprintf(out, "<%s>%s</%.*s>", name, content, (int)strcspn(name, " "), name);
-    free(content);
 }

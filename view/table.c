@@ -51,7 +51,7 @@ static void write_value(FILE *out, const struct lyd_node *node, const char *form
 static bool write_state(FILE *out, const struct view_row *row)
 {
     const struct view_table *table = row->table;
-    char *own = view_text(row, table->state);
+    AUTO_FREE char *own = view_text(row, table->state);
     const char *state = own;
     const struct view_condition *condition = row->standing.own;
     if (!condition && (table->wording == WORD_OF_PARTS || !*state))
@@ -73,9 +73,7 @@ static bool write_state(FILE *out, const struct view_row *row)
         word = "";
     if (out)
         fprintf(out, "%s%s%s", state, *state && *word ? ", " : "", word);
-    const bool there = *state || *word;
-    free(own);
-    return there;
+    return *state || *word;
 }
 
 /*
@@ -87,12 +85,10 @@ static bool write_column(FILE *out, const struct view_row *row, const char *head
     const struct view_column *column = row->table->columns;
     while (column->heading && strcmp(column->heading, heading) != 0)
         column++;
-    char *text = view_cell(row, column);
-    const bool there = *text;
-    if (out && there)
+    AUTO_FREE char *text = view_cell(row, column);
+    if (out)
         fputs(text, out);
-    free(text);
-    return there;
+    return *text;
 }
 
 static const struct lyd_node *find_node(const struct view_row *row, const char *path)
@@ -198,7 +194,7 @@ static void walk_node(const struct walk *walk, const struct lyd_node *node, cons
     const char *name = LYD_NAME(node);
     if (strcspn(steps, "/[") != strlen(name) || strncmp(steps, name, strlen(name)) != 0)
         return;
-    struct text path = {0};
+    CLEANUP(text_free) struct text path = {0};
     text_add_string(&path, above);
     if (strcmp(name, "status") != 0) {
         text_add_string(&path, name);
@@ -215,7 +211,6 @@ static void walk_node(const struct walk *walk, const struct lyd_node *node, cons
     else
         for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
             walk_node(walk, child, steps + 1, path.data);
-    text_free(&path);
 }
 
 void view_rows_add(struct view_rows *rows, const struct view_table *table,

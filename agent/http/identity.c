@@ -103,13 +103,15 @@ enum outcome identity_read(const struct identity_files *files, int *identity, st
     *identity = -1;
     if (!files->certificate)
         return DONE;
-    char *certificate = read_text(files->certificate, files->node, "certificate", err);
-    char *key = err->outcome == DONE ? read_text(files->key, files->node, "key", err) : NULL;
+    AUTO_FREE char *certificate = read_text(files->certificate, files->node, "certificate", err);
+    AUTO_FREE char *key =
+        err->outcome == DONE ? read_text(files->key, files->node, "key", err) : NULL;
     if (err->outcome == DONE && !fits(certificate, key))
         fail(err, TAG_OPERATION_FAILED, files->node,
              "Cannot serve with TLS: the key in %s does not fit the certificate in %s.", files->key,
              files->certificate);
-    char *issuers = err->outcome == DONE && files->client_ca ? read_client_ca(files, err) : NULL;
+    AUTO_FREE char *issuers =
+        err->outcome == DONE && files->client_ca ? read_client_ca(files, err) : NULL;
     int file = err->outcome == DONE ? memfd_create("identity", MFD_CLOEXEC) : -1;
     if (err->outcome == DONE &&
         (file < 0 || !file_write(file, certificate, strlen(certificate) + 1) ||
@@ -118,9 +120,6 @@ enum outcome identity_read(const struct identity_files *files, int *identity, st
         fail_memory(err);
     if (key)
         explicit_bzero(key, strlen(key));
-    free(issuers);
-    free(key);
-    free(certificate);
     if (err->outcome == DONE)
         *identity = file;
     else if (file >= 0)

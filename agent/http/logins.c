@@ -49,7 +49,7 @@ static bool make_digest(const struct logins *logins, const char *user, const cha
 bool logins_decode(const char *base64, char **user, char **password)
 {
     size_t length = strlen(base64);
-    unsigned char *plain = length <= CREDENTIALS_MAX ? xmalloc(length + 4) : NULL;
+    AUTO_FREE unsigned char *plain = length <= CREDENTIALS_MAX ? xmalloc(length + 4) : NULL;
     int size = plain ? EVP_DecodeBlock(plain, (const unsigned char *)base64, (int)length) : -1;
     while (size > 0 && length && base64[length - 1] == '=') {
         size--; /* EVP_DecodeBlock() counts the padding */
@@ -58,12 +58,10 @@ bool logins_decode(const char *base64, char **user, char **password)
     if (size > 0)
         plain[size] = '\0';
     char *colon = size > 0 ? memchr(plain, ':', (size_t)size) : NULL;
-    if (!colon || strlen((char *)plain) != (size_t)size) {
-        free(plain);
+    if (!colon || strlen((char *)plain) != (size_t)size)
         return false;
-    }
     *colon = '\0';
-    *user = (char *)plain;
+    *user = (char *)TAKE(plain);
     *password = colon + 1;
     return true;
 }
@@ -80,7 +78,7 @@ struct logins *logins_new(void)
 bool logins_know(struct logins *logins, struct agent *agent, const char *user, const char *password)
 {
     unsigned char digest[DIGEST];
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const struct entry *entry = login_find_user(agent->schema, running, user);
     bool found = false;
     if (entry && make_digest(logins, user, password, digest)) {
@@ -93,7 +91,6 @@ bool logins_know(struct logins *logins, struct agent *agent, const char *user, c
         }
         uv_mutex_unlock(&logins->lock);
     }
-    snapshot_unref(running);
     return found;
 }
 

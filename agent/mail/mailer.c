@@ -247,18 +247,16 @@ static void send_last(struct mailer *mailer)
 /* What the operator has written about an event's virtual server. @return To be freed, or NULL. */
 static char *about(const struct mailer *mailer, const struct lyd_node *event)
 {
-    struct snapshot *running = agent_running(mailer->agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(mailer->agent);
     const char *name = leaf_value(event, "virtual-server");
     const char *found =
         leaf_value(lookup_node(mailer->agent->schema, running, SERVERS, name), "description");
-    char *text = found && *found ? xstrdup(found) : NULL;
-    snapshot_unref(running);
-    return text;
+    return found && *found ? xstrdup(found) : NULL;
 }
 
 static void gather(struct mailer *mailer, const struct event *event, uint64_t lost)
 {
-    char *description = event ? about(mailer, event->node) : NULL;
+    AUTO_FREE char *description = event ? about(mailer, event->node) : NULL;
     for (size_t i = 0; i < mailer->settings->recipient_count; i++) {
         struct gathering *gathering = &mailer->gatherings[i];
         bool fresh = !gathering->digest.count && !gathering->digest.lost;
@@ -270,7 +268,6 @@ static void gather(struct mailer *mailer, const struct event *event, uint64_t lo
         if (fresh)
             gathering->due = uv_hrtime() + mailer->settings->delay * SECOND;
     }
-    free(description);
 }
 
 static void take_events(struct mailer *mailer)

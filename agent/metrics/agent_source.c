@@ -32,13 +32,11 @@ static double count_descriptors(void)
 /* Return the resident memory in bytes. The second number in /proc/self/statm gives it in pages. */
 static double resident_memory(void)
 {
-    char *text = proc_file_read("/proc/self/statm");
+    AUTO_FREE char *text = proc_file_read("/proc/self/statm");
     const char *second = text ? strchr(text, ' ') : NULL;
-    double value = METRIC_ABSENT;
-    if (second)
-        value = metric_whole(strtoull(second, NULL, 10) * (uint64_t)sysconf(_SC_PAGESIZE));
-    free(text);
-    return value;
+    if (!second)
+        return METRIC_ABSENT;
+    return metric_whole(strtoull(second, NULL, 10) * (uint64_t)sysconf(_SC_PAGESIZE));
 }
 
 static enum outcome read_agent(struct backend *backend, const struct snapshot *running,

@@ -95,18 +95,17 @@ static void report_status(struct metrics *metrics)
 
 static void begin_server(struct metrics *metrics)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     if (open_server(metrics, &err) == DONE)
         report_status(metrics);
     else
         backend_report_down(metrics->backend, "%s", error_message(&err));
-    error_clear(&err);
 }
 
 /* Switch to a new server if the certificate has been renewed. */
 static void renew_server(struct metrics *metrics)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     struct metrics_server *next = NULL;
     if (!metrics_server_is_outdated(metrics->server, metrics->settings))
         return;
@@ -118,7 +117,6 @@ static void renew_server(struct metrics *metrics)
         log_warning(AREA_AGENT, "metrics are served with the certificate as it was: %s",
                     error_message(&err));
     }
-    error_clear(&err);
 }
 
 /*
@@ -238,12 +236,11 @@ static void swap(struct backend *backend, struct backend_step *step)
 static void follow_running(void *arg)
 {
     struct agent *agent = arg;
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     if (agent->metrics)
         own_commands_follow(agent->metrics->own, running);
     sampler_set_interval(agent->sampler, interval_of(agent->schema, running));
     sampler_hurry(agent->sampler);
-    snapshot_unref(running);
 }
 
 static void release(struct backend *backend, void *plan)

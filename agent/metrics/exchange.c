@@ -179,16 +179,12 @@ static bool is_same(const char *given, const char *token)
 /* Whether a user may fetch the metrics. This needs the same right as reading them by NETCONF. */
 static bool may_scrape(struct agent *agent, const char *user)
 {
-    struct access access = {0};
-    struct error err = {0};
-    struct snapshot *running = agent_running(agent);
+    CLEANUP(access_end) struct access access = {0};
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const struct lyd_node *top = lookup_container(agent->schema, running, METRICS);
-    bool may = top && access_begin(agent, user, false, &access, &err) == DONE &&
-               access_reads(&access, top);
-    access_end(&access);
-    error_clear(&err);
-    snapshot_unref(running);
-    return may;
+    return top && access_begin(agent, user, false, &access, &err) == DONE &&
+           access_reads(&access, top);
 }
 
 static void welcome(struct exchange *exchange)

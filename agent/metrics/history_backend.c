@@ -138,7 +138,7 @@ static void on_end(void *arg, const struct program_result *result)
 
 static void start_program(struct metrics_history *history)
 {
-    char **arguments = history_settings_arguments(history->settings, (char *)NAME);
+    AUTO_FREE char **arguments = history_settings_arguments(history->settings, (char *)NAME);
     struct program_options options = {.arguments = arguments,
                                       .output_max = 512,
                                       .errors_max = 512,
@@ -148,7 +148,6 @@ static void start_program(struct metrics_history *history)
                                       .arg = history};
     history->since = uv_hrtime();
     history->program = program_start(history->backend->loop, &options);
-    free(arguments);
 }
 
 /* Starting and stopping the recording. */

@@ -151,7 +151,7 @@ void history_feed_rename(struct history_feed *feed, const char *label, const cha
 static void add_renames(struct history_feed *feed, const struct sample *sample)
 {
     uv_mutex_lock(&feed->lock);
-    struct text renames = feed->renames;
+    CLEANUP(text_free) struct text renames = feed->renames;
     feed->renames = (struct text){0};
     uv_mutex_unlock(&feed->lock);
     for (size_t at = 0; at < renames.length;) {
@@ -165,7 +165,6 @@ static void add_renames(struct history_feed *feed, const struct sample *sample)
         }
         at = (size_t)(strchr(to, '\0') + 1 - renames.data);
     }
-    text_free(&renames);
 }
 
 /* Sending. */
@@ -197,12 +196,11 @@ static void forget_sources(struct history_feed *feed)
 /* Connect to noria-history, unless history_feed_cut() has been called. */
 static bool begin(struct history_feed *feed)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     uv_mutex_lock(&feed->lock);
     bool begun =
         !feed->cut && history_client_open(feed->agent, LIMIT_MS, &feed->client, &err) == DONE;
     uv_mutex_unlock(&feed->lock);
-    error_clear(&err);
     return begun;
 }
 

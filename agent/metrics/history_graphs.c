@@ -50,8 +50,8 @@ static bool find(void *arg, const char *kind, const char *resource, const char *
                  struct page_graph *graph)
 {
     struct history_graphs *graphs = arg;
-    struct text request = {0};
-    struct error err = {0};
+    CLEANUP(text_free) struct text request = {0};
+    CLEANUP(error_clear) struct error err = {0};
     char name[HISTORY_METRIC_SIZE];
     if (graphs->client.fd < 0 || uv_hrtime() > graphs->until)
         return false;
@@ -64,22 +64,18 @@ static bool find(void *arg, const char *kind, const char *resource, const char *
         read_values(answer, graph);
     else if (err.outcome != REFUSED)
         history_client_close(&graphs->client);
-    error_clear(&err);
-    text_free(&request);
     return answer != NULL;
 }
 
 bool history_graphs_begin(struct agent *agent, struct history_graphs *graphs)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     *graphs =
         (struct history_graphs){.graphs = {.find = find, .arg = graphs, .period = PERIOD_WORDS},
                                 .end = clock_now() / SECOND,
                                 .until = uv_hrtime() + ALL_NS};
     graphs->start = graphs->end - PERIOD;
-    bool begun = history_client_open(agent, ANSWER_MS, &graphs->client, &err) == DONE;
-    error_clear(&err);
-    return begun;
+    return history_client_open(agent, ANSWER_MS, &graphs->client, &err) == DONE;
 }
 
 void history_graphs_end(struct history_graphs *graphs)

@@ -55,13 +55,12 @@ static enum outcome find_metric(struct agent *agent, const char *name, struct as
 static enum outcome check_access(struct agent *agent, const struct backend_call *call,
                                  struct error *err)
 {
-    struct access access = {0};
+    CLEANUP(access_end) struct access access = {0};
     const struct lyd_node *top =
         lookup_container(agent->schema, call->running, "/noria-metrics:metrics");
     enum outcome outcome = access_begin_for(agent, call->origin, &access, err);
     if (outcome == DONE && top && !access_reads(&access, top))
         outcome = refuse(err, TAG_ACCESS_DENIED, NULL, "You may not read the metrics.");
-    access_end(&access);
     return outcome;
 }
 
@@ -142,8 +141,8 @@ void history_run_read(struct backend *backend, struct backend_call *call)
 {
     struct agent *agent = backend->agent;
     struct error *err = &call->error;
-    struct history_client client = {.fd = -1};
-    struct text request = {.may_fail = true};
+    CLEANUP(history_client_close) struct history_client client = {.fd = -1};
+    CLEANUP(text_free) struct text request = {.may_fail = true};
     struct asked asked;
     int64_t start, end;
     bool highest = !strcmp(leaf_value(call->request, "function"), "highest");
@@ -164,8 +163,6 @@ void history_run_read(struct backend *backend, struct backend_call *call)
         else
             outcome = err->outcome;
     }
-    history_client_close(&client);
-    text_free(&request);
     call_done(call, outcome);
 }
 
@@ -209,16 +206,14 @@ static enum outcome add_frame(struct agent *agent, const struct lyd_node *input,
 static enum outcome add_image(struct backend_call *call, struct history_client *client,
                               const char *answer)
 {
-    struct text image = {.may_fail = true};
+    CLEANUP(text_free) struct text image = {.may_fail = true};
     enum outcome outcome =
         history_client_take(client, strtoull(answer, NULL, 10), &image, &call->error);
-    char *base64 = outcome == DONE ? malloc(image.length / 3 * 4 + 8) : NULL;
+    AUTO_FREE char *base64 = outcome == DONE ? malloc(image.length / 3 * 4 + 8) : NULL;
     if (base64)
         EVP_EncodeBlock((unsigned char *)base64, (unsigned char *)image.data, (int)image.length);
     if (outcome == DONE && (!base64 || lyd_new_term(call->reply, NULL, "image", base64, 1, NULL)))
         outcome = fail_memory(&call->error);
-    free(base64);
-    text_free(&image);
     return outcome;
 }
 
@@ -226,8 +221,8 @@ void history_run_draw(struct backend *backend, struct backend_call *call)
 {
     struct agent *agent = backend->agent;
     struct error *err = &call->error;
-    struct history_client client = {.fd = -1};
-    struct text request = {.may_fail = true};
+    CLEANUP(history_client_close) struct history_client client = {.fd = -1};
+    CLEANUP(text_free) struct text request = {.may_fail = true};
     int64_t start, end;
     const char *resource = leaf_value(call->request, "resource");
     bool vector = !strcmp(leaf_value(call->request, "format"), "svg");
@@ -248,7 +243,5 @@ void history_run_draw(struct backend *backend, struct backend_call *call)
         const char *answer = ask(agent, &client, &request, err);
         outcome = answer ? add_image(call, &client, answer) : err->outcome;
     }
-    history_client_close(&client);
-    text_free(&request);
     call_done(call, outcome);
 }

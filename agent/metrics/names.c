@@ -68,7 +68,7 @@ static const char *list_get(const struct name_list *list, size_t number, size_t 
 static void render(struct resource_names *names)
 {
     const char *value = names->keys.text.data;
-    struct text resource = {0};
+    CLEANUP(text_free) struct text resource = {0};
     for (size_t i = 0; i < names->count; i++) {
         const char *next = metric_resource_name(&resource, names->source, value);
         add_labels(&names->labels.text, names->source, value);
@@ -78,7 +78,6 @@ static void render(struct resource_names *names)
         names->resources.ends[i] = names->resources.text.length;
         value = next;
     }
-    text_free(&resource);
 }
 
 /* Names. */

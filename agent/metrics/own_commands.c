@@ -89,7 +89,7 @@ static void on_time(uv_timer_t *timer)
     CHILDREN(command->entry->node, "argument", child)
         if (count < 65)
             arguments[count++] = (char *)lyd_get_value(child);
-    struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
+    AUTO_FREE struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
     if (name && !user) {
         note(command, METRIC_ABSENT, "has no user to run it as");
         return;
@@ -106,7 +106,6 @@ static void on_time(uv_timer_t *timer)
             .done = on_done,
             .arg = command,
         });
-    free(user);
 }
 
 /* Starting and stopping commands. */
@@ -189,8 +188,7 @@ enum outcome own_commands_check(struct agent *agent, const struct snapshot *runn
     EACH_ENTRY(agent->schema, running, OWN, entry) {
         const struct lyd_node *node = entry->node;
         const char *name = leaf_value(node, "user"), *missing = NULL;
-        struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
-        free(user);
+        AUTO_FREE struct program_user *user = name ? program_user_new(name, NULL, &missing) : NULL;
         if (name && !user) {
             char path[256];
             snprintf(path, sizeof(path), OWN "[name='%s']/user", leaf_value(node, "name"));

@@ -90,6 +90,7 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
     struct sampling *sampling = arg;
     struct sample *sample = sampling->sample;
     const struct sample *before = sampling->before;
+    CLEANUP(metric_table_free)
     struct metric_table table = {.since = sample->moment, .source = source};
     if (sample->whole || !source->costly)
         metric_table_read(backend, source, sampling->running, &table, NULL);
@@ -100,7 +101,6 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
         .partial = table.partial,
         .values = TAKE(table.values)};
     ARRAY_APPEND(sample->sources, sample->count, sampling->room, sampled);
-    metric_table_free(&table);
     return DONE;
 }
 

@@ -49,11 +49,10 @@ static enum outcome make(struct made *made, struct agent *agent, const char *use
 static bool answer(const struct page_request *request, struct page_answer *answer)
 {
     struct made *made = request->data;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     const char *user = request->open ? NULL : request->user;
     if (!is_for(made, user) && make(made, request->agent, user, &err) != DONE) {
         log_warning(AREA_AGENT, "the status page cannot be made: %s", error_message(&err));
-        error_clear(&err);
         page_note(answer, 500, "The state cannot be read; the agent's log says why.\n");
         return true;
     }

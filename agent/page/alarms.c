@@ -20,9 +20,8 @@ static const char *const severities[] = {"critical", "major", "minor", "warning"
 
 static void put_name(struct page_writer *page, const char *resource, const char *qualifier)
 {
-    char *name = path_name(resource, false);
+    AUTO_FREE char *name = path_name(resource, false);
     html_put(&page->body, "<bdi>%s%s%s</bdi>", name, *qualifier ? " " : "", qualifier);
-    free(name);
 }
 
 static size_t severity_of(const struct lyd_node *alarm)

@@ -52,18 +52,17 @@ static double value_of(const struct metric_table *table, size_t row, const char 
 static struct metric_table read_table(struct page_writer *page, const struct metric_source *source)
 {
     struct metric_table table = {.source = source};
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     while (source->metrics[table.width].name)
         table.width++;
     if (source->read(NULL, page->state->parts[0].running, &table, &err) != DONE)
         table.count = 0;
-    error_clear(&err);
     return table;
 }
 
 static void put_load(struct page_writer *page)
 {
-    struct metric_table table = read_table(page, &node_source);
+    CLEANUP(metric_table_free) struct metric_table table = read_table(page, &node_source);
     double load = value_of(&table, 0, "load1"), processors = value_of(&table, 0, "processors");
     if (!isnan(load)) {
         begin_tile(page, TONE_WELL, "Load", show("%.2f", load).text,
@@ -73,12 +72,11 @@ static void put_load(struct page_writer *page)
         page_put_graph(page, "node", "", "load1", "Load of the node");
         end_tile(page);
     }
-    metric_table_free(&table);
 }
 
 static void put_memory(struct page_writer *page)
 {
-    struct metric_table table = read_table(page, &node_memory_source);
+    CLEANUP(metric_table_free) struct metric_table table = read_table(page, &node_memory_source);
     double total = value_of(&table, 0, "total-bytes"),
            left = value_of(&table, 0, "available-bytes");
     if (total > 0 && left >= 0) {
@@ -87,12 +85,12 @@ static void put_memory(struct page_writer *page)
         page_put_graph(page, "node-memory", "", "available-bytes", "Memory that is free");
         end_tile(page);
     }
-    metric_table_free(&table);
 }
 
 /* Write the tile for the fullest writable file system. */
 static void put_disk(struct page_writer *page)
 {
+    CLEANUP(metric_table_free)
     struct metric_table table = read_table(page, &node_file_system_source);
     size_t label_count = 0;
     const char *label = table.labels, *fullest = NULL;
@@ -120,7 +118,6 @@ static void put_disk(struct page_writer *page)
                    show("%s, %s free", fullest, show_octets(room).text).text);
         end_tile(page);
     }
-    metric_table_free(&table);
 }
 
 /*
@@ -145,7 +142,7 @@ static bool put_interface(struct page_writer *page, const char *name)
 
 static void put_interfaces(struct page_writer *page)
 {
-    struct metric_table table = read_table(page, &node_interface_source);
+    CLEANUP(metric_table_free) struct metric_table table = read_table(page, &node_interface_source);
     const char *label = table.labels;
     size_t shown = 0;
     for (size_t i = 0; page->graphs && i < table.count && shown < INTERFACES_MOST; i++) {
@@ -153,7 +150,6 @@ static void put_interfaces(struct page_writer *page)
             shown += put_interface(page, label);
         label += strlen(label) + 1;
     }
-    metric_table_free(&table);
 }
 
 void page_put_node(struct page_writer *page)

@@ -10,10 +10,9 @@
 void page_put_text(struct page_writer *page, const char *html, const struct view_row *row,
                    const char *template)
 {
-    char *text = view_text(row, template);
+    AUTO_FREE char *text = view_text(row, template);
     if (*text)
         html_put(&page->body, html, text);
-    free(text);
 }
 
 void page_put_state(struct page_writer *page, const struct view_row *row, const char *template)
@@ -32,10 +31,8 @@ static enum tone foreign_tone(const struct view_row *row)
     const struct view_column *column = row->table->columns;
     while (column && column->heading && column->ink != INK_STATUS)
         column++;
-    char *text = column && column->heading ? view_cell(row, column) : NULL;
-    const enum tone tone = text ? view_tone(text) : TONE_NONE;
-    free(text);
-    return tone;
+    AUTO_FREE char *text = column && column->heading ? view_cell(row, column) : NULL;
+    return text ? view_tone(text) : TONE_NONE;
 }
 
 static void put_row(struct page_writer *page, const struct view_row *given)

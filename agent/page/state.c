@@ -169,7 +169,7 @@ static bool may_read_metrics(const struct agent *agent, const struct access *acc
 enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
                              struct error *err)
 {
-    struct access access = {0};
+    CLEANUP(access_end) struct access access = {0};
     enum outcome outcome = access_begin(agent, user ? user : "", !user, &access, err);
     *state = (struct page_state){0};
     if (outcome == DONE)
@@ -178,7 +178,6 @@ enum outcome page_state_read(struct agent *agent, const char *user, struct page_
         outcome = read_servers(agent, &access, state, err);
     if (outcome == DONE)
         state->metrics = may_read_metrics(agent, &access, state->parts[0].running);
-    access_end(&access);
     return outcome;
 }
 

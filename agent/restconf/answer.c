@@ -91,12 +91,10 @@ static unsigned status_of(const struct error *err)
  */
 static json_t *new_string(const char *text, size_t length)
 {
-    char *mended = text && length ? strndup(text, length) : NULL;
+    AUTO_FREE char *mended = text && length ? strndup(text, length) : NULL;
     if (mended)
         yang_string_mend(mended);
-    json_t *string = mended ? json_string(mended) : NULL;
-    free(mended);
-    return string;
+    return mended ? json_string(mended) : NULL;
 }
 
 /* Build the error-info that RFC 7950, 15.1 and 15.6 require, or return NULL if there is none. */
@@ -122,7 +120,7 @@ static void add_error(struct request *request)
                         &request->answer.body);
         return;
     }
-    char *path = rpc_error_path(err);
+    AUTO_FREE char *path = rpc_error_path(err);
     answer_add_json(&request->answer,
                     json_pack("{s[{ssssss*so*soso*}]}", "error", "error-type",
                               rpc_error_type(err, rpc->protocol), "error-tag",
@@ -130,7 +128,6 @@ static void add_error(struct request *request)
                               new_string(path, path ? strlen(path) : 0), "error-message",
                               new_string(error_message(err), strlen(error_message(err))),
                               "error-info", new_error_info(err)));
-    free(path);
 }
 
 /* Append either `json` or `xml` to the body, whichever matches the reply's format. */

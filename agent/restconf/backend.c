@@ -125,12 +125,11 @@ static enum outcome open_socket(struct restconf *restconf, const struct entry *s
 static bool read_limits(struct restconf *restconf)
 {
     const struct restconf_terms before = restconf->terms;
-    struct snapshot *running = agent_running(restconf->backend->agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(restconf->backend->agent);
     const struct lyd_node *limits =
         lookup_container(restconf->backend->schema, running, LOGIN_LIMITS);
     restconf->terms.connections = (unsigned)leaf_number(limits, "max-connections");
     restconf->terms.login_seconds = (unsigned)leaf_number(limits, "login-timeout");
-    snapshot_unref(running);
     return before.connections != restconf->terms.connections ||
            before.login_seconds != restconf->terms.login_seconds;
 }
@@ -211,7 +210,7 @@ static void on_timer(uv_timer_t *timer);
 static void settle(struct restconf *restconf)
 {
     const bool enabled = is_enabled(restconf->settings);
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     const char *fault = NULL;
     if (enabled && restconf->terms.socket < 0 && serve(restconf, restconf->settings, &err) != DONE)
         fault = error_message(&err);
@@ -221,7 +220,6 @@ static void settle(struct restconf *restconf)
         backend_report_down(restconf->backend, "%s", fault);
     else
         backend_report_up(restconf->backend);
-    error_clear(&err);
     publish(restconf);
     if (enabled || restconf->server)
         uv_timer_start(restconf->timer, on_timer, LOOK_MS, 0);

@@ -39,23 +39,22 @@ static enum outcome check_version(void *arg, const struct snapshot *base, struct
  */
 static enum outcome save_startup(struct rpc *rpc)
 {
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     if (!rpc->agent->options.from_startup ||
         datastore_copy(rpc->agent, DATASTORE_STARTUP, DATASTORE_RUNNING, &rpc->origin, &cause) ==
             DONE)
         return DONE;
-    fail(&rpc->error, TAG_OPERATION_FAILED, NULL,
-         "The edit is committed, but will be lost at the next start, as startup cannot be written: "
-         "%s",
-         error_message(&cause));
-    error_clear(&cause);
-    return FAILED;
+    return fail(
+        &rpc->error, TAG_OPERATION_FAILED, NULL,
+        "The edit is committed, but will be lost at the next start, as startup cannot be written: "
+        "%s",
+        error_message(&cause));
 }
 
 /* Add the header Warning if a member value of this node hides a leaf that the edits have set. */
 static void warn_of_member_value(struct request *request, const struct edit_step *all, size_t count)
 {
-    struct error hidden = {0};
+    CLEANUP(error_clear) struct error hidden = {0};
     char text[512];
     for (size_t i = 0; i < count && hidden.outcome == DONE; i++)
         datastore_check_shown(request->rpc.agent, all[i].edit, &hidden);
@@ -64,7 +63,6 @@ static void warn_of_member_value(struct request *request, const struct edit_step
                  error_message(&hidden));
         answer_header(&request->answer, "Warning", text);
     }
-    error_clear(&hidden);
 }
 
 /*
@@ -106,7 +104,7 @@ static void make_comment(const char *text, char comment[COMMENT_SIZE])
 static enum outcome edit_by_patch(struct request *request)
 {
     struct rpc *rpc = &request->rpc;
-    struct patch patch = {0};
+    CLEANUP(patch_clear) struct patch patch = {0};
     char comment[COMMENT_SIZE];
     size_t made = 1;
     enum outcome outcome =
@@ -124,7 +122,6 @@ static enum outcome edit_by_patch(struct request *request)
      */
     if (patch.id && made)
         answer_patch_status(request, &patch);
-    patch_clear(&patch);
     return outcome;
 }
 
@@ -155,7 +152,7 @@ static enum outcome make_step(struct request *request, struct edit_step *step)
 {
     const char *point_path = request->query.values[QUERY_POINT];
     struct error *err = &request->rpc.error;
-    struct target point = {0};
+    CLEANUP(target_clear) struct target point = {0};
     const struct step_order order = {.operation = request->method == METHOD_POST    ? "create"
                                                   : request->method == METHOD_PUT   ? "replace"
                                                   : request->method == METHOD_PATCH ? "merge"
@@ -170,22 +167,18 @@ static enum outcome make_step(struct request *request, struct edit_step *step)
         outcome = decode_target(request->models, &request->target, request->body.top, err);
     if (outcome == DONE && point_path)
         outcome = path_follow(request->models, point_path, &point, err);
-    if (outcome == DONE)
-        outcome = step_make(&request->target, &order, step, err);
-    target_clear(&point);
-    return outcome;
+    return outcome == DONE ? step_make(&request->target, &order, step, err) : outcome;
 }
 
 static void tell_location(struct request *request)
 {
-    struct text location = {.may_fail = true};
+    CLEANUP(text_free) struct text location = {.may_fail = true};
     text_add_string(&location, request->store == STORE_DATA ? RESTCONF_ROOT "/data"
                                                             : RESTCONF_ROOT
                                    "/ds/ietf-datastores:running");
     path_write(request->target.node, &location);
     if (!location.failed)
         answer_header(&request->answer, "Location", location.data);
-    text_free(&location);
 }
 
 /* A lock or a confirmed commit has refused a DELETE. If that is a token's, revoke it anyway. */

@@ -67,7 +67,7 @@ static enum outcome write_output(struct request *request)
     while (child && !lyd_node_should_print(child, LYD_PRINT_WD_EXPLICIT))
         child = child->next;
     request->answer.status = child ? 200 : 204;
-    char *text = child ? answer_print(request, output, LYD_PRINT_WD_EXPLICIT) : NULL;
+    AUTO_FREE char *text = child ? answer_print(request, output, LYD_PRINT_WD_EXPLICIT) : NULL;
     if (!text)
         return DONE;
     /*
@@ -80,7 +80,6 @@ static enum outcome write_output(struct request *request)
         *strrchr(text, '<') = '\0';
         text_printf(&request->answer.body, "<output%s</output>", text + strcspn(text, " "));
     }
-    free(text);
     return DONE;
 }
 

@@ -6,7 +6,7 @@
 void long_list_add(struct long_list *list, struct request *request, const struct lyd_node *instance,
                    uint32_t options)
 {
-    char *text = answer_print(request, instance, options);
+    AUTO_FREE char *text = answer_print(request, instance, options);
     if (!text)
         return;
     if (request->format == FORMAT_JSON) { /* The text is {"module:list":[INSTANCE]}. */
@@ -18,7 +18,6 @@ void long_list_add(struct long_list *list, struct request *request, const struct
     }
     list->schema = instance->schema;
     list->count++;
-    free(text);
 }
 
 void long_list_print(struct long_list *list, struct request *request)

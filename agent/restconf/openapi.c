@@ -107,7 +107,7 @@ static json_t *new_operation(const struct lysc_node *node, json_t *body, json_t 
  */
 static json_t *new_identifier(const char *method, const char *path)
 {
-    struct text text = {0};
+    CLEANUP(text_free) struct text text = {0};
     text_add_string(&text, method);
     for (const char *step = strchr(path + 1, '/'); step; step = strchr(step, '/')) {
         const size_t module = strcspn(++step, ":/");
@@ -115,9 +115,7 @@ static json_t *new_identifier(const char *method, const char *path)
         text_add_string(&text, "_");
         text_add(&text, step, strcspn(step, "=/"));
     }
-    json_t *identifier = json_string(text.data);
-    text_free(&text);
-    return identifier;
+    return json_string(text.data);
 }
 
 /* Add an HTTP method to the OpenAPI path place->path. Takes ownership of `operation`. */
@@ -197,14 +195,13 @@ static void add_key(const struct lysc_node *key, struct text *path, json_t *para
 static void enter(const struct place *above, const struct lysc_node *node, struct place *place)
 {
     struct text path = {0};
-    char *name = openapi_name(node);
+    AUTO_FREE char *name = openapi_name(node);
     place->parameters = allocated(json_copy(above->parameters));
     text_printf(&path, "%s/%s", above->path, name);
     for (const struct lysc_node *key = node->nodetype == LYS_LIST ? lysc_node_child(node) : NULL;
          lysc_is_key(key); key = key->next)
         add_key(key, &path, place->parameters);
     place->path = text_take(&path);
-    free(name);
 }
 
 static bool has_path(struct description *description, const struct lysc_node *node)

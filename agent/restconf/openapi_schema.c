@@ -47,7 +47,8 @@ static void add_derived(json_t *names, const struct lysc_ident *base)
 static json_t *new_choice(const struct lysc_type *type)
 {
     const struct lysc_type_enum *enumeration = (const struct lysc_type_enum *)type;
-    json_t *names = json_object(), *values = json_array();
+    json_auto_t *names = json_object();
+    json_auto_t *values = json_array();
     if (type->basetype == LY_TYPE_IDENT)
         add_derived(names, ((const struct lysc_type_identityref *)type)->bases[0]);
     else
@@ -55,11 +56,9 @@ static json_t *new_choice(const struct lysc_type *type)
             json_object_set_new(names, enumeration->enums[i].name, json_null());
     for (void *at = json_object_iter(names); at; at = json_object_iter_next(names, at))
         json_array_append_new(values, json_string(json_object_iter_key(at)));
-    json_decref(names);
     json_t *schema = json_pack("{ss}", "type", "string");
     if (json_array_size(values))
         json_object_set(schema, "enum", values);
-    json_decref(values);
     return schema;
 }
 
@@ -67,7 +66,7 @@ static json_t *new_type(const struct lysc_type *type);
 
 static json_t *new_union(const struct lysc_type_union *type)
 {
-    json_t *members = json_array();
+    json_auto_t *members = json_array();
     for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(type->types); i++) {
         json_t *member = new_type(type->types[i]);
         if (json_equal(member, json_array_get(members, json_array_size(members) - 1)))
@@ -75,10 +74,8 @@ static json_t *new_union(const struct lysc_type_union *type)
         else
             json_array_append_new(members, member);
     }
-    json_t *schema = json_array_size(members) == 1 ? json_incref(json_array_get(members, 0))
-                                                   : json_pack("{sO}", "anyOf", members);
-    json_decref(members);
-    return schema;
+    return json_array_size(members) == 1 ? json_incref(json_array_get(members, 0))
+                                         : json_pack("{sO}", "anyOf", members);
 }
 
 static json_t *new_type(const struct lysc_type *type)
@@ -154,23 +151,19 @@ json_t *openapi_object(json_t *schemas, const struct lysc_node *node)
     const struct lysc_node *parent =
         node->nodetype & (LYS_INPUT | LYS_OUTPUT) ? node->parent : node;
     const struct lysc_node *child = NULL;
-    json_t *properties = json_object(), *required = json_array();
-    bool good = true;
-    while (good && (child = lys_getnext(child, parent, NULL, options))) {
+    json_auto_t *properties = json_object();
+    json_auto_t *required = json_array();
+    while ((child = lys_getnext(child, parent, NULL, options))) {
         if (child->nodetype & (LYS_ACTION | LYS_NOTIF))
             continue;
-        char *name = openapi_name(child);
-        good = !json_object_set_new(properties, name, new_member(schemas, child)) &&
-               (!is_required(child) || !json_array_append_new(required, json_string(name)));
-        free(name);
+        AUTO_FREE char *name = openapi_name(child);
+        if (json_object_set_new(properties, name, new_member(schemas, child)) ||
+            (is_required(child) && json_array_append_new(required, json_string(name))))
+            return NULL;
     }
-    json_t *schema = good ? json_pack("{sssOsbsO*}", "type", "object", "properties", properties,
-                                      "additionalProperties", 0, "required",
-                                      json_array_size(required) ? required : NULL)
-                          : NULL;
-    json_decref(properties);
-    json_decref(required);
-    return schema;
+    return json_pack("{sssOsbsO*}", "type", "object", "properties", properties,
+                     "additionalProperties", 0, "required",
+                     json_array_size(required) ? required : NULL);
 }
 
 /*
@@ -193,14 +186,12 @@ static void write_component_name(const struct lysc_node *node, struct text *name
 
 json_t *openapi_reference(json_t *schemas, const struct lysc_node *node)
 {
-    struct text reference = {0};
+    CLEANUP(text_free) struct text reference = {0};
     text_add_string(&reference, COMPONENTS);
     write_component_name(node, &reference);
     const char *name = reference.data + strlen(COMPONENTS);
     const bool known =
         json_object_get(schemas, name) ||
         !json_object_set_new(schemas, name, describe(openapi_object(schemas, node), node));
-    json_t *schema = known ? json_pack("{ss}", "$ref", reference.data) : NULL;
-    text_free(&reference);
-    return schema;
+    return known ? json_pack("{ss}", "$ref", reference.data) : NULL;
 }

@@ -182,10 +182,9 @@ static enum outcome refuse_missing(struct request *request)
 
 static enum outcome print(struct request *request, const struct lyd_node *node, uint32_t options)
 {
-    char *text = answer_print(request, node, options);
+    AUTO_FREE char *text = answer_print(request, node, options);
     if (text)
         text_add_string(&request->answer.body, text);
-    free(text);
     return DONE;
 }
 
@@ -277,7 +276,7 @@ static enum outcome show_top(struct display *display, struct lyd_node *node)
         options = LYD_PRINT_KEEPEMPTYCONT | LYD_PRINT_WD_ALL;
         outcome = new_container(display, &node);
     }
-    char *text = outcome == DONE && node ? answer_print(request, node, options) : NULL;
+    AUTO_FREE char *text = outcome == DONE && node ? answer_print(request, node, options) : NULL;
     if (text && request->format == FORMAT_XML) {
         text_add_string(body, text);
     } else if (text && strlen(text) > strlen("{}") && !body->failed) {
@@ -286,7 +285,6 @@ static enum outcome show_top(struct display *display, struct lyd_node *node)
     }
     if (text && has_servers)
         long_list_print_within(&display->servers, request);
-    free(text);
     lyd_free_tree(node);
     return outcome;
 }
@@ -472,9 +470,7 @@ static enum outcome read_data(struct display *display, const struct snapshot *ru
         return fail_memory(&rpc->error);
     if (own && !access_prune(&rpc->access, own))
         own = NULL;
-    struct lyd_node *trees = rpc->output;
-    rpc->output = NULL;
-    return show(display, trees, own);
+    return show(display, TAKE(rpc->output), own);
 }
 
 /*
@@ -502,7 +498,7 @@ enum outcome request_read_data(struct request *request)
      * Take the snapshot before the read, so that the ETag in the reply is never newer than the
      * data.
      */
-    struct snapshot *running = agent_configured(request->rpc.agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(request->rpc.agent);
     struct display display = {0};
     enum outcome outcome =
         request_check_access(request, reads_state(request) ? "get" : "get-config");
@@ -513,8 +509,5 @@ enum outcome request_read_data(struct request *request)
     if (outcome == DONE)
         outcome = read_data(&display, running);
     display_end(&display);
-    if (outcome == DONE)
-        outcome = compare_version(request, running);
-    snapshot_unref(running);
-    return outcome;
+    return outcome == DONE ? compare_version(request, running) : outcome;
 }

@@ -17,6 +17,7 @@
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 #include "base/state_file.h"
+#include "base/string_match.h"
 
 /* Beyond this many hashes, the oldest is forgotten. */
 #define HASHES_MAX 10000
@@ -84,10 +85,10 @@ static bool merge(struct revoked *revoked, json_t *more)
 static void send_hashes(const struct revoked *revoked, const json_t *hashes)
 {
     struct group *group = revoked->agent->group;
-    char *text = group && json_object_size(hashes) ? json_dumps(hashes, JSON_COMPACT) : NULL;
+    AUTO_FREE char *text =
+        group && json_object_size(hashes) ? json_dumps(hashes, JSON_COMPACT) : NULL;
     if (text)
         group_send(group, RING_TOKENS, text, strlen(text));
-    free(text);
 }
 
 /* End tokens here and on the other members. Takes ownership of `hashes`. */
@@ -152,7 +153,7 @@ static void on_transaction(void *arg, const struct change_set *changes)
     struct revoked *revoked = arg;
     const struct schema *schema = revoked->agent->schema;
     /* A member may take an unconfirmed commit back in error, and then gets that commit again. */
-    if (!changes || (changes->note.protocol && !strcmp(changes->note.protocol, "rollback")) ||
+    if (!changes || same_string(changes->note.protocol, "rollback") ||
         !touches_credentials(schema, changes))
         return;
     json_t *ended = json_object();
@@ -172,10 +173,9 @@ static void on_transaction(void *arg, const struct change_set *changes)
 static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
 {
     struct revoked *revoked = arg;
-    json_t *hashes = json_loadb(data, size, 0, NULL);
+    json_auto_t *hashes = json_loadb(data, size, 0, NULL);
     if (merge(revoked, hashes))
         state_file_changed(revoked->file);
-    json_decref(hashes);
 }
 
 static void on_members(void *arg, const uint32_t *present, size_t count)
@@ -195,11 +195,10 @@ static bool write_hashes(FILE *stream, const void *arg)
 
 static enum outcome read_hashes(void *arg, char *data, size_t size, struct error *err)
 {
-    json_t *hashes = json_loadb(data, size, 0, NULL);
-    const bool understood = json_is_object(hashes);
+    json_auto_t *hashes = json_loadb(data, size, 0, NULL);
     merge(arg, hashes);
-    json_decref(hashes);
-    return understood ? DONE : fail(err, TAG_OPERATION_FAILED, NULL, "It is not understood.");
+    return json_is_object(hashes) ? DONE
+                                  : fail(err, TAG_OPERATION_FAILED, NULL, "It is not understood.");
 }
 
 static const struct state_file_type file_type = {

@@ -54,7 +54,7 @@ static bool add_names(X509 *certificate, const char *address)
     static const char letters[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
     char host[HOST_NAME_MAX + 1] = "", full[NODE_NAME_SIZE];
-    struct text names = {0};
+    CLEANUP(text_free) struct text names = {0};
     if (gethostname(host, HOST_NAME_MAX) || !*host || host[strspn(host, letters)])
         strcpy(host, "localhost");
     text_printf(&names, "DNS:localhost,DNS:%s", host);
@@ -65,12 +65,10 @@ static bool add_names(X509 *certificate, const char *address)
         text_printf(&names, ",IP:%s", address);
     add_addresses(&names);
     X509_NAME *subject = X509_get_subject_name(certificate);
-    const bool added = X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,
-                                                  (const unsigned char *)host, -1, -1, 0) &&
-                       X509_set_issuer_name(certificate, subject) &&
-                       add_extension(certificate, NID_subject_alt_name, names.data);
-    text_free(&names);
-    return added;
+    return X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const unsigned char *)host, -1,
+                                      -1, 0) &&
+           X509_set_issuer_name(certificate, subject) &&
+           add_extension(certificate, NID_subject_alt_name, names.data);
 }
 
 /*

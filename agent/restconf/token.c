@@ -15,6 +15,7 @@
 #include "agent/restconf/backend.h"
 #include "agent/restconf/request.h"
 #include "agent/restconf/revoked.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 
 #define PREFIX "noria-" /* lets secret scanners recognise a token */
@@ -91,18 +92,16 @@ static enum outcome commit_entry(struct agent *agent, struct backend_call *call,
 {
     const struct lyd_node *former =
         lookup_node(agent->schema, call->running, TOKENS, leaf_value(call->request, "name"));
-    struct lyd_node *top = NULL;
+    AUTO_TREE struct lyd_node *top = NULL;
     struct lyd_node *node =
         begin_edit(call, former && token_revoked(agent, former) ? "replace" : "create", &top);
     const bool made =
         node && !lyd_new_term(node, NULL, "user", leaf_value(call->request, "user"), 0, NULL) &&
         !lyd_new_term(node, NULL, "hash", hash, 0, NULL) &&
         (!*expires || !lyd_new_term(node, NULL, "expires", expires, 0, NULL));
-    const enum outcome outcome = made ? datastore_edit(agent, DATASTORE_RUNNING, call->origin, top,
-                                                       DEFAULT_MERGE, false, &call->error)
-                                      : fail_memory(&call->error);
-    lyd_free_all(top);
-    return outcome;
+    return made ? datastore_edit(agent, DATASTORE_RUNNING, call->origin, top, DEFAULT_MERGE, false,
+                                 &call->error)
+                : fail_memory(&call->error);
 }
 
 static enum outcome create(struct agent *agent, struct backend_call *call)
@@ -137,23 +136,21 @@ void token_create(struct backend *backend, struct backend_call *call)
 enum outcome token_revoke_entry(struct agent *agent, const struct origin *origin, const char *name,
                                 struct error *err)
 {
-    struct snapshot *running = agent_configured(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
     const struct lyd_node *entry = lookup_node(agent->schema, running, TOKENS, name);
-    struct access access;
-    enum outcome outcome = access_begin_for(agent, origin, &access, err);
-    if (outcome == DONE && !entry) {
-        outcome = refuse(err, TAG_DATA_MISSING, TOKENS, "There is no token %s.", name);
-    } else if (outcome == DONE && !access_allows(&access, entry, ACCESS_DELETE)) {
+    CLEANUP(access_end) struct access access = {0};
+    const enum outcome outcome = access_begin_for(agent, origin, &access, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!entry)
+        return refuse(err, TAG_DATA_MISSING, TOKENS, "There is no token %s.", name);
+    if (!access_allows(&access, entry, ACCESS_DELETE)) {
         access_denied(&access, DENIED_DATA_WRITES, "delete " TOKENS);
-        outcome = refuse(err, TAG_ACCESS_DENIED, TOKENS, "The user %s may not delete this token.",
-                         origin->user);
-    } else if (outcome == DONE) {
-        log_notice(AREA_RESTCONF, "%s revokes the token %s", origin->user, name);
-        outcome = revoked_add(restconf_revoked(agent), leaf_value(entry, "hash"), err);
+        return refuse(err, TAG_ACCESS_DENIED, TOKENS, "The user %s may not delete this token.",
+                      origin->user);
     }
-    access_end(&access);
-    snapshot_unref(running);
-    return outcome;
+    log_notice(AREA_RESTCONF, "%s revokes the token %s", origin->user, name);
+    return revoked_add(restconf_revoked(agent), leaf_value(entry, "hash"), err);
 }
 
 /* Tell that the entry stays, and why. */
@@ -178,7 +175,7 @@ static void tell_of_members(const struct agent *agent, struct lyd_node *reply)
 void token_revoke(struct backend *backend, struct backend_call *call)
 {
     struct lyd_node *top = NULL;
-    struct error refusal = {0};
+    CLEANUP(error_clear) struct error refusal = {0};
     enum outcome outcome = token_revoke_entry(backend->agent, call->origin,
                                               leaf_value(call->request, "name"), &call->error);
     if (outcome == DONE && !begin_edit(call, "remove", &top))
@@ -188,7 +185,6 @@ void token_revoke(struct backend *backend, struct backend_call *call)
         tell_of_entry(call->reply, &refusal);
     if (outcome == DONE)
         tell_of_members(backend->agent, call->reply);
-    error_clear(&refusal);
     lyd_free_all(top);
     call_done(call, outcome);
 }

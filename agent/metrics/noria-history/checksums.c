@@ -27,11 +27,10 @@
 static bool sum_file(const char *path, unsigned long *sum)
 {
     size_t size;
-    char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
+    AUTO_FREE char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
     if (!data)
         return false;
     *sum = crc32_z(0, (const unsigned char *)data, size);
-    free(data);
     return true;
 }
 
@@ -66,8 +65,8 @@ static void list_files(const char *folder, struct text *list)
 void checksums_store(const char *folder)
 {
     char line[CHECKED_LINE_SIZE];
-    struct text list = {.may_fail = true};
-    const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    CLEANUP(text_free) struct text list = {.may_fail = true};
+    AUTO_CLOSE const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0)
         return;
     list_files(folder, &list);
@@ -75,8 +74,6 @@ void checksums_store(const char *folder)
     text_add_string(&list, line);
     if (!list.failed)
         file_replace(fd, NAME, NAME ".new", list.data, list.length);
-    text_free(&list);
-    close(fd);
 }
 
 /*
@@ -101,7 +98,7 @@ void checksums_verify(const char *folder, void (*damaged)(const char *path))
 {
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/" NAME, folder);
-    char *list = file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
+    AUTO_FREE char *list = file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
     if (!list)
         return;
     if (!checked_text_has_line(list) || checked_text_is_damaged(list))
@@ -109,6 +106,5 @@ void checksums_verify(const char *folder, void (*damaged)(const char *path))
     else
         for (char *rest = list; rest;)
             verify_line(folder, strsep(&rest, "\n"), damaged);
-    free(list);
     unlink(path);
 }

@@ -71,7 +71,8 @@ static void found_layout(struct text *layout, const rrd_info_t *info, time_t *la
 enum file_state file_look(const char *path, const struct store_options *options,
                           char (*metrics)[METRIC_NAME_SIZE], size_t count, time_t *last)
 {
-    struct text wanted = {0}, found = {0};
+    CLEANUP(text_free) struct text wanted = {0};
+    CLEANUP(text_free) struct text found = {0};
     if (access(path, F_OK))
         return FILE_MISSING;
     rrd_clear_error();
@@ -81,10 +82,7 @@ enum file_state file_look(const char *path, const struct store_options *options,
     wanted_layout(&wanted, options, metrics, count);
     found_layout(&found, info, last);
     rrd_info_free(info);
-    bool fits = found.data && !strcmp(wanted.data, found.data);
-    text_free(&wanted);
-    text_free(&found);
-    return fits ? FILE_FITS : FILE_DIFFERS;
+    return same_string(wanted.data, found.data) ? FILE_FITS : FILE_DIFFERS;
 }
 
 const char *file_make(const char *path, const struct store_options *options,

@@ -76,11 +76,9 @@ size_t journal_read(const char *folder, void (*take)(char *line), void (*damaged
     size_t counts[2] = {0};
     for (size_t i = 0; i < 2; i++) {
         char path[PATH_SIZE];
-        FILE *file = fopen(path_of(folder, names[i], path), "re");
+        AUTO_FCLOSE FILE *file = fopen(path_of(folder, names[i], path), "re");
         if (file && !read_file(file, take, &counts[i]))
             damaged(path);
-        if (file)
-            fclose(file);
     }
     return counts[1];
 }

@@ -104,7 +104,7 @@ static void refuse(const struct client *client, const char *reason)
 static void answer_read(const struct client *client, char **words)
 {
     struct values values = {0};
-    struct text answer = {.may_fail = true};
+    CLEANUP(text_free) struct text answer = {.may_fail = true};
     const char *wrong =
         store_read(store, words[1], words[2], words[3], words[4], strtoll(words[5], NULL, 10),
                    strtoll(words[6], NULL, 10), strtoul(words[7], NULL, 10), &values);
@@ -121,13 +121,12 @@ static void answer_read(const struct client *client, char **words)
         refuse(client, "There is no memory");
     else
         send_all(client, answer.data, answer.length);
-    text_free(&answer);
     free(values.values);
 }
 
 static void answer_draw(const struct client *client, char **words, size_t count)
 {
-    struct text image = {.may_fail = true};
+    CLEANUP(text_free) struct text image = {.may_fail = true};
     char head[40];
     struct drawing drawing = {.format = words[1],
                               .width = (unsigned)strtoul(words[2], NULL, 10),
@@ -148,7 +147,6 @@ static void answer_draw(const struct client *client, char **words, size_t count)
         send_all(client, head, (size_t)length);
         send_all(client, image.data, image.length);
     }
-    text_free(&image);
 }
 
 /* Requests. */

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/cleanup.h"
+
 #define ENDING ".rrd"
 
 void rename_resources(struct store *store, const char *folder, const char *kind, const char *from,
@@ -13,7 +15,7 @@ void rename_resources(struct store *store, const char *folder, const char *kind,
     char path[PATH_MAX], old[NAME_MAX + 1], new[2 * NAME_MAX];
     const size_t length = strlen(from);
     snprintf(path, sizeof(path), "%s/%s", folder, kind);
-    DIR *files = opendir(path);
+    AUTO_CLOSEDIR DIR *files = opendir(path);
     for (const struct dirent *file; files && (file = readdir(files));) {
         const char *ending = strrchr(file->d_name, '.');
         if (strncmp(file->d_name, from, length) != 0 || !ending || strcmp(ending, ENDING) != 0 ||
@@ -23,6 +25,4 @@ void rename_resources(struct store *store, const char *folder, const char *kind,
         snprintf(new, sizeof(new), "%s%s", to, old + length);
         store_rename(store, kind, old, new);
     }
-    if (files)
-        closedir(files);
 }

@@ -53,21 +53,19 @@ enum outcome path_decode(char *text, struct error *err)
 
 static enum outcome refuse_key_count(const struct lysc_node *schema, struct error *err)
 {
-    struct text keys = {0};
+    CLEANUP(text_free) struct text keys = {0};
     if (schema->nodetype == LYS_LEAFLIST)
         text_add_string(&keys, ",VALUE");
     for (const struct lysc_node *key = lysc_node_child(schema); lysc_is_key(key); key = key->next)
         text_printf(&keys, ",%s", key->name);
     if (keys.length)
-        refuse(err, TAG_INVALID_VALUE, NULL,
-               "An entry is named as %s=%s. Within a key, write a comma as %%2C and a slash as "
-               "%%2F.",
-               schema->name, keys.data + 1);
-    else
-        refuse(err, TAG_INVALID_VALUE, NULL, "%s has no keys, so no entry of it can be named.",
-               schema->name);
-    text_free(&keys);
-    return REFUSED;
+        return refuse(
+            err, TAG_INVALID_VALUE, NULL,
+            "An entry is named as %s=%s. Within a key, write a comma as %%2C and a slash as "
+            "%%2F.",
+            schema->name, keys.data + 1);
+    return refuse(err, TAG_INVALID_VALUE, NULL, "%s has no keys, so no entry of it can be named.",
+                  schema->name);
 }
 
 /*

@@ -23,14 +23,13 @@ bool query_has_value(enum parameter parameter, const char *value)
 
 static enum outcome refuse_value(const struct parameter_kind *kind, struct error *err)
 {
-    struct text values = {0};
+    CLEANUP(text_free) struct text values = {0};
     for (const char *const *value = kind->values; *value; value++) {
         text_add_string(&values, value == kind->values ? "" : value[1] ? ", " : " or ");
         text_add_string(&values, *value);
     }
-    refuse(err, TAG_INVALID_VALUE, NULL, "The parameter %s may be %s.", kind->name, values.data);
-    text_free(&values);
-    return REFUSED;
+    return refuse(err, TAG_INVALID_VALUE, NULL, "The parameter %s may be %s.", kind->name,
+                  values.data);
 }
 
 static enum outcome read_depth(const char *value, uint32_t *depth, struct error *err)

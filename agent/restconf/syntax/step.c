@@ -75,11 +75,10 @@ static enum outcome place(struct lyd_node *node, const struct step_order *order,
         return DONE;
     if (!target_is_instance(point) || !are_siblings(node, point->node))
         return refuse(err, TAG_INVALID_VALUE, NULL, "The point is no entry of the same list.");
-    char *keys = node->schema->nodetype == LYS_LIST ? entry_key_of(point->node) : NULL;
+    AUTO_FREE char *keys = node->schema->nodetype == LYS_LIST ? entry_key_of(point->node) : NULL;
     const bool named = node->schema->nodetype == LYS_LIST
                            ? annotate(node, "yang:key", keys)
                            : annotate(node, "yang:value", lyd_get_value(point->node));
-    free(keys);
     return named ? DONE
                  : refuse(err, TAG_INVALID_VALUE, NULL,
                           "An entry with such a key cannot be the point: take its neighbour.");
