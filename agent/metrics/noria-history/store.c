@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 
 #include "agent/metrics/noria-history/file.h"
+#include "agent/metrics/noria-history/space.h"
 #include "base/alloc.h"
 #include "base/hash_table.h"
 #include "base/milliseconds.h"
@@ -21,9 +21,7 @@
 #define RETRY_SECONDS 60 /* the delay before retrying a file that could not be written */
 #define LEAP_SECONDS 60  /* a wall-clock change of more than this counts as a jump */
 #define TROUBLE_SIZE 512
-#define TURN_MS 20         /* the time slice for writing files between requests */
-#define FREE_PART 16       /* a clean-up frees 1/FREE_PART of the size limit */
-#define GONE_SECONDS 86400 /* an unused file this old may be removed to make room */
+#define TURN_MS 20 /* the time slice for writing files between requests */
 
 /* A kind of resource. */
 struct kind {
@@ -63,9 +61,7 @@ struct store {
     int lock; /* The descriptor that locks the folder. */
     struct hash_table kinds, series;
     struct group groups[GROUPS_MAX];
-    uint64_t size; /* The total size of all files, in bytes. */
-    size_t files;
-    time_t search; /* Do not search for removable files before this time. */
+    struct space space;
     time_t now;    /* The time of the current samples. */
     time_t opened; /* When the store was opened, from steady(). */
     time_t offset; /* The wall-clock time that is currently trusted, minus steady(). */
@@ -88,17 +84,6 @@ static time_t steady(void)
 
 /* Opening the store. */
 
-static struct store *counting; /* global, because nftw(3) passes no argument to its callback */
-
-static int count_file(const char *path, const struct stat *status, int type, struct FTW *place)
-{
-    if (type == FTW_F && place->level == 2) {
-        counting->size += (uint64_t)status->st_size;
-        counting->files++;
-    }
-    return 0;
-}
-
 struct store *store_open(const struct store_options *options)
 {
     char path[PATH_SIZE];
@@ -113,8 +98,9 @@ struct store *store_open(const struct store_options *options)
         free(store);
         return NULL;
     }
-    counting = store;
-    nftw(options->folder, count_file, 16, FTW_PHYS);
+    store->space = (struct space){
+        .folder = options->folder, .limit = options->size_max, .used = &store->series};
+    space_count(&store->space);
     return store;
 }
 
@@ -124,56 +110,6 @@ static uint64_t size_of(const char *path)
 {
     struct stat status;
     return stat(path, &status) ? 0 : (uint64_t)status.st_size;
-}
-
-/* The modification time of the oldest file whose resource is gone, or 0 if there is none. */
-static time_t oldest;
-
-static bool is_gone(const char *path, const struct stat *status, int type, int level)
-{
-    return type == FTW_F && level == 2 && time(NULL) - status->st_mtime > GONE_SECONDS &&
-           !hash_table_find_text(&counting->series, path);
-}
-
-static int find_oldest(const char *path, const struct stat *status, int type, struct FTW *place)
-{
-    if (is_gone(path, status, type, place->level) && (!oldest || status->st_mtime < oldest))
-        oldest = status->st_mtime;
-    return 0;
-}
-
-/*
- * An nftw(3) callback that removes the unused files that are about as old as 'oldest', until
- * 1/FREE_PART of the size limit is free.
- */
-static int remove_old(const char *path, const struct stat *status, int type, struct FTW *place)
-{
-    uint64_t size = (uint64_t)status->st_size;
-    if (!is_gone(path, status, type, place->level) || status->st_mtime > oldest + GONE_SECONDS ||
-        unlink(path))
-        return 0;
-    counting->size -= size < counting->size ? size : counting->size;
-    counting->files -= counting->files > 0;
-    return counting->size < counting->options.size_max / FREE_PART * (FREE_PART - 1);
-}
-
-/*
- * Whether one more file of average size fits within the size limit. If not, first try to remove
- * files of resources that are gone.
- */
-static bool has_room(struct store *store)
-{
-    uint64_t usual = store->files ? store->size / store->files : 0;
-    if (store->size + usual > store->options.size_max && steady() >= store->search) {
-        oldest = 0;
-        counting = store;
-        nftw(store->options.folder, find_oldest, 16, FTW_PHYS);
-        if (oldest)
-            nftw(store->options.folder, remove_old, 16, FTW_PHYS);
-        else
-            store->search = steady() + RETRY_SECONDS;
-    }
-    return store->size + usual <= store->options.size_max;
 }
 
 /*
@@ -192,7 +128,7 @@ static const char *prepare_file(struct store *store, struct series *series)
     bool later = (state == FILE_FITS || state == FILE_DIFFERS) && series->last > store->now;
     if (state == FILE_FITS && !later)
         return NULL;
-    if (state == FILE_MISSING && !has_room(store))
+    if (state == FILE_MISSING && !space_has_room(&store->space, steady()))
         return "";
     /*
      * If the file has values that are newer than the current time, wait before giving the file up.
@@ -214,8 +150,8 @@ static const char *prepare_file(struct store *store, struct series *series)
     }
     if (wrong)
         return wrong;
-    store->size += size_of(series->path) - before;
-    store->files += !before;
+    store->space.size += size_of(series->path) - before;
+    store->space.files += !before;
     series->last = state == FILE_DIFFERS && !later ? series->last : first;
     return NULL;
 }
@@ -593,8 +529,8 @@ void store_rename(struct store *store, const char *kind, const char *from, const
     const uint64_t replaced = size_of(new);
     if (rename(old, new))
         return;
-    store->size -= replaced < store->size ? replaced : store->size;
-    store->files -= replaced && store->files;
+    store->space.size -= replaced < store->space.size ? replaced : store->space.size;
+    store->space.files -= replaced && store->space.files;
     drop_series(store, hash_table_find_text(&store->series, old));
     drop_series(store, hash_table_find_text(&store->series, new));
 }
