@@ -133,15 +133,10 @@ static int read_all(struct address_watch *watch)
                             .nlmsg_type = RTM_GETADDR,
                             .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP}};
     struct address_watch next = {0};
-    char *buffer = malloc(BUFFER_SIZE);
-    int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0), error;
-    if (!buffer || fd < 0 || send(fd, &request, sizeof(request), 0) < 0)
-        error = buffer ? errno : ENOMEM;
-    else
-        error = read_dump(&next, fd, buffer);
-    if (fd >= 0)
-        close(fd);
-    free(buffer);
+    AUTO_FREE char *buffer = xmalloc(BUFFER_SIZE);
+    AUTO_CLOSE int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
+    const bool sent = fd >= 0 && send(fd, &request, sizeof(request), 0) >= 0;
+    const int error = sent ? read_dump(&next, fd, buffer) : errno;
     free(error ? next.held : watch->held);
     if (!error) {
         watch->held = next.held;
@@ -172,9 +167,7 @@ static void on_event(uv_poll_t *handle, int status, int events)
 
 struct address_watch *address_watch_new(uv_loop_t *loop, void (*changed)(void *arg), void *arg)
 {
-    struct address_watch *watch = calloc(1, sizeof(*watch));
-    if (!watch)
-        return NULL;
+    struct address_watch *watch = xcalloc(1, sizeof(*watch));
     watch->changed = changed;
     watch->arg = arg;
     watch->fd =

@@ -1,7 +1,6 @@
 #include "backends/health/announcements.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "backends/health/fifo.h"
 #include "base/log.h"
@@ -87,19 +86,13 @@ static void on_turn(uv_idle_t *turn)
     tell_slice(&announcements->pause);
 }
 
-/* Without memory it is told at once. */
 static void announce(const struct announcement *what)
 {
     struct announcements *announcements = what->service->engine->announcements;
-    struct announcement *it = malloc(sizeof(*it));
-    if (!it) {
-        tell(what);
-        return;
-    }
-    *it = *what;
+    struct announcement *it = xmemdup(what, sizeof(*what));
     if (what->occasion.result) {
         it->result = *what->occasion.result;
-        it->result.error = it->result.error ? strdup(it->result.error) : NULL;
+        it->result.error = xstrdup(it->result.error);
         it->occasion.result = &it->result;
     }
     if (!announcements->first && !uv_is_active((uv_handle_t *)&announcements->pause)) {
@@ -137,9 +130,7 @@ void flush_service_reports(struct health_service *service)
 
 struct announcements *announcements_new(uv_loop_t *loop)
 {
-    struct announcements *announcements = calloc(1, sizeof(*announcements));
-    if (!announcements)
-        return NULL;
+    struct announcements *announcements = xcalloc(1, sizeof(*announcements));
     announcements->last = &announcements->first;
     announcements->handles = 2;
     uv_idle_init(loop, &announcements->turn);
@@ -157,8 +148,6 @@ static void closed(uv_handle_t *handle)
 
 void announcements_free(struct announcements *announcements)
 {
-    if (!announcements)
-        return;
     while (announcements->first)
         tell_first(announcements);
     uv_close((uv_handle_t *)&announcements->turn, closed);

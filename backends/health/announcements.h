@@ -15,12 +15,10 @@
 
 struct announcements;
 
-/** Create the queue of announcements. Return NULL if out of memory. */
+/** Create the queue of announcements. */
 struct announcements *announcements_new(uv_loop_t *loop);
 
-/**
- * Send all pending reports, and have the event loop free the queue. `announcements` may be NULL.
- */
+/** Send all pending reports, and have the event loop free the queue. */
 void announcements_free(struct announcements *announcements);
 
 /** Queue a report of a real server's current check result. */

@@ -136,8 +136,8 @@ static bool take_outages(struct stored *stored, char **at)
     uint64_t since, out, bucket, outage;
     if (**at == '\n')
         return true;
-    struct availability *availability = stored->availability = calloc(1, sizeof(*availability));
-    if (!availability || !take_number(at, UINT64_MAX, &since) || !take_number(at, 1, &out))
+    struct availability *availability = stored->availability = xcalloc(1, sizeof(*availability));
+    if (!take_number(at, UINT64_MAX, &since) || !take_number(at, 1, &out))
         return false;
     *availability = (struct availability){.since = stored->since, .at = since, .out = out};
     while (**at == ' ') {
@@ -162,13 +162,10 @@ static bool take_service(struct availability_file *kept, char **at)
     if (!take_number(at, SIZE_MAX - 1, &length) || !take_word(at, " ") ||
         strnlen(*at, length) != length)
         return false;
-    struct stored *stored = calloc(1, sizeof(*stored));
-    if (!stored)
-        return false;
-    stored->name = strndup(*at, length);
+    struct stored *stored = xcalloc(1, sizeof(*stored));
+    stored->name = xstrndup(*at, length);
     *at += length;
-    if (!stored->name || !take_number(at, UINT64_MAX, &stored->since) ||
-        !take_outages(stored, at)) {
+    if (!take_number(at, UINT64_MAX, &stored->since) || !take_outages(stored, at)) {
         free_stored(stored);
         return false;
     }
@@ -238,16 +235,10 @@ static void set_clock(struct availability_file *kept)
 struct availability_file *availability_file_open(struct health_engine *engine)
 {
     const struct agent *agent = engine->backend->agent;
-    struct availability_file *kept = calloc(1, sizeof(*kept));
-    if (!kept)
-        return NULL;
+    struct availability_file *kept = xcalloc(1, sizeof(*kept));
     kept->engine = engine;
     read_boot(kept);
     kept->file = state_file_open(&type, engine->backend->loop, agent->options.state_dir, kept);
-    if (!kept->file) {
-        free(kept);
-        return NULL;
-    }
     set_clock(kept);
     uv_timer_init(engine->backend->loop, &kept->again);
     kept->again.data = kept;
@@ -300,8 +291,6 @@ static void on_closed(uv_handle_t *again)
 
 void availability_file_close(struct availability_file *kept)
 {
-    if (!kept)
-        return;
     forget_stored(kept);
     availability_file_changed(kept);
     state_file_close(kept->file);

@@ -19,10 +19,7 @@
 /** The open availability file. */
 struct availability_file;
 
-/**
- * Read the stored data. Close the result with availability_file_close(). Return NULL if out of
- * memory.
- */
+/** Read the stored data. Close the result with availability_file_close(). */
 struct availability_file *availability_file_open(struct health_engine *engine);
 
 /** Return the milliseconds of a monotonic clock that continues across restarts. Any thread. */
@@ -46,7 +43,7 @@ void availability_file_begin(struct availability_file *file);
 /** Schedule a write of the file, because a quorum has changed. */
 void availability_file_changed(struct availability_file *file);
 
-/** Write and close the file. Call it before the services are freed. `file` may be NULL. */
+/** Write and close the file. Call it before the services are freed. */
 void availability_file_close(struct availability_file *file);
 
 #endif

@@ -1,4 +1,5 @@
 #include "backends/health/backend.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/area.h"
 #include "backends/health/mail_topics.h"
 #include "backends/health/metrics.h"
@@ -86,28 +87,24 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
 {
     struct health_engine *engine = health_engine_new(backend);
     backend->data = engine;
-    if (engine)
-        engine->running = snapshot_ref(running);
-    enum outcome outcome =
-        engine && (engine->availability_file = availability_file_open(engine))
-            ? notify_fifos_open(backend, &health_fifo_list, running, &engine->fifos, err)
-            : fail_memory(err);
-    const struct unit *marks = schema_unit_find(backend->schema, MARKS);
-    const struct unit *unit = schema_unit_find(backend->schema, UNIT);
-    size_t count = 0, first = marks ? snapshot_range(running, marks, &count) : 0;
-    health_set_marks(backend, count ? running->entries[first] : NULL);
-    first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count && outcome == DONE; i++) {
+    if (!engine)
+        return fail_memory(err);
+    engine->running = snapshot_ref(running);
+    engine->availability_file = availability_file_open(engine);
+    notify_fifos_open(backend, &health_fifo_list, running, &engine->fifos, err);
+    health_set_marks(backend, lookup_container(backend->schema, running, MARKS));
+    EACH_ENTRY(backend->schema, running, UNIT, entry) {
         struct health_service *service = NULL;
-        if (steering_serves(backend->agent, running->entries[i]->node))
-            outcome = service_new(engine, running->entries[i], &service, err);
-        if (outcome != DONE || !service)
+        if (!steering_serves(backend->agent, entry->node))
             continue;
-        service_begin(engine, NULL, service);
-        service_settle(engine, NULL, service);
+        const enum outcome outcome = service_new(engine, entry, &service, err);
+        if (outcome != DONE)
+            return outcome;
+        if (service) {
+            service_begin(engine, NULL, service);
+            service_settle(engine, NULL, service);
+        }
     }
-    if (outcome != DONE)
-        return outcome;
     availability_file_begin(engine->availability_file);
     engine->begun = true;
     steering_forget_unchecked(backend->agent);
@@ -130,15 +127,15 @@ static void health_stop(struct backend *backend)
 {
     struct health_engine *engine = backend->data;
     struct health_service *service;
-    if (engine && backend->agent->steering) {
+    if (!engine)
+        return;
+    if (backend->agent->steering) {
         steering_unfollow(backend->agent, &engine->follower);
         serving_unfollow(backend->agent, &engine->serving);
     }
-    if (engine) {
-        readiness_unfollow(backend->agent, &engine->readiness);
-        availability_file_close(engine->availability_file);
-    }
-    while (engine && (service = hash_table_next(&engine->services, NULL))) {
+    readiness_unfollow(backend->agent, &engine->readiness);
+    availability_file_close(engine->availability_file);
+    while ((service = hash_table_next(&engine->services, NULL))) {
         service_rest(service);
         service_free(service);
     }

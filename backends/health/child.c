@@ -65,16 +65,11 @@ static void watch(struct health_child *child)
     child->events = events;
 }
 
-/*
- * Queue a message for the child process. If out of memory, the message is dropped; the checks in it
- * then time out through health_child_lost().
- */
+/* Queue a message for the child process. */
 static void keep(struct health_child *child, const struct ipc_message *message)
 {
     size_t size = offsetof(struct ipc_message, texts) + message->length;
-    struct waiting *waiting = malloc(offsetof(struct waiting, message) + size);
-    if (!waiting)
-        return;
+    struct waiting *waiting = xmalloc(offsetof(struct waiting, message) + size);
     waiting->next = NULL;
     memcpy(&waiting->message, message, size);
     *child->last = waiting;
@@ -263,12 +258,10 @@ static bool start_process(struct health_child *child)
 
 struct health_child *health_child_new(struct backend *backend)
 {
-    struct health_child *child = calloc(1, sizeof(*child));
-    if (!child)
-        return NULL;
+    struct health_child *child = xcalloc(1, sizeof(*child));
     child->backend = backend;
     child->last = &child->first;
-    child->count = 1;
+    ARRAY_APPEND(child->checks, child->count, child->room, NULL);
     ipc_begin(&child->runs, CHILD_RUN, 0);
     uv_prepare_init(backend->loop, &child->turn);
     child->turn.data = child;
@@ -288,8 +281,6 @@ static void on_closed(uv_handle_t *handle)
 
 void health_child_free(struct health_child *child)
 {
-    if (!child)
-        return;
     while (child->first)
         free_first(child);
     uv_close((uv_handle_t *)&child->turn, on_closed);
@@ -332,32 +323,23 @@ bool health_child_may_run(const struct probe_wish *wish)
            !names_file(wish->config);
 }
 
-static bool give_number(struct health_child *child, struct child_check *check)
+static void give_number(struct health_child *child, struct child_check *check)
 {
     if (child->back_count) {
         check->number = child->given_back[--child->back_count];
+        child->checks[check->number] = check;
     } else {
-        /* Also reserve room in the free list, so that removing a check cannot fail. */
-        while (child->count >= child->room)
-            if (!array_grow(&child->checks, child->room, &child->room, sizeof(*child->checks)))
-                return false;
-        while (child->count >= child->back_room)
-            if (!array_grow(&child->given_back, child->back_room, &child->back_room,
-                            sizeof(*child->given_back)))
-                return false;
-        check->number = (uint32_t)child->count++;
+        check->number = (uint32_t)child->count;
+        ARRAY_APPEND(child->checks, child->count, child->room, check);
     }
-    child->checks[check->number] = check;
-    return true;
 }
 
 bool health_child_add(struct health_child *child, struct child_check *check, const char *config)
 {
-    *check = (struct child_check){.child = child, .awaited = true};
-    if (strlen(config) > CONFIG_MAX || !start_process(child) || !give_number(child, check)) {
-        *check = (struct child_check){0};
+    if (strlen(config) > CONFIG_MAX || !start_process(child))
         return false;
-    }
+    *check = (struct child_check){.child = child, .awaited = true};
+    give_number(child, check);
     return true;
 }
 
@@ -369,7 +351,7 @@ void health_child_remove(struct child_check *check)
     if (check->known)
         send_number(child, CHILD_FORGET, check->number);
     child->checks[check->number] = NULL;
-    child->given_back[child->back_count++] = check->number;
+    ARRAY_APPEND(child->given_back, child->back_count, child->back_room, check->number);
     check->number = 0;
 }
 

@@ -59,10 +59,10 @@ struct child_check {
     struct check_job *job; /**< Of the last run. Borrowed while that is running. */
 };
 
-/** Create the object, but do not start the process yet. Return NULL if out of memory. */
+/** Create the object, but do not start the process yet. */
 struct health_child *health_child_new(struct backend *backend);
 
-/** Stop the process, and free `child`, which may be NULL. All checks must have been removed. */
+/** Stop the process, and free `child`. All checks must have been removed. */
 void health_child_free(struct health_child *child);
 
 /**
@@ -74,8 +74,8 @@ bool health_child_may_run(const struct probe_wish *wish);
 /**
  * Register a check to run in the child.
  * @param config The checker's container as XML.
- * @return false if out of memory, if the check is too long to send, or if the process cannot be
- *     started. The check must then run in the agent.
+ * @return false if the check is too long to send, or if the process cannot be started. `check` is
+ *     then unchanged, and the check must run in the agent.
  */
 bool health_child_add(struct health_child *child, struct child_check *check, const char *config);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/ways.h"
 #include "agent/transaction/renames.h"
 #include "backends/health/fifo.h"
@@ -83,14 +84,13 @@ void health_prepare(struct backend *backend, struct backend_step *step)
 {
     struct change_set joined;
     const struct change_set *changes = &joined;
-    enum outcome outcome = renames_join(step->changes, &joined, &step->error);
-    struct plan *plan = calloc(1, sizeof(*plan) + changes->count * sizeof(*plan->exchanges));
-    if (outcome == DONE && !plan)
-        outcome = fail_memory(&step->error);
-    for (size_t i = 0; plan && i < changes->count && outcome == DONE; i++)
+    enum outcome outcome = DONE;
+    renames_join(step->changes, &joined, NULL);
+    struct plan *plan = xcalloc(1, sizeof(*plan) + changes->count * sizeof(*plan->exchanges));
+    for (size_t i = 0; i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))
             outcome = plan_exchange(backend->data, &changes->changes[i], plan, &step->error);
-    if (plan && outcome == DONE)
+    if (outcome == DONE)
         outcome = notify_fifos_plan(backend, &health_fifo_list, step->changes, &plan->fifos,
                                     &step->error);
     change_set_free(&joined);
@@ -110,26 +110,27 @@ static void exchange_settings(struct health_engine *engine, struct plan *plan,
     notify_fifos_swap(&engine->fifos, &plan->fifos);
 }
 
-static bool is_marks(const struct change *change)
+void health_set_marks(const struct backend *backend, const struct lyd_node *settings)
 {
-    return !strcmp(change->unit->path, MARKS);
+    steering_set_marks(backend->agent,
+                       (uint32_t)leaf_number_or(settings, "check-marks/first", WAYS_FIRST_MARK),
+                       (uint32_t)leaf_number_or(settings, "check-marks/last", WAYS_LAST_MARK));
 }
 
-void health_set_marks(const struct backend *backend, const struct entry *entry)
+/* Pass on the marks of the configuration `running`, if the step changes them. */
+static void follow_marks(const struct backend_step *step, const struct snapshot *running)
 {
-    const char *first = entry ? leaf_value(entry->node, "check-marks/first") : NULL;
-    const char *last = entry ? leaf_value(entry->node, "check-marks/last") : NULL;
-    steering_set_marks(backend->agent, first ? (uint32_t)strtoul(first, NULL, 10) : WAYS_FIRST_MARK,
-                       last ? (uint32_t)strtoul(last, NULL, 10) : WAYS_LAST_MARK);
+    for (size_t i = 0; i < step->changes->count; i++)
+        if (!strcmp(step->changes->changes[i].unit->path, MARKS))
+            health_set_marks(step->backend,
+                             lookup_container(step->backend->schema, running, MARKS));
 }
 
 void health_apply(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
     exchange_settings(backend->data, plan, step->changes->after);
-    for (size_t i = 0; i < step->changes->count; i++)
-        if (is_marks(&step->changes->changes[i]))
-            health_set_marks(backend, step->changes->changes[i].after);
+    follow_marks(step, step->changes->after);
     for (size_t i = 0; i < plan->count; i++)
         service_begin(backend->data, plan->exchanges[i].before, plan->exchanges[i].after);
     for (size_t i = 0; i < plan->count; i++)
@@ -141,9 +142,7 @@ void health_apply(struct backend *backend, struct backend_step *step)
 void health_revert(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = step->plan;
-    for (size_t i = 0; i < step->changes->count; i++)
-        if (is_marks(&step->changes->changes[i]))
-            health_set_marks(backend, step->changes->changes[i].before);
+    follow_marks(step, step->changes->before);
     for (size_t i = 0; i < plan->count; i++)
         service_begin(backend->data, plan->exchanges[i].after, plan->exchanges[i].before);
     for (size_t i = 0; i < plan->count; i++)

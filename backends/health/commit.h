@@ -23,9 +23,9 @@ void health_release(struct backend *backend, void *data);
 
 /**
  * Pass the range of firewall marks that checks may use to agent/steering.
- * @param entry The configuration of the YANG container health-engine, or NULL for the default
+ * @param settings The configuration of the YANG container health-engine, or NULL for the default
  *     range.
  */
-void health_set_marks(const struct backend *backend, const struct entry *entry);
+void health_set_marks(const struct backend *backend, const struct lyd_node *settings);
 
 #endif

@@ -36,7 +36,8 @@ static struct health_drops *find_table(struct health_drops **at, int family, con
     const size_t size = strlen(namespace) + 1;
     while (*at && ((*at)->family != family || strcmp((*at)->namespace, namespace) != 0))
         at = &(*at)->next;
-    if (!*at && (*at = calloc(1, sizeof **at + size))) {
+    if (!*at) {
+        *at = xcalloc(1, sizeof **at + size);
         (*at)->family = family;
         memcpy((*at)->namespace, namespace, size);
     }
@@ -66,9 +67,9 @@ static void read_table(struct health_drops *table, uint64_t now)
 static bool has_dropped(struct health_drops *table, uint64_t started)
 {
     const uint64_t now = uv_hrtime();
-    if (table && now - table->read_at >= SHARED)
+    if (now - table->read_at >= SHARED)
         read_table(table, now);
-    return table && table->dropped_at && table->dropped_at + SHARED >= started;
+    return table->dropped_at && table->dropped_at + SHARED >= started;
 }
 
 static const char *find_cause(struct health_drops **drops, const struct check_target *target,

@@ -58,33 +58,26 @@ static void on_relief(struct health_timer *timer)
 
 struct health_engine *health_engine_new(struct backend *backend)
 {
-    struct health_engine *engine = calloc(1, sizeof(*engine));
-    if (!engine || uv_mutex_init(&engine->lock)) {
-        free(engine);
+    struct health_poller *poller = health_poller_new(backend->loop);
+    if (!poller)
         return NULL;
-    }
+    struct health_engine *engine = xcalloc(1, sizeof(*engine));
+    uv_mutex_init(&engine->lock);
     engine->backend = backend;
     engine->running_max = most_running();
     engine->spread = uv_hrtime();
-    engine->poller = health_poller_new(backend->loop);
-    engine->timers =
-        engine->poller ? health_timers_new(backend->loop, take_in, engine->poller) : NULL;
+    engine->poller = poller;
+    engine->timers = health_timers_new(backend->loop, take_in, poller);
     engine->relief.run = on_relief;
     engine->silences = silences_new();
     engine->child = health_child_new(backend);
     engine->hooks = hooks_new(backend->agent, backend->loop);
     engine->announcements = announcements_new(backend->loop);
-    if (engine->poller && engine->timers && health_timer_reserve(engine->timers) &&
-        engine->silences && engine->child && engine->hooks && engine->announcements)
-        return engine;
-    health_engine_free(engine);
-    return NULL;
+    return engine;
 }
 
 void health_engine_free(struct health_engine *engine)
 {
-    if (!engine)
-        return;
     health_shares_end(&engine->shares);
     address_watch_free(engine->addresses);
     announcements_free(engine->announcements);

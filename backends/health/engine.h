@@ -114,10 +114,10 @@ struct health_engine {
     struct serving_follower serving;
 };
 
-/** Create the engine. Return NULL if out of memory or descriptors. */
+/** Create the engine. Return NULL if out of descriptors. */
 struct health_engine *health_engine_new(struct backend *backend);
 
-/** Free the engine, which may be NULL. All services and probes must have been freed. */
+/** Free the engine. All services and probes must have been freed. */
 void health_engine_free(struct health_engine *engine);
 
 /**

@@ -6,6 +6,7 @@
 
 #include "agent/event/hook_alarm.h"
 #include "backends/health/io/area.h"
+#include "base/alloc.h"
 #include "base/command_line.h"
 
 #define RUNNING_MAX 8
@@ -19,7 +20,7 @@
 struct hook {
     struct hooks *hooks;
     struct hook *next; /* of those that wait */
-    char *leaf;        /* the path of its leaf, or NULL; owned */
+    char *leaf;        /* the path of its leaf; owned */
     struct program *program;
     struct program_user *user;               /* NULL: the agent's */
     char **own;                              /* the operator's words; owned */
@@ -64,7 +65,7 @@ static void report(const struct hook *hook, const char *command, const char *end
     if (ending)
         log_warning(AREA_HEALTH, "the command %.*s %s", (int)strcspn(command, " \t"), command,
                     ending);
-    if (hook->leaf && !hook->hooks->ended)
+    if (!hook->hooks->ended)
         hook_alarm_note(hook->hooks->agent, hook->leaf, command, ending);
 }
 
@@ -95,8 +96,7 @@ static void on_ended(void *arg, const struct program_result *result)
         uv_close((uv_handle_t *)&hooks->end, free_hooks);
 }
 
-/* @return Whether there was memory. */
-static bool start(struct hook *hook)
+static void start(struct hook *hook)
 {
     const struct program_options options = {.arguments = hook->words,
                                             .configured = true,
@@ -108,13 +108,10 @@ static bool start(struct hook *hook)
     struct hooks *hooks = hook->hooks;
     size_t slot = 0;
     hook->program = program_start(hooks->loop, &options);
-    if (!hook->program)
-        return false;
     while (hooks->at_work[slot])
         slot++;
     hooks->at_work[slot] = hook;
     hooks->running++;
-    return true;
 }
 
 static void start_more(struct hooks *hooks)
@@ -125,18 +122,13 @@ static void start_more(struct hooks *hooks)
         if (!hooks->first)
             hooks->last = &hooks->first;
         hooks->waiting--;
-        if (!start(hook)) {
-            report(hook, hook->words[0], "is not run: no memory");
-            free_hook(hook);
-        }
+        start(hook);
     }
 }
 
 struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop)
 {
-    struct hooks *hooks = calloc(1, sizeof(*hooks));
-    if (!hooks)
-        return NULL;
+    struct hooks *hooks = xcalloc(1, sizeof(*hooks));
     hooks->agent = agent;
     hooks->loop = loop;
     hooks->last = &hooks->first;
@@ -166,8 +158,6 @@ static void give_up(uv_timer_t *end)
 
 void hooks_free(struct hooks *hooks)
 {
-    if (!hooks)
-        return;
     hooks->ended = true;
     if (hooks->running)
         uv_timer_start(&hooks->end, give_up, END_MS, 0);
@@ -175,37 +165,23 @@ void hooks_free(struct hooks *hooks)
         uv_close((uv_handle_t *)&hooks->end, free_hooks);
 }
 
-/* The operator's words, and ours behind them. @return Whether there was memory. */
-static bool join_words(struct hook *hook, const struct hook_order *order)
+/* The operator's words, and ours behind them. */
+static void join_words(struct hook *hook, const struct hook_order *order)
 {
-    size_t own = 0, count = 0;
+    size_t own = 0;
     hook->own = command_line_split(order->line, &own);
-    hook->words = hook->own ? calloc(own + HOOK_ARGUMENTS_MAX + 1, sizeof(*hook->words)) : NULL;
-    if (!hook->words)
-        return false;
+    hook->words = xcalloc(own + HOOK_ARGUMENTS_MAX + 1, sizeof(*hook->words));
     memcpy(hook->words, hook->own, own * sizeof(*hook->words));
-    for (; count < HOOK_ARGUMENTS_MAX && order->arguments[count]; count++) {
-        hook->arguments[count] = strdup(order->arguments[count]);
-        if (!hook->arguments[count])
-            return false;
-        hook->words[own + count] = hook->arguments[count];
-    }
-    return true;
+    for (size_t i = 0; i < HOOK_ARGUMENTS_MAX && order->arguments[i]; i++)
+        hook->words[own + i] = hook->arguments[i] = xstrdup(order->arguments[i]);
 }
 
-/* @return Whether there was memory for all. */
-static bool copy_order(struct hook *hook, const struct hook_order *order)
+static void copy_variables(struct hook *hook, const struct hook_order *order)
 {
     struct program_variable *to = hook->variables;
-    for (const struct program_variable *from = order->variables; from->name; from++) {
-        if (!from->value)
-            continue;
-        to->value = strdup(from->value);
-        if (!to->value)
-            return false;
-        to++->name = from->name;
-    }
-    return join_words(hook, order);
+    for (const struct program_variable *from = order->variables; from->name; from++)
+        if (from->value)
+            *to++ = (struct program_variable){from->name, xstrdup(from->value)};
 }
 
 bool hook_user_known(const char *name)
@@ -222,17 +198,17 @@ static const char *prepare(struct hook *hook, const struct hook_order *order)
     if (hook->hooks->waiting >= WAITING_MAX)
         return "is not run: too many wait for their turn";
     if (order->user && !(hook->user = program_user_new(order->user, NULL, &missing)))
-        return missing ? "is not run: its user is not known on this node" : "is not run: no memory";
-    return copy_order(hook, order) ? NULL : "is not run: no memory";
+        return "is not run: its user is not known on this node";
+    copy_variables(hook, order);
+    join_words(hook, order);
+    return NULL;
 }
 
 void hook_run(struct hooks *hooks, const struct hook_order *order)
 {
-    struct hook *hook = order->line ? calloc(1, sizeof(*hook)) : NULL;
-    if (!hook)
-        return;
+    struct hook *hook = xcalloc(1, sizeof(*hook));
     hook->hooks = hooks;
-    hook->leaf = strdup(order->leaf);
+    hook->leaf = xstrdup(order->leaf);
     const char *fault = prepare(hook, order);
     if (fault) {
         report(hook, order->line, fault);

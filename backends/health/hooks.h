@@ -21,7 +21,7 @@ struct hooks;
 
 /** A request to run a hook. The strings are borrowed for the call. */
 struct hook_order {
-    const char *line; /**< The program with its configured arguments. If NULL, nothing is run. */
+    const char *line; /**< The program with its configured arguments. */
     const char *leaf; /**< The instance path of the leaf that configures `line`. */
     const char *user; /**< The user to run as, or NULL for the agent's user. */
     const char *arguments[HOOK_ARGUMENTS_MAX + 1]; /**< Appended to `line`, up to a NULL. */
@@ -29,10 +29,10 @@ struct hook_order {
     struct program_variable variables[HOOK_VARIABLES_MAX + 1];
 };
 
-/** Create the queue of hooks. Return NULL if out of memory. */
+/** Create the queue of hooks. */
 struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop);
 
-/** Free `hooks` once all queued hooks have run, or after ten seconds. NULL is allowed. */
+/** Free `hooks` once all queued hooks have run, or after ten seconds. */
 void hooks_free(struct hooks *hooks);
 
 /** Return whether a user exists on this node, so that hooks can run as that user. */

@@ -36,8 +36,6 @@ static enum outcome read_services(struct backend *backend, const struct snapshot
 static void add_virtual(struct metric_table *table, const struct health_service *service)
 {
     double *row = metric_table_add(table, (const char *[]){service->name});
-    if (!row)
-        return;
     row[0] = metric_whole(service->server_count - service->down);
     row[1] = metric_whole(service->down);
     row[2] = metric_whole(!service->lost);
@@ -72,11 +70,10 @@ static void add_reals(struct metric_table *table, const struct health_service *s
         snprintf(port, sizeof(port), "%u", server->port);
         double *row =
             metric_table_add(table, (const char *[]){service->name, server->address, port});
-        if (row && server->health != STEERING_UNCHECKED)
+        if (server->health != STEERING_UNCHECKED)
             row[0] = metric_whole(server->health == STEERING_UP);
-        if (row)
-            set_latencies(row + 1, server);
-        if (row && server_is_out(server))
+        set_latencies(row + 1, server);
+        if (server_is_out(server))
             row[3] = 1;
     }
 }

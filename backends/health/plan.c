@@ -202,11 +202,13 @@ static enum outcome refuse_port(const struct lyd_node *check, struct error *err)
     return outcome;
 }
 
-/* Return a reference to a leaf's text in libyang's dictionary, or NULL if out of memory. */
+/* Return a reference to a leaf's text in libyang's dictionary. */
 static const char *share_text(const struct lyd_node *node, const char *leaf)
 {
     const char *text = NULL;
-    return lydict_insert(LYD_CTX(node), leaf_value(node, leaf), 0, &text) ? NULL : text;
+    if (lydict_insert(LYD_CTX(node), leaf_value(node, leaf), 0, &text))
+        out_of_memory();
+    return text;
 }
 
 static enum outcome add_check(struct health_server *server, const struct lyd_node *check,
@@ -250,8 +252,6 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
     added->by_way = wish.target.toward.any.sa_family != AF_UNSPEC;
     server->by_way = server->by_way || added->by_way;
     added->name = share_text(check, "name");
-    if (!added->name)
-        return fail_memory(err);
     server->check_count++;
     return probe_acquire(server->service->engine, &wish, &added->subscriber.probe, err);
 }
@@ -304,13 +304,6 @@ static bool inhibits(const struct lyd_node *health, bool otherwise)
     return action ? !strcmp(action, "inhibit") : otherwise;
 }
 
-/* @return Whether there was memory for it; NULL is copied without. */
-static bool copy_text(const char *text, char **copy)
-{
-    *copy = text ? strdup(text) : NULL;
-    return *copy || !text;
-}
-
 static enum outcome fill_server(struct health_server *server, const struct lyd_node *real,
                                 const struct defaults *defaults, struct error *err)
 {
@@ -323,19 +316,11 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     server->inhibit = inhibits(own, server->service->inhibit);
     server->timer.run = server_tick;
     const size_t count = count_checks(inherited) + count_checks(own);
-    server->checks = calloc(count ? count : 1, sizeof(*server->checks));
+    server->checks = xcalloc(count, sizeof(*server->checks));
     if (server->service->flap_rule.changes)
-        server->flap = calloc(1, sizeof(*server->flap));
-    if (!server->address || !server->checks ||
-        (server->service->flap_rule.changes && !server->flap) ||
-        !copy_text(leaf_value(own, "notify-up"), &server->notify_up) ||
-        !copy_text(leaf_value(own, "notify-down"), &server->notify_down))
-        return fail_memory(err);
-    if (server->flap || server->service->slow_start) {
-        server->timer_reserved = health_timer_reserve(server->service->engine->timers);
-        if (!server->timer_reserved)
-            return fail_memory(err);
-    }
+        server->flap = xcalloc(1, sizeof(*server->flap));
+    server->notify_up = xstrdup(leaf_value(own, "notify-up"));
+    server->notify_down = xstrdup(leaf_value(own, "notify-down"));
     if (leaf_is(own, "enabled", "false"))
         return DONE;
     enum outcome outcome = add_checks(server, own, NULL, real, defaults, err);
@@ -377,9 +362,7 @@ static enum outcome fill_servers(struct health_service *service, const struct ly
     size_t count = 0;
     LY_LIST_FOR(lyd_child(node), real)
     count += is_enabled_server(real);
-    service->servers = calloc(count ? count : 1, sizeof(*service->servers));
-    if (!service->servers)
-        return fail_memory(err);
+    service->servers = xcalloc(count, sizeof(*service->servers));
     enum outcome outcome = DONE;
     LY_LIST_FOR(lyd_child(node), real)
     {
@@ -423,21 +406,14 @@ static void fill_settings(struct health_service *service, const struct lyd_node 
     };
 }
 
-static bool copy_commands(struct health_service *service, const struct lyd_node *health)
+static void copy_commands(struct health_service *service, const struct lyd_node *health)
 {
-    const struct {
-        const char *leaf;
-        char **to;
-    } commands[] = {{"notify-up", &service->notify_up},
-                    {"notify-down", &service->notify_down},
-                    {"quorum-up", &service->quorum_up},
-                    {"quorum-down", &service->quorum_down},
-                    {"fallback-command", &service->fallback_command},
-                    {"hook-user", &service->hook_user}};
-    for (size_t i = 0; i < COUNT(commands); i++)
-        if (!copy_text(leaf_value(health, commands[i].leaf), commands[i].to))
-            return false;
-    return true;
+    service->notify_up = xstrdup(leaf_value(health, "notify-up"));
+    service->notify_down = xstrdup(leaf_value(health, "notify-down"));
+    service->quorum_up = xstrdup(leaf_value(health, "quorum-up"));
+    service->quorum_down = xstrdup(leaf_value(health, "quorum-down"));
+    service->fallback_command = xstrdup(leaf_value(health, "fallback-command"));
+    service->hook_user = xstrdup(leaf_value(health, "hook-user"));
 }
 
 enum outcome service_new(struct health_engine *engine, const struct entry *entry,
@@ -466,21 +442,16 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
         .mark = leaf_value(served, "firewall-mark"),
         .printed = &printed,
     };
-    struct health_service *service = calloc(1, sizeof(*service));
-    if (!service)
-        return fail_memory(err);
+    struct health_service *service = xcalloc(1, sizeof(*service));
     service->engine = engine;
     service->group = member;
     fill_settings(service, health);
-    service->name = strdup(leaf_value(entry->node, "name"));
-    service->virtual_address = strdup(defaults.address ? defaults.address : defaults.mark);
-    service->virtual_port = strdup(defaults.port ? defaults.port : "0");
-    const char *protocol = leaf_value(served, "protocol");
-    service->protocol = strdup(protocol ? protocol : "fwm");
-    enum outcome outcome = service->name && service->virtual_address && service->virtual_port &&
-                                   service->protocol && copy_commands(service, health)
-                               ? service_fill_addresses(service, entry->node, err)
-                               : fail_memory(err);
+    service->name = xstrdup(leaf_value(entry->node, "name"));
+    service->virtual_address = xstrdup(defaults.address ? defaults.address : defaults.mark);
+    service->virtual_port = xstrdup(defaults.port ? defaults.port : "0");
+    service->protocol = xstrdup(leaf_value_or(served, "protocol", "fwm"));
+    copy_commands(service, health);
+    enum outcome outcome = service_fill_addresses(service, entry->node, err);
     if (outcome == DONE && service->engine->begun && service->hook_user &&
         !hook_user_known(service->hook_user))
         outcome = check_refuse(health, "hook-user", err, "There is no user %s on this node.",
@@ -519,8 +490,6 @@ void service_free(struct health_service *service)
             probe_release(server->checks[c].subscriber.probe);
             lydict_remove(ctx, server->checks[c].name);
         }
-        if (server->timer_reserved)
-            health_timer_release(service->engine->timers);
         clear_history(server);
         free(server->checks);
         free(server->flap);

@@ -35,7 +35,7 @@ static void note_result(struct health_probe *probe, const struct probe_result *r
     struct probe_status *status = &probe->status;
     char *error = NULL;
     if (result->error && (!status->error || strcmp(status->error, result->error) != 0))
-        error = strdup(result->error);
+        error = xstrdup(result->error);
     uv_mutex_lock(&engine->lock);
     engine->figures.running--;
     engine->figures.runs++;
@@ -45,8 +45,8 @@ static void note_result(struct health_probe *probe, const struct probe_result *r
     status->failures += result->ending == CHECK_FAILED;
     status->last_run = clock_in(-(int64_t)age);
     if (result->ending == CHECK_PASSED && !status->latency)
-        status->latency = calloc(1, sizeof(*status->latency));
-    if (result->ending == CHECK_PASSED && status->latency)
+        status->latency = xcalloc(1, sizeof(*status->latency));
+    if (result->ending == CHECK_PASSED)
         latency_note(status->latency, result->latency / 1000);
     if (error) {
         free(status->error);
@@ -307,17 +307,11 @@ static void time_out(struct health_probe *probe)
         check_time_out(&run->job);
 }
 
-bool probe_begin_run(struct health_probe *probe)
+void probe_begin_run(struct health_probe *probe)
 {
     const struct probe_settings *settings = probe->settings;
     struct health_engine *engine = settings->engine;
-    void *shared;
-    if (!health_shares_get(&engine->shares, settings->checker, engine->poller,
-                           engine->backend->loop, &shared))
-        return false;
-    struct probe_run *run = calloc(1, sizeof(*run) + settings->checker->state);
-    if (!run)
-        return false;
+    struct probe_run *run = xcalloc(1, sizeof(*run) + settings->checker->state);
     run->probe = probe;
     run->target = settings->target;
     run->target.address = probe->address;
@@ -328,7 +322,8 @@ bool probe_begin_run(struct health_probe *probe)
         .silences = engine->silences,
         .loop = engine->backend->loop,
         .target = &run->target,
-        .shared = shared,
+        .shared = health_shares_get(&engine->shares, settings->checker, engine->poller,
+                                    engine->backend->loop),
         .timeout = (uint32_t)(settings->timing.timeout / HEALTH_MS),
         .server = settings->names[0],
         .server_port = settings->names[1],
@@ -338,7 +333,6 @@ bool probe_begin_run(struct health_probe *probe)
         .state = run->state,
     };
     probe->run = run;
-    return true;
 }
 
 /* @param lost Whether the check's way to its virtual address is missing. */
@@ -405,14 +399,9 @@ static void on_timer(struct health_timer *timer)
         return;
     }
     leave_queue(probe);
-    if (probe->run || probe_begin_run(probe)) {
-        start(probe, now, lost);
-        return;
-    }
-    health_engine_lacks(engine, "there is no memory to run a check");
-    probe->due = next_due(probe, now, false);
-    schedule(probe);
-    admit(engine);
+    if (!probe->run)
+        probe_begin_run(probe);
+    start(probe, now, lost);
 }
 
 void probe_init(struct health_probe *probe)

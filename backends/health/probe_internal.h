@@ -70,8 +70,8 @@ struct health_probe {
 /** Prepare the timer and the results of a new probe. */
 void probe_init(struct health_probe *probe);
 
-/** Give a probe a new `run`, which has no parameters. Return false if out of memory. */
-bool probe_begin_run(struct health_probe *probe);
+/** Give a probe a new `run`, which has no parameters. */
+void probe_begin_run(struct health_probe *probe);
 
 /** Whether a run holds parameters or anything else that the next run needs. */
 static inline bool probe_run_lasts(const struct probe_run *run)

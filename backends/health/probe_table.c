@@ -52,9 +52,7 @@ static bool has_key(const void *thing, const void *wanted)
 static struct probe_settings *new_settings(struct health_engine *engine,
                                            const struct probe_wish *wish, const struct text *key)
 {
-    struct probe_settings *settings = calloc(1, sizeof(*settings) + key->length);
-    if (!settings)
-        return NULL;
+    struct probe_settings *settings = xcalloc(1, sizeof(*settings) + key->length);
     settings->engine = engine;
     settings->checker = wish->checker;
     settings->target = wish->target;
@@ -68,22 +66,19 @@ static struct probe_settings *new_settings(struct health_engine *engine,
     return settings;
 }
 
-/* Return a new reference, or NULL if out of memory. */
+/* Return a new reference. */
 static struct probe_settings *acquire_settings(struct health_engine *engine,
                                                const struct probe_wish *wish)
 {
-    struct text key = {0};
-    struct probe_settings *settings = NULL;
+    CLEANUP(text_free) struct text key = {0};
     write_key(&key, wish);
-    if (!key.failed) {
-        const uint64_t hash = hash_bytes(0, key.data, key.length);
-        settings = hash_table_find(&engine->probe_settings, hash, has_key, &key);
-        if (!settings && (settings = new_settings(engine, wish, &key)))
-            hash_table_add(&engine->probe_settings, &settings->link, hash);
+    const uint64_t hash = hash_bytes(0, key.data, key.length);
+    struct probe_settings *settings = hash_table_find(&engine->probe_settings, hash, has_key, &key);
+    if (!settings) {
+        settings = new_settings(engine, wish, &key);
+        hash_table_add(&engine->probe_settings, &settings->link, hash);
     }
-    if (settings)
-        settings->refs++;
-    text_free(&key);
+    settings->refs++;
     return settings;
 }
 
@@ -168,15 +163,13 @@ static enum outcome set_up(struct health_probe *probe, const struct probe_wish *
     enum outcome outcome = need_library(engine, wish, err);
     if (outcome != DONE)
         return outcome;
-    if (!probe_begin_run(probe) || !tls_files_new(wish->config, &probe->run->files))
-        return fail_memory(err);
+    probe_begin_run(probe);
     struct probe_run *run = probe->run;
+    run->files = tls_files_new(wish->config);
     if (wish->checker->parse)
         outcome = parse(engine, run, wish->config, err);
     if (outcome == DONE && by_way(wish))
         outcome = virtual_way_new(engine, wish, &run->way, err);
-    if (outcome == DONE && !health_timer_reserve(engine->timers))
-        outcome = fail_memory(err);
     if (outcome != DONE)
         return outcome;
     if (!run->unparsed && health_child_may_run(wish) &&
@@ -195,8 +188,6 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
                            struct health_probe **result, struct error *err)
 {
     struct probe_settings *settings = acquire_settings(engine, wish);
-    if (!settings)
-        return fail_memory(err);
     const struct probe_key key = {settings, &wish->target.address};
     const uint64_t hash =
         hash_bytes(settings->link.hash, key.address, socket_address_size(key.address));
@@ -207,11 +198,7 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
         *result = probe;
         return DONE;
     }
-    probe = calloc(1, sizeof(*probe));
-    if (!probe) {
-        release_settings(settings);
-        return fail_memory(err);
-    }
+    probe = xcalloc(1, sizeof(*probe));
     probe->settings = settings;
     probe->address = wish->target.address;
     probe->refs = 1;
@@ -230,8 +217,6 @@ void probe_release(struct health_probe *probe)
 {
     if (!probe || --probe->refs)
         return;
-    struct health_engine *engine = probe->settings->engine;
-    hash_table_remove(&engine->probes, &probe->link);
-    health_timer_release(engine->timers);
+    hash_table_remove(&probe->settings->engine->probes, &probe->link);
     free_probe(probe);
 }

@@ -67,11 +67,7 @@ bool service_read_orders(struct health_service *service)
     struct steering_row *rows = NULL;
     struct agent *agent = service->engine->backend->agent;
     size_t count = 0;
-    if (!steering_orders(agent, service->name, &rows, &count)) {
-        log_error(AREA_HEALTH, "%s: no memory for its orders, they stay as they were known",
-                  service->name);
-        return false;
-    }
+    steering_orders(agent, service->name, &rows, &count);
     bool any = count;
     for (size_t i = 0; i < service->server_count; i++) {
         any = any || service->servers[i].order != STEERING_ORDER_NONE;
@@ -92,14 +88,13 @@ bool service_read_orders(struct health_service *service)
 /* The quorum is not as it was since the service is watched, or since it was noted last. */
 static void note_availability(struct health_service *service)
 {
-    struct availability *known = service->availability;
     const struct health_engine *engine = service->engine;
-    if (!known && (known = calloc(1, sizeof(*known)))) {
-        availability_begin(known, health_pauses(engine), service->watched_since, !service->lost);
-        service->availability = known;
+    if (!service->availability) {
+        service->availability = xmalloc(sizeof(*service->availability));
+        availability_begin(service->availability, health_pauses(engine), service->watched_since,
+                           !service->lost);
     }
-    if (known)
-        availability_note(known, health_time(engine), service->lost);
+    availability_note(service->availability, health_time(engine), service->lost);
 }
 
 double service_availability(const struct health_service *service, enum availability_window window)

@@ -92,9 +92,7 @@ static void remember(struct health_server *server, const struct health_occasion 
         free(server->history[kept].error);
         server->history[kept] = (struct health_change){0};
     }
-    struct health_change *history = reallocarray(server->history, kept + 2, sizeof(*history));
-    if (!history)
-        return;
+    struct health_change *history = xreallocarray(server->history, kept + 2, sizeof(*history));
     server->history = history;
     memmove(history + 1, history, kept * sizeof(*history));
     history[kept + 1] = (struct health_change){0};
@@ -104,8 +102,8 @@ static void remember(struct health_server *server, const struct health_occasion 
         .cause = occasion->cause,
         .planned = occasion->planned,
         .latency = result ? (uint32_t)(result->latency / 1000) : 0,
-        .check = occasion->check ? strdup(occasion->check->name) : NULL,
-        .error = result && result->error ? strdup(result->error) : NULL,
+        .check = occasion->check ? xstrdup(occasion->check->name) : NULL,
+        .error = result ? xstrdup(result->error) : NULL,
     };
 }
 
@@ -134,7 +132,7 @@ static void set_health(struct health_server *server, enum steering_health health
     service->weight_up += server_weight_up(server);
     remember(server, &news);
     news.health = health;
-    news.first = !server->history || !server->history[1].time;
+    news.first = !server->history[1].time;
     uv_mutex_unlock(&service->engine->lock);
     server_update_steering(server);
     queue_server_report(server, &news);

@@ -93,10 +93,9 @@ struct health_server {
     enum steering_order_kind order; /**< An operator's override, such as a drain. */
     int32_t order_weight;           /**< The weight from the operator's override, if it sets one. */
     bool was_out;                   /**< server_is_out() before the orders were last read. */
-    bool resumed; /**< The server was down when its order ended, and no check has failed since. */
-    bool timer_reserved; /**< The engine's timers have room for `timer`. */
-    bool told_once;      /**< `told` is valid. */
-    int64_t since;       /**< When `health` last changed, in nanoseconds since 1970 UTC. */
+    bool resumed;   /**< The server was down when its order ended, and no check has failed since. */
+    bool told_once; /**< `told` is valid. */
+    int64_t since;  /**< When `health` last changed, in nanoseconds since 1970 UTC. */
     /** When the server came up, in uv_hrtime() time, for the slow start. 0 means long ago. */
     uint64_t up_at;
     struct verdict_flap *flap; /**< Owned. NULL if flap damping is off. */

@@ -3,7 +3,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "backends/health/judge.h"
 #include "backends/health/service.h"
@@ -18,13 +17,13 @@ static void run(const struct health_service *service, const struct health_server
     const struct health_observation names = {.virtual_server = service->name,
                                              .address = server ? server->address : NULL,
                                              .port = server ? server->port : 0};
-    char *path, owner[HEALTH_RESOURCE_SIZE];
-    if (order.line &&
-        asprintf(&path, "%s/noria-health:health/%s", health_resource(&names, owner), leaf) >= 0) {
-        order.leaf = path;
-        hook_run(service->engine->hooks, &order);
-        free(path);
-    }
+    char owner[HEALTH_RESOURCE_SIZE];
+    if (!order.line)
+        return;
+    AUTO_FREE char *path =
+        xformat("%s/noria-health:health/%s", health_resource(&names, owner), leaf);
+    order.leaf = path;
+    hook_run(service->engine->hooks, &order);
 }
 
 void hook_server(const struct health_server *server, const struct health_occasion *occasion)
@@ -67,16 +66,13 @@ static void hook_fallback(const struct health_service *service, const struct hoo
                           bool lost)
 {
     struct hook_order order = *quorum;
-    char *where;
-    if (asprintf(&where, "%s:%s", service->virtual_address, service->virtual_port) < 0)
-        return;
+    AUTO_FREE char *where = xformat("%s:%s", service->virtual_address, service->virtual_port);
     order.line = service->fallback_command;
     order.arguments[0] = lost ? "start" : "stop";
     order.arguments[1] = where;
     order.arguments[2] = service->protocol;
     order.arguments[3] = NULL;
     run(service, NULL, "fallback-command", order);
-    free(where);
 }
 
 void hook_quorum(const struct health_service *service, const struct health_quorum *quorum)

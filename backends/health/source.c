@@ -58,38 +58,30 @@ static bool serves(const struct lyd_node *server, struct ip_address address, boo
     return marked && leaf_value(server, "firewall-mark");
 }
 
-/*
- * Add a virtual server's dr and tun real servers to source->holders. Return false if out of memory.
- */
-static bool add_holders(struct health_sources *source, const struct lyd_node *server)
+/* Add a virtual server's dr and tun real servers to source->holders. */
+static void add_holders(struct health_sources *source, const struct lyd_node *server)
 {
     CHILDREN(server, "real-server", real) {
         const struct lyd_node *chooser = leaf_value(real, "forwarding-method") ? real : server;
         if (!leaf_is(chooser, "forwarding-method", "dr") &&
             !leaf_is(chooser, "forwarding-method", "tun"))
             continue;
-        if (!array_grow(&source->holders, source->count, &source->room, sizeof(*source->holders)))
-            return false;
+        array_grow(&source->holders, source->count, &source->room, sizeof(*source->holders));
         ip_parse(leaf_value(real, "address"), &source->holders[source->count++]);
     }
-    return true;
 }
 
-/* Build the cache item for one source address. Return NULL if out of memory. */
+/* Build the cache item for one source address. */
 static struct health_sources *read_source(const struct schema *schema,
                                           const struct snapshot *running, struct ip_address address)
 {
-    struct health_sources *source = calloc(1, sizeof(*source));
-    if (!source)
-        return NULL;
+    struct health_sources *source = xcalloc(1, sizeof(*source));
     source->address = address;
     source->revision = running->revision;
     const bool marked = is_placed_by_vrrp(schema, running, address);
     EACH_ENTRY(schema, running, SERVERS, entry)
-        if (serves(entry->node, address, marked) && !add_holders(source, entry->node)) {
-            health_sources_free(source);
-            return NULL;
-        }
+        if (serves(entry->node, address, marked))
+            add_holders(source, entry->node);
     return source;
 }
 

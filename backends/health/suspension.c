@@ -5,8 +5,6 @@
  * the warm-up as at the start.
  */
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/health/io/area.h"
@@ -15,13 +13,7 @@
 static enum outcome refuse_suspension(const struct lyd_node *node, struct error *err,
                                       const char *why)
 {
-    char *path = lyd_path(child_node(node, "health"), LYD_PATH_STD, NULL, 0), *leaf = NULL;
-    if (path && asprintf(&leaf, "%s/ha-suspend", path) < 0)
-        leaf = NULL;
-    enum outcome outcome = refuse(err, TAG_INVALID_VALUE, leaf, "%s", why);
-    free(leaf);
-    free(path);
-    return outcome;
+    return check_refuse(child_node(node, "health"), "ha-suspend", err, "%s", why);
 }
 
 static void add_addresses(struct health_service *service, const struct lyd_node *node)
@@ -50,9 +42,7 @@ enum outcome service_fill_addresses(struct health_service *service, const struct
     LY_LIST_FOR(lyd_child(node), member)
     count += is_member(member);
     service->ha_suspend = true;
-    service->held = calloc(count, sizeof(*service->held));
-    if (!service->held)
-        return fail_memory(err);
+    service->held = xcalloc(count, sizeof(*service->held));
     add_addresses(service, node);
     LY_LIST_FOR(lyd_child(node), member)
     {

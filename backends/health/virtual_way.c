@@ -44,17 +44,13 @@ static bool note_own(struct probe_subscriber *subscriber, const struct probe_res
 enum outcome virtual_way_new(struct health_engine *engine, const struct probe_wish *wish,
                              struct virtual_way **result, struct error *err)
 {
-    struct virtual_way *way = *result = calloc(1, sizeof(*way));
-    if (!way)
-        return fail_memory(err);
+    struct virtual_way *way = *result = xcalloc(1, sizeof(*way));
     way->agent = engine->backend->agent;
-    way->virtual_server = strdup(wish->virtual_name);
-    way->server = strdup(wish->server);
+    way->virtual_server = xstrdup(wish->virtual_name);
+    way->server = xstrdup(wish->server);
     way->port = (uint16_t)strtoul(wish->server_port, NULL, 10);
     way->tunnel = wish->tunnel;
     way->own.noted = note_own;
-    if (!way->virtual_server || !way->server)
-        return fail_memory(err);
     struct probe_wish straight = *wish;
     straight.target.address = wish->target.toward;
     straight.target.toward = (union socket_address){.any.sa_family = AF_UNSPEC};

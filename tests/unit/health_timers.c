@@ -45,10 +45,8 @@ static void timers_run_in_the_order_in_which_they_are_due(void **state)
     assert_int_equal(uv_loop_init(&loop), 0);
     struct health_timers *timers = health_timers_new(&loop, nothing_before, NULL);
     assert_non_null(timers);
-    for (size_t i = 0; i < TIMERS; i++) {
+    for (size_t i = 0; i < TIMERS; i++)
         ones[i].timer.run = on_due;
-        assert_true(health_timer_reserve(timers));
-    }
     srand(1);
     for (size_t i = 0; i < CHANGES; i++) {
         struct one *one = &ones[rand() % TIMERS];

@@ -377,9 +377,7 @@ static void bfd_free(void *parameters)
 
 static void *bfd_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct bfd *bfd = calloc(1, sizeof(*bfd));
-    if (!bfd)
-        return NULL;
+    struct bfd *bfd = xcalloc(1, sizeof(*bfd));
     bfd->poller = poller;
     bfd->loop = loop;
     for (unsigned i = 0; i < 4; i++)
@@ -398,9 +396,7 @@ static void bfd_end(void *shared)
 static enum outcome bfd_parse(const struct lyd_node *config, struct check_target *target,
                               void **parameters, struct error *err)
 {
-    struct neighbor *neighbor = *parameters = calloc(1, sizeof(*neighbor));
-    if (!neighbor)
-        return fail_memory(err);
+    struct neighbor *neighbor = *parameters = xcalloc(1, sizeof(*neighbor));
     neighbor->settings = (struct bfd_settings){
         .min_tx = leaf_number(config, "desired-min-tx-interval"),
         .min_rx = leaf_number(config, "required-min-rx-interval"),

@@ -90,8 +90,6 @@ static void command_start(struct check_job *job)
                                             .arg = job};
     job->phase = "the command runs";
     run->program = program_start(job->loop, &options);
-    if (!run->program)
-        check_end_errno(job, "run", ENOMEM);
 }
 
 static void command_cancel(struct check_job *job)
@@ -114,11 +112,6 @@ static void command_free(void *parameters)
     free(command);
 }
 
-static bool is_argument(const struct lyd_node *node)
-{
-    return node->schema && !strcmp(node->schema->name, "argument");
-}
-
 static enum outcome set_user(struct command *command, const struct lyd_node *config,
                              struct error *err)
 {
@@ -128,33 +121,24 @@ static enum outcome set_user(struct command *command, const struct lyd_node *con
     command->user = program_user_new(name, group, &missing);
     if (command->user)
         return DONE;
-    if (missing && errno == ETIMEDOUT)
+    if (errno == ETIMEDOUT)
         return check_refuse(config, missing, err, "The name service of users does not answer.");
-    return missing ? check_refuse(config, missing, err, "There is no %s %s on this node.", missing,
-                                  leaf_value(config, missing))
-                   : fail_memory(err);
+    return check_refuse(config, missing, err, "There is no %s %s on this node.", missing,
+                        leaf_value(config, missing));
 }
 
 static enum outcome command_parse(const struct lyd_node *config, struct check_target *target,
                                   void **parameters, struct error *err)
 {
-    const struct lyd_node *node;
-    size_t count = 0;
-    LY_LIST_FOR(lyd_child(config), node)
-    count += is_argument(node);
+    const size_t count = lookup_count(config, "argument");
     struct command *command = *parameters =
-        calloc(1, sizeof(*command) + (count + 1) * sizeof(*command->arguments));
-    if (!command || !(command->path = strdup(leaf_value(config, "path"))))
-        return fail_memory(err);
+        xcalloc(1, sizeof(*command) + (count + 1) * sizeof(*command->arguments));
+    command->path = xstrdup(leaf_value(config, "path"));
     command->dynamic = leaf_flag(config, "dynamic");
     command->told_first = !strcmp(leaf_value(config, "arguments"), "ldirectord");
     command->told_last = !strcmp(leaf_value(config, "arguments"), "ldirectord-after");
-    LY_LIST_FOR(lyd_child(config), node)
-    {
-        if (is_argument(node) &&
-            !(command->arguments[command->count++] = strdup(lyd_get_value(node))))
-            return fail_memory(err);
-    }
+    CHILDREN(config, "argument", argument)
+        command->arguments[command->count++] = xstrdup(lyd_get_value(argument));
     return set_user(command, config, err);
 }
 

@@ -158,10 +158,10 @@ static void ask_by_stream(struct check_job *job)
     const union socket_address *address = &job->target->address;
     job->phase = "connecting by TCP";
     run->watch = (struct health_watch){.ready = stream_connected, .arg = job};
-    run->answer = malloc(STREAM_MAX);
+    run->answer = xmalloc(STREAM_MAX);
     run->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
-    if (run->watch.fd < 0 || !run->answer) {
-        end_errno(job, "socket", run->answer ? errno : ENOMEM);
+    if (run->watch.fd < 0) {
+        end_errno(job, "socket", errno);
         return;
     }
     setsockopt(run->watch.fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
@@ -209,10 +209,8 @@ static void ask_by_datagram(struct check_job *job)
     struct dns *dns = job->parameters;
     struct dns_run *run = job->state;
     dns->job = job;
-    if (!dns->resend && !(dns->resend = resend_new(job->loop, send_again, dns))) {
-        end_errno(job, "resend", ENOMEM);
-        return;
-    }
+    if (!dns->resend)
+        dns->resend = resend_new(job->loop, send_again, dns);
     run->watch = (struct health_watch){.fd = -1, .ready = datagram_answered, .arg = job};
     job->phase = "waiting for the answer";
     if (datagram_open(job, &run->watch) && send_question(job))
@@ -247,10 +245,9 @@ static void dns_free(void *parameters)
 static enum outcome dns_parse(const struct lyd_node *config, struct check_target *target,
                               void **parameters, struct error *err)
 {
-    const char *type = leaf_value(config, "type"), *record = leaf_value(config, "expect");
-    struct dns *dns = *parameters = calloc(1, sizeof(*dns));
-    if (!dns || (record && !(dns->record = strdup(record))))
-        return fail_memory(err);
+    const char *type = leaf_value(config, "type");
+    struct dns *dns = *parameters = xcalloc(1, sizeof(*dns));
+    dns->record = xstrdup(leaf_value(config, "expect"));
     dns->tcp = !strcmp(leaf_value(config, "transport"), "tcp");
     dns->expected = (struct dns_expected){.type = dns_type(type), .record = dns->record};
     dns->size = dns_question_make(leaf_value(config, "name"), dns->expected.type, dns->question);

@@ -96,9 +96,7 @@ static void changed(struct health_watch *watch, uint32_t events)
 
 static void *followers_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct followers *followers = calloc(1, sizeof(*followers));
-    if (!followers)
-        return NULL;
+    struct followers *followers = xcalloc(1, sizeof(*followers));
     followers->poller = poller;
     followers->watch = (struct health_watch){.ready = changed, .arg = followers};
     if (!began.tv_sec)
@@ -250,14 +248,9 @@ static void file_free(void *parameters)
 static enum outcome file_parse(const struct lyd_node *config, struct check_target *target,
                                void **parameters, struct error *err)
 {
-    const char *path = leaf_value(config, "path");
-    struct follower *follower = *parameters = calloc(1, sizeof(*follower));
-    if (!follower)
-        return fail_memory(err);
+    struct follower *follower = *parameters = xcalloc(1, sizeof(*follower));
     follower->watched = -1;
-    follower->path = strdup(path);
-    if (!follower->path)
-        return fail_memory(err);
+    follower->path = xstrdup(leaf_value(config, "path"));
     follower->name = strrchr(follower->path, '/') + 1;
     follower->weight = (int32_t)strtol(leaf_value(config, "weight"), NULL, 10);
     follower->reverse = leaf_flag(config, "reverse");

@@ -107,16 +107,10 @@ static void http_cancel(struct check_job *job)
 
 static void *http_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct http_shared *shared = calloc(1, sizeof(*shared));
-    if (!shared)
-        return NULL;
+    struct http_shared *shared = xmalloc(sizeof(*shared));
     shared->connections = connections_new(poller);
-    shared->transfers = shared->connections ? transfers_begin(poller, loop) : NULL;
-    if (shared->transfers)
-        return shared;
-    connections_free(shared->connections);
-    free(shared);
-    return NULL;
+    shared->transfers = transfers_begin(poller, loop);
+    return shared;
 }
 
 static void http_end(void *arg)

@@ -12,6 +12,7 @@
 #include "backends/health/checkers/http.h"
 #include "backends/health/io/credentials.h"
 #include "base/ip_address.h"
+#include "base/text.h"
 
 #define DEFAULT_PORT 80
 
@@ -46,7 +47,7 @@ static int host_length(const char *host)
  * What is asked of a proxy is a whole URL: its host is the default, and it is sent as it is.
  * @param url The list's instance, or NULL where there is none: the path "/".
  */
-static bool find_place(struct place *place, const struct check_target *target,
+static void find_place(struct place *place, const struct check_target *target,
                        const struct lyd_node *config, const struct lyd_node *url)
 {
     static const char scheme[] = "http://";
@@ -58,26 +59,23 @@ static bool find_place(struct place *place, const struct check_target *target,
     if (!place->host)
         place->host = leaf_value(config, "virtual-host");
     if (strncmp(place->path, scheme, strlen(scheme)) != 0)
-        return true;
+        return;
     const char *begin = place->path + strlen(scheme);
-    place->own = strndup(begin, strcspn(begin, "/"));
+    place->own = xstrndup(begin, strcspn(begin, "/"));
     place->target = place->target ? place->target : place->path;
     place->path = "/";
     if (!place->host)
         place->host = place->own;
-    return place->own;
 }
 
 /* The name in the URL is what goes into the TLS handshake and is looked for in the certificate. */
-static bool set_url(struct request *request, const struct place *place,
+static void set_url(struct request *request, const struct place *place,
                     const struct lyd_node *config)
 {
     const char *name = leaf_value(config, "server-name");
     name = name ? name : place->host ? place->host : place->address;
-    if (asprintf(&request->url, "%s://%.*s:%u%s", request->http->secure ? "https" : "http",
-                 host_length(name), name, place->port, place->path) < 0)
-        request->url = NULL;
-    return request->url;
+    request->url = xformat("%s://%.*s:%u%s", request->http->secure ? "https" : "http",
+                           host_length(name), name, place->port, place->path);
 }
 
 /* Requests that are plain. */
@@ -112,7 +110,7 @@ static const char *find_header(const struct lyd_node *config, const char *name,
 }
 
 /* As libcurl has it: a header without a value is left out, as ours of the same name is. */
-static void print_headers(FILE *file, const struct lyd_node *config)
+static void print_headers(struct text *text, const struct lyd_node *config)
 {
     const struct lyd_node *leaf;
     char line[HEADER_SIZE];
@@ -122,22 +120,22 @@ static void print_headers(FILE *file, const struct lyd_node *config)
             continue;
         const char *value = strchr(line, ':') + 1;
         if (value[strspn(value, " ")])
-            fprintf(file, "%s\r\n", line);
+            text_printf(text, "%s\r\n", line);
     }
 }
 
-static void print_host(FILE *file, const struct place *place, const struct lyd_node *config)
+static void print_host(struct text *text, const struct place *place, const struct lyd_node *config)
 {
     char line[HEADER_SIZE];
     const char *own = find_header(config, "Host", line);
     if (place->host)
-        fprintf(file, "Host: %s\r\n", place->host);
+        text_printf(text, "Host: %s\r\n", place->host);
     else if (own && strcmp(own, "Host:") != 0)
-        fprintf(file, "Host:%s\r\n", own + strlen("Host:"));
+        text_printf(text, "Host:%s\r\n", own + strlen("Host:"));
     else if (!own && place->port != DEFAULT_PORT)
-        fprintf(file, "Host: %s:%u\r\n", place->address, place->port);
+        text_printf(text, "Host: %s:%u\r\n", place->address, place->port);
     else if (!own)
-        fprintf(file, "Host: %s\r\n", place->address);
+        text_printf(text, "Host: %s\r\n", place->address);
 }
 
 /*
@@ -148,39 +146,36 @@ static char *find_target(const char *url)
 {
     CURLU *parts = libcurl.curl_url();
     char *path = NULL, *query = NULL, *target = NULL;
-    if (!parts || libcurl.curl_url_set(parts, CURLUPART_URL, url, 0) ||
-        libcurl.curl_url_get(parts, CURLUPART_PATH, &path, 0))
-        goto out;
-    if (libcurl.curl_url_get(parts, CURLUPART_QUERY, &query, 0))
-        query = NULL;
-    if (asprintf(&target, "%s%s%s", path, query ? "?" : "", query ? query : "") < 0)
-        target = NULL;
-out:
+    if (parts && !libcurl.curl_url_set(parts, CURLUPART_URL, url, 0) &&
+        !libcurl.curl_url_get(parts, CURLUPART_PATH, &path, 0)) {
+        if (libcurl.curl_url_get(parts, CURLUPART_QUERY, &query, 0))
+            query = NULL;
+        target = xformat("%s%s%s", path, query ? "?" : "", query ? query : "");
+    }
     libcurl.curl_free(path);
     libcurl.curl_free(query);
     libcurl.curl_url_cleanup(parts);
     return target;
 }
 
-static bool make_text(struct request *request, const struct place *place, const char *target,
+static void make_text(struct request *request, const struct place *place, const char *target,
                       const struct lyd_node *config)
 {
-    const char *method = leaf_value(config, "method"), *version = leaf_value(config, "version");
     const char *agent = leaf_value(config, "user-agent");
     char line[HEADER_SIZE];
-    FILE *file = open_memstream(&request->text, &request->text_size);
-    if (!file)
-        return false;
-    fprintf(file, "%s %s HTTP/%s\r\n", method ? method : "GET", target, version ? version : "1.1");
-    print_host(file, place, config);
+    CLEANUP(text_free) struct text text = {0};
+    text_printf(&text, "%s %s HTTP/%s\r\n", leaf_value_or(config, "method", "GET"), target,
+                leaf_value_or(config, "version", "1.1"));
+    print_host(&text, place, config);
     if (agent && *agent && !find_header(config, "User-Agent", line))
-        fprintf(file, "User-Agent: %s\r\n", agent);
+        text_printf(&text, "User-Agent: %s\r\n", agent);
     if (!find_header(config, "Accept", line))
-        fputs("Accept: */*\r\n", file);
-    print_headers(file, config);
-    fputs("\r\n", file);
-    bool failed = ferror(file);
-    return !fclose(file) && !failed;
+        text_add_string(&text, "Accept: */*\r\n");
+    print_headers(&text, config);
+    text_add_string(&text, "\r\n");
+    request->text = xstrdup(text.data); /* a copy has no spare room, and many checks keep one */
+    request->text_size = text.length;
+    explicit_bzero(text.data, text.length); /* a header may be a secret */
 }
 
 /* Whether libcurl would take the host, and leave the path as it is: then it need not be opened. */
@@ -203,11 +198,11 @@ static enum outcome set_text(struct request *request, const struct place *place,
     const bool simple = is_simple(place, config);
     if (!simple && transfers_open_library(err) != DONE)
         return FAILED;
-    char *own = simple ? NULL : find_target(request->url);
+    AUTO_FREE char *own = simple ? NULL : find_target(request->url);
     const char *path = simple ? place->path : own;
-    bool made = !path || make_text(request, place, place->target ? place->target : path, config);
-    free(own);
-    return made ? DONE : fail_memory(err);
+    if (path)
+        make_text(request, place, place->target ? place->target : path, config);
+    return DONE;
 }
 
 /* Requests that are libcurl's. */
@@ -265,47 +260,32 @@ static void set_options(CURL *easy, const struct http *http, const struct lyd_no
     libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 }
 
-static bool add_header(struct request *request, const char *name, const char *value)
+static void add_header(struct request *request, const char *name, const char *value)
 {
-    char *line = NULL;
-    if (asprintf(&line, "%s%s", name, value) < 0)
-        return false;
-    struct curl_slist *headers = libcurl.curl_slist_append(request->headers, line);
-    free(line);
-    if (headers)
-        request->headers = headers;
-    return headers;
+    AUTO_FREE char *line = xformat("%s%s", name, value);
+    request->headers = allocated(libcurl.curl_slist_append(request->headers, line));
 }
 
-/* @return Whether there was memory. */
-static bool set_headers(struct request *request, const struct place *place,
+static void set_headers(struct request *request, const struct place *place,
                         const struct lyd_node *config)
 {
-    const struct lyd_node *leaf;
-    if (place->host && !add_header(request, "Host: ", place->host))
-        return false;
-    LY_LIST_FOR(lyd_child(config), leaf)
-    {
-        char line[HEADER_SIZE];
-        if (header_of(leaf, line) && !add_header(request, line, ""))
-            return false;
-    }
+    char line[HEADER_SIZE];
+    if (place->host)
+        add_header(request, "Host: ", place->host);
+    for (const struct lyd_node *leaf = lyd_child(config); leaf; leaf = leaf->next)
+        if (header_of(leaf, line))
+            add_header(request, line, "");
     libcurl.curl_easy_setopt(request->transfer->easy, CURLOPT_HTTPHEADER, request->headers);
-    return true;
 }
 
 /* The connection goes to the target, whatever the name. */
-static bool set_connection(struct request *request, const struct place *place)
+static void set_connection(struct request *request, const struct place *place)
 {
-    char *to = NULL, *elsewhere = NULL;
-    bool made = asprintf(&to, ":%u:%s:%u", place->port, place->address, place->port) >= 0 &&
-                asprintf(&elsewhere, "::%s:", place->address) >= 0 &&
-                (request->connect_to = libcurl.curl_slist_append(NULL, to)) &&
-                libcurl.curl_slist_append(request->connect_to, elsewhere);
+    AUTO_FREE char *to = xformat(":%u:%s:%u", place->port, place->address, place->port);
+    AUTO_FREE char *elsewhere = xformat("::%s:", place->address);
+    request->connect_to = allocated(libcurl.curl_slist_append(NULL, to));
+    allocated(libcurl.curl_slist_append(request->connect_to, elsewhere));
     libcurl.curl_easy_setopt(request->transfer->easy, CURLOPT_CONNECT_TO, request->connect_to);
-    free(to);
-    free(elsewhere);
-    return made;
 }
 
 static size_t take_body(char *data, size_t size, size_t count, void *request)
@@ -317,9 +297,7 @@ static enum outcome set_transfer(struct request *request, const struct place *pl
                                  const struct check_target *target, const struct lyd_node *config,
                                  struct error *err)
 {
-    request->transfer = calloc(1, sizeof(*request->transfer));
-    if (!request->transfer)
-        return fail_memory(err);
+    request->transfer = xcalloc(1, sizeof(*request->transfer));
     if (transfer_prepare(request->transfer, err) != DONE)
         return FAILED;
     CURL *easy = request->transfer->easy;
@@ -330,45 +308,38 @@ static enum outcome set_transfer(struct request *request, const struct place *pl
     libcurl.curl_easy_setopt(easy, CURLOPT_URL, request->url);
     if (place->target)
         libcurl.curl_easy_setopt(easy, CURLOPT_REQUEST_TARGET, place->target);
-    if (!set_connection(request, place) || !set_headers(request, place, config))
-        return fail_memory(err);
+    set_connection(request, place);
+    set_headers(request, place, config);
     return credentials_set_login(easy, config, err);
 }
 
 /* What is expected. */
 
-static enum outcome set_digest(struct request *request, const struct lyd_node *config,
-                               struct error *err)
+static void set_digest(struct request *request, const struct lyd_node *config)
 {
     const char *text = leaf_value(config, "digest");
     if (!text)
-        return DONE;
+        return;
     request->digest = strlen(text) == 64 ? EVP_sha256() : EVP_md5();
-    request->hash = EVP_MD_CTX_new();
-    if (!request->hash)
-        return fail_memory(err);
+    request->hash = allocated(EVP_MD_CTX_new());
     for (size_t i = 0; text[2 * i]; i++) {
         unsigned octet = 0;
         sscanf(text + 2 * i, "%2x", &octet);
         request->expected[i] = (unsigned char)octet;
     }
-    return DONE;
 }
 
 static enum outcome set_expected(struct request *request, const struct lyd_node *url,
                                  struct error *err)
 {
-    if (!status_ranges_read(&request->statuses, url))
-        return fail_memory(err);
+    status_ranges_read(&request->statuses, url);
     if (!url)
         return DONE;
     request->no_match = leaf_flag(url, "regex-no-match");
     request->regex_from = (size_t)leaf_number(url, "regex-min-offset");
-    request->regex_to = leaf_value(url, "regex-max-offset")
-                            ? (size_t)leaf_number(url, "regex-max-offset")
-                            : SIZE_MAX;
-    enum outcome outcome = pattern_parse(url, "regex", &request->regex, err);
-    return outcome == DONE ? set_digest(request, url, err) : outcome;
+    request->regex_to = (size_t)leaf_number_or(url, "regex-max-offset", SIZE_MAX);
+    set_digest(request, url);
+    return pattern_parse(url, "regex", &request->regex, err);
 }
 
 /* @param url The list's instance, or NULL where there is none. */
@@ -378,19 +349,14 @@ static enum outcome set_request(struct request *request, const struct check_targ
 {
     struct place place = {0};
     enum outcome outcome = DONE;
-    if (!find_place(&place, target, config, url) || !set_url(request, &place, config))
-        outcome = fail_memory(err);
-    else if (is_plain(request->http, config))
+    find_place(&place, target, config, url);
+    set_url(request, &place, config);
+    if (is_plain(request->http, config))
         outcome = set_text(request, &place, config, err);
     if (outcome == DONE && !request->text)
         outcome = set_transfer(request, &place, target, config, err);
     free(place.own);
     return outcome == DONE ? set_expected(request, url, err) : outcome;
-}
-
-static bool is_url(const struct lyd_node *node)
-{
-    return node->schema && !strcmp(node->schema->name, "url");
 }
 
 static void free_request(struct request *request)
@@ -423,32 +389,18 @@ void http_free(void *parameters)
 enum outcome http_parse(const struct lyd_node *config, struct check_target *target, bool secure,
                         void **parameters, struct error *err)
 {
-    const struct lyd_node *url;
-    const char *method = leaf_value(config, "method");
-    size_t count = 0;
+    const struct lyd_node *url = child_node(config, "url");
     enum outcome outcome = DONE;
-    struct http *http = *parameters = calloc(1, sizeof(*http));
-    if (!http)
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(config), url)
-    count += is_url(url);
-    http->count = count ? count : 1;
-    http->requests = calloc(http->count, sizeof(*http->requests));
-    if (!http->requests) {
-        http->count = 0;
-        return fail_memory(err);
-    }
+    struct http *http = *parameters = xcalloc(1, sizeof(*http));
+    http->count = url ? lookup_count(config, "url") : 1;
+    http->requests = xcalloc(http->count, sizeof(*http->requests));
     http->secure = secure;
-    http->to_head = method && !strcmp(method, "HEAD");
+    http->to_head = leaf_is(config, "method", "HEAD");
     http->max_body = (uint32_t)leaf_number(config, "max-body");
-    for (size_t i = 0; i < http->count; i++)
+    for (size_t i = 0; i < http->count && outcome == DONE; i++) {
         http->requests[i].http = http;
-    count = 0;
-    LY_LIST_FOR(lyd_child(config), url)
-    {
-        if (outcome == DONE && is_url(url))
-            outcome = set_request(&http->requests[count++], target, config, url, err);
+        outcome = set_request(&http->requests[i], target, config, url, err);
+        url = url ? next_of_name(url) : NULL;
     }
-    return outcome == DONE && !count ? set_request(http->requests, target, config, NULL, err)
-                                     : outcome;
+    return outcome;
 }

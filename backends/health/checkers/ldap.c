@@ -136,11 +136,8 @@ static bool take_entry(struct check_job *job, const struct ldap_message *message
     const struct ldap *ldap = job->parameters;
     struct ldap_run *run = job->state;
     size_t room = ldap->expect ? FOUND_MAX - run->found_size : 0, size = 0;
-    if (room && !run->found && !(run->found = malloc(FOUND_MAX))) {
-        close_run(job);
-        check_end_errno(job, "search", ENOMEM);
-        return false;
-    }
+    if (room && !run->found)
+        run->found = xmalloc(FOUND_MAX);
     if (!ldap_entry_print(message, room ? run->found + run->found_size : NULL, room, &size)) {
         end_failed(job, "search: an entry is damaged");
         return false;
@@ -314,14 +311,10 @@ static void ldap_free(void *parameters)
 
 /* What is configured. */
 
-static bool keep(struct ldap *ldap, enum stage stage, const struct ldap_request *request)
+static void keep(struct ldap *ldap, enum stage stage, const struct ldap_request *request)
 {
-    ldap->requests[stage] = malloc(request->size);
-    if (!ldap->requests[stage])
-        return false;
-    memcpy(ldap->requests[stage], request->data, request->size);
+    ldap->requests[stage] = xmemdup(request->data, request->size);
     ldap->sizes[stage] = request->size;
-    return true;
 }
 
 static enum outcome parse_login(struct ldap *ldap, const struct lyd_node *config, struct error *err)
@@ -330,9 +323,10 @@ static enum outcome parse_login(struct ldap *ldap, const struct lyd_node *config
     char password[SECRET_SIZE];
     struct ldap_request request;
     enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
-    if (outcome == DONE && (!ldap_request_bind(&request, LOGIN, name ? name : "", password) ||
-                            !keep(ldap, LOGIN, &request)))
+    if (outcome == DONE && !ldap_request_bind(&request, LOGIN, name ? name : "", password))
         outcome = fail_memory(err);
+    if (outcome == DONE)
+        keep(ldap, LOGIN, &request);
     explicit_bzero(password, sizeof(password));
     explicit_bzero(&request, sizeof(request));
     return outcome;
@@ -349,7 +343,8 @@ static enum outcome parse_search(struct ldap *ldap, const struct lyd_node *confi
     if (!ldap_request_search(&request, SEARCH, leaf_value(config, "base"), value,
                              leaf_value(config, "filter")))
         return check_refuse(config, "filter", err, "This is no filter of LDAP (RFC 4515).");
-    return keep(ldap, SEARCH, &request) ? DONE : fail_memory(err);
+    keep(ldap, SEARCH, &request);
+    return DONE;
 }
 
 static enum outcome parse_tls(struct ldap *ldap, const struct lyd_node *config,
@@ -361,17 +356,16 @@ static enum outcome parse_tls(struct ldap *ldap, const struct lyd_node *config,
     if (!strcmp(tls, "none"))
         return DONE;
     ldap->tls = tls_settings_new(config, target);
-    return ldap->tls && ldap_request_starttls(&request, STARTTLS) && keep(ldap, STARTTLS, &request)
-               ? DONE
-               : fail_memory(err);
+    if (!ldap_request_starttls(&request, STARTTLS))
+        return fail_memory(err);
+    keep(ldap, STARTTLS, &request);
+    return DONE;
 }
 
 static enum outcome ldap_parse(const struct lyd_node *config, struct check_target *target,
                                void **parameters, struct error *err)
 {
-    struct ldap *ldap = *parameters = calloc(1, sizeof(*ldap));
-    if (!ldap)
-        return fail_memory(err);
+    struct ldap *ldap = *parameters = xcalloc(1, sizeof(*ldap));
     enum outcome outcome = parse_tls(ldap, config, target, err);
     if (outcome == DONE)
         outcome = parse_login(ldap, config, err);

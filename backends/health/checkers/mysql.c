@@ -86,11 +86,11 @@ static int advance(const struct mysql_check *check, struct mysql_run *run, int e
     int wanted = 0;
     switch (run->stage) {
     case CONNECT:
-        wanted = begins ? mariadb.mysql_real_connect_start(&run->connected, run->mysql,
-                                                           check->address, login->username,
-                                                           login->password ? login->password : "",
-                                                           login->database, check->port, NULL, 0)
-                        : mariadb.mysql_real_connect_cont(&run->connected, run->mysql, events);
+        wanted = begins
+                     ? mariadb.mysql_real_connect_start(&run->connected, run->mysql, check->address,
+                                                        login->username, login->password,
+                                                        login->database, check->port, NULL, 0)
+                     : mariadb.mysql_real_connect_cont(&run->connected, run->mysql, events);
         break;
     case QUERY:
         wanted = begins ? mariadb.mysql_real_query_start(&run->error, run->mysql, login->query,
@@ -328,9 +328,7 @@ static void mysql_free(void *parameters)
 static enum outcome mysql_parse(const struct lyd_node *config, struct check_target *target,
                                 void **parameters, struct error *err)
 {
-    struct mysql_check *check = *parameters = calloc(1, sizeof(*check));
-    if (!check)
-        return fail_memory(err);
+    struct mysql_check *check = *parameters = xcalloc(1, sizeof(*check));
     check_address_text(&target->address, check->address);
     check->port = socket_address_port(&target->address);
     check_address_text(&target->source, check->source);

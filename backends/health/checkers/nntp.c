@@ -14,56 +14,45 @@
 #define STEPS_MAX 6
 #define ANSWER_MAX 1024
 
-/* @param command Without its line end; NULL: nothing is sent. @return Whether there was memory. */
-static bool add_step(struct dialogue *dialogue, const char *name, const char *command,
+/* @param command Without its line end; NULL: nothing is sent. */
+static void add_step(struct dialogue *dialogue, const char *name, const char *command,
                      const char *expect)
 {
-    char error[200], *line = NULL;
+    char error[200];
     struct dialogue_step *step = &dialogue->steps[dialogue->count++];
-    int size = command ? asprintf(&line, "%s\r\n", command) : 0;
-    if (size < 0)
-        return false;
     snprintf(step->name, sizeof(step->name), "%s", name);
     step->line = true;
-    step->send = (unsigned char *)line;
-    step->size = (size_t)size;
-    step->expect = pattern_new(expect, error, sizeof(error));
-    return step->expect;
+    step->send = command ? (unsigned char *)xformat("%s\r\n", command) : NULL;
+    step->size = command ? strlen(command) + 2 : 0;
+    step->expect = allocated(pattern_new(expect, error, sizeof(error))); /* ours are valid */
 }
 
 /* A step whose command has an argument. */
-static bool add_command(struct dialogue *dialogue, const char *command, const char *argument,
+static void add_command(struct dialogue *dialogue, const char *command, const char *argument,
                         const char *expect)
 {
     char line[SECRET_SIZE + 32];
     snprintf(line, sizeof(line), "%s %s", command, argument);
-    bool added = add_step(dialogue, command, line, expect);
+    add_step(dialogue, command, line, expect);
     explicit_bzero(line, sizeof(line));
-    return added;
 }
 
-static bool add_starttls(struct dialogue *dialogue)
-{
-    bool added = add_step(dialogue, "STARTTLS", "STARTTLS", "^382");
-    dialogue->steps[dialogue->count - 1].secures = true;
-    return added;
-}
-
-static bool is_tls(const struct lyd_node *config, const char *wanted)
-{
-    return !strcmp(leaf_value(config, "tls"), wanted);
-}
-
-static bool add_steps(struct dialogue *dialogue, const struct lyd_node *config,
+static void add_steps(struct dialogue *dialogue, const struct lyd_node *config,
                       const char *password)
 {
     const char *user = leaf_value(config, "username"), *group = leaf_value(config, "group");
-    return add_step(dialogue, "the greeting", NULL, "^20[01]") &&
-           (!is_tls(config, "starttls") || add_starttls(dialogue)) &&
-           (!user || add_command(dialogue, "AUTHINFO USER", user, *password ? "^381" : "^281")) &&
-           (!user || !*password || add_command(dialogue, "AUTHINFO PASS", password, "^281")) &&
-           (!group || add_command(dialogue, "GROUP", group, "^211")) &&
-           add_step(dialogue, "QUIT", "QUIT", "^205");
+    add_step(dialogue, "the greeting", NULL, "^20[01]");
+    if (leaf_is(config, "tls", "starttls")) {
+        add_step(dialogue, "STARTTLS", "STARTTLS", "^382");
+        dialogue->steps[dialogue->count - 1].secures = true;
+    }
+    if (user)
+        add_command(dialogue, "AUTHINFO USER", user, *password ? "^381" : "^281");
+    if (user && *password)
+        add_command(dialogue, "AUTHINFO PASS", password, "^281");
+    if (group)
+        add_command(dialogue, "GROUP", group, "^211");
+    add_step(dialogue, "QUIT", "QUIT", "^205");
 }
 
 static void nntp_free(void *parameters)
@@ -76,16 +65,14 @@ static enum outcome nntp_parse(const struct lyd_node *config, struct check_targe
 {
     char password[SECRET_SIZE];
     struct dialogue *dialogue = *parameters = dialogue_new(STEPS_MAX, ANSWER_MAX);
-    if (!dialogue)
-        return fail_memory(err);
     enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
     if (outcome == DONE && strpbrk(password, "\r\n"))
         outcome = check_refuse(config, "password", err, "The password must be one line.");
-    dialogue->tls_first = is_tls(config, "implicit");
-    if (!is_tls(config, "none") && !(dialogue->tls = tls_settings_new(config, target)))
-        outcome = fail_memory(err);
-    if (outcome == DONE && !add_steps(dialogue, config, password))
-        outcome = fail_memory(err);
+    dialogue->tls_first = leaf_is(config, "tls", "implicit");
+    if (!leaf_is(config, "tls", "none"))
+        dialogue->tls = tls_settings_new(config, target);
+    if (outcome == DONE)
+        add_steps(dialogue, config, password);
     explicit_bzero(password, sizeof(password));
     return outcome;
 }

@@ -100,9 +100,7 @@ static void echoed(struct health_watch *watch, uint32_t events)
 /* A family that the kernel has not, or that we may not use, is left out: its checks say why. */
 static struct pinger *open_pinger(struct health_poller *poller, bool is_v6)
 {
-    struct pinger *pinger = calloc(1, sizeof(*pinger));
-    if (!pinger)
-        return NULL;
+    struct pinger *pinger = xcalloc(1, sizeof(*pinger));
     pinger->is_v6 = is_v6;
     pinger->watch = (struct health_watch){.ready = echoed, .arg = pinger};
     pinger->watch.fd = privilege_open_ping(is_v6);
@@ -117,9 +115,7 @@ static struct pinger *open_pinger(struct health_poller *poller, bool is_v6)
 
 static void *ping_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct pingers *pingers = calloc(1, sizeof(*pingers));
-    if (!pingers)
-        return NULL;
+    struct pingers *pingers = xcalloc(1, sizeof(*pingers));
     pingers->poller = poller;
     pingers->v4 = open_pinger(poller, false);
     pingers->v6 = open_pinger(poller, true);
@@ -252,9 +248,7 @@ static void ping_cancel(struct check_job *job)
 static enum outcome ping_parse(const struct lyd_node *config, struct check_target *target,
                                void **parameters, struct error *err)
 {
-    size_t *size = *parameters = malloc(sizeof(*size));
-    if (!size)
-        return fail_memory(err);
+    size_t *size = *parameters = xmalloc(sizeof(*size));
     *size = leaf_number(config, "size");
     return DONE;
 }

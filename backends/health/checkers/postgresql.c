@@ -238,7 +238,7 @@ static void fill_settings(struct postgresql *postgresql)
         {"host", login->server_name ? login->server_name : postgresql->address},
         {"port", postgresql->port},
         {"user", login->username},
-        {"password", login->password ? login->password : ""},
+        {"password", login->password},
         {"passfile", NO_FILE},
         {"dbname", login->database ? login->database : login->username},
         {"application_name", "noria"},
@@ -262,9 +262,7 @@ static void fill_settings(struct postgresql *postgresql)
 static enum outcome postgresql_parse(const struct lyd_node *config, struct check_target *target,
                                      void **parameters, struct error *err)
 {
-    struct postgresql *postgresql = *parameters = calloc(1, sizeof(*postgresql));
-    if (!postgresql)
-        return fail_memory(err);
+    struct postgresql *postgresql = *parameters = xcalloc(1, sizeof(*postgresql));
     check_address_text(&target->address, postgresql->address);
     snprintf(postgresql->port, sizeof(postgresql->port), "%u",
              socket_address_port(&target->address));

@@ -78,31 +78,21 @@ static void add_process(struct scanner *scanner, const char *pid, char *line)
         return;
     read_file(scanner, pid, "comm", entry.name, sizeof(entry.name) - 1);
     entry.name[strcspn(entry.name, "\n")] = '\0';
-    entry.line = malloc(entry.size);
-    if (!entry.line ||
-        !array_grow(&scanner->entries, scanner->count, &scanner->room, sizeof(entry))) {
-        scanner->error = ENOMEM;
-        free(entry.line);
-        return;
-    }
-    memcpy(entry.line, line, entry.size);
-    scanner->entries[scanner->count++] = entry;
+    entry.line = xmemdup(line, entry.size);
+    ARRAY_APPEND(scanner->entries, scanner->count, scanner->room, entry);
 }
 
 static void scan(uv_work_t *work)
 {
     struct scanner *scanner = work->data;
-    char *line = malloc(LINE_MAX_READ);
-    DIR *folder = opendir("/proc");
-    scanner->error = folder && line ? 0 : errno;
+    AUTO_FREE char *line = xmalloc(LINE_MAX_READ);
+    AUTO_CLOSEDIR DIR *folder = opendir("/proc");
+    scanner->error = folder ? 0 : errno;
     stall_work_begin("process check");
-    for (const struct dirent *entry; folder && line && (entry = readdir(folder));)
+    for (const struct dirent *entry; folder && (entry = readdir(folder));)
         if (isdigit((unsigned char)*entry->d_name))
             add_process(scanner, entry->d_name, line);
     stall_work_end();
-    if (folder)
-        closedir(folder);
-    free(line);
 }
 
 /* The core thread. */
@@ -204,9 +194,8 @@ static void begin_scan(struct scanner *scanner)
 
 static void *scanner_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct scanner *scanner = calloc(1, sizeof(*scanner));
-    if (scanner)
-        scanner->loop = loop;
+    struct scanner *scanner = xcalloc(1, sizeof(*scanner));
+    scanner->loop = loop;
     return scanner;
 }
 
@@ -243,45 +232,23 @@ static void process_free(void *parameters)
     free(counted);
 }
 
-static enum outcome read_parameters(struct tracked_process *wanted, const struct lyd_node *config,
-                                    struct error *err)
-{
-    const struct lyd_node *node;
-    size_t room = 0;
-    LY_LIST_FOR(lyd_child(config), node)
-    room++;
-    wanted->parameters = calloc(room, sizeof(*wanted->parameters));
-    if (!wanted->parameters)
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(config), node)
-    {
-        if (!node->schema || strcmp(node->schema->name, "parameter") != 0)
-            continue;
-        if (!(wanted->parameters[wanted->count] = strdup(lyd_get_value(node))))
-            return fail_memory(err);
-        wanted->count++;
-    }
-    return DONE;
-}
-
 static enum outcome process_parse(const struct lyd_node *config, struct check_target *target,
                                   void **parameters, struct error *err)
 {
     const char *match = leaf_value(config, "parameter-match");
-    const char *most = leaf_value(config, "quorum-max");
-    struct counted *counted = *parameters = calloc(1, sizeof(*counted));
-    if (!counted)
-        return fail_memory(err);
-    counted->wanted.command = strdup(leaf_value(config, "command"));
+    struct counted *counted = *parameters = xcalloc(1, sizeof(*counted));
+    counted->wanted.command = xstrdup(leaf_value(config, "command"));
     counted->wanted.match = !strcmp(match, "exact")     ? TRACKED_EXACT
                             : !strcmp(match, "initial") ? TRACKED_INITIAL
                                                         : TRACKED_PARTIAL;
     counted->quorum = leaf_number(config, "quorum");
-    counted->quorum_max = most ? (uint32_t)strtoul(most, NULL, 10) : UINT32_MAX;
+    counted->quorum_max = leaf_number_or(config, "quorum-max", UINT32_MAX);
     counted->weight = (int32_t)strtol(leaf_value(config, "weight"), NULL, 10);
     counted->reverse = leaf_flag(config, "reverse");
-    return counted->wanted.command ? read_parameters(&counted->wanted, config, err)
-                                   : fail_memory(err);
+    counted->wanted.parameters = xcalloc(lookup_count(config, "parameter"), sizeof(char *));
+    CHILDREN(config, "parameter", parameter)
+        counted->wanted.parameters[counted->wanted.count++] = xstrdup(lyd_get_value(parameter));
+    return DONE;
 }
 
 const struct checker process_checker = {

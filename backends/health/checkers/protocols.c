@@ -2,11 +2,11 @@
  * FTP, SMTP, IMAP and POP3 by libcurl: greeting, TLS where it is wanted, login where there is
  * a user, and one harmless command.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/resend.h"
@@ -96,30 +96,25 @@ static size_t pass_over(char *data, size_t size, size_t count, void *arg)
 
 /* The name in the URL is what TLS asks for; the connection goes to the target, whatever the name.
  */
-static bool set_url(struct session *session, const struct protocol *protocol,
+static void set_url(struct session *session, const struct protocol *protocol,
                     const struct lyd_node *config)
 {
     const union socket_address *address = &session->transfer.target->address;
     const char *name = leaf_value(config, "server-name");
     const char *scheme =
         leaf_is(config, "tls", "implicit") ? protocol->tls_scheme : protocol->scheme;
-    const char *helo = leaf_value(config, "helo-name");
-    char *path = libcurl.curl_easy_escape(session->transfer.easy, helo ? helo : "", 0);
-    char host[CHECK_HOST_SIZE], *url = NULL, *to = NULL;
-    unsigned port = socket_address_port(address);
+    CURL *easy = session->transfer.easy;
+    char *path =
+        allocated(libcurl.curl_easy_escape(easy, leaf_value_or(config, "helo-name", ""), 0));
+    char host[CHECK_HOST_SIZE];
     check_address_host(address, host);
-    bool made = path &&
-                asprintf(&url, "%s://%s:%u/%s", scheme, name ? name : host, port, path) >= 0 &&
-                asprintf(&to, "::%s:", host) >= 0;
-    if (made) {
-        session->connect_to = libcurl.curl_slist_append(NULL, to);
-        libcurl.curl_easy_setopt(session->transfer.easy, CURLOPT_URL, url);
-        libcurl.curl_easy_setopt(session->transfer.easy, CURLOPT_CONNECT_TO, session->connect_to);
-    }
+    AUTO_FREE char *url =
+        xformat("%s://%s:%u/%s", scheme, name ? name : host, socket_address_port(address), path);
+    AUTO_FREE char *to = xformat("::%s:", host);
+    session->connect_to = allocated(libcurl.curl_slist_append(NULL, to));
+    libcurl.curl_easy_setopt(easy, CURLOPT_URL, url);
+    libcurl.curl_easy_setopt(easy, CURLOPT_CONNECT_TO, session->connect_to);
     libcurl.curl_free(path);
-    free(url);
-    free(to);
-    return made && session->connect_to;
 }
 
 static void set_options(struct session *session, const struct protocol *protocol,
@@ -139,14 +134,11 @@ static void set_options(struct session *session, const struct protocol *protocol
 static enum outcome session_parse(const struct protocol *protocol, const struct lyd_node *config,
                                   struct check_target *target, void **parameters, struct error *err)
 {
-    struct session *session = *parameters = calloc(1, sizeof(*session));
-    if (!session)
-        return fail_memory(err);
+    struct session *session = *parameters = xcalloc(1, sizeof(*session));
     session->transfer = (struct transfer){.target = target, .done = ended, .arg = session};
     if (transfer_prepare(&session->transfer, err) != DONE)
         return FAILED;
-    if (!set_url(session, protocol, config))
-        return fail_memory(err);
+    set_url(session, protocol, config);
     transfer_leave_early(&session->transfer);
     set_options(session, protocol, config);
     session->nudged = !leaf_is(config, "tls", "none");

@@ -122,9 +122,9 @@ static void radius_start(struct check_job *job)
     job->phase = "waiting for the answer";
     if (!radius->resend)
         radius->resend = resend_new(job->loop, send_again, radius);
-    if (!radius->resend || getrandom(&run->identifier, 1, 0) < 0 ||
+    if (getrandom(&run->identifier, 1, 0) < 0 ||
         getrandom(run->authenticator, sizeof(run->authenticator), 0) < 0)
-        end_errno(job, "send", radius->resend ? errno : ENOMEM);
+        end_errno(job, "send", errno);
     else if (datagram_open(job, &run->watch) && send_request(job))
         resend_start(radius->resend, PAUSE);
 }
@@ -140,40 +140,22 @@ static void radius_free(void *parameters)
     free(radius);
 }
 
-/* @return A copy of a secret that can be read, or NULL with an outcome. */
-static char *read_secret(const struct lyd_node *config, const char *leaf, const char *file_leaf,
-                         enum outcome *outcome, struct error *err)
-{
-    char secret[SECRET_SIZE];
-    *outcome = credentials_secret(config, leaf, file_leaf, secret, err);
-    char *copy = *outcome == DONE ? strdup(secret) : NULL;
-    explicit_bzero(secret, sizeof(secret));
-    if (*outcome == DONE && !copy)
-        *outcome = fail_memory(err);
-    return copy;
-}
-
 static enum outcome radius_parse(const struct lyd_node *config, struct check_target *target,
                                  void **parameters, struct error *err)
 {
-    const char *username = leaf_value(config, "username");
-    enum outcome outcome;
-    struct radius *radius = *parameters = calloc(1, sizeof(*radius));
-    if (!radius)
-        return fail_memory(err);
-    radius->secret = read_secret(config, "secret", "secret-file", &outcome, err);
+    struct radius *radius = *parameters = xcalloc(1, sizeof(*radius));
+    enum outcome outcome = credentials_copy(config, "secret", "secret-file", &radius->secret, err);
     if (outcome == DONE)
-        radius->password = read_secret(config, "password", "password-file", &outcome, err);
+        outcome = credentials_copy(config, "password", "password-file", &radius->password, err);
     if (outcome != DONE)
         return outcome;
     if (!*radius->secret)
         return check_refuse(config, "secret-file", err, "The secret must not be empty.");
     if (strlen(radius->password) > 128)
         return check_refuse(config, "password", err, "RADIUS allows 128 octets at most.");
-    radius->nas_identifier = strdup(leaf_value(config, "nas-identifier"));
-    if (username)
-        radius->username = strdup(username);
-    return radius->nas_identifier && (!username || radius->username) ? DONE : fail_memory(err);
+    radius->nas_identifier = xstrdup(leaf_value(config, "nas-identifier"));
+    radius->username = xstrdup(leaf_value(config, "username"));
+    return DONE;
 }
 
 const struct checker radius_checker = {

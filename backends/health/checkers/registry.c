@@ -3,6 +3,8 @@
  */
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/check.h"
+#include "backends/health/io/shares.h"
+#include "base/array.h"
 
 const struct checker *const checker_registry[] = {
     &tcp_checker,   &udp_checker,     &ping_checker,  &http_checker,
@@ -12,3 +14,5 @@ const struct checker *const checker_registry[] = {
     &file_checker,  &process_checker, &bfd_checker,   &command_checker,
     &on_checker,    &off_checker,     NULL,
 };
+
+_Static_assert(COUNT(checker_registry) <= HEALTH_CHECKERS_MAX, "each checker can share resources");

@@ -2,7 +2,6 @@
  * SIP: the method OPTIONS over UDP or TCP, and the final status of its answer.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -118,8 +117,8 @@ static bool make_request(struct check_job *job)
     request.port = socket_address_port(&local);
     run->call = request.call;
     run->size = sip_make_request(&request, run->request);
-    run->answer = malloc(ANSWER_MAX);
-    return run->answer;
+    run->answer = xmalloc(ANSWER_MAX);
+    return true;
 }
 
 /* TCP. */
@@ -248,10 +247,8 @@ static void start_datagram(struct check_job *job)
     run->watch = (struct health_watch){.fd = -1, .ready = datagram_answered, .arg = job};
     sip->job = job;
     job->phase = "waiting for the answer";
-    if (!sip->resend && !(sip->resend = resend_new(job->loop, send_again, sip))) {
-        end_errno(job, "resend", ENOMEM);
-        return;
-    }
+    if (!sip->resend)
+        sip->resend = resend_new(job->loop, send_again, sip);
     if (!datagram_open(job, &run->watch))
         return;
     if (!make_request(job))
@@ -282,18 +279,12 @@ static enum outcome sip_parse(const struct lyd_node *config, struct check_target
                               void **parameters, struct error *err)
 {
     const char *uri = leaf_value(config, "uri");
-    char address[INET6_ADDRSTRLEN];
-    struct sip *sip = *parameters = calloc(1, sizeof(*sip));
-    if (!sip)
-        return fail_memory(err);
+    char host[CHECK_HOST_SIZE];
+    struct sip *sip = *parameters = xcalloc(1, sizeof(*sip));
     sip->tcp = !strcmp(leaf_value(config, "transport"), "tcp");
-    check_address_text(&target->address, address);
-    if (uri)
-        sip->uri = strdup(uri);
-    else if (asprintf(&sip->uri, target->address.any.sa_family == AF_INET6 ? "sip:[%s]" : "sip:%s",
-                      address) < 0)
-        sip->uri = NULL;
-    return sip->uri && status_ranges_read(&sip->statuses, config) ? DONE : fail_memory(err);
+    sip->uri = uri ? xstrdup(uri) : xformat("sip:%s", check_address_host(&target->address, host));
+    status_ranges_read(&sip->statuses, config);
+    return DONE;
 }
 
 const struct checker sip_checker = {

@@ -1,45 +1,24 @@
 #include "backends/health/checkers/sql_login.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/health/io/check.h"
 #include "backends/health/io/credentials.h"
 
-/* @return Whether there was memory. */
-static bool copy_texts(struct sql_login *login, const struct lyd_node *config)
-{
-    const struct {
-        const char *leaf;
-        char **to;
-    } texts[] = {
-        {"username", &login->username}, {"database", &login->database},
-        {"query", &login->query},       {"server-name", &login->server_name},
-        {"ca-file", &login->ca_file},   {"certificate-file", &login->certificate_file},
-        {"key-file", &login->key_file},
-    };
-    for (size_t i = 0; i < COUNT(texts); i++) {
-        const char *value = leaf_value(config, texts[i].leaf);
-        if (value && !(*texts[i].to = strdup(value)))
-            return false;
-    }
-    return true;
-}
-
 enum outcome sql_login_read(struct sql_login *login, const struct lyd_node *config,
                             struct error *err)
 {
-    char password[SECRET_SIZE];
-    enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
-    if (outcome == DONE && *password && !(login->password = strdup(password)))
-        outcome = fail_memory(err);
-    explicit_bzero(password, sizeof(password));
+    login->username = xstrdup(leaf_value(config, "username"));
+    login->database = xstrdup(leaf_value(config, "database"));
+    login->query = xstrdup(leaf_value(config, "query"));
+    login->server_name = xstrdup(leaf_value(config, "server-name"));
+    login->ca_file = xstrdup(leaf_value(config, "ca-file"));
+    login->certificate_file = xstrdup(leaf_value(config, "certificate-file"));
+    login->key_file = xstrdup(leaf_value(config, "key-file"));
     login->tls = leaf_flag(config, "tls");
     login->verify = leaf_flag(config, "verify");
-    if (outcome != DONE)
-        return outcome;
-    return copy_texts(login, config) ? DONE : fail_memory(err);
+    return credentials_copy(config, "password", "password-file", &login->password, err);
 }
 
 void sql_login_clear(struct sql_login *login)

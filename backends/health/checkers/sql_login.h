@@ -13,7 +13,10 @@
 /** The CA certificates that verify a server if no ca-file is configured. */
 #define SQL_SYSTEM_AUTHORITIES NORIA_AUTHORITIES
 
-/** A database login and a query. The strings are owned, and NULL if they are not configured. */
+/**
+ * A database login and a query. The strings are owned. If they are not configured, the password is
+ * "" and the others are NULL.
+ */
 struct sql_login {
     char *username, *password, *database, *query;
     bool tls, verify;

@@ -79,8 +79,6 @@ static enum outcome tcp_parse(const struct lyd_node *config, struct check_target
     qsort(steps, count, sizeof(*steps), compare_steps);
     struct dialogue *dialogue = *parameters =
         dialogue_new(count, leaf_number(config, "max-answer"));
-    if (!dialogue)
-        return fail_memory(err);
     enum outcome outcome = DONE;
     for (size_t i = 0; i < count && outcome == DONE; i++)
         outcome = parse_step(steps[i], &dialogue->steps[dialogue->count++], err);

@@ -103,8 +103,7 @@ static void set_timer(struct udp *udp, uint64_t wait)
 {
     if (!udp->timer)
         udp->timer = resend_new(udp->job->loop, ask_again, udp);
-    if (udp->timer)
-        resend_start(udp->timer, wait);
+    resend_start(udp->timer, wait);
 }
 
 /* Whether the run need not ask: it has ended then. */
@@ -188,8 +187,8 @@ static enum outcome udp_parse(const struct lyd_node *config, struct check_target
                               void **parameters, struct error *err)
 {
     const char *reply = leaf_value(config, "require-reply");
-    struct udp *udp = *parameters = calloc(1, sizeof(*udp));
-    if (!udp || !octets_from_hex(leaf_value(config, "payload"), &udp->payload, NULL, &udp->size) ||
+    struct udp *udp = *parameters = xcalloc(1, sizeof(*udp));
+    if (!octets_from_hex(leaf_value(config, "payload"), &udp->payload, NULL, &udp->size) ||
         (reply && !octets_from_hex(reply, &udp->reply, &udp->mask, &udp->reply_size)))
         return fail_memory(err);
     udp->require_reply = reply;

@@ -83,7 +83,7 @@ struct checker {
     /**
      * Create what all runs of the checker share, such as a raw socket. Called before the checker's
      * first check is parsed. May be NULL.
-     * @return The value for job->shared, or NULL if out of memory or descriptors.
+     * @return The value for job->shared.
      */
     void *(*begin)(struct health_poller *poller, uv_loop_t *loop);
 

@@ -100,9 +100,7 @@ static void ready(struct health_watch *watch, uint32_t events)
 static struct connection *make_connection(struct connections *connections,
                                           const struct check_job *job)
 {
-    struct connection *connection = calloc(1, sizeof(*connection));
-    if (!connection)
-        return NULL;
+    struct connection *connection = xcalloc(1, sizeof(*connection));
     connection->connections = connections;
     connection->watch = (struct health_watch){.ready = ready};
     connection->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
@@ -157,9 +155,8 @@ int connection_again(const struct check_job *job)
 
 struct connections *connections_new(struct health_poller *poller)
 {
-    struct connections *connections = calloc(1, sizeof(*connections));
-    if (connections)
-        connections->poller = poller;
+    struct connections *connections = xcalloc(1, sizeof(*connections));
+    connections->poller = poller;
     return connections;
 }
 
@@ -173,8 +170,6 @@ static void close_idle(struct idle *idle)
 
 void connections_free(struct connections *connections)
 {
-    if (!connections)
-        return;
     close_idle(&connections->v4);
     close_idle(&connections->v6);
     free(connections);

@@ -20,10 +20,10 @@ struct connections;
  */
 typedef void connection_ready(struct check_job *job, uint32_t events);
 
-/** Create the pool of reusable sockets. Return NULL if out of memory. */
+/** Create the pool of reusable sockets. */
 struct connections *connections_new(struct health_poller *poller);
 
-/** Free the pool of sockets, which may be NULL. No connection may be open. */
+/** Free the pool of sockets. No connection may be open. */
 void connections_free(struct connections *connections);
 
 /**

@@ -39,6 +39,16 @@ enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
     return DONE;
 }
 
+enum outcome credentials_copy(const struct lyd_node *config, const char *leaf,
+                              const char *file_leaf, char **copy, struct error *err)
+{
+    char secret[SECRET_SIZE];
+    const enum outcome outcome = credentials_secret(config, leaf, file_leaf, secret, err);
+    *copy = xstrdup(outcome == DONE ? secret : "");
+    explicit_bzero(secret, sizeof(secret));
+    return outcome;
+}
+
 enum outcome credentials_set_login(CURL *easy, const struct lyd_node *config, struct error *err)
 {
     char password[SECRET_SIZE];

@@ -20,6 +20,12 @@
 enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
                                 const char *file_leaf, char secret[SECRET_SIZE], struct error *err);
 
+/**
+ * Like credentials_secret(), but give a copy, for credentials_free(). The copy is "" on failure.
+ */
+enum outcome credentials_copy(const struct lyd_node *config, const char *leaf,
+                              const char *file_leaf, char **copy, struct error *err);
+
 /** Set the user name and the password of a libcurl transfer. */
 enum outcome credentials_set_login(CURL *easy, const struct lyd_node *config, struct error *err);
 

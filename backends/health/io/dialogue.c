@@ -150,9 +150,8 @@ void dialogue_cancel(struct check_job *job)
 
 struct dialogue *dialogue_new(size_t room, size_t max_answer)
 {
-    struct dialogue *dialogue = calloc(1, sizeof(*dialogue) + room * sizeof(*dialogue->steps));
-    if (dialogue)
-        dialogue->max_answer = max_answer;
+    struct dialogue *dialogue = xcalloc(1, sizeof(*dialogue) + room * sizeof(*dialogue->steps));
+    dialogue->max_answer = max_answer;
     return dialogue;
 }
 

@@ -40,7 +40,7 @@ struct dialogue_run {
     size_t size;
 };
 
-/** Create an empty dialogue with space for `room` steps. Return NULL if out of memory. */
+/** Create an empty dialogue with space for `room` steps. */
 struct dialogue *dialogue_new(size_t room, size_t max_answer);
 
 /** Free a dialogue, which may be NULL. The data to send is wiped, as it may hold a password. */

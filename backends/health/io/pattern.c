@@ -25,10 +25,7 @@ static struct pattern *compile(const char *text, uint32_t options, char *error, 
 {
     int number;
     PCRE2_SIZE offset;
-    struct pattern *pattern = calloc(1, sizeof(*pattern));
-    snprintf(error, size, "There is not enough memory.");
-    if (!pattern)
-        return NULL;
+    struct pattern *pattern = xcalloc(1, sizeof(*pattern));
     pattern->code =
         pcre2_compile((PCRE2_SPTR)text, PCRE2_ZERO_TERMINATED,
                       options | PCRE2_DOTALL | PCRE2_USE_OFFSET_LIMIT, &number, &offset, NULL);
@@ -39,12 +36,8 @@ static struct pattern *compile(const char *text, uint32_t options, char *error, 
         pattern_free(pattern);
         return NULL;
     }
-    pattern->match = pcre2_match_data_create(1, NULL);
-    pattern->limits = pcre2_match_context_create(NULL);
-    if (!pattern->match || !pattern->limits) {
-        pattern_free(pattern);
-        return NULL;
-    }
+    pattern->match = allocated(pcre2_match_data_create(1, NULL));
+    pattern->limits = allocated(pcre2_match_context_create(NULL));
     pcre2_set_match_limit(pattern->limits, MATCH_LIMIT);
     pcre2_set_heap_limit(pattern->limits, HEAP_LIMIT);
     pcre2_jit_compile(pattern->code, PCRE2_JIT_COMPLETE); /* without it, it is slower */

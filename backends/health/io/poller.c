@@ -5,6 +5,8 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
+
 #define BATCH 256
 
 struct health_poller {
@@ -45,9 +47,7 @@ static void dispatch(uv_poll_t *handle, int status, int events)
 
 struct health_poller *health_poller_new(uv_loop_t *loop)
 {
-    struct health_poller *poller = calloc(1, sizeof(*poller));
-    if (!poller)
-        return NULL;
+    struct health_poller *poller = xcalloc(1, sizeof(*poller));
     poller->epoll = epoll_create1(EPOLL_CLOEXEC);
     if (poller->epoll < 0 || uv_poll_init(loop, &poller->handle, poller->epoll) != 0) {
         if (poller->epoll >= 0)
@@ -69,8 +69,6 @@ static void free_poller(uv_handle_t *handle)
 
 void health_poller_free(struct health_poller *poller)
 {
-    if (!poller)
-        return;
     uv_poll_stop(&poller->handle);
     uv_close((uv_handle_t *)&poller->handle, free_poller);
 }

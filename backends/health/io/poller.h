@@ -23,10 +23,10 @@ struct health_watch {
     void *arg; /**< For the owner's use. */
 };
 
-/** Create a poller. Return NULL if out of memory or descriptors. */
+/** Create a poller. Return NULL if out of descriptors. */
 struct health_poller *health_poller_new(uv_loop_t *loop);
 
-/** Close the poller, which may be NULL. Its memory is freed later by the event loop. */
+/** Close the poller. Its memory is freed later by the event loop. */
 void health_poller_free(struct health_poller *poller);
 
 /**

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "base/alloc.h"
+
 struct resend {
     uv_timer_t timer;
     uint64_t pause; /* milliseconds */
@@ -18,9 +20,7 @@ static void due(uv_timer_t *timer)
 
 struct resend *resend_new(uv_loop_t *loop, void (*again)(void *arg), void *arg)
 {
-    struct resend *resend = calloc(1, sizeof(*resend));
-    if (!resend)
-        return NULL;
+    struct resend *resend = xcalloc(1, sizeof(*resend));
     uv_timer_init(loop, &resend->timer);
     resend->timer.data = resend;
     resend->again = again;

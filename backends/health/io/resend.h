@@ -13,7 +13,6 @@ struct resend;
 /**
  * Create a retransmission timer, which can be reused for many runs.
  * @param again Called with `arg` to send the datagram again. It may call resend_stop().
- * @return NULL if out of memory.
  */
 struct resend *resend_new(uv_loop_t *loop, void (*again)(void *arg), void *arg);
 

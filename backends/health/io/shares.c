@@ -1,26 +1,18 @@
 #include "backends/health/io/shares.h"
 
-bool health_shares_get(struct health_shares *shares, const struct checker *checker,
-                       struct health_poller *poller, uv_loop_t *loop, void **shared)
+void *health_shares_get(struct health_shares *shares, const struct checker *checker,
+                        struct health_poller *poller, uv_loop_t *loop)
 {
     size_t i = 0;
-    *shared = NULL;
     if (!checker->begin)
-        return true;
-    while (i < HEALTH_CHECKERS_MAX && shares->shares[i].checker &&
-           shares->shares[i].checker != checker)
+        return NULL;
+    while (shares->shares[i].checker && shares->shares[i].checker != checker)
         i++;
-    if (i == HEALTH_CHECKERS_MAX)
-        return false;
     if (!shares->shares[i].checker) {
-        void *data = checker->begin(poller, loop);
-        if (!data)
-            return false;
         shares->shares[i].checker = checker;
-        shares->shares[i].data = data;
+        shares->shares[i].data = checker->begin(poller, loop);
     }
-    *shared = shares->shares[i].data;
-    return true;
+    return shares->shares[i].data;
 }
 
 void health_shares_end(struct health_shares *shares)

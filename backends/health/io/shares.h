@@ -20,11 +20,10 @@ struct health_shares {
 
 /**
  * Get the shared resources of a checker, and create them on first use.
- * @param shared Receives the value for job->shared, which is NULL if the checker shares nothing.
- * @return false if out of memory or descriptors.
+ * @return The value for job->shared, which is NULL if the checker shares nothing.
  */
-bool health_shares_get(struct health_shares *shares, const struct checker *checker,
-                       struct health_poller *poller, uv_loop_t *loop, void **shared);
+void *health_shares_get(struct health_shares *shares, const struct checker *checker,
+                        struct health_poller *poller, uv_loop_t *loop);
 
 /** Free all shared resources, after all runs have ended. The event loop may close handles later. */
 void health_shares_end(struct health_shares *shares);

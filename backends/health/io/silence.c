@@ -40,12 +40,12 @@ struct silences {
 
 struct silences *silences_new(void)
 {
-    return calloc(1, sizeof(struct silences));
+    return xcalloc(1, sizeof(struct silences));
 }
 
 void silences_free(struct silences *all)
 {
-    for (size_t i = 0; all && i < BUCKETS; i++)
+    for (size_t i = 0; i < BUCKETS; i++)
         for (struct machine *next, *machine = all->machines[i]; machine; machine = next) {
             next = machine->next;
             free(machine);
@@ -87,14 +87,13 @@ void silences_refused(struct silences *all, const union socket_address *address)
 {
     uint64_t now = uv_hrtime();
     struct machine *machine = find(all, address, now);
-    if (!machine && (machine = calloc(1, sizeof(*machine)))) {
+    if (!machine) {
         struct machine **bucket = bucket_of(all, address);
-        machine->address = *address;
-        machine->next = *bucket;
+        machine = xmalloc(sizeof(*machine));
+        *machine = (struct machine){.address = *address, .next = *bucket};
         *bucket = machine;
     }
-    if (machine)
-        machine->told = now;
+    machine->told = now;
     for (struct silence *one = all->asked; one && now < one->sent + WAY; one = one->next)
         one->doubtful = one->doubtful || check_address_same(one->address, address);
 }

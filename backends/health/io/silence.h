@@ -45,12 +45,10 @@ struct silence {
     struct silence *next, **link; /**< Links in the list of recently probed ports. */
 };
 
-/** Create the shared state. Return NULL if out of memory. */
+/** Create the shared state. */
 struct silences *silences_new(void);
 
-/**
- * Free the shared state, which may be NULL. silence_forget() must have been called for all ports.
- */
+/** Free the shared state. silence_forget() must have been called for all ports. */
 void silences_free(struct silences *all);
 
 /** Record that a machine has reported a closed port. */

@@ -111,20 +111,13 @@ int check_socket(const struct check_target *target, int type, int protocol)
 enum outcome check_refuse(const struct lyd_node *config, const char *name, struct error *err,
                           const char *format, ...)
 {
-    char *message = NULL, *path = NULL, *base = lyd_path(config, LYD_PATH_STD, NULL, 0);
     va_list args;
     va_start(args, format);
-    if (vasprintf(&message, format, args) < 0)
-        message = NULL;
+    AUTO_FREE char *message = xvformat(format, args);
     va_end(args);
-    if (base && asprintf(&path, "%s/%s", base, name) < 0)
-        path = NULL;
-    enum outcome outcome =
-        refuse(err, TAG_INVALID_VALUE, path, "%s", message ? message : "The value is wrong.");
-    free(message);
-    free(path);
-    free(base);
-    return outcome;
+    AUTO_FREE char *base = allocated(lyd_path(config, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *path = xformat("%s/%s", base, name);
+    return refuse(err, TAG_INVALID_VALUE, path, "%s", message);
 }
 
 enum outcome check_refuse_source(const struct lyd_node *config, const struct check_target *target,

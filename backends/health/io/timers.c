@@ -18,7 +18,7 @@ struct place {
 
 struct health_timers {
     struct place *heap; /* from 1 on */
-    size_t count, room, reserved;
+    size_t count, room;
     uint64_t wake; /* when the loop's timer is due */
     bool running;  /* in tick(), which arms at its end */
     void (*before)(void *arg);
@@ -110,9 +110,7 @@ static void tick(uv_timer_t *handle)
 
 struct health_timers *health_timers_new(uv_loop_t *loop, void (*before)(void *arg), void *arg)
 {
-    struct health_timers *timers = calloc(1, sizeof(*timers));
-    if (!timers)
-        return NULL;
+    struct health_timers *timers = xcalloc(1, sizeof(*timers));
     timers->before = before;
     timers->arg = arg;
     uv_timer_init(loop, &timers->handle);
@@ -129,31 +127,19 @@ static void free_timers(uv_handle_t *handle)
 
 void health_timers_free(struct health_timers *timers)
 {
-    if (timers)
-        uv_close((uv_handle_t *)&timers->handle, free_timers);
-}
-
-bool health_timer_reserve(struct health_timers *timers)
-{
-    if (!array_grow(&timers->heap, timers->reserved + 1, &timers->room, sizeof(*timers->heap)))
-        return false;
-    timers->reserved++;
-    return true;
-}
-
-void health_timer_release(struct health_timers *timers)
-{
-    timers->reserved--;
+    uv_close((uv_handle_t *)&timers->handle, free_timers);
 }
 
 void health_timer_set(struct health_timers *timers, struct health_timer *timer, uint64_t due)
 {
     const struct health_timer *first = timers->count ? timers->heap[1].timer : NULL;
     const struct place place = {due, timer};
-    if (timer->slot)
+    if (timer->slot) {
         replace(timers, timer->slot, place);
-    else
-        sift_up(timers, ++timers->count, place);
+    } else {
+        array_grow(&timers->heap, ++timers->count, &timers->room, sizeof(place));
+        sift_up(timers, timers->count, place);
+    }
     if (timers->heap[1].timer != first || first == timer)
         arm(timers);
 }

@@ -34,20 +34,11 @@ struct health_timer {
 /**
  * Create a heap of timers.
  * @param before Called with `arg` each time before due timers are run.
- * @return NULL if out of memory.
  */
 struct health_timers *health_timers_new(uv_loop_t *loop, void (*before)(void *arg), void *arg);
 
-/** Close the timers. The memory is freed later by the event loop. `timers` may be NULL. */
+/** Close the timers. The memory is freed later by the event loop. */
 void health_timers_free(struct health_timers *timers);
-
-/**
- * Reserve room for one more timer, so that setting it cannot fail. Return false if out of memory.
- */
-bool health_timer_reserve(struct health_timers *timers);
-
-/** Release the room that was reserved for one timer. The timer must not be set. */
-void health_timer_release(struct health_timers *timers);
 
 /**
  * Set a timer to fire at `due`. This replaces any earlier setting.

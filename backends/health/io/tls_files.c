@@ -23,24 +23,17 @@ static bool names_file(const struct lyd_node *node)
            !strcmp(name, "key-file");
 }
 
-static bool add(struct tls_files **files, const char *path)
-{
-    if (!*files && !(*files = calloc(1, sizeof(**files))))
-        return false;
-    return (*files)->count == FILES_MAX || ((*files)->paths[(*files)->count++] = strdup(path));
-}
-
-bool tls_files_new(const struct lyd_node *config, struct tls_files **files)
+struct tls_files *tls_files_new(const struct lyd_node *config)
 {
     const struct lyd_node *node;
-    *files = NULL;
+    struct tls_files files = {0};
     LYD_TREE_DFS_BEGIN(config, node)
     {
-        if (names_file(node) && !add(files, lyd_get_value(node)))
-            return false;
+        if (names_file(node) && files.count < FILES_MAX)
+            files.paths[files.count++] = xstrdup(lyd_get_value(node));
         LYD_TREE_DFS_END(config, node);
     }
-    return true;
+    return files.count ? xmemdup(&files, sizeof(files)) : NULL;
 }
 
 static void on_answer(void *arg, const void *unused);

@@ -10,12 +10,8 @@
 
 struct tls_files;
 
-/**
- * Collect the TLS files that a check's configuration names.
- * @param[out] files NULL if the check names none.
- * @return false if out of memory.
- */
-bool tls_files_new(const struct lyd_node *config, struct tls_files **files);
+/** Collect the TLS files that a check's configuration names. Return NULL if it names none. */
+struct tls_files *tls_files_new(const struct lyd_node *config);
 
 /**
  * Test asynchronously that the files' file systems respond, and then call the checker's start(). If

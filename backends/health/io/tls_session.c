@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 
 enum { AUTHORITIES, CERTIFICATE, KEY, FILES };
 
@@ -35,27 +36,17 @@ struct tls_session {
 struct tls_settings *tls_settings_new(const struct lyd_node *config,
                                       const struct check_target *target)
 {
-    static const char *const leaves[FILES] = {"ca-file", "certificate-file", "key-file"};
     char address[INET6_ADDRSTRLEN];
-    const char *verify = leaf_value(config, "verify"), *name = leaf_value(config, "server-name");
-    struct tls_settings *settings = calloc(1, sizeof(*settings));
-    if (!settings)
-        return NULL;
-    settings->verify = verify && !strcmp(verify, "true");
+    const char *name = leaf_value(config, "server-name");
+    struct tls_settings *settings = xcalloc(1, sizeof(*settings));
+    settings->verify = leaf_flag(config, "verify");
     settings->named = name;
-    settings->name = strdup(name ? name : check_address_text(&target->address, address));
-    bool copied = settings->name;
-    for (size_t i = 0; i < FILES; i++) {
-        const char *path = leaf_value(config, leaves[i]);
-        /* As libcurl has it, the key may be in the certificate's file. */
-        if (!path && i == KEY)
-            path = settings->files[CERTIFICATE];
-        copied = copied && (!path || (settings->files[i] = strdup(path)));
-    }
-    if (copied)
-        return settings;
-    tls_settings_free(settings);
-    return NULL;
+    settings->name = xstrdup(name ? name : check_address_text(&target->address, address));
+    settings->files[AUTHORITIES] = xstrdup(leaf_value(config, "ca-file"));
+    settings->files[CERTIFICATE] = xstrdup(leaf_value(config, "certificate-file"));
+    /* As libcurl has it, the key may be in the certificate's file. */
+    settings->files[KEY] = xstrdup(leaf_value_or(config, "key-file", settings->files[CERTIFICATE]));
+    return settings;
 }
 
 void tls_settings_free(struct tls_settings *settings)
@@ -164,17 +155,14 @@ struct tls_session *tls_session_new(struct tls_settings *settings, int fd,
     SSL_CTX *context = context_of(settings, error);
     if (!context)
         return NULL;
-    struct tls_session *session = calloc(1, sizeof(*session));
-    if (session)
-        session->ssl = SSL_new(context);
-    if (session && session->ssl && set_name(session->ssl, settings) &&
-        SSL_set_fd(session->ssl, fd)) {
+    struct tls_session *session = xcalloc(1, sizeof(*session));
+    session->ssl = SSL_new(context);
+    if (session->ssl && set_name(session->ssl, settings) && SSL_set_fd(session->ssl, fd)) {
         session->settings = settings;
         SSL_set_connect_state(session->ssl);
         return session;
     }
-    snprintf(error, CHECK_ERROR_SIZE, "%s",
-             session ? first_reason() : "there is not enough memory");
+    snprintf(error, CHECK_ERROR_SIZE, "%s", first_reason());
     tls_session_free(session);
     return NULL;
 }

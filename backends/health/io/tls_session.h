@@ -23,7 +23,6 @@ struct tls_session;
 /**
  * Read the TLS settings (the grouping "tls" of noria-health.yang).
  * @param target If no server name is configured, the certificate must match this address.
- * @return NULL if out of memory.
  */
 struct tls_settings *tls_settings_new(const struct lyd_node *config,
                                       const struct check_target *target);

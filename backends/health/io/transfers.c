@@ -78,7 +78,7 @@ static struct socket_watch *take_watch(struct transfers *transfers)
     if (watch)
         transfers->spare = watch->next;
     else
-        watch = calloc(1, sizeof(*watch));
+        watch = xmalloc(sizeof(*watch));
     return watch;
 }
 
@@ -98,8 +98,6 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
     if (watch)
         return health_watch_change(transfers->poller, &watch->watch, events_of(what)) ? -1 : 0;
     watch = take_watch(transfers);
-    if (!watch)
-        return -1;
     *watch =
         (struct socket_watch){.watch = {.fd = fd, .ready = socket_ready}, .transfers = transfers};
     if (health_watch_start(transfers->poller, &watch->watch, events_of(what))) {
@@ -130,9 +128,7 @@ static int set_timer(CURLM *multi, long milliseconds, void *arg)
 
 void *transfers_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct transfers *transfers = calloc(1, sizeof(*transfers));
-    if (!transfers)
-        return NULL;
+    struct transfers *transfers = xcalloc(1, sizeof(*transfers));
     transfers->poller = poller;
     uv_timer_init(loop, &transfers->timer);
     transfers->timer.data = transfers;

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/alloc.h"
+
 /* @return The digit, or -1. */
 static int digit(char character)
 {
@@ -28,15 +30,15 @@ static const char *unescape(const char *at, unsigned char *octet)
 
 bool octets_unescape(const char *text, unsigned char **octets, size_t *size)
 {
-    unsigned char *to = *octets = malloc(strlen(text) + 1);
-    while (to && text && *text) {
+    unsigned char *to = *octets = xmalloc(strlen(text) + 1);
+    while (text && *text) {
         if (*text == '\\') {
             text = unescape(text + 1, to++);
         } else {
             *to++ = (unsigned char)*text++;
         }
     }
-    if (to && text) {
+    if (text) {
         *size = (size_t)(to - *octets);
         return true;
     }
@@ -48,10 +50,10 @@ bool octets_unescape(const char *text, unsigned char **octets, size_t *size)
 bool octets_from_hex(const char *text, unsigned char **octets, unsigned char **mask, size_t *size)
 {
     size_t length = strlen(text);
-    *octets = calloc(1, length / 2 + 1);
+    *octets = xcalloc(1, length / 2 + 1);
     if (mask)
-        *mask = calloc(1, length / 2 + 1);
-    bool right = length % 2 == 0 && *octets && (!mask || *mask);
+        *mask = xcalloc(1, length / 2 + 1);
+    bool right = length % 2 == 0;
     for (size_t i = 0; i < length && right; i++) {
         bool any = mask && (text[i] | 0x20) == 'x';
         int value = any ? 0 : digit(text[i]);

@@ -10,7 +10,7 @@
 /**
  * Decode a text with the escapes \r, \n, \t, \\ and \xHH.
  * @param[out] octets The caller frees it.
- * @return false if the text has any other escape, or if out of memory.
+ * @return false if the text has any other escape.
  */
 bool octets_unescape(const char *text, unsigned char **octets, size_t *size);
 
@@ -19,7 +19,7 @@ bool octets_unescape(const char *text, unsigned char **octets, size_t *size);
  * @param[out] octets The decoded bytes, which the caller frees. Wildcard digits are 0.
  * @param[out] mask A mask of the same size, which the caller frees. Its bits are 1 except under
  *     wildcards. Pass NULL to forbid wildcards.
- * @return false if the text is malformed, or if out of memory.
+ * @return false if the text is malformed.
  */
 bool octets_from_hex(const char *text, unsigned char **octets, unsigned char **mask, size_t *size);
 

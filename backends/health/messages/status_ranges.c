@@ -2,30 +2,18 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "agent/datastore/entry.h"
 #include "base/array.h"
 
-static bool add(struct status_ranges *ranges, const char *text)
+void status_ranges_read(struct status_ranges *ranges, const struct lyd_node *config)
 {
-    unsigned from = 0, to = 0;
-    int count = sscanf(text, "%u-%u", &from, &to);
-    if (!array_grow(&ranges->ranges, ranges->count, &ranges->room, sizeof(*ranges->ranges)))
-        return false;
-    ranges->ranges[ranges->count++] = (struct status_range){from, count == 2 ? to : from};
-    return true;
-}
-
-bool status_ranges_read(struct status_ranges *ranges, const struct lyd_node *config)
-{
-    const struct lyd_node *leaf;
-    LY_LIST_FOR(config ? lyd_child(config) : NULL, leaf)
-    {
-        if (leaf->schema && !strcmp(leaf->schema->name, "status-code") &&
-            !add(ranges, lyd_get_value(leaf)))
-            return false;
+    CHILDREN(config, "status-code", leaf) {
+        struct status_range range = {0};
+        if (sscanf(lyd_get_value(leaf), "%u-%u", &range.from, &range.to) != 2)
+            range.to = range.from;
+        ARRAY_APPEND(ranges->ranges, ranges->count, ranges->room, range);
     }
-    return true;
 }
 
 bool status_ranges_hold(const struct status_ranges *ranges, unsigned long status)

@@ -16,10 +16,8 @@ struct status_ranges {
     size_t count, room;
 };
 
-/**
- * Read the leaf-list 'status-code' of `config`, which may be NULL. Return false if out of memory.
- */
-bool status_ranges_read(struct status_ranges *ranges, const struct lyd_node *config);
+/** Read the leaf-list 'status-code' of `config`, which may be NULL. */
+void status_ranges_read(struct status_ranges *ranges, const struct lyd_node *config);
 
 /** Return whether a status code is in one of the ranges. */
 bool status_ranges_hold(const struct status_ranges *ranges, unsigned long status);

@@ -51,7 +51,7 @@ struct runner {
     struct silences *silences;
     struct health_shares shares;
     struct check **checks; /* Indexed by check number. Unused slots are NULL. */
-    size_t room;
+    size_t count, room;
     struct ipc_message received, results;
 };
 
@@ -145,13 +145,12 @@ static void cancel(struct check *check)
 
 static void forget(struct runner *runner, size_t number)
 {
-    struct check *check = number < runner->room ? runner->checks[number] : NULL;
+    struct check *check = number < runner->count ? runner->checks[number] : NULL;
     if (!check)
         return;
     cancel(check);
     if (check->parameters)
         check->job.checker->free_parameters(check->parameters);
-    health_timer_release(runner->timers);
     runner->checks[number] = NULL;
     free(check);
 }
@@ -207,17 +206,6 @@ static bool read_target(const struct ipc_message *message, struct check_target *
             socket_address_parse(texts[3], (uint16_t)atoi(texts[4]), &target->source));
 }
 
-static bool make_room(struct runner *runner, size_t number)
-{
-    while (number >= runner->room) {
-        size_t before = runner->room;
-        if (!array_grow(&runner->checks, runner->room, &runner->room, sizeof(*runner->checks)))
-            return false;
-        memset(runner->checks + before, 0, (runner->room - before) * sizeof(*runner->checks));
-    }
-    return true;
-}
-
 static void take_check(struct runner *runner, const struct ipc_message *message)
 {
     const char *name = ipc_text(message, 0), *limit = ipc_text(message, 6);
@@ -225,13 +213,11 @@ static void take_check(struct runner *runner, const struct ipc_message *message)
     const struct checker *checker = name ? checker_named(name) : NULL;
     size_t number = (size_t)message->number;
     forget(runner, number);
-    struct check *check = checker && config && make_room(runner, number)
-                              ? calloc(1, sizeof(*check) + checker->state)
-                              : NULL;
-    if (!check || !health_timer_reserve(runner->timers)) {
-        free(check);
+    if (!checker || !config)
         return;
-    }
+    while (runner->count <= number)
+        ARRAY_APPEND(runner->checks, runner->count, runner->room, NULL);
+    struct check *check = xcalloc(1, sizeof(*check) + checker->state);
     runner->checks[number] = check;
     check->runner = runner;
     check->number = (uint32_t)number;
@@ -245,9 +231,8 @@ static void take_check(struct runner *runner, const struct ipc_message *message)
                                     .target = &check->target,
                                     .timeout = (uint32_t)strtoul(limit, NULL, 10),
                                     .state = check->state};
-    if (!health_shares_get(&runner->shares, checker, runner->poller, &runner->loop,
-                           &check->job.shared) ||
-        !read_target(message, &check->target) || !parse(check, config))
+    check->job.shared = health_shares_get(&runner->shares, checker, runner->poller, &runner->loop);
+    if (!read_target(message, &check->target) || !parse(check, config))
         forget(runner, number);
     else
         check->job.parameters = check->parameters;
@@ -257,7 +242,7 @@ static void run(struct runner *runner, const char *text)
 {
     unsigned number, turn, awaited;
     char missing[CHECK_ERROR_SIZE];
-    if (sscanf(text, "%u %u %u", &number, &turn, &awaited) != 3 || number >= runner->room ||
+    if (sscanf(text, "%u %u %u", &number, &turn, &awaited) != 3 || number >= runner->count ||
         !runner->checks[number])
         return;
     struct check *check = runner->checks[number];
@@ -293,7 +278,7 @@ static void take(struct runner *runner, const struct ipc_message *message)
         forget(runner, number);
         break;
     case CHILD_CANCEL:
-        if (number < runner->room && runner->checks[number])
+        if (number < runner->count && runner->checks[number])
             cancel(runner->checks[number]);
         break;
     case CHILD_RUN:
@@ -334,12 +319,12 @@ int runner_run(struct ly_ctx *models, int socket)
     ipc_begin(&runner.results, CHILD_RESULTS, 0);
     fcntl(socket, F_SETFL, O_NONBLOCK);
     if (uv_loop_init(&runner.loop) || uv_poll_init(&runner.loop, &runner.poll, socket) ||
-        !(runner.poller = health_poller_new(&runner.loop)) ||
-        !(runner.timers = health_timers_new(&runner.loop, take_in, runner.poller)) ||
-        !(runner.silences = silences_new())) {
+        !(runner.poller = health_poller_new(&runner.loop))) {
         fprintf(stderr, "cannot make an event loop\n");
         return 1;
     }
+    runner.timers = health_timers_new(&runner.loop, take_in, runner.poller);
+    runner.silences = silences_new();
     runner.poll.data = runner.sending.data = &runner;
     uv_timer_init(&runner.loop, &runner.sending);
     uv_poll_start(&runner.poll, UV_READABLE, on_ready);
