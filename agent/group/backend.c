@@ -93,11 +93,8 @@ static void load(struct group *group)
 static enum outcome group_start(struct backend *backend, const struct snapshot *running,
                                 struct error *err)
 {
-    struct group *group = calloc(1, sizeof(*group));
-    if (!group || uv_mutex_init(&group->lock)) {
-        free(group);
-        return fail_memory(err);
-    }
+    struct group *group = xcalloc(1, sizeof(*group));
+    uv_mutex_init(&group->lock);
     group->agent = backend->agent;
     backend->data = backend->agent->group = group;
     open_timer(group, &group->tick);
@@ -106,8 +103,7 @@ static enum outcome group_start(struct backend *backend, const struct snapshot *
     group_exchange_open(group);
     group_tunnels_open(group);
     read_settings(group, running);
-    if (!group_summaries_open(group))
-        log_error(AREA_GROUP, "out of memory: the other members will not learn how this node is");
+    group_summaries_open(group);
     load(group);
     group_put(group, &group->membership);
     group_start_ring(group);

@@ -41,65 +41,59 @@ unsigned group_member_down_ms(const struct group *group)
     return token + consensus_ms(members, token);
 }
 
-static void print_totem(FILE *out, const struct membership *membership, unsigned timeout_ms)
+static void print_totem(struct text *out, const struct membership *membership, unsigned timeout_ms)
 {
     const struct roster *roster = &membership->roster;
     const unsigned token = timeout_ms ? timeout_ms : token_ms(roster->count);
     const unsigned consensus = consensus_ms(roster->count, token);
-    fprintf(out,
-            "totem {\n version: 2\n cluster_name: noria\n transport: knet\n"
-            " crypto_cipher: aes256\n crypto_hash: sha256\n keyfile: " RING_KEY_FILE "\n"
-            " token: %u\n token_coefficient: 0\n consensus: %u\n",
-            token, consensus);
+    text_printf(out,
+                "totem {\n version: 2\n cluster_name: noria\n transport: knet\n"
+                " crypto_cipher: aes256\n crypto_hash: sha256\n keyfile: " RING_KEY_FILE "\n"
+                " token: %u\n token_coefficient: 0\n consensus: %u\n",
+                token, consensus);
     /*
      * After each message, the token circles 30 times by default before it rests, which is a third
      * of an idle ring's wake-ups. With 2, it would rest between the steps of a commit.
      */
-    fputs(" seqno_unchanged_const: 8\n", out);
+    text_add_string(out, " seqno_unchanged_const: 8\n");
     /*
      * Keep knet's ping interval short even if corosync's token timeout is long, because knet counts
      * a link as up only after two replies.
      */
     for (size_t link = 0; link < roster->links; link++)
-        fprintf(out,
-                " interface {\n  linknumber: %zu\n  mcastport: %zu\n  knet_ping_interval: 200\n"
-                "  knet_ping_timeout: %u\n  knet_pong_count: 1\n }\n",
-                link, membership->port + link, token * 6 / 10);
-    fputs("}\n", out);
+        text_printf(out,
+                    " interface {\n  linknumber: %zu\n  mcastport: %zu\n  knet_ping_interval: 200\n"
+                    "  knet_ping_timeout: %u\n  knet_pong_count: 1\n }\n",
+                    link, membership->port + link, token * 6 / 10);
+    text_add_string(out, "}\n");
 }
 
-static void print_nodes(FILE *out, const struct membership *membership, const char *host_name)
+static void print_nodes(struct text *out, const struct membership *membership,
+                        const char *host_name)
 {
     const struct roster *roster = &membership->roster;
-    fputs("nodelist {\n", out);
+    text_add_string(out, "nodelist {\n");
     for (size_t i = 0; i < roster->count; i++) {
         const struct roster_member *member = &roster->members[i];
         const bool named = member->id == membership->self && roster_is_name(host_name);
-        fprintf(out, " node {\n  nodeid: %u\n  name: %s\n", (unsigned)member->id,
-                named ? host_name : member->addresses[0]);
+        text_printf(out, " node {\n  nodeid: %u\n  name: %s\n", (unsigned)member->id,
+                    named ? host_name : member->addresses[0]);
         for (size_t link = 0; link < roster->links; link++)
-            fprintf(out, "  ring%zu_addr: %s\n", link, member->addresses[link]);
-        fputs(" }\n", out);
+            text_printf(out, "  ring%zu_addr: %s\n", link, member->addresses[link]);
+        text_add_string(out, " }\n");
     }
-    fputs("}\n", out);
+    text_add_string(out, "}\n");
 }
 
 char *membership_corosync_conf(const struct membership *membership, const char *host_name,
                                unsigned timeout_ms)
 {
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
-    fputs("system {\n state_dir: " RING_FOLDER "\n sched_rr: no\n move_to_root_cgroup: no\n"
-          " allow_knet_handle_fallback: yes\n}\n"
-          "logging {\n to_stderr: yes\n to_syslog: no\n timestamp: off\n blackbox: off\n}\n",
-          out);
-    print_totem(out, membership, timeout_ms);
-    print_nodes(out, membership, host_name);
-    if (!fclose(out))
-        return text;
-    free(text);
-    return NULL;
+    struct text out = {0};
+    text_add_string(
+        &out, "system {\n state_dir: " RING_FOLDER "\n sched_rr: no\n move_to_root_cgroup: no\n"
+              " allow_knet_handle_fallback: yes\n}\n"
+              "logging {\n to_stderr: yes\n to_syslog: no\n timestamp: off\n blackbox: off\n}\n");
+    print_totem(&out, membership, timeout_ms);
+    print_nodes(&out, membership, host_name);
+    return text_take(&out);
 }

@@ -382,8 +382,8 @@ void group_key_tick(struct group *group);
  */
 extern const char *const group_role_keys[];
 
-/** Start listening to the channel RING_SUMMARY. @return false if out of memory. */
-bool group_summaries_open(struct group *group);
+/** Start listening to the channel RING_SUMMARY. */
+void group_summaries_open(struct group *group);
 
 /** Free the stored status messages of all members at shutdown. */
 void group_summaries_free(struct group *group);

@@ -96,7 +96,7 @@ enum outcome membership_store(const char *state_dir, const struct membership *me
  * Generate this member's corosync.conf.
  * @param host_name The current name from uname(2), by which corosync finds its own node.
  * @param timeout_ms The token timeout, or 0 to derive it from the number of members.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *membership_corosync_conf(const struct membership *membership, const char *host_name,
                                unsigned timeout_ms);

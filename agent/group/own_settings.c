@@ -149,16 +149,13 @@ static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
     const char *address = lyd_get_value(foreign->leaf);
     if (err->outcome != DONE)
         return;
-    char *path = lyd_path(foreign->leaf, LYD_PATH_STD, NULL, 0);
+    char *path = allocated(lyd_path(foreign->leaf, LYD_PATH_STD, NULL, 0));
     add_words(&words, foreign->leaf);
-    if (words.failed || !path)
-        fail_memory(err);
-    else
-        refuse(err, TAG_INVALID_VALUE, path,
-               "%s is an address of %s, so %s cannot use it. Make it a member "
-               "value: 'noria delete%s', then 'noria set --member %s%s %s'.",
-               address, foreign->owner, foreign->member, words.data, foreign->owner, words.data,
-               address);
+    refuse(err, TAG_INVALID_VALUE, path,
+           "%s is an address of %s, so %s cannot use it. Make it a member "
+           "value: 'noria delete%s', then 'noria set --member %s%s %s'.",
+           address, foreign->owner, foreign->member, words.data, foreign->owner, words.data,
+           address);
     text_free(&words);
     free(path);
 }
@@ -183,10 +180,9 @@ static enum outcome check_leaf(struct review *review, const struct entry *before
 {
     const struct roster *roster = &review->membership->roster;
     const char *address = lyd_get_value(leaf);
-    char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = path ? DONE : fail_memory(err);
-    const char *owner =
-        path && !has_value(before, path, address) ? find_owner(review, address) : NULL;
+    char *path = allocated(lyd_path(leaf, LYD_PATH_STD, NULL, 0));
+    enum outcome outcome = DONE;
+    const char *owner = has_value(before, path, address) ? NULL : find_owner(review, address);
     for (size_t i = 0; owner && i < roster->count && outcome == DONE; i++) {
         const struct roster_member *other = &roster->members[i];
         struct entry *own = NULL;

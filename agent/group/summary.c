@@ -111,11 +111,9 @@ static void send_summary(struct group *group)
 {
     struct group_summaries *summaries = &group->summaries;
     struct group_peer *self = group_peer(group, group->membership.self);
-    json_t *message = json_deep_copy(summaries->own);
-    if (!message || !self) {
-        json_decref(message);
+    if (!self)
         return;
-    }
+    json_t *message = allocated(json_deep_copy(summaries->own));
     json_object_set_new(message, "time", json_integer(clock_now()));
     keep(group, self, message);
     group_send_json(group, RING_SUMMARY, message);
@@ -257,15 +255,15 @@ bool group_member_works(struct group *group, uint32_t member)
     return node_status && (!strcmp(node_status, "well") || !strcmp(node_status, "warning"));
 }
 
-bool group_summaries_open(struct group *group)
+void group_summaries_open(struct group *group)
 {
     struct group_summaries *summaries = &group->summaries;
     uv_mutex_init(&summaries->judging);
-    summaries->own = json_pack("{ss s{} s{} s{} s{}}", "version", NORIA_VERSION,
-                               group_role_keys[GROUP_MASTER], group_role_keys[GROUP_PRIMARY],
-                               group_role_keys[GROUP_STANDBY], group_role_keys[GROUP_RIVAL]);
+    summaries->own =
+        allocated(json_pack("{ss s{} s{} s{} s{}}", "version", NORIA_VERSION,
+                            group_role_keys[GROUP_MASTER], group_role_keys[GROUP_PRIMARY],
+                            group_role_keys[GROUP_STANDBY], group_role_keys[GROUP_RIVAL]));
     group_listen(group, RING_SUMMARY, &(struct ring_listener){on_message, on_changed, group});
-    return summaries->own;
 }
 
 void group_summaries_free(struct group *group)

@@ -112,8 +112,6 @@ void group_task_check(struct group *group, void (*then)(struct group *group))
     }
     group->task.then = then;
     group->task.check = transport_check(&group->agent->loop, &group->task.next, on_checked, group);
-    if (!group->task.check)
-        group_task_end(group, fail_memory(group_task_error(group)));
 }
 
 static void on_stepped(struct group_step *step, enum outcome outcome)

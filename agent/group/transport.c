@@ -98,7 +98,7 @@ static void send_configuration(struct transport *transport)
         if (membership->roster.members[i].id != membership->self)
             others[count++] = membership->roster.members[i].id;
     char *text = membership_corosync_conf(membership, node.nodename, transport->timeout_ms);
-    if (!text || !send_body(transport, RING_FRAME_WATCH, others, count * sizeof(*others)) ||
+    if (!send_body(transport, RING_FRAME_WATCH, others, count * sizeof(*others)) ||
         !send_body(transport, RING_FRAME_CONF, text, strlen(text)))
         program_hasten(transport->program, 0);
     free(text);
@@ -250,12 +250,10 @@ static const char *launch(struct transport *transport)
 {
     uv_loop_t *loop = transport->again.loop;
     const struct group_key *key = &transport->membership.key;
-    struct connection *connection = calloc(1, sizeof(*connection));
     int ends[2];
-    if (!connection || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends)) {
-        free(connection);
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends))
         return "The agent lacks memory or descriptors for noria-group.";
-    }
+    struct connection *connection = xcalloc(1, sizeof(*connection));
     connection->transport = transport;
     transport->connection = connection;
     transport->fault[0] = transport->last_error[0] = '\0';
@@ -267,10 +265,6 @@ static const char *launch(struct transport *transport)
                       (struct program_options){
                           .socket = &ends[1], .line = on_line, .done = on_end, .arg = transport});
     close(ends[1]);
-    if (!transport->program) {
-        disconnect(transport);
-        return "The agent lacks memory for noria-group.";
-    }
     if (!send_body(transport, RING_FRAME_KEY, key->text, strlen(key->text)) ||
         (transport->held && !send_body(transport, RING_FRAME_HOLD, "", 0)))
         program_hasten(transport->program, 0);
@@ -289,9 +283,7 @@ static void start(uv_timer_t *timer)
 struct transport *transport_start(uv_loop_t *loop, const struct membership *membership,
                                   unsigned timeout_ms, const struct transport_events *events)
 {
-    struct transport *transport = malloc(sizeof(*transport));
-    if (!transport)
-        return NULL;
+    struct transport *transport = xmalloc(sizeof(*transport));
     *transport = (struct transport){.events = *events,
                                     .membership = *membership,
                                     .timeout_ms = timeout_ms,

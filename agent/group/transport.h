@@ -36,7 +36,7 @@ struct transport_events {
 /**
  * Start this member's end of the ring.
  * @param timeout_ms See membership_corosync_conf().
- * @return The transport, to be ended with transport_end(), or NULL if out of memory.
+ * @return The transport, to be ended with transport_end().
  */
 struct transport *transport_start(uv_loop_t *loop, const struct membership *membership,
                                   unsigned timeout_ms, const struct transport_events *events);

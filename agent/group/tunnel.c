@@ -86,12 +86,11 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
 static struct group_tunnel *begin(struct group *group, int fd, uint32_t peer, uint32_t opener,
                                   uint32_t number)
 {
-    struct group_tunnel *tunnel =
-        group->tunnel_count < TUNNELS_MAX ? calloc(1, sizeof(*tunnel)) : NULL;
-    if (!tunnel) {
+    if (group->tunnel_count >= TUNNELS_MAX) {
         close(fd);
         return NULL;
     }
+    struct group_tunnel *tunnel = xcalloc(1, sizeof(*tunnel));
     tunnel->group = group;
     tunnel->peer = peer;
     tunnel->opener = opener;
@@ -131,12 +130,10 @@ static void open_on_core(void *arg)
 
 int group_open_tunnel(struct agent *agent, uint32_t member, const char *user, bool recovery)
 {
-    struct opening *opening = strlen(user) < USER_SIZE ? malloc(sizeof(*opening)) : NULL;
     int ends[2];
-    if (!opening || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends)) {
-        free(opening);
+    if (strlen(user) >= USER_SIZE || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends))
         return -1;
-    }
+    struct opening *opening = xmalloc(sizeof(*opening));
     *opening = (struct opening){agent, ends[1], member, recovery, ""};
     memcpy(opening->user, user, strlen(user) + 1);
     if (agent_post(agent, open_on_core, opening))
