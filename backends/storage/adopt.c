@@ -227,11 +227,10 @@ enum outcome storage_adopt(const struct schema *schema, struct lyd_node **tree, 
     struct lvm_report *report = read_report();
     struct kernel_view *view = report ? kernel_view_read() : NULL;
     char *resources = NULL;
-    if (view && report->group_count && kernel_daemon_runs("/run/corosync.pid", "corosync"))
+    if (report && report->group_count && kernel_daemon_runs("/run/corosync.pid", "corosync"))
         resources = read_resources();
-    struct adoption adoption = {
-        .schema = schema, .view = view, .resources = resources, .failed = report && !view};
-    for (size_t i = 0; view && i < report->group_count; i++)
+    struct adoption adoption = {.schema = schema, .view = view, .resources = resources};
+    for (size_t i = 0; report && i < report->group_count; i++)
         add_group(&adoption, &report->groups[i]);
     free(resources);
     kernel_view_free(view);

@@ -38,10 +38,8 @@ static void free_storage(struct storage *storage)
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
-    struct storage *storage = calloc(1, sizeof(*storage));
+    struct storage *storage = xcalloc(1, sizeof(*storage));
     struct utsname node;
-    if (!storage)
-        return fail_memory(err);
     storage->backend = backend;
     uv_mutex_init(&storage->lock);
     uv_cond_init(&storage->wake);
@@ -51,9 +49,9 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     storage_applied_set(storage, running);
     storage_runtimes_set(storage, running);
     storage_fencing_set(storage, running);
-    if (!storage_orders_open(storage) || !storage_removals_open(storage, running) ||
-        !storage_cleanups_open(storage))
-        return fail_memory(err);
+    storage_orders_open(storage);
+    storage_removals_open(storage, running);
+    storage_cleanups_open(storage);
     if (!storage_worker_begin(storage) || !storage_watch_begin(storage))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start a thread for storage: %s.",
                     strerror(errno));

@@ -36,20 +36,15 @@ static void note_change(struct storage *storage)
         state_file_changed(storage->cleanups_file);
 }
 
-/*
- * Add a record of volumes that may have to be unmounted. The record takes ownership of `group`.
- * Return NULL if out of memory.
- */
-static struct storage_cleanup *add(struct storage *storage, struct storage_group *group)
+/* Add a record of volumes that may have to be unmounted. The record has a copy of `group`. */
+static void add(struct storage *storage, const struct storage_group *group,
+                enum storage_cleanup_state state)
 {
-    struct storage_cleanup *cleanup = group ? calloc(1, sizeof(*cleanup)) : NULL;
-    if (!cleanup) {
-        storage_group_free(group);
-        return NULL;
-    }
-    *cleanup = (struct storage_cleanup){.next = storage->cleanups, .group = group};
+    struct storage_cleanup *cleanup = xmalloc(sizeof(*cleanup));
+
+    *cleanup = (struct storage_cleanup){
+        .next = storage->cleanups, .group = storage_group_copy(group), .state = state};
     storage->cleanups = cleanup;
-    return cleanup;
 }
 
 static void drop(struct storage_cleanup **link)
@@ -63,10 +58,9 @@ static void drop(struct storage_cleanup **link)
 void storage_cleanup_add(struct storage *storage, const struct storage_group *group,
                          enum storage_cleanup_state state)
 {
-    struct storage_cleanup *cleanup = add(storage, storage_group_copy(group));
-    if (!cleanup)
+    if (!group)
         return;
-    cleanup->state = state;
+    add(storage, group, state);
     note_change(storage);
 }
 
@@ -131,13 +125,12 @@ static void run(struct storage_job *job)
     const bool resting = runtime.order.kind == STORAGE_ORDER_STOP;
     if (after && resting)
         storage_group_rest(after);
-    if (before)
-        before->host_id = storage_host_id(storage, applied);
-    const bool begun = storage_part_begin(&part, before, after) && before && (after || !node);
+    before->host_id = storage_host_id(storage, applied);
+    storage_part_begin(&part, before, after);
     snapshot_unref(applied);
     part.keeps = true;
     part.terms = (struct storage_terms){.rollback = true, .keeps_data = true};
-    if (!begun || storage_part_plan(storage, &part, false, resting, &err) != DONE)
+    if (storage_part_plan(storage, &part, false, resting, &err) != DONE)
         snprintf(attempt->fault, sizeof(attempt->fault), "%s", error_message(&err));
     else if (storage_part_run(storage, &part, attempt->fault))
         memcpy(attempt->fault, part.fault, sizeof(attempt->fault));
@@ -167,10 +160,9 @@ static void on_done(struct storage_job *job)
 void storage_cleanups_retry(struct storage *storage)
 {
     for (struct storage_cleanup *at = storage->cleanups; at; at = at->next) {
-        const bool due = !at->held && at->state == STORAGE_CLEANUP_DUE;
-        struct attempt *attempt = due ? calloc(1, sizeof(*attempt)) : NULL;
-        if (!attempt)
+        if (at->held || at->state != STORAGE_CLEANUP_DUE)
             continue;
+        struct attempt *attempt = xmalloc(sizeof(*attempt));
         *attempt = (struct attempt){.job = {.run = run, .done = on_done}, .cleanup = at};
         at->held = true;
         storage->background_jobs++;
@@ -213,8 +205,7 @@ static bool read_volume(struct storage_cleanup *cleanup, const char *line)
     char digits[4];
     if (sscanf(line, "volume %100s %4c %255s %255s", volume.name, digits, volume.mount_point,
                volume.options) != 4 ||
-        digits[0] < '1' || digits[0] > '3' || digits[1] < '0' || digits[1] > '3' ||
-        !array_grow(&group->volumes, group->volume_count, &cleanup->volume_room, sizeof(volume)))
+        digits[0] < '1' || digits[0] > '3' || digits[1] < '0' || digits[1] > '3')
         return false;
     volume.activation = (enum storage_activation)(digits[0] - '0');
     volume.type = (enum storage_type)(digits[1] - '0');
@@ -224,7 +215,7 @@ static bool read_volume(struct storage_cleanup *cleanup, const char *line)
         *volume.mount_point = 0;
     if (!strcmp(volume.options, "-"))
         *volume.options = 0;
-    group->volumes[group->volume_count++] = volume;
+    ARRAY_APPEND(group->volumes, group->volume_count, cleanup->volume_room, volume);
     return true;
 }
 
@@ -237,13 +228,12 @@ static bool read_line(struct storage *storage, const char *line)
     if (sscanf(line, "group %100s %c", group.name, &lock) == 2) {
         group.sanlock = lock == 's';
         group.shared = lock != '-';
-        return add(storage, storage_group_copy(&group));
+        add(storage, &group, STORAGE_CLEANUP_DUE);
+        return true;
     }
     if (!last || sscanf(line, "disk %255s", disk.device) != 1)
         return last && read_volume(last, line);
-    if (!array_grow(&last->group->disks, last->group->disk_count, &last->disk_room, sizeof(disk)))
-        return false;
-    last->group->disks[last->group->disk_count++] = disk;
+    ARRAY_APPEND(last->group->disks, last->group->disk_count, last->disk_room, disk);
     return true;
 }
 
@@ -267,7 +257,7 @@ static const struct state_file_type type = {
     .read = read_cleanups,
 };
 
-bool storage_cleanups_open(struct storage *storage)
+void storage_cleanups_open(struct storage *storage)
 {
     struct state_file *file = state_file_open(&type, storage->backend->loop,
                                               storage->backend->agent->options.state_dir, storage);
@@ -278,7 +268,6 @@ bool storage_cleanups_open(struct storage *storage)
     note_change(storage);
     storage->cleanups_file = file;
     storage_cleanups_report(storage);
-    return file;
 }
 
 void storage_cleanups_close(struct storage *storage)

@@ -166,19 +166,18 @@ static bool awaits_cluster(const struct backend_step *step, const struct change 
            leaf_is(change->after->node, "lock-type", "dlm");
 }
 
-static bool add_parts(struct plan *plan, struct storage *storage)
+static void add_parts(struct plan *plan, struct storage *storage)
 {
     const struct backend_step *step = plan->step;
     const struct change_set *changes = step->changes;
-    plan->parts = calloc(changes->count + 1, sizeof(*plan->parts));
-    for (size_t i = 0; plan->parts && i < changes->count; i++) {
+    plan->parts = xcalloc(changes->count, sizeof(*plan->parts));
+    for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         if (strcmp(change->unit->path, STORAGE_GROUP) != 0 || awaits_cluster(step, change))
             continue;
         struct storage_part *part = &plan->parts[plan->count++];
-        if (!storage_part_begin(part, read_group(storage, changes->before, change->before),
-                                read_group(storage, changes->after, change->after)))
-            return false;
+        storage_part_begin(part, read_group(storage, changes->before, change->before),
+                           read_group(storage, changes->after, change->after));
         part->terms =
             (struct storage_terms){.rollback = step->rollback,
                                    .ends_unconfirmed = step->ends_unconfirmed,
@@ -195,23 +194,19 @@ static bool add_parts(struct plan *plan, struct storage *storage)
         if (step->rollback)
             storage_cleanups_recall(storage, part->before);
     }
-    return plan->parts;
 }
 
 void storage_prepare(struct backend *backend, struct backend_step *step)
 {
-    struct plan *plan = calloc(1, sizeof(*plan));
+    struct plan *plan = xcalloc(1, sizeof(*plan));
+
     step->plan = plan;
-    if (!plan) {
-        step_done(step, fail_memory(&step->error));
-        return;
-    }
     plan->step = step;
     plan->outcome = storage_check_fencing(backend->schema, step->changes->after, &step->error);
     if (plan->outcome == DONE)
         plan->outcome = storage_check_owners(backend->schema, step->changes->after, &step->error);
-    if (plan->outcome == DONE && !add_parts(plan, backend->data))
-        plan->outcome = fail_memory(&step->error);
+    if (plan->outcome == DONE)
+        add_parts(plan, backend->data);
     if (plan->outcome == DONE && (plan->count || lends_groups(step)))
         begin_job(plan, plan_parts, end_job);
     else
@@ -234,9 +229,8 @@ static char *describe_left(const struct plan *plan)
 {
     char *all = NULL;
     for (size_t i = 0; i < plan->count; i++)
-        if (plan->parts[i].undo_failed)
-            storage_text_append(&all, " ",
-                                plan->parts[i].left ? plan->parts[i].left : "See the log.");
+        if (plan->parts[i].left)
+            storage_text_append(&all, " ", plan->parts[i].left);
     return all;
 }
 

@@ -15,6 +15,8 @@
 #include "agent/program/generated_file.h"
 #include "backends/storage/storage.h"
 #include "base/file.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 #define DLM_CONF "/etc/dlm/dlm.conf"
 #define DLM_CONF_MARK "# Noria writes this file: what others change in it is lost.\n"
@@ -80,26 +82,20 @@ enum outcome storage_check_fencing(const struct schema *schema, const struct sna
 static char *make_conf(const struct lyd_node *node)
 {
     const char *fencing = node ? leaf_value(node, "fencing") : NULL;
-    const struct lyd_node *child;
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
-    fprintf(out, DLM_CONF_MARK "enable_helper=1\nenable_startup_fencing=0\nenable_fencing=%d\n",
-            fencing && strcmp(fencing, "none") != 0);
+    struct text conf = {0};
+
+    text_printf(&conf,
+                DLM_CONF_MARK "enable_helper=1\nenable_startup_fencing=0\nenable_fencing=%d\n",
+                fencing && strcmp(fencing, "none") != 0);
     if (fencing && !strcmp(fencing, "agent")) {
-        fprintf(out, "fence_all %s", leaf_value(node, "fence-agent"));
-        LY_LIST_FOR(lyd_child(node), child)
-        {
+        text_printf(&conf, "fence_all %s", leaf_value(node, "fence-agent"));
+        for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
             if (!strcmp(LYD_NAME(child), "fence-parameter") ||
                 !strcmp(LYD_NAME(child), "fence-secret"))
-                fprintf(out, " %s=%s", leaf_value(child, "name"), leaf_value(child, "value"));
-        }
-        fputc('\n', out);
+                text_printf(&conf, " %s=%s", leaf_value(child, "name"), leaf_value(child, "value"));
+        text_add_string(&conf, "\n");
     }
-    fclose(out);
-    return text;
+    return text_take(&conf);
 }
 
 void storage_fencing_set(struct storage *storage, const struct snapshot *running)
@@ -108,7 +104,7 @@ void storage_fencing_set(struct storage *storage, const struct snapshot *running
     uv_mutex_lock(&storage->lock);
     char *before = storage->dlm_conf;
     storage->dlm_conf = conf;
-    if (!conf || !before || strcmp(conf, before) != 0)
+    if (!same_string(conf, before))
         storage->dlm_conf_written = false;
     uv_mutex_unlock(&storage->lock);
     free(before);
@@ -125,7 +121,7 @@ bool storage_fencing_is_written(struct storage *storage)
 static char *copy_conf(struct storage *storage)
 {
     uv_mutex_lock(&storage->lock);
-    char *conf = storage->dlm_conf ? strdup(storage->dlm_conf) : NULL;
+    char *conf = xstrdup(storage->dlm_conf);
     uv_mutex_unlock(&storage->lock);
     return conf;
 }
@@ -137,7 +133,7 @@ static char *copy_conf(struct storage *storage)
 static void note_written(struct storage *storage, const char *conf)
 {
     uv_mutex_lock(&storage->lock);
-    storage->dlm_conf_written = storage->dlm_conf && !strcmp(storage->dlm_conf, conf);
+    storage->dlm_conf_written = !strcmp(storage->dlm_conf, conf);
     uv_mutex_unlock(&storage->lock);
 }
 
@@ -179,7 +175,7 @@ static void keep_begun(const struct storage *storage, const char *present)
 bool storage_fencing_is_in_force(struct storage *storage)
 {
     char *begun = read_begun(storage), *wanted = begun ? copy_conf(storage) : NULL;
-    const bool same = !begun || !wanted || !strcmp(begun, wanted);
+    const bool same = !begun || !strcmp(begun, wanted);
     free(begun);
     free(wanted);
     return same;
@@ -190,10 +186,10 @@ bool storage_fencing_write(struct storage *storage, char text[512])
 {
     char *wanted = copy_conf(storage);
     char *present = file_read_at(AT_FDCWD, DLM_CONF, DLM_CONF_MAX, NULL);
-    bool ours = !present || !*present || !strncmp(present, "# Noria", 7), fine = wanted;
+    bool ours = !present || !*present || !strncmp(present, "# Noria", 7), fine = true;
     if (!ours)
         log_warning(AREA_STORAGE, "%s is not Noria's: it says how nodes are fenced", DLM_CONF);
-    if (fine && ours && (!present || strcmp(present, wanted) != 0)) {
+    if (ours && (!present || strcmp(present, wanted) != 0)) {
         if (storage_runs_dlm())
             keep_begun(storage, present ? present : "");
         fine = generated_text_put(GENERATED_SYSTEM, DLM_CONF, wanted);

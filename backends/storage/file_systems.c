@@ -143,7 +143,7 @@ bool storage_make(struct storage *storage, const struct storage_part *part,
 static dev_t find_mounted(const char *point)
 {
     struct kernel_view *view = kernel_view_read();
-    const struct kernel_mount *mount = view ? kernel_mount_at(view, point) : NULL;
+    const struct kernel_mount *mount = kernel_mount_at(view, point);
     const dev_t number =
         mount && strcmp(mount->type, "autofs") != 0 ? makedev(mount->major, mount->minor) : 0;
     kernel_view_free(view);

@@ -13,6 +13,8 @@
 #include "base/file.h"
 #include "base/mount_line.h"
 #include "base/process.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 #define MOUNTS "/proc/1/mountinfo"
 #define MOUNTS_MAX ((size_t)1 << 24)
@@ -42,15 +44,14 @@ static uint64_t read_number(const char *path)
 
 /* Devices. */
 
-static bool add_device(struct kernel_view *view, const char *name)
+static void add_device(struct kernel_view *view, const char *name)
 {
     static const char prefix[] = "LVM-";
     char path[300], uuid[160], number[32];
     snprintf(path, sizeof(path), "/sys/block/%s/dm/uuid", name);
     if (!read_line(path, uuid, sizeof(uuid)) || strncmp(uuid, prefix, sizeof(prefix) - 1) != 0)
-        return true;
-    if (!array_grow(&view->devices, view->device_count, &view->device_room, sizeof(*view->devices)))
-        return false;
+        return;
+    array_grow(&view->devices, view->device_count, &view->device_room, sizeof(*view->devices));
     struct kernel_device *device = &view->devices[view->device_count++];
     memset(device, 0, sizeof(*device));
     snprintf(device->uuid, sizeof(device->uuid), "%.77s", uuid + sizeof(prefix) - 1);
@@ -63,7 +64,6 @@ static bool add_device(struct kernel_view *view, const char *name)
     snprintf(path, sizeof(path), "/sys/block/%s/dev", name);
     if (read_line(path, number, sizeof(number)))
         sscanf(number, "%u:%u", &device->major, &device->minor);
-    return true;
 }
 
 /*
@@ -98,26 +98,23 @@ bool kernel_has_volume(const char *group, const char *volume)
     return found;
 }
 
-static bool read_devices(struct kernel_view *view)
+static void read_devices(struct kernel_view *view)
 {
-    bool whole = true;
-    DIR *folder = opendir("/sys/block");
-    for (struct dirent *entry; folder && whole && (entry = readdir(folder));)
-        if (!strncmp(entry->d_name, "dm-", 3))
-            whole = add_device(view, entry->d_name);
-    if (folder)
-        closedir(folder);
-    return whole;
+    AUTO_CLOSEDIR DIR *folder = opendir("/sys/block");
+
+    for (struct dirent *entry; folder && (entry = readdir(folder));)
+        if (starts_with(entry->d_name, "dm-"))
+            add_device(view, entry->d_name);
 }
 
 /* Mounts. */
 
-static bool add_mount(struct kernel_view *view, const char *line)
+static void add_mount(struct kernel_view *view, const char *line)
 {
     struct mount_line read;
     struct kernel_mount mount = {0};
     if (!mount_line_read(line, &read))
-        return true;
+        return;
     mount.major = read.major;
     mount.minor = read.minor;
     mount.read_only = read.read_only;
@@ -126,30 +123,25 @@ static bool add_mount(struct kernel_view *view, const char *line)
     if (strcmp(read.root, "/") != 0)
         memcpy(mount.folder, read.root, sizeof(mount.folder));
     memcpy(mount.type, read.type, sizeof(mount.type));
-    if (!array_grow(&view->mounts, view->mount_count, &view->mount_room, sizeof(*view->mounts)))
-        return false;
-    view->mounts[view->mount_count++] = mount;
-    return true;
+    ARRAY_APPEND(view->mounts, view->mount_count, view->mount_room, mount);
 }
 
-static bool read_mounts(struct kernel_view *view)
+static void read_mounts(struct kernel_view *view)
 {
     char *rest = NULL, *text = file_read_at(AT_FDCWD, MOUNTS, MOUNTS_MAX, NULL);
-    bool whole = true;
-    for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line && whole;
+    for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest))
-        whole = add_mount(view, line);
+        add_mount(view, line);
     free(text);
-    return whole;
 }
 
 struct kernel_view *kernel_view_read(void)
 {
-    struct kernel_view *view = calloc(1, sizeof(*view));
-    if (view && read_devices(view) && read_mounts(view))
-        return view;
-    kernel_view_free(view);
-    return NULL;
+    struct kernel_view *view = xcalloc(1, sizeof(*view));
+
+    read_devices(view);
+    read_mounts(view);
+    return view;
 }
 
 void kernel_view_free(struct kernel_view *view)
@@ -296,30 +288,20 @@ bool kernel_members_read(const char *lockspace, struct kernel_members *members)
 
 char *kernel_lockspaces(void)
 {
-    char *names = NULL;
-    size_t size;
-    FILE *out = open_memstream(&names, &size);
-    DIR *folder = opendir(SPACES);
-    for (struct dirent *entry; out && folder && (entry = readdir(folder));)
-        if (*entry->d_name != '.') {
-            fputs(entry->d_name, out);
-            fputc(0, out);
-        }
-    if (folder)
-        closedir(folder);
-    if (out) {
-        fputc(0, out);
-        fclose(out);
-    }
-    return names;
+    struct text names = {0};
+    AUTO_CLOSEDIR DIR *folder = opendir(SPACES);
+
+    for (struct dirent *entry; folder && (entry = readdir(folder));)
+        if (*entry->d_name != '.')
+            text_add(&names, entry->d_name, strlen(entry->d_name) + 1);
+    return text_take(&names);
 }
 
 bool kernel_has_lockspaces(void)
 {
-    char *names = kernel_lockspaces();
-    const bool any = names && *names;
-    free(names);
-    return any;
+    AUTO_FREE char *names = kernel_lockspaces();
+
+    return *names;
 }
 
 bool kernel_has_locks(const struct storage_group *group)

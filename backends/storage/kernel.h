@@ -40,10 +40,7 @@ struct kernel_view {
     size_t mount_count, mount_room;
 };
 
-/**
- * Read the current devices and mounts. Return a view to free with kernel_view_free(), or NULL if
- * out of memory.
- */
+/** Read the current devices and mounts. Return a view to free with kernel_view_free(). */
 struct kernel_view *kernel_view_read(void);
 
 /** Free a view, which may be NULL. */

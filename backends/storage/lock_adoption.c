@@ -97,7 +97,7 @@ void storage_adopt_locks(struct storage *storage)
     struct snapshot *running = agent_running(storage->backend->agent);
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
         struct storage_group *group = storage_group_read(storage, running, entry->node);
-        if (group && group->shared && !group->lent && kernel_has_locks(group))
+        if (group->shared && !group->lent && kernel_has_locks(group))
             adopt_group(storage, group);
         storage_group_free(group);
     }

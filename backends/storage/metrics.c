@@ -24,7 +24,7 @@ static enum outcome read_groups(struct backend *backend, const struct snapshot *
     atomic_store(&storage->wanted, true);
     for (size_t i = 0; view && i < list.count; i++) {
         struct storage_group *group = storage_group_new(list.entries[i]->node, storage->host);
-        const struct lvm_group *there = group ? lvm_group_find(report, group->name) : NULL;
+        const struct lvm_group *there = lvm_group_find(report, group->name);
         if (there)
             add(storage, table, group, there, view);
         storage_group_free(group);
@@ -39,8 +39,6 @@ static void add_group(struct storage *storage, struct metric_table *table,
                       const struct kernel_view *view)
 {
     double *row = metric_table_add(table, (const char *[]){group->name});
-    if (!row)
-        return;
     row[0] = metric_whole(there->size);
     row[1] = metric_whole(there->free);
     row[2] = metric_whole(there->missing);
@@ -66,10 +64,9 @@ static void add_volumes(struct storage *storage, struct metric_table *table,
         const struct lvm_volume *found = lvm_volume_find(there, volume->name);
         const struct kernel_device *device = kernel_device_find(view, there, found);
         const struct kernel_mount *mount = kernel_mount_find(view, device);
-        double *row =
-            found ? metric_table_add(table, (const char *[]){group->name, volume->name}) : NULL;
-        if (!row)
+        if (!found)
             continue;
+        double *row = metric_table_add(table, (const char *[]){group->name, volume->name});
         row[0] = metric_whole(found->size);
         row[1] = metric_whole(device != NULL);
         if (!mount)

@@ -64,13 +64,7 @@ static void observe_group(const struct sources *from, struct storage_group_seen 
     struct storage *storage = from->storage;
     const struct storage_answers *answers = &storage->answers;
     struct storage_group *group = storage_group_read(storage, from->running, seen.node);
-    struct storage_volume_seen *volumes =
-        group ? calloc(group->volume_count + 1, sizeof(*volumes)) : NULL;
-    if (!volumes) {
-        judgement->failed = true;
-        storage_group_free(group);
-        return;
-    }
+    struct storage_volume_seen *volumes = xcalloc(group->volume_count, sizeof(*volumes));
     seen.group = group;
     seen.volumes = volumes;
     seen.there = lvm_group_find(from->report, group->name);
@@ -138,9 +132,8 @@ void storage_observe(struct storage *storage)
         from.view = kernel_view_read();
         seen.nodes = kernel_count_nodes();
         judgement.fresh_until = seen.now + FRESH_MS;
-        judgement.failed = !from.view;
     }
-    for (size_t i = 0; from.view && i < list.count; i++) {
+    for (size_t i = 0; i < list.count; i++) {
         seen.node = list.entries[i]->node;
         observe_group(&from, seen, &locks, &judgement);
     }

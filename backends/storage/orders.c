@@ -34,10 +34,9 @@ static const struct orders_type type = {
     .only_stored = true,
 };
 
-bool storage_orders_open(struct storage *storage)
+void storage_orders_open(struct storage *storage)
 {
     storage->orders = orders_open(&type, storage->backend->agent, storage);
-    return storage->orders;
 }
 
 static void on_reconciled(void *arg, const char *fault)

@@ -19,22 +19,19 @@
 #define LOCKS (256 * MEBIBYTE)
 #define EXTENT (4 * MEBIBYTE)
 
-bool storage_part_begin(struct storage_part *part, struct storage_group *before,
+void storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after)
 {
     const struct storage_group *groups[] = {after, before};
     const size_t most = (before ? before->disk_count : 0) + (after ? after->disk_count : 0);
     *part = (struct storage_part){.before = before, .after = after};
-    if (!before && !after)
-        return false;
     part->wide = after ? *after : *before;
     part->wide.disk_count = 0;
-    part->wide.disks = calloc(most + 1, sizeof(*part->wide.disks));
-    for (size_t i = 0; part->wide.disks && i < 2; i++)
+    part->wide.disks = xcalloc(most, sizeof(*part->wide.disks));
+    for (size_t i = 0; i < 2; i++)
         for (size_t j = 0; groups[i] && j < groups[i]->disk_count; j++)
             if (!storage_disk_find(&part->wide, groups[i]->disks[j].device))
                 part->wide.disks[part->wide.disk_count++] = groups[i]->disks[j];
-    return part->wide.disks;
 }
 
 void storage_part_end(struct storage_part *part)
@@ -132,9 +129,9 @@ static void resolve_points(struct storage_group *group, const struct kernel_view
 
 /*
  * Add the disks that belong to the LVM group but are not configured, because LVM commands must see
- * them too. Return false if out of memory.
+ * them too.
  */
-static bool add_strays(struct storage_group *wide, const struct lvm_group *there)
+static void add_strays(struct storage_group *wide, const struct lvm_group *there)
 {
     look_at_disks(wide);
     for (size_t i = 0; there && i < there->disk_count; i++) {
@@ -143,14 +140,10 @@ static bool add_strays(struct storage_group *wide, const struct lvm_group *there
             known = known || wide->disks[j].number == there->disks[i].number;
         if (known)
             continue;
-        struct storage_disk *disks = realloc(wide->disks, (wide->disk_count + 1) * sizeof(*disks));
-        if (!disks)
-            return false;
-        wide->disks = disks;
-        disks[wide->disk_count] = (struct storage_disk){.number = there->disks[i].number};
-        memcpy(disks[wide->disk_count++].device, there->disks[i].device, STORAGE_PATH_SIZE);
+        wide->disks = xreallocarray(wide->disks, wide->disk_count + 1, sizeof(*wide->disks));
+        wide->disks[wide->disk_count] = (struct storage_disk){.number = there->disks[i].number};
+        memcpy(wide->disks[wide->disk_count++].device, there->disks[i].device, STORAGE_PATH_SIZE);
     }
-    return true;
 }
 
 /*
@@ -249,7 +242,7 @@ static bool is_current(const struct lvm_report *report, const struct storage_par
         before->disk_count != after->disk_count || part->wide.disk_count != after->disk_count)
         return false;
     struct kernel_view *view = kernel_view_read();
-    bool current = view;
+    bool current = true;
     for (size_t i = 0; current && i < after->volume_count; i++)
         current = is_confirmed(group, view, storage_volume_find(before, after->volumes[i].name),
                                &after->volumes[i]);
@@ -318,17 +311,15 @@ static enum outcome plan(struct storage *storage, struct storage_part *part, boo
 {
     struct kernel_view *view = kernel_view_read();
     struct storage_case of = look(storage, part, report, view);
-    enum outcome outcome = view && add_strays(&part->wide, of.there) ? DONE : fail_memory(err);
+
+    add_strays(&part->wide, of.there);
     of.change = change;
     of.resting = resting;
     lvm_report_unref(part->report);
     part->report = lvm_report_ref(report);
-    if (outcome == DONE) {
-        resolve_points(part->before, view);
-        resolve_points(part->after, view);
-    }
-    if (outcome == DONE && change)
-        outcome = check(storage, part, &of, err);
+    resolve_points(part->before, view);
+    resolve_points(part->after, view);
+    const enum outcome outcome = change ? check(storage, part, &of, err) : DONE;
     if (outcome == DONE && part->after && part->after->lent)
         storage_keep(&of, part->after);
     if (outcome == DONE) {
@@ -340,8 +331,6 @@ static enum outcome plan(struct storage *storage, struct storage_part *part, boo
         part->notes =
             change && part->terms.keeps_data ? storage_plan_notes(&of, &part->plan) : NULL;
     }
-    if (outcome == DONE && part->plan.failed)
-        outcome = fail_memory(err);
     kernel_view_free(view);
     return outcome;
 }

@@ -22,14 +22,9 @@ uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, u
 static struct storage_step *add(struct storage_plan *plan, enum storage_verb verb,
                                 const struct storage_volume *volume)
 {
-    static struct storage_step lost;
-    if (!array_grow(&plan->steps, plan->count, &plan->room, sizeof(*plan->steps))) {
-        plan->failed = true;
-        return &lost;
-    }
-    struct storage_step *step = &plan->steps[plan->count++];
-    *step = (struct storage_step){.verb = verb, .volume = volume};
-    return step;
+    ARRAY_APPEND(plan->steps, plan->count, plan->room,
+                 (struct storage_step){.verb = verb, .volume = volume});
+    return &plan->steps[plan->count - 1];
 }
 
 void storage_plan_free(struct storage_plan *plan)

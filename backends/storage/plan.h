@@ -69,7 +69,6 @@ struct storage_step {
 struct storage_plan {
     struct storage_step *steps;
     size_t count, room;
-    bool failed; /**< Memory has run out. */
 };
 
 /** The input of the planner. */
@@ -136,7 +135,7 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
 
 /**
  * Describe the data that a rollback leaves on the disks, and the volumes that it recreates empty,
- * one item per line. Return a string that the caller frees, or NULL.
+ * one item per line. Return a string that the caller frees.
  */
 char *storage_plan_notes(const struct storage_case *of, const struct storage_plan *plan);
 

@@ -32,18 +32,16 @@ static bool begin(struct storage *storage, struct reconcile *reconcile)
     const struct lyd_node *node = storage_group_find(storage, applied, reconcile->name);
     struct storage_group *after = storage_group_read(storage, applied, node),
                          *before = storage_group_read(storage, applied, node);
-    snprintf(reconcile->fault, sizeof(reconcile->fault), "%s",
-             node ? "There is no memory." : "There is no such group any more.");
     snapshot_unref(applied);
-    if (!after || !before) {
-        storage_group_free(after);
-        storage_group_free(before);
+    if (!after) {
+        snprintf(reconcile->fault, sizeof(reconcile->fault), "There is no such group any more.");
         return false;
     }
     mount_notes_read(storage, before);
     if (reconcile->resting)
         storage_group_rest(after);
-    return storage_part_begin(&reconcile->part, before, after);
+    storage_part_begin(&reconcile->part, before, after);
+    return true;
 }
 
 static void run(struct storage_job *job)
@@ -52,7 +50,6 @@ static void run(struct storage_job *job)
     struct error err = {0};
     if (!begin(job->storage, reconcile))
         return;
-    *reconcile->fault = 0;
     /*
      * Do not undo the completed steps after a failure, since that would stop the locking again.
      * sanlock must keep running for a while before it expires the locks of a lost node.
@@ -93,13 +90,8 @@ const struct lyd_node *storage_group_find(const struct storage *storage,
 void storage_reconcile(struct storage *storage, const char *name, bool creates,
                        void (*done)(void *arg, const char *fault), void *arg)
 {
-    struct reconcile *reconcile = calloc(1, sizeof(*reconcile));
+    struct reconcile *reconcile = xmalloc(sizeof(*reconcile));
     struct storage_runtime runtime;
-    if (!reconcile) {
-        if (done)
-            done(arg, "There is no memory.");
-        return;
-    }
     storage_runtime_read(storage, name, &runtime);
     *reconcile = (struct reconcile){.job = {.run = run, .done = on_done},
                                     .resting = runtime.order.kind == STORAGE_ORDER_STOP,
@@ -120,15 +112,15 @@ void storage_reconcile(struct storage *storage, const char *name, bool creates,
 static void leave(struct storage *storage, const struct snapshot *running,
                   const struct lyd_node *node)
 {
-    struct storage_part part = {.before = NULL};
+    struct storage_part part;
     struct storage_group *before = storage_group_read(storage, running, node),
                          *after = storage_group_read(storage, running, node);
     struct error err = {0};
-    char text[512] = "there is no memory";
-    if (after)
-        storage_group_rest(after);
-    bool begun = before && after && storage_part_begin(&part, before, after);
-    bool planned = begun && storage_part_plan(storage, &part, false, true, &err) == DONE;
+    char text[512] = "";
+
+    storage_group_rest(after);
+    storage_part_begin(&part, before, after);
+    const bool planned = storage_part_plan(storage, &part, false, true, &err) == DONE;
     part.keeps = true;
     if (!planned || !storage_part_run(storage, &part, text))
         log_error(AREA_STORAGE, "%s is not given up before the node ends: %s",
@@ -137,8 +129,7 @@ static void leave(struct storage *storage, const struct snapshot *running,
                   : *part.fault ? part.fault
                                 : text);
     error_clear(&err);
-    if (begun)
-        storage_part_end(&part);
+    storage_part_end(&part);
 }
 
 void storage_leave(struct storage *storage)
@@ -147,7 +138,7 @@ void storage_leave(struct storage *storage)
     bool ending = false;
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
         struct storage_group *group = storage_group_read(storage, running, entry->node);
-        const bool ours = group && group->shared && !group->lent;
+        const bool ours = group->shared && !group->lent;
         storage_group_free(group);
         if (!ours)
             continue;
@@ -181,9 +172,8 @@ static void on_daemons_done(struct storage_job *job)
 
 void storage_reconcile_daemons(struct storage *storage)
 {
-    struct storage_job *job = calloc(1, sizeof(*job));
-    if (!job)
-        return;
+    struct storage_job *job = xmalloc(sizeof(*job));
+
     *job = (struct storage_job){.run = run_daemons, .done = on_daemons_done};
     storage->background_jobs++;
     storage_worker_submit(storage, job);

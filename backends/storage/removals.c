@@ -14,6 +14,7 @@
 #include "agent/event/conditions.h"
 #include "agent/transaction/confirmed.h"
 #include "backends/storage/judge.h"
+#include "base/string_match.h"
 
 #define FILE_MAX ((size_t)1 << 24)
 
@@ -39,30 +40,22 @@ struct storage_pending_removal {
     bool shared, sanlock;
     struct storage_disk *disks;
     struct mark *volumes;
-    size_t disk_count, volume_count;
+    size_t disk_count, disk_room, volume_count, volume_room;
 };
 
 static void free_removal(struct storage_pending_removal *removal)
 {
-    if (removal) {
-        free(removal->disks);
-        free(removal->volumes);
-    }
+    free(removal->disks);
+    free(removal->volumes);
     free(removal);
 }
 
 /* Recording removals. */
 
-static void note_disks(struct storage_pending_removal *removal, const struct storage_part *part)
-{
-    for (size_t i = 0; i < part->before->disk_count; i++)
-        removal->disks[removal->disk_count++] = part->before->disks[i];
-}
-
 static void note_volumes(struct storage_pending_removal *removal, const struct storage_part *part,
                          const struct lvm_group *there)
 {
-    for (size_t i = 0; there && i < there->volume_count; i++) {
+    for (size_t i = 0; i < there->volume_count; i++) {
         const struct lvm_volume *volume = &there->volumes[i];
         bool goes = removal->whole;
         for (size_t j = 0; j < part->plan.count; j++)
@@ -70,23 +63,11 @@ static void note_volumes(struct storage_pending_removal *removal, const struct s
                             !strcmp(part->plan.steps[j].volume->name, volume->name));
         if (!goes)
             continue;
-        struct mark *mark = &removal->volumes[removal->volume_count++];
-        memcpy(mark->name, volume->name, sizeof(mark->name));
-        memcpy(mark->uuid, volume->uuid, sizeof(mark->uuid));
+        struct mark mark;
+        memcpy(mark.name, volume->name, sizeof(mark.name));
+        memcpy(mark.uuid, volume->uuid, sizeof(mark.uuid));
+        ARRAY_APPEND(removal->volumes, removal->volume_count, removal->volume_room, mark);
     }
-}
-
-static struct storage_pending_removal *new_removal(size_t disks, size_t volumes)
-{
-    struct storage_pending_removal *removal = calloc(1, sizeof(*removal));
-    if (!removal)
-        return NULL;
-    removal->disks = calloc(disks + 1, sizeof(*removal->disks));
-    removal->volumes = calloc(volumes + 1, sizeof(*removal->volumes));
-    if (removal->disks && removal->volumes)
-        return removal;
-    free_removal(removal);
-    return NULL;
 }
 
 static void add(struct storage *storage, struct storage_pending_removal *removal)
@@ -103,26 +84,23 @@ enum outcome storage_removal_note(struct storage *storage, struct storage_part *
     if (!whole && !storage_plan_has(&part->plan, STORAGE_DESTROY_VOLUME))
         return DONE;
     const struct lvm_group *there = lvm_group_find(part->report, part->wide.name);
-    struct storage_pending_removal *removal =
-        there ? new_removal(part->before->disk_count, there->volume_count) : NULL;
-    enum outcome outcome = DONE;
-    if (removal) {
-        memcpy(removal->group.name, there->name, sizeof(there->name));
-        memcpy(removal->group.uuid, there->uuid, sizeof(there->uuid));
-        removal->whole = whole;
-        removal->held = true;
-        removal->unconfirmed = part->terms.unconfirmed;
-        removal->shared = part->wide.shared;
-        removal->sanlock = part->wide.sanlock;
-        note_disks(removal, part);
-        note_volumes(removal, part, there);
-        add(storage, removal);
-        part->removal = removal;
-    } else {
-        outcome = there ? fail_memory(err)
-                        : fail(err, TAG_OPERATION_FAILED, STORAGE_TOP, "LVM does not answer.");
-    }
-    return outcome;
+    if (!there)
+        return fail(err, TAG_OPERATION_FAILED, STORAGE_TOP, "LVM does not answer.");
+    struct storage_pending_removal *removal = xcalloc(1, sizeof(*removal));
+    memcpy(removal->group.name, there->name, sizeof(there->name));
+    memcpy(removal->group.uuid, there->uuid, sizeof(there->uuid));
+    removal->whole = whole;
+    removal->held = true;
+    removal->unconfirmed = part->terms.unconfirmed;
+    removal->shared = part->wide.shared;
+    removal->sanlock = part->wide.sanlock;
+    for (size_t i = 0; i < part->before->disk_count; i++)
+        ARRAY_APPEND(removal->disks, removal->disk_count, removal->disk_room,
+                     part->before->disks[i]);
+    note_volumes(removal, part, there);
+    add(storage, removal);
+    part->removal = removal;
+    return DONE;
 }
 
 bool storage_removals_store(struct storage *storage, struct state_file_waiter *waiter)
@@ -254,22 +232,16 @@ struct attempt {
 static struct storage_group *make_group(const struct storage_pending_removal *removal,
                                         unsigned host_id, bool volumes)
 {
-    struct storage_group *group = calloc(1, sizeof(*group));
-    if (!group)
-        return NULL;
-    group->disks = calloc(removal->disk_count + 1, sizeof(*group->disks));
-    group->volumes = calloc(removal->volume_count + 1, sizeof(*group->volumes));
-    if (!group->disks || !group->volumes) {
-        storage_group_free(group);
-        return NULL;
-    }
+    struct storage_group *group = xcalloc(1, sizeof(*group));
+
+    group->disks = xmemdup(removal->disks, removal->disk_count * sizeof(*group->disks));
+    group->volumes = xcalloc(removal->volume_count, sizeof(*group->volumes));
     snprintf(group->name, sizeof(group->name), "%.100s", removal->group.name);
     group->shared = removal->shared;
     group->sanlock = removal->sanlock;
     group->host_id = host_id;
     group->removal = STORAGE_DESTROY;
     group->disk_count = removal->disk_count;
-    memcpy(group->disks, removal->disks, removal->disk_count * sizeof(*group->disks));
     for (size_t i = 0; volumes && i < removal->volume_count; i++) {
         struct storage_volume *volume = &group->volumes[group->volume_count++];
         snprintf(volume->name, sizeof(volume->name), "%.100s", removal->volumes[i].name);
@@ -398,10 +370,8 @@ static void run(struct storage_job *job)
     struct storage_group *before = make_group(removal, host_id, true),
                          *after = removal->whole ? NULL : make_group(removal, host_id, false);
     snapshot_unref(applied);
-    if (!before || (!after && !removal->whole) || (node && !configured) ||
-        !storage_part_begin(&attempt->part, before, after)) {
-        snprintf(attempt->fault, sizeof(attempt->fault), "There is no memory.");
-    } else if (!removal->whole || !configured) {
+    storage_part_begin(&attempt->part, before, after);
+    if (!removal->whole || !configured) {
         struct lvm_report *report = storage_report_read(storage, &attempt->part);
         if (report)
             remove_rest(storage, attempt, configured, report);
@@ -427,10 +397,9 @@ void storage_removals_retry(struct storage *storage)
         return;
     for (struct storage_pending_removal *removal = storage->removals; removal;
          removal = removal->next) {
-        struct attempt *attempt =
-            removal->held || removal->unconfirmed ? NULL : calloc(1, sizeof(*attempt));
-        if (!attempt)
+        if (removal->held || removal->unconfirmed)
             continue;
+        struct attempt *attempt = xcalloc(1, sizeof(*attempt));
         attempt->job = (struct storage_job){.run = run, .done = on_done};
         attempt->removal = removal;
         removal->held = true;
@@ -463,18 +432,13 @@ static bool write_removals(FILE *stream, const void *arg)
     return true;
 }
 
-/*
- * Parse a volume group's line of the state file, and add a pending removal for the group.
- * @param lines An upper bound for the number of the group's disks, and for the number of its
- *     volumes.
- */
-static struct storage_pending_removal *read_group(struct storage *storage, const char *line,
-                                                  size_t lines)
+/* Parse a volume group's line of the state file, and add a pending removal for the group. */
+static struct storage_pending_removal *read_group(struct storage *storage, const char *line)
 {
     char what[16], lock[16];
-    struct storage_pending_removal *removal = new_removal(lines, lines);
-    if (!removal ||
-        sscanf(line, "%15s %128s %38s %15s", what, removal->group.name, removal->group.uuid,
+    struct storage_pending_removal *removal = xcalloc(1, sizeof(*removal));
+
+    if (sscanf(line, "%15s %128s %38s %15s", what, removal->group.name, removal->group.uuid,
                lock) != 4 ||
         (strcmp(what, "group") != 0 && strcmp(what, "volumes") != 0)) {
         free_removal(removal);
@@ -497,18 +461,17 @@ static enum outcome read_removals(void *arg, char *data, size_t size, struct err
     struct storage *storage = arg;
     struct storage_pending_removal *removal = NULL;
     char *rest = NULL;
-    size_t lines = 1;
-    for (const char *at = data; (at = strchr(at, '\n')); at++)
-        lines++;
     for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+        struct storage_disk disk = {0};
         struct mark mark;
-        if (removal && !strncmp(line, "disk ", 5))
-            snprintf(removal->disks[removal->disk_count++].device, STORAGE_PATH_SIZE, "%s",
-                     line + 5);
-        else if (removal && sscanf(line, "volume %128s %38s", mark.name, mark.uuid) == 2)
-            removal->volumes[removal->volume_count++] = mark;
-        else if (!(removal = read_group(storage, line, lines)))
+        if (removal && starts_with(line, "disk ")) {
+            snprintf(disk.device, sizeof(disk.device), "%s", line + 5);
+            ARRAY_APPEND(removal->disks, removal->disk_count, removal->disk_room, disk);
+        } else if (removal && sscanf(line, "volume %128s %38s", mark.name, mark.uuid) == 2) {
+            ARRAY_APPEND(removal->volumes, removal->volume_count, removal->volume_room, mark);
+        } else if (!(removal = read_group(storage, line))) {
             return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
+        }
     }
     return DONE;
 }
@@ -524,15 +487,13 @@ static const struct state_file_type type = {
     .read = read_removals,
 };
 
-bool storage_removals_open(struct storage *storage, const struct snapshot *running)
+void storage_removals_open(struct storage *storage, const struct snapshot *running)
 {
     const struct agent *agent = storage->backend->agent;
     storage->removals_file =
         state_file_open(&type, storage->backend->loop, agent->options.state_dir, storage);
-    if (storage->removals_file)
-        storage_removals_spare(storage, running);
+    storage_removals_spare(storage, running);
     publish(storage);
-    return storage->removals_file;
 }
 
 void storage_removals_close(struct storage *storage)

@@ -6,8 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
 #include "base/clock.h"
+#include "base/text.h"
 
 static bool is_listed(const char *list, const char *device)
 {
@@ -18,48 +20,31 @@ static bool is_listed(const char *list, const char *device)
     return false;
 }
 
-struct device_list {
-    FILE *out;
-    char *text;
-};
-
 static void list_device(void *arg, const char *device)
 {
-    struct device_list *list = arg;
-    fflush(list->out);
-    if (!is_listed(list->text, device))
-        fprintf(list->out, "%s%s", *list->text ? "," : "", device);
+    struct text *list = arg;
+
+    if (!is_listed(text_string(list), device))
+        text_printf(list, "%s%s", list->length ? "," : "", device);
 }
 
 /* Return a comma-separated list of the disks of all groups. The caller frees it. */
 static char *list_devices(struct storage *storage, const struct storage_part *part)
 {
-    const struct unit *unit = schema_unit_find(storage->backend->schema, STORAGE_GROUP);
     /*
      * Use the applied configuration, not the running one: the disks of a commit in progress are not
      * in the running configuration yet.
      */
-    struct snapshot *running = storage_applied(storage);
-    size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    struct device_list list = {0};
-    const struct lyd_node *child;
-    FILE *out = list.out = open_memstream(&list.text, &size);
-    if (out)
-        fflush(out);
-    for (size_t i = first; out && i < first + count; i++)
-        LY_LIST_FOR(lyd_child(running->entries[i]->node), child)
-        {
-            if (!strcmp(LYD_NAME(child), "physical-volume"))
-                list_device(&list, leaf_value(child, "device"));
-        }
-    for (size_t i = 0; out && part && i < part->wide.disk_count; i++)
+    AUTO_SNAPSHOT struct snapshot *applied = storage_applied(storage);
+    struct text list = {0};
+
+    EACH_ENTRY(storage->backend->schema, applied, STORAGE_GROUP, entry)
+        CHILDREN(entry->node, "physical-volume", disk)
+            list_device(&list, leaf_value(disk, "device"));
+    for (size_t i = 0; part && i < part->wide.disk_count; i++)
         list_device(&list, part->wide.disks[i].device);
-    if (out) {
-        storage_strays_list(storage, list_device, &list);
-        fclose(out);
-    }
-    snapshot_unref(running);
-    return list.text;
+    storage_strays_list(storage, list_device, &list);
+    return text_take(&list);
 }
 
 /*
@@ -68,18 +53,14 @@ static char *list_devices(struct storage *storage, const struct storage_part *pa
 static struct lvm_report *ask(struct storage *storage, const struct storage_part *part,
                               char silence[512])
 {
-    char *devices = list_devices(storage, part);
+    AUTO_FREE char *devices = list_devices(storage, part);
     struct lvm_report *report = NULL;
     struct command tool = {0};
     snprintf(silence, 512, "there is no memory");
-    if (!devices || !*devices) {
-        report = devices ? lvm_report_read("{\"report\":[]}", clock_now()) : NULL;
-        free(devices);
-        return report;
-    }
+    if (!*devices)
+        return lvm_report_read("{\"report\":[]}", clock_now());
     command_add(&tool, "lvm", "fullreport", "--nolocking", "--readonly", "--devices", devices);
     arguments_add_all(&tool.arguments, lvm_report_options);
-    free(devices);
     if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
         report = lvm_report_read(tool.output, clock_now());
     snprintf(silence, 512, "%s", *tool.text ? tool.text : "its report is not understood");

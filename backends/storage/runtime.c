@@ -38,9 +38,8 @@ struct snapshot *storage_applied(struct storage *storage)
 void storage_runtimes_set(struct storage *storage, const struct snapshot *running)
 {
     const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
-    struct storage_runtime *runtimes = calloc(list.count + 1, sizeof(*runtimes));
-    if (!runtimes)
-        return;
+    struct storage_runtime *runtimes = xcalloc(list.count, sizeof(*runtimes));
+
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; i < list.count; i++) {
         const char *name = leaf_value(list.entries[i]->node, "name");

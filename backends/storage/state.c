@@ -131,13 +131,9 @@ static void add_group(struct reading *reading, struct lyd_node *node)
 {
     struct state_writer *writer = &reading->writer;
     struct storage_group *group = storage_group_new(node, reading->storage->host);
-    const struct lvm_group *there = group ? lvm_group_find(reading->report, group->name) : NULL;
+    const struct lvm_group *there = lvm_group_find(reading->report, group->name);
     struct lyd_node *child;
     struct storage_runtime runtime;
-    if (!group) {
-        writer->outcome = fail_memory(writer->err);
-        return;
-    }
     storage_runtime_read(reading->storage, group->name, &runtime);
     write_text(reading, node, "fault", runtime.fault);
     add_order(reading, node, &runtime.order);
@@ -200,7 +196,7 @@ static void add_lock_manager(struct reading *reading, struct lyd_node *top,
     state_write(writer, node, "dlm-controld", daemon_word(needed, storage_runs_dlm()));
     state_write(writer, node, "sanlock", daemon_word(sanlock, storage_runs_sanlock()));
     state_write(writer, node, "lvmlockd", daemon_word(needed || sanlock, storage_runs_lvmlockd()));
-    for (const char *name = names; name && *name; name += strlen(name) + 1)
+    for (const char *name = names; *name; name += strlen(name) + 1)
         add_lockspace(reading, node, name);
     free(names);
 }
@@ -214,8 +210,6 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
     struct reading reading = {
         .storage = storage, .report = report, .view = view, .writer = {.err = err}};
     atomic_store(&storage->wanted, true);
-    if (!view)
-        reading.writer.outcome = fail_memory(err);
     for (size_t i = 0; i < request->count && reading.writer.outcome == DONE; i++) {
         const struct unit *unit = request->entries[i]->unit;
         if (!strcmp(unit->path, STORAGE_GROUP))

@@ -154,7 +154,6 @@ struct storage_part {
     struct storage_plan plan;
     /** The messages about data that a rollback leaves on the disks, or NULL. Owned. */
     char *notes;
-    bool undo_failed;
     char *left; /**< Sentences that describe what a failed undo has left behind, or NULL. Owned. */
     bool keeps; /**< If a step fails, undo nothing, and continue with the other volumes. */
     /** How the group still differs from its configuration after the steps, or "". */
@@ -180,10 +179,10 @@ void storage_worker_submit(struct storage *storage, struct storage_job *job);
 /* parts.c: all functions except the first two run on the worker thread. */
 
 /**
- * Initialise the work on one volume group. `part` takes ownership of `before` and `after`. Return
- * false if out of memory.
+ * Initialise the work on one volume group. `part` takes ownership of `before` and `after`. At least
+ * one of them must be given.
  */
-bool storage_part_begin(struct storage_part *part, struct storage_group *before,
+void storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after);
 
 /** Free everything that `part` owns. */
@@ -234,7 +233,7 @@ bool storage_part_can_recover(const struct storage_part *part);
 
 /**
  * Append the separator `joint` and then `more` to the allocated string `*text`. If `*text` is NULL,
- * the separator is omitted. If out of memory, `*text` stays unchanged. Any thread.
+ * the separator is omitted. Any thread.
  */
 void storage_text_append(char **text, const char *joint, const char *more);
 
@@ -483,9 +482,8 @@ struct storage_group *storage_group_read(const struct storage *storage,
 /**
  * Load the pending removals of data from their state file. Cancel the removal of any volume that is
  * in the configuration.
- * @return false if out of memory.
  */
-bool storage_removals_open(struct storage *storage, const struct snapshot *running);
+void storage_removals_open(struct storage *storage, const struct snapshot *running);
 
 /** Store the pending removals and free them. The backend's other threads must have ended. */
 void storage_removals_close(struct storage *storage);
@@ -541,8 +539,8 @@ enum storage_cleanup_state {
     STORAGE_CLEANUP_UNCONFIRMED, /**< Dormant: the commit is not confirmed yet. */
 };
 
-/** Load the records of volumes that are still to be unmounted. Return false if out of memory. */
-bool storage_cleanups_open(struct storage *storage);
+/** Load the records of volumes that are still to be unmounted. */
+void storage_cleanups_open(struct storage *storage);
 
 /**
  * Store the records of volumes that are still to be unmounted, and free them. The backend's other
@@ -650,11 +648,8 @@ void storage_reconcile_daemons(struct storage *storage);
 
 /* orders.c */
 
-/**
- * Load the stored record of which volume groups operators have stopped. Return false if out of
- * memory.
- */
-bool storage_orders_open(struct storage *storage);
+/** Load the stored record of which volume groups operators have stopped. */
+void storage_orders_open(struct storage *storage);
 
 extern const struct backend_operation storage_operations[];
 

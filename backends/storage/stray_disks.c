@@ -51,11 +51,10 @@ static void remember(struct storage *storage, const char *device)
     uv_mutex_lock(&storage->lock);
     while (i < storage->stray_count && strcmp(storage->strays[i].device, device) != 0)
         i++;
-    if (array_grow(&storage->strays, i, &storage->stray_room, sizeof(*storage->strays))) {
-        snprintf(storage->strays[i].device, STORAGE_PATH_SIZE, "%s", device);
-        storage->strays[i].found = uv_hrtime();
-        storage->stray_count += i == storage->stray_count;
-    }
+    array_grow(&storage->strays, i, &storage->stray_room, sizeof(*storage->strays));
+    snprintf(storage->strays[i].device, STORAGE_PATH_SIZE, "%s", device);
+    storage->strays[i].found = uv_hrtime();
+    storage->stray_count += i == storage->stray_count;
     uv_mutex_unlock(&storage->lock);
 }
 

@@ -186,9 +186,8 @@ static bool undo_step(struct storage *storage, const struct storage_part *part,
 
 void storage_text_append(char **text, const char *joint, const char *more)
 {
-    char *all = NULL;
-    if (asprintf(&all, "%s%s%s", *text ? *text : "", *text ? joint : "", more) < 0)
-        return;
+    char *all = xformat("%s%s%s", *text ? *text : "", *text ? joint : "", more);
+
     free(*text);
     *text = all;
 }
@@ -196,7 +195,6 @@ void storage_text_append(char **text, const char *joint, const char *more)
 static void note_left(struct storage_part *part, const char *text)
 {
     log_error(AREA_STORAGE, "%s is not as it was: %s", part->wide.name, text);
-    part->undo_failed = true;
     storage_text_append(&part->left, " ", text);
 }
 
@@ -213,7 +211,7 @@ static void note_overwritten(struct storage_part *part, const struct storage_ste
 
 bool storage_part_can_recover(const struct storage_part *part)
 {
-    for (size_t i = 0; part->undo_failed && i < part->plan.count; i++) {
+    for (size_t i = 0; part->left && i < part->plan.count; i++) {
         const enum storage_verb verb = part->plan.steps[i].verb;
         if (part->plan.steps[i].failed &&
             (verb == STORAGE_START_LOCKS ||

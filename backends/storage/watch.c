@@ -49,17 +49,16 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
     const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
     struct lvm_report *report = storage_report_take(storage);
     *mounts = (struct mounts){.view = kernel_view_read()};
-    for (size_t i = 0; mounts->view && i < list.count; i++) {
+    for (size_t i = 0; i < list.count; i++) {
         struct storage_group *group = storage_group_new(list.entries[i]->node, storage->host);
-        const struct lvm_group *there = group ? lvm_group_find(report, group->name) : NULL;
-        for (size_t j = 0; group && j < group->volume_count; j++) {
+        const struct lvm_group *there = lvm_group_find(report, group->name);
+        for (size_t j = 0; j < group->volume_count; j++) {
             const struct storage_volume *volume = &group->volumes[j];
             const struct kernel_device *device =
                 kernel_device_find(mounts->view, there, lvm_volume_find(there, volume->name));
             const struct kernel_mount *mount = kernel_mount_of(mounts->view, device, volume);
-            if (mount && *volume->mount_point &&
-                array_grow(&mounts->list, mounts->count, &mounts->room, sizeof(*mounts->list)))
-                mounts->list[mounts->count++] = mount;
+            if (mount && *volume->mount_point)
+                ARRAY_APPEND(mounts->list, mounts->count, mounts->room, mount);
         }
         storage_group_free(group);
     }
@@ -101,14 +100,12 @@ static void note_usage(struct storage *storage, const struct mounts *mounts, cha
          line = strtok_r(NULL, "\n", &rest)) {
         struct storage_usage usage = {.capacity = 0};
         unsigned long long block, blocks, unused;
-        if (sscanf(line, "%llu %llu %llu %255[^\n]", &block, &blocks, &unused, usage.point) != 4 ||
-            !array_grow(&storage->usages, storage->usage_count, &storage->usage_room,
-                        sizeof(*storage->usages)))
+        if (sscanf(line, "%llu %llu %llu %255[^\n]", &block, &blocks, &unused, usage.point) != 4)
             continue;
         usage.capacity = block * blocks;
         usage.used = block * (blocks - unused);
         usage.stopped = is_xfs(mounts, usage.point) && !is_listed(answered, usage.point);
-        storage->usages[storage->usage_count++] = usage;
+        ARRAY_APPEND(storage->usages, storage->usage_count, storage->usage_room, usage);
     }
     uv_mutex_unlock(&storage->lock);
 }
@@ -226,11 +223,10 @@ static void note_waits(struct storage *storage, char *output)
         if (!strncmp(line, "new members ", 12) && count &&
             !strcmp(waits[count - 1].lockspace, wait.lockspace))
             waits[count - 1].lost = find_lost(members, line + 12);
-        if (sscanf(line, "new status wait %64s", wait.what) != 1 ||
-            !array_grow(&waits, count, &room, sizeof(*waits)))
+        if (sscanf(line, "new status wait %64s", wait.what) != 1)
             continue;
         wait.since = since_when(storage->waits, storage->wait_count, wait.lockspace);
-        waits[count++] = wait;
+        ARRAY_APPEND(waits, count, room, wait);
     }
     uv_mutex_lock(&storage->lock);
     free(storage->waits);
@@ -253,7 +249,7 @@ static void look_at_locks(struct storage *storage, bool used, bool sanlock)
     if (sanlock) {
         command_add(&tool, "sanlock", "client", "status", "-D");
         if (tool_run(&tool, TOOL_READS_MS, &storage->ending))
-            answers->sanlock = strdup(tool.output);
+            answers->sanlock = TAKE(tool.output);
         note_waits(storage, NULL);
     } else if (used && kernel_has_lockspaces()) {
         command_add(&tool, "dlm_tool", "ls");

@@ -14,12 +14,9 @@
 void tool_add_lvm(struct command *tool, const char *command, const struct storage_group *group)
 {
     struct text devices = {0};
-    for (size_t i = 0; i < group->disk_count; i++) {
-        text_add_string(&devices, i ? "," : "");
-        text_add_string(&devices, group->disks[i].device);
-    }
-    command_add(tool, command, "--devices", devices.length ? devices.data : "");
-    tool->arguments.failed = tool->arguments.failed || devices.failed;
+    for (size_t i = 0; i < group->disk_count; i++)
+        text_printf(&devices, "%s%s", i ? "," : "", group->disks[i].device);
+    command_add(tool, command, "--devices", text_string(&devices));
     text_free(&devices);
     if (group->shared) {
         command_add(tool, "--config");
@@ -45,7 +42,7 @@ static void explain(struct command *tool, const char *name, const struct program
         snprintf(tool->text, sizeof(tool->text),
                  "%s is missing. Install %s, and for shared groups %s, %s and %s.", name,
                  NORIA_PACKAGE_LVM, NORIA_PACKAGE_LVMLOCKD, NORIA_PACKAGE_DLM, NORIA_PACKAGE_GFS2);
-    else if (text && *text && !result->late)
+    else if (*text && !result->late)
         snprintf(tool->text, sizeof(tool->text), "%s: %.480s", name, text);
     else
         snprintf(tool->text, sizeof(tool->text), "%s: it %s", name, program_ending(result, ending));

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "base/alloc.h"
+
 /* The sections pvseg and seg are not needed, so each gets a selection (-S) that matches nothing. */
 const char *const lvm_report_options[] = {
     "--shared", /* Without it, LVM hides shared groups unless lvm.conf sets use_lvmlockd. */
@@ -133,33 +135,18 @@ struct lvm_report *lvm_report_read(const char *text, int64_t now)
     return NULL;
 }
 
-static void *copy(const void *array, size_t size)
-{
-    void *other = array ? malloc(size + 1) : NULL;
-    return other ? memcpy(other, array, size) : NULL;
-}
-
 static struct lvm_report *copy_report(const struct lvm_report *report)
 {
-    struct lvm_report *other = calloc(1, sizeof(*other));
-    if (!other)
-        return NULL;
+    struct lvm_report *other = xcalloc(1, sizeof(*other));
+
     atomic_init(&other->refs, 1);
     other->read = report->read;
-    other->groups = calloc(report->group_count + 1, sizeof(*other->groups));
-    if (!other->groups) {
-        free(other);
-        return NULL;
-    }
-    for (size_t i = 0; i < report->group_count; i++) {
-        struct lvm_group *group = &other->groups[other->group_count++];
-        *group = report->groups[i];
-        group->disks = copy(group->disks, group->disk_count * sizeof(*group->disks));
-        group->volumes = copy(group->volumes, group->volume_count * sizeof(*group->volumes));
-        if (!group->disks || !group->volumes) {
-            group->disk_count = group->volume_count = 0;
-            break;
-        }
+    other->group_count = report->group_count;
+    other->groups = xmemdup(report->groups, report->group_count * sizeof(*other->groups));
+    for (size_t i = 0; i < other->group_count; i++) {
+        struct lvm_group *group = &other->groups[i];
+        group->disks = xmemdup(group->disks, group->disk_count * sizeof(*group->disks));
+        group->volumes = xmemdup(group->volumes, group->volume_count * sizeof(*group->volumes));
     }
     return other;
 }
@@ -169,8 +156,7 @@ struct lvm_report *lvm_report_resized(const struct lvm_report *report, const cha
 {
     struct lvm_report *other = report ? copy_report(report) : NULL;
     struct lvm_group *in = (struct lvm_group *)lvm_group_find(other, group);
-    struct lvm_volume *of =
-        in && in->volumes && in->disks ? (struct lvm_volume *)lvm_volume_find(in, volume) : NULL;
+    struct lvm_volume *of = (struct lvm_volume *)lvm_volume_find(in, volume);
     if (of && size >= of->size && size - of->size <= in->free) {
         in->free -= size - of->size;
         of->size = size;

@@ -77,8 +77,8 @@ struct lvm_report *lvm_report_read(const char *text, int64_t now);
 /**
  * Copy a report and set a volume's new size in the copy. This saves a query of LVM after the volume
  * has grown.
- * @return A report whose reference the caller owns. NULL if out of memory, if there is no such
- *     volume, or if the size is smaller than before or exceeds the group's free space.
+ * @return A report whose reference the caller owns. NULL if there is no such volume, or if the size
+ *     is smaller than before or exceeds the group's free space.
  */
 struct lvm_report *lvm_report_resized(const struct lvm_report *report, const char *group,
                                       const char *volume, uint64_t size);

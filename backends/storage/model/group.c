@@ -100,15 +100,12 @@ struct storage_group *storage_group_new(const struct lyd_node *node, const char 
 {
     const struct lyd_node *child;
     const char *lock_type = leaf_value(node, "lock-type");
-    struct storage_group *group = node ? calloc(1, sizeof(*group)) : NULL;
-    if (!group)
+
+    if (!node)
         return NULL;
-    group->disks = calloc(lookup_count(node, "physical-volume") + 1, sizeof(*group->disks));
-    group->volumes = calloc(lookup_count(node, "logical-volume") + 1, sizeof(*group->volumes));
-    if (!group->disks || !group->volumes) {
-        storage_group_free(group);
-        return NULL;
-    }
+    struct storage_group *group = xcalloc(1, sizeof(*group));
+    group->disks = xcalloc(lookup_count(node, "physical-volume"), sizeof(*group->disks));
+    group->volumes = xcalloc(lookup_count(node, "logical-volume"), sizeof(*group->volumes));
     read_text(node, "name", group->name, sizeof(group->name));
     group->sanlock = lock_type && !strcmp(lock_type, "sanlock");
     group->shared = group->sanlock || (lock_type && !strcmp(lock_type, "dlm"));
@@ -128,20 +125,11 @@ struct storage_group *storage_group_new(const struct lyd_node *node, const char 
 
 struct storage_group *storage_group_copy(const struct storage_group *group)
 {
-    struct storage_group *copy = group ? malloc(sizeof(*copy)) : NULL;
-    if (!copy)
+    if (!group)
         return NULL;
-    *copy = *group;
-    copy->disks = calloc(group->disk_count + 1, sizeof(*copy->disks));
-    copy->volumes = calloc(group->volume_count + 1, sizeof(*copy->volumes));
-    if (!copy->disks || !copy->volumes) {
-        storage_group_free(copy);
-        return NULL;
-    }
-    for (size_t i = 0; i < group->disk_count; i++)
-        copy->disks[i] = group->disks[i];
-    for (size_t i = 0; i < group->volume_count; i++)
-        copy->volumes[i] = group->volumes[i];
+    struct storage_group *copy = xmemdup(group, sizeof(*group));
+    copy->disks = xmemdup(group->disks, group->disk_count * sizeof(*group->disks));
+    copy->volumes = xmemdup(group->volumes, group->volume_count * sizeof(*group->volumes));
     return copy;
 }
 

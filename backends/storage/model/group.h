@@ -107,13 +107,13 @@ struct storage_group {
  * Read the configuration of a volume group.
  * @param node The group's list instance. If it is NULL, the result is NULL.
  * @param host The name of this node.
- * @return A group to free with storage_group_free(), or NULL if out of memory.
+ * @return A group to free with storage_group_free().
  */
 struct storage_group *storage_group_new(const struct lyd_node *node, const char *host);
 
 /**
  * Copy a group.
- * @return A copy to free with storage_group_free(), or NULL if `group` is NULL or memory runs out.
+ * @return A copy to free with storage_group_free(), or NULL if `group` is NULL.
  */
 struct storage_group *storage_group_copy(const struct storage_group *group);
 
