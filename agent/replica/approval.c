@@ -7,6 +7,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/datastore/merge.h"
 #include "agent/replica/internal.h"
+#include "base/string_match.h"
 
 /*
  * The top-level containers that a node may receive without approval. The other containers admit
@@ -61,7 +62,8 @@ bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
                        const struct snapshot *other)
 {
     struct change_set changes;
-    bool adds = change_set_make(own, other, &changes, NULL) == DONE;
+    bool adds = true;
+    change_set_make(own, other, &changes, NULL);
     for (size_t i = 0; adds && i < changes.count; i++)
         adds = is_addition(schema, &changes, &changes.changes[i]);
     change_set_free(&changes);
@@ -70,8 +72,8 @@ bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
 
 bool replica_has_no_orders(const struct replica *replica)
 {
-    char *orders = replica->orders ? replica->orders->list(replica->agent) : strdup(ORDERS_NONE);
-    const bool none = orders && !strcmp(orders, ORDERS_NONE);
-    free(orders);
-    return none;
+    if (!replica->orders)
+        return true;
+    AUTO_FREE char *orders = replica->orders->list(replica->agent);
+    return same_string(orders, ORDERS_NONE);
 }

@@ -227,7 +227,7 @@ static char *list_orders(void *arg)
 
 static char *whole_log(void *arg)
 {
-    struct text delta = {0};
+    struct text delta = {.may_fail = true};
     delta_of_log(&delta, &((struct replica *)arg)->log, NULL);
     return text_take(&delta);
 }
@@ -236,10 +236,8 @@ static char *whole_log(void *arg)
 
 enum outcome replica_load(struct agent *agent, struct error *err)
 {
-    struct replica *replica = calloc(1, sizeof(*replica));
+    struct replica *replica = xcalloc(1, sizeof(*replica));
     uint64_t author = 0;
-    if (!replica)
-        return fail_memory(err);
     agent->replica = replica->run.replica = replica->membership.replica = replica;
     replica->agent = agent;
     replica->view = transactions_view(agent->transactions);
@@ -263,8 +261,6 @@ enum outcome replica_load(struct agent *agent, struct error *err)
                                  .orders = list_orders};
     replica_run_offer(&host);
     replica->protocol = protocol_new(&host, &replica->log, author);
-    if (!replica->protocol)
-        return fail_memory(err);
     transactions_fold_with(agent->transactions, whole_log, replica);
     char name[GROUP_NAME_SIZE];
     const char *member = group_stored_name(agent->options.state_dir, name) ? name : NULL;

@@ -72,12 +72,9 @@ static enum outcome check_values(struct replica *replica, const struct transacti
 enum outcome replica_check_values(struct replica *replica,
                                   const struct transaction_request *request, struct error *err)
 {
-    struct change_set changes;
-    enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
-    if (outcome == DONE)
-        outcome = check_values(replica, request, &changes, err);
-    change_set_free(&changes);
-    return outcome;
+    CLEANUP(change_set_free) struct change_set changes = {0};
+    change_set_make(request->base, request->target, &changes, NULL);
+    return check_values(replica, request, &changes, err);
 }
 
 static bool is_placement(const struct entry *entry)
@@ -158,7 +155,8 @@ enum outcome replica_check_members(struct replica *replica,
 {
     struct change_set changes;
     const bool guarded = request->rollback == ROLLBACK_NONE;
-    enum outcome outcome = change_set_make(request->base, request->target, &changes, err);
+    enum outcome outcome = DONE;
+    change_set_make(request->base, request->target, &changes, NULL);
     for (size_t i = 0; guarded && i < changes.count && outcome == DONE; i++) {
         outcome = check_nodes(replica, &changes, &changes.changes[i], err);
         if (outcome == DONE)

@@ -10,7 +10,6 @@
 struct comparison {
     struct differences *found;
     struct lyd_node *trees[2]; /* each side's tree, including defaults */
-    bool failed;
 };
 
 static enum side who_changed(bool ours, bool theirs)
@@ -22,7 +21,7 @@ static enum side who_changed(bool ours, bool theirs)
  * Join the values or keys of `first` and of the later instances of its list or leaf-list into one
  * string, to be freed. `first` may be NULL.
  */
-static char *list_instances(const struct lyd_node *first, bool *failed)
+static char *list_instances(const struct lyd_node *first)
 {
     struct text text = {0};
     for (const struct lyd_node *node = first; node; node = next_of_name(node)) {
@@ -35,14 +34,12 @@ static char *list_instances(const struct lyd_node *first, bool *failed)
             text_add_string(&text, lyd_get_value(key));
         }
     }
-    char *list = text_take(&text);
-    *failed = *failed || !list;
-    return list;
+    return text_take(&text);
 }
 
 static char *path_of(const struct lyd_node *node, bool order)
 {
-    return lyd_path(node, order ? LYD_PATH_STD_NO_LAST_PRED : LYD_PATH_STD, NULL, 0);
+    return allocated(lyd_path(node, order ? LYD_PATH_STD_NO_LAST_PRED : LYD_PATH_STD, NULL, 0));
 }
 
 /*
@@ -62,24 +59,19 @@ static char *shown_value(struct comparison *comparison, const struct merge_part 
         return NULL;
     const bool secret = schema_is_marked(node->schema, "default-deny-all");
     if (part->order && !secret)
-        return list_instances(node, &comparison->failed);
-    return wire_copy(node->schema->nodetype == LYS_LEAF && !secret ? lyd_get_value(node) : "",
-                     &comparison->failed);
+        return list_instances(node);
+    return xstrdup(node->schema->nodetype == LYS_LEAF && !secret ? lyd_get_value(node) : "");
 }
 
 static void note_setting(void *arg, const struct merge_part *part)
 {
     struct comparison *comparison = arg;
     struct difference *difference = &comparison->found->list[comparison->found->count - 1];
-    char *path = path_of(part->ours ? part->ours : part->theirs, part->order);
-    char *ours = path ? shown_value(comparison, part, SIDE_OURS, path) : NULL;
-    char *theirs = path ? shown_value(comparison, part, SIDE_THEIRS, path) : NULL;
+    AUTO_FREE char *path = path_of(part->ours ? part->ours : part->theirs, part->order);
+    AUTO_FREE char *ours = shown_value(comparison, part, SIDE_OURS, path);
+    AUTO_FREE char *theirs = shown_value(comparison, part, SIDE_THEIRS, path);
     secret_keys_remove(path);
-    if (!path || !shown_settings_add(&difference->settings, path, ours, theirs, SIDE_BOTH))
-        comparison->failed = true;
-    free(path);
-    free(ours);
-    free(theirs);
+    shown_settings_add(&difference->settings, path, ours, theirs, SIDE_BOTH);
 }
 
 static bool note_part(void *arg, const struct merge_part *part)
@@ -92,35 +84,27 @@ static bool note_part(void *arg, const struct merge_part *part)
      * the shared value.
      */
     const bool has_rows = !part->order && node->schema->nodetype != LYS_LEAF;
-    char *head = path_of(part->head, part->order), *path = path_of(node, false);
-    if (head && path &&
-        differences_add(comparison->found, head, has_rows ? path : NULL,
-                        who_changed(part->ours_changed, part->theirs_changed)))
-        merge_part_each(part, note_setting, comparison);
-    else
-        comparison->failed = true;
-    free(head);
-    free(path);
+    AUTO_FREE char *head = path_of(part->head, part->order);
+    AUTO_FREE char *path = has_rows ? path_of(node, false) : NULL;
+    differences_add(comparison->found, head, path,
+                    who_changed(part->ours_changed, part->theirs_changed));
+    merge_part_each(part, note_setting, comparison);
     return false;
 }
 
-static bool compare_row(const struct compared_entry *row, struct differences *found)
+static void compare_row(const struct compared_entry *row, struct differences *found)
 {
     const struct entry *ours = row->sides[SIDE_OURS], *theirs = row->sides[SIDE_THEIRS];
     const char *leaf = strncmp(row->name, PLACEMENTS, strlen(PLACEMENTS)) != 0 ? "value" : "member";
     if (!merge_node_differs(ours, theirs, NULL))
-        return true;
+        return;
     struct difference *difference =
         differences_add(found, row->name, NULL,
                         who_changed(merge_node_differs(row->base, ours, NULL),
                                     merge_node_differs(row->base, theirs, NULL)));
-    bool failed = !difference;
-    char *own = ours ? list_instances(child_node(ours->node, leaf), &failed) : NULL;
-    char *other = theirs ? list_instances(child_node(theirs->node, leaf), &failed) : NULL;
-    failed = failed || !shown_settings_add(&difference->settings, row->name, own, other, SIDE_BOTH);
-    free(own);
-    free(other);
-    return !failed;
+    AUTO_FREE char *own = ours ? list_instances(child_node(ours->node, leaf)) : NULL;
+    AUTO_FREE char *other = theirs ? list_instances(child_node(theirs->node, leaf)) : NULL;
+    shown_settings_add(&difference->settings, row->name, own, other, SIDE_BOTH);
 }
 
 bool replica_compare(const struct compared_entry *entry, struct differences *found)
@@ -128,18 +112,21 @@ bool replica_compare(const struct compared_entry *entry, struct differences *fou
     struct comparison comparison = {.found = found};
     struct entry *unused = NULL;
     size_t length;
-    if (member_row_target(entry->name, &length))
-        return compare_row(entry, found);
+    bool copied = true;
+    if (member_row_target(entry->name, &length)) {
+        compare_row(entry, found);
+        return true;
+    }
     for (size_t side = 0; side < 2; side++)
         if (entry->sides[side] && !entry_copy(entry->sides[side], &comparison.trees[side], NULL))
-            comparison.failed = true;
+            copied = false;
     const enum outcome outcome =
         merge_versions(entry->base, entry->sides[SIDE_OURS], entry->sides[SIDE_THEIRS],
                        &(struct merge_judge){note_part, &comparison}, &unused, NULL);
     entry_unref(unused);
     lyd_free_all(comparison.trees[SIDE_OURS]);
     lyd_free_all(comparison.trees[SIDE_THEIRS]);
-    return outcome == DONE && !comparison.failed;
+    return outcome == DONE && copied;
 }
 
 static bool take_next(void *arg, const struct merge_part *part)

@@ -155,31 +155,24 @@ enum outcome replica_conflicts_resolve(struct replica *replica, const struct lyd
                                        uint32_t winner, const char *user, struct error *err)
 {
     const struct conflicts *conflicts = protocol_conflicts(replica->protocol).conflicts;
-    size_t *chosen = NULL, count = 0, room = 0;
-    enum outcome outcome = DONE;
+    AUTO_FREE size_t *chosen = NULL;
+    size_t count = 0, room = 0;
     CHILDREN(conflicts ? request : NULL, "entry", leaf) {
         const size_t before = count;
-        for (size_t i = 0; conflicts && i < conflicts->count && outcome == DONE; i++) {
+        for (size_t i = 0; conflicts && i < conflicts->count; i++) {
             const struct conflict *conflict = &conflicts->list[i];
-            if (!conflict_is_named(lyd_get_value(leaf), conflict->settings.list->path,
-                                   conflict->name))
-                continue;
-            if (array_grow(&chosen, count, &room, sizeof(*chosen)))
-                chosen[count++] = i;
-            else
-                outcome = fail_memory(err);
+            if (conflict_is_named(lyd_get_value(leaf), conflict->settings.list->path,
+                                  conflict->name))
+                ARRAY_APPEND(chosen, count, room, i);
         }
-        if (outcome == DONE && count == before)
-            outcome = refuse(err, TAG_DATA_MISSING, NULL,
-                             "There is no conflict in '%s': 'noria group conflicts' lists them.",
-                             lyd_get_value(leaf));
+        if (count == before)
+            return refuse(err, TAG_DATA_MISSING, NULL,
+                          "There is no conflict in '%s': 'noria group conflicts' lists them.",
+                          lyd_get_value(leaf));
     }
-    if (outcome == DONE && has_other_list(replica, request))
-        outcome = refuse(err, TAG_IN_USE, NULL,
-                         "The conflicts have changed, and nothing was decided: 'noria group "
-                         "conflicts' shows them anew.");
-    if (outcome == DONE)
-        outcome = protocol_resolve(replica->protocol, winner, chosen, count, user, err);
-    free(chosen);
-    return outcome;
+    if (has_other_list(replica, request))
+        return refuse(err, TAG_IN_USE, NULL,
+                      "The conflicts have changed, and nothing was decided: 'noria group "
+                      "conflicts' shows them anew.");
+    return protocol_resolve(replica->protocol, winner, chosen, count, user, err);
 }

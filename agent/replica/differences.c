@@ -43,34 +43,29 @@ struct comparison {
     bool failed;
 };
 
+static char *path_of(const struct lyd_node *node)
+{
+    return allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+}
+
 static void report(struct comparison *comparison, const struct lyd_node *node, const char *format,
                    ...) __attribute__((format(printf, 3, 4)));
 
 static void report(struct comparison *comparison, const struct lyd_node *node, const char *format,
                    ...)
 {
-    char *text;
     va_list arguments;
     va_start(arguments, format);
-    const int length = vasprintf(&text, format, arguments);
+    AUTO_FREE char *text = xvformat(format, arguments);
     va_end(arguments);
     comparison->line_count++;
-    if (length < 0) {
-        comparison->failed = true;
-        return;
-    }
     const bool row = node->schema->nodetype == LYS_LIST &&
                      !strcmp(node->schema->module->name, "noria-group-sync");
-    char *path = row ? strdup(leaf_value(node, "path")) : lyd_path(node, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = row ? xstrdup(leaf_value(node, "path")) : path_of(node);
     secret_keys_remove(path);
     for (char *at = text; (at = strpbrk(at, "\n\t"));)
         *at = ' ';
-    text_add_string(comparison->lines, path ? path : LYD_NAME(node));
-    text_add_string(comparison->lines, "\t");
-    text_add_string(comparison->lines, text);
-    text_add_string(comparison->lines, "\n");
-    free(text);
-    free(path);
+    text_printf(comparison->lines, "%s\t%s\n", path, text);
 }
 
 /*
@@ -79,13 +74,10 @@ static void report(struct comparison *comparison, const struct lyd_node *node, c
  */
 static void put(struct comparison *comparison, struct entry *entry)
 {
-    if (entry && array_grow(&comparison->puts, comparison->put_count, &comparison->put_room,
-                            sizeof(struct entry *))) {
-        comparison->puts[comparison->put_count++] = entry;
-        return;
-    }
-    entry_unref(entry);
-    comparison->failed = true;
+    if (entry)
+        ARRAY_APPEND(comparison->puts, comparison->put_count, comparison->put_room, entry);
+    else
+        comparison->failed = true;
 }
 
 /*
@@ -100,12 +92,12 @@ static void add_row(struct comparison *comparison, const char *member, const cha
 {
     const struct unit *unit = schema_unit_find(comparison->view->schema, list);
     const bool places = !strcmp(list, PLACEMENTS);
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = path_of(node);
     struct lyd_node *tree = NULL, *row = NULL;
     struct entry *entry = NULL;
-    bool made = path && !lyd_new_inner(NULL, unit->top->module, unit->top->name, 0, &tree) &&
+    bool made = !lyd_new_inner(NULL, unit->top->module, unit->top->name, 0, &tree) &&
                 !lyd_new_list(tree, NULL, unit->list->name, 0, &row, path, member);
-    char *key = made ? entry_key_of(row) : NULL;
+    AUTO_FREE char *key = made ? entry_key_of(row) : NULL;
     const struct entry *present =
         key && places ? snapshot_find(comparison->group, unit, key) : NULL;
     bool named = false;
@@ -125,8 +117,6 @@ static void add_row(struct comparison *comparison, const char *member, const cha
         lyd_free_all(tree);
         comparison->failed = true;
     }
-    free(key);
-    free(path);
 }
 
 /*
@@ -135,13 +125,10 @@ static void add_row(struct comparison *comparison, const char *member, const cha
  */
 static bool is_secret(const struct lyd_node *node)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    const size_t length = path ? strlen(path) : 0;
+    AUTO_FREE char *path = path_of(node);
+    const size_t length = strlen(path);
     secret_keys_remove(path);
-    const bool secret =
-        !path || strlen(path) != length || schema_is_marked(node->schema, "default-deny-all");
-    free(path);
-    return secret;
+    return strlen(path) != length || schema_is_marked(node->schema, "default-deny-all");
 }
 
 /*
@@ -180,16 +167,15 @@ static void compare_leaf(struct comparison *comparison, const struct lyd_node *o
 
 static void compare_group_only(struct comparison *comparison, const struct lyd_node *node)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = path_of(node);
     if (comparison->take == GROUP_TAKE_NODE)
         report(comparison, node, "is only in the group: all members lose it");
-    else if (!path || !member_is_left_out(comparison->view->schema, comparison->group, path,
-                                          comparison->view->member))
+    else if (!member_is_left_out(comparison->view->schema, comparison->group, path,
+                                 comparison->view->member))
         report(comparison, node, "is only %s: this node gets it", comparison->there);
     else if (comparison->syncs)
         report(comparison, node, "is only %s: this node gets it for other members",
                comparison->there);
-    free(path);
 }
 
 /*
@@ -445,8 +431,8 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
     const struct snapshot *group = comparison->group;
     size_t count, found = 0;
     const size_t first = snapshot_range(group, schema_unit_find(schema, MEMBER_VALUES), &count);
-    *rows = calloc(count + 1, sizeof(const struct entry *));
-    for (size_t i = first; *rows && i < first + count; i++) {
+    *rows = xcalloc(count, sizeof(const struct entry *));
+    for (size_t i = first; i < first + count; i++) {
         const struct lyd_node *row = group->entries[i]->node;
         const char *path = leaf_value(row, "path");
         const struct entry *entry = entry_at_path(schema, own, path);
@@ -456,12 +442,10 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
             continue;
         if (text && *text)
             (*rows)[found++] = group->entries[i];
-        text_add_string(comparison->lines, path);
-        text_add_string(comparison->lines,
-                        "\thas a value for this node from an earlier membership: ");
-        text_add_string(comparison->lines,
-                        text && *text ? "it is dropped\n"
-                                      : "this node takes it, in place of the shared value\n");
+        text_printf(comparison->lines,
+                    "%s\thas a value for this node from an earlier membership: %s\n", path,
+                    text && *text ? "it is dropped"
+                                  : "this node takes it, in place of the shared value");
     }
     return found;
 }
@@ -469,8 +453,7 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
 static void compare(struct comparison *comparison)
 {
     struct change_set changes;
-    comparison->failed =
-        change_set_make(comparison->own, comparison->group, &changes, NULL) != DONE;
+    change_set_make(comparison->own, comparison->group, &changes, NULL);
     for (size_t i = 0; i < changes.count && !comparison->failed; i++)
         compare_change(comparison, &changes.changes[i]);
     change_set_free(&changes);
@@ -503,7 +486,7 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
     if (take == GROUP_TAKE_BOTH)
         join_placements(&comparison, own);
     const size_t old_count = takes_node ? 0 : find_old_values(&comparison, own, &old);
-    if (comparison.failed || lines->failed || (!takes_node && !old))
+    if (comparison.failed || lines->failed)
         *target = NULL;
     else if (takes_node)
         *target = snapshot_ref(own);

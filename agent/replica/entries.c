@@ -14,8 +14,7 @@
 
 char *entries_name(const struct entry *entry)
 {
-    char *name = NULL;
-    return asprintf(&name, "%s%s", entry->unit->path, entry->key) < 0 ? NULL : name;
+    return xformat("%s%s", entry->unit->path, entry->key);
 }
 
 /* Return an entry's XML, or NULL if it has none. Set *failed if out of memory. */
@@ -31,21 +30,19 @@ bool shared_changes_find(const struct effective_view *view, const struct snapsho
 {
     struct change_set set;
     *changes = (struct shared_changes){0};
-    bool failed = change_set_make(before, after, &set, NULL) != DONE;
+    bool failed = false;
+    change_set_make(before, after, &set, NULL);
     for (size_t i = 0; i < set.count && !failed; i++) {
         const struct change *change = &set.changes[i];
         const struct sharing_rule *rule = view->sharing->rules[change->unit->rank];
         struct entry_change found = {
             .before = text_of(sharing_shared(view->sharing, change->before), &failed),
             .after = text_of(sharing_shared(view->sharing, change->after), &failed)};
-        if (wire_same(found.before, found.after))
+        if (failed || wire_same(found.before, found.after))
             continue;
         changes->destroy = changes->destroy || (rule->destroys && rule->destroys(change));
-        failed = failed ||
-                 !array_grow(&changes->list, changes->count, &changes->room, sizeof(found)) ||
-                 !(found.name = entries_name(change->after ? change->after : change->before));
-        if (!failed)
-            changes->list[changes->count++] = found;
+        found.name = entries_name(change->after ? change->after : change->before);
+        ARRAY_APPEND(changes->list, changes->count, changes->room, found);
     }
     change_set_free(&set);
     return !failed;
@@ -171,11 +168,8 @@ struct edits {
 static enum outcome add_new(struct edits *edits, struct entry_place place, const char *text,
                             struct error *err)
 {
-    if (!array_grow(&edits->places, edits->place_count, &edits->place_room, sizeof(place))) {
-        free(place.key);
-        return fail_memory(err);
-    }
-    edits->places[edits->place_count++] = place;
+    ARRAY_APPEND(edits->places, edits->place_count, edits->place_room, place);
+    edits->texts[place.unit->rank].may_fail = true;
     text_add_string(&edits->texts[place.unit->rank], text);
     return edits->texts[place.unit->rank].failed ? fail_memory(err) : DONE;
 }
@@ -204,18 +198,12 @@ static enum outcome add_edit(const struct effective_view *view, const struct sna
     if (outcome == DONE && entry && strcmp(entry->key, place.key) != 0)
         outcome = fail_key(err);
     free(place.key);
-    if (outcome == DONE &&
-        (!array_grow(&edits->puts, edits->put_count, &edits->put_room, sizeof(struct entry *)) ||
-         !array_grow(&edits->dels, edits->del_count, &edits->del_room, sizeof(struct entry *)))) {
-        entry_unref(entry);
-        return fail_memory(err);
-    }
     if (outcome != DONE)
         entry_unref(entry);
     else if (entry)
-        edits->puts[edits->put_count++] = entry;
+        ARRAY_APPEND(edits->puts, edits->put_count, edits->put_room, entry);
     else if (own)
-        edits->dels[edits->del_count++] = own;
+        ARRAY_APPEND(edits->dels, edits->del_count, edits->del_room, own);
     return outcome;
 }
 
@@ -254,8 +242,6 @@ static enum outcome make_edits(const struct schema *schema, const struct snapsho
 {
     enum outcome outcome = DONE;
     *target = snapshot_with(base, edits->puts, edits->put_count, edits->dels, edits->del_count);
-    if (!*target)
-        return fail_memory(err);
     for (size_t i = 0; i < schema->unit_count && outcome == DONE; i++)
         if (edits->texts[i].length)
             outcome = create(schema, &schema->units[i], edits->texts[i].data, target, err);
@@ -286,11 +272,9 @@ static void edits_clear(struct edits *edits, size_t unit_count)
 enum outcome entries_change(const struct effective_view *view, const struct snapshot *base,
                             const char *changes, struct snapshot **target, struct error *err)
 {
-    struct edits edits = {.texts = calloc(view->schema->unit_count, sizeof(struct text))};
+    struct edits edits = {.texts = xcalloc(view->schema->unit_count, sizeof(struct text))};
     enum outcome outcome = DONE;
     *target = NULL;
-    if (!edits.texts)
-        return fail_memory(err);
     struct wire_reader reader = wire_open(changes, strlen(changes));
     while (outcome == DONE && !reader.bad && reader.at < reader.end) {
         const char *name = wire_word(&reader), *text = wire_string(&reader);
@@ -330,11 +314,9 @@ static bool store_each(void *arg,
     for (size_t i = 0; i < snapshot->count && !failed; i++) {
         const struct entry *entry = snapshot->entries[i];
         const char *text = text_of(sharing_shared(source->view->sharing, entry), &failed);
-        char *name = text ? entries_name(entry) : NULL;
-        failed = failed || (text && !name);
+        AUTO_FREE char *name = text ? entries_name(entry) : NULL;
         if (name)
             function(context, name, text);
-        free(name);
     }
     return !failed;
 }
@@ -384,20 +366,19 @@ static bool store_combine(void *arg, const struct entry_versions *texts, const e
     return !failed;
 }
 
-static bool store_row_target(void *arg, const char *name, char **node, char **owner)
+static void store_row_target(void *arg, const char *name, char **node, char **owner)
 {
     const struct entry_source *source = arg;
     struct entry_place place = {0};
     size_t length = 0;
     const char *target = member_row_target(name, &length);
     if (!target)
-        return true;
-    *node = strndup(target, length);
-    if (*node && entry_place_of(source->view->schema, *node, &place))
+        return;
+    *node = xstrndup(target, length);
+    if (entry_place_of(source->view->schema, *node, &place))
         length = strlen(place.unit->path) + strlen(place.key);
-    *owner = strndup(target, length);
+    *owner = xstrndup(target, length);
     free(place.key);
-    return *node && *owner;
 }
 
 struct entry_store entries_store(struct entry_source *source)

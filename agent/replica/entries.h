@@ -24,7 +24,7 @@ struct entry_store entries_store(struct entry_source *source);
 
 /**
  * Return a configuration entry's path, which is its name in the replication protocol. The caller
- * frees it. Return NULL if out of memory.
+ * frees it.
  */
 char *entries_name(const struct entry *entry);
 

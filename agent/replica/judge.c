@@ -30,14 +30,14 @@ bool replica_is_writable(const struct replica_observation *seen)
 static void judge_conflicts(const struct open_conflicts *open, struct judgement *judgement)
 {
     const struct conflict *first = open->conflicts->list;
-    char *name = strdup(first->settings.list->path);
+    char *name = xstrdup(first->settings.list->path);
     const char *ours = first->notes[SIDE_OURS], *theirs = first->notes[SIDE_THEIRS];
     secret_keys_remove(name);
     judgement_add(judgement, CONFLICT, GROUP_SYNC,
                   "%s and %s have changes that cannot be merged, in %zu %s; the first is "
                   "%s%s%s%s%s.",
                   open->members[0], open->members[1], open->total,
-                  open->total == 1 ? "place" : "places", name ? name : "unknown",
+                  open->total == 1 ? "place" : "places", name,
                   ours || theirs ? ", changed by " : "", ours ? ours : "",
                   ours && theirs ? " and by " : "", theirs ? theirs : "");
     free(name);

@@ -37,8 +37,8 @@ static size_t pick(const struct snapshot *snapshot, const struct sharing *sharin
                    struct entry ***entries)
 {
     size_t count = 0;
-    *entries = calloc(snapshot->count + 1, sizeof(struct entry *));
-    for (size_t i = 0; *entries && i < snapshot->count; i++)
+    *entries = xcalloc(snapshot->count, sizeof(struct entry *));
+    for (size_t i = 0; i < snapshot->count; i++)
         if (sharing ? sharing_shared(sharing, snapshot->entries[i]) != NULL
                     : member_row_unit(snapshot->entries[i]->unit))
             (*entries)[count++] = snapshot->entries[i];
@@ -60,10 +60,7 @@ enum outcome replica_keep_shared(const struct schema *schema, struct journal *jo
         const size_t put_count = pick(running, &sharing, &puts),
                      del_count = pick(*other, &sharing, &dels);
         struct snapshot *mixed =
-            puts && dels
-                ? snapshot_with(*other, puts, put_count, (const struct entry **)dels, del_count)
-                : NULL;
-        outcome = mixed ? DONE : fail_memory(err);
+            snapshot_with(*other, puts, put_count, (const struct entry **)dels, del_count);
         snapshot_unref(*other);
         *other = mixed;
         log_notice(AREA_DATASTORE, "in a device group, startup gives the local entries alone");
@@ -128,14 +125,12 @@ static void finished(struct transaction_request *request, enum outcome outcome, 
 
 /*
  * Validate the target snapshot, and make it the request's target.
- * @param target The function takes over the reference. NULL means out of memory.
+ * @param target The function takes over the reference.
  */
 static enum outcome validate(struct membership_run *run, struct snapshot *target, struct error *err)
 {
-    const enum outcome outcome =
-        target ? transaction_validate(run->replica->agent->schema, run->request.base, target,
-                                      &run->request.target, err)
-               : fail_memory(err);
+    const enum outcome outcome = transaction_validate(
+        run->replica->agent->schema, run->request.base, target, &run->request.target, err);
     snapshot_unref(target);
     return outcome;
 }
@@ -144,6 +139,7 @@ static void begin_run(struct replica *replica, enum membership_change change, co
 {
     struct membership_run *run = &replica->membership;
     run->active = true;
+    run->deltas.may_fail = true;
     run->gate =
         (struct transaction_gate){.prepared = prepared, .applied = applied, .membership = change};
     const struct origin *origin = run->step ? run->step->origin : NULL;
@@ -168,7 +164,7 @@ static void submit(struct membership_run *run, enum outcome outcome, struct erro
     if (outcome == DONE && run->deltas.failed)
         outcome = fail_memory(err);
     if (outcome == DONE)
-        outcome = confirmed_govern(&run->part, &run->request, err);
+        confirmed_govern(&run->part, &run->request, NULL);
     /* a dry run checks the engines too, since they may refuse */
     run->request.only_check = run->step && run->step->dry_run;
     if (outcome == DONE)
@@ -192,17 +188,14 @@ static void found(struct replica *replica)
 
 /*
  * Return this node's effective configuration: per-member overrides are applied, and the overrides
- * themselves are removed. The caller gets a reference, or NULL if out of memory.
+ * themselves are removed. The caller gets a reference.
  */
 static struct snapshot *held_by_engines(const struct replica *replica)
 {
     const struct snapshot *effective = replica->agent->running;
-    struct entry **rows;
+    AUTO_FREE struct entry **rows = NULL;
     const size_t count = pick(effective, NULL, &rows);
-    struct snapshot *held =
-        rows ? snapshot_with(effective, NULL, 0, (const struct entry **)rows, count) : NULL;
-    free((void *)rows);
-    return held;
+    return snapshot_with(effective, NULL, 0, (const struct entry **)rows, count);
 }
 
 /*
@@ -244,7 +237,7 @@ void replica_membership_advance(struct replica *replica)
 static enum outcome write_export(struct replica *replica, struct group_step *step)
 {
     const struct entry_store store = entries_store(&replica->source);
-    struct text package = {0};
+    struct text package = {.may_fail = true};
     if (!replica->view->grouped)
         return fail(
             &step->error, TAG_IN_USE, NULL,
@@ -337,7 +330,8 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
     struct snapshot *own = joiner_configuration(replica, step->take), *group = NULL, *target = NULL;
     struct error cause = {0};
     struct package package;
-    enum outcome outcome = own ? DONE : fail_memory(err);
+    enum outcome outcome = DONE;
+    step->lines.may_fail = true;
     if (!package_open(&package, step->configuration, step->size) || !package.whole ||
         !package.log.vector.count)
         outcome = refuse(err, TAG_INVALID_VALUE, NULL,
@@ -403,13 +397,13 @@ static void keep_rehearsal(struct replica *replica, struct group_step *step)
                                     .base = snapshot_ref(run->request.base),
                                     .target = snapshot_ref(run->request.target),
                                     .deltas = run->deltas,
+                                    .lines.may_fail = true,
                                     .orders = strdup(run->orders),
                                     .only_adds = step->only_adds,
                                     .until = uv_now(&replica->agent->loop) + REHEARSAL_MS};
     step->configuration = NULL;
     run->deltas = (struct text){.failed = run->deltas.failed};
-    if (step->lines.length)
-        text_add(&rehearsal->lines, step->lines.data, step->lines.length);
+    text_add(&rehearsal->lines, step->lines.data, step->lines.length);
 }
 
 /*

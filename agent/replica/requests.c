@@ -124,14 +124,14 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
         show_holders(replica, "", "");
         return false;
     }
-    struct waiting_request *waiting = outcome == DONE ? malloc(sizeof(*waiting)) : NULL;
-    if (!waiting) {
-        if (outcome != DONE && wish.kind != ROUND_LOCK)
+    if (outcome != DONE) {
+        if (wish.kind != ROUND_LOCK)
             log_refusal(replica, request, &error);
-        request->finished(request, outcome == DONE ? fail_memory(&error) : outcome, false, &error);
+        request->finished(request, outcome, false, &error);
         error_clear(&error);
         return true;
     }
+    struct waiting_request *waiting = xmalloc(sizeof(*waiting));
     *waiting = (struct waiting_request){
         .request = request, .finished = request->finished, .wish = wish, .since = uv_hrtime()};
     struct waiting_request **last = &replica->waiting;

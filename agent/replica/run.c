@@ -107,7 +107,7 @@ static void host_describe(void *arg, struct text *out, enum delta_kind kind, str
  */
 static void reserve(struct run *run)
 {
-    struct text delta = {0};
+    struct text delta = {.may_fail = true};
     host_describe(run->replica, &delta, DELTA_CHECKPOINT,
                   (struct commit_id){UINT64_MAX, UINT64_MAX});
     transaction_reserve(run->transaction, delta.length);
@@ -126,7 +126,7 @@ static void prepared(struct transaction_gate *gate, struct transaction *transact
 {
     struct run *run = (struct run *)gate;
     struct shared_changes shared = {0};
-    struct text texts = {0}, terms = {0};
+    struct text texts = {.may_fail = true}, terms = {.may_fail = true};
     run->transaction = transaction;
     run->changes = changes;
     run->common = common;

@@ -89,7 +89,7 @@ static size_t show_sync_states(struct replica *replica, struct replica_observati
 static void show_conflicts(struct replica *replica, const struct open_conflicts *open)
 {
     struct shown_state *shown = &replica->shown;
-    struct text conflicts = {0};
+    struct text conflicts = {.may_fail = true};
     const size_t merged = open->conflicts ? open->conflicts->merged.count : 0;
     if (open->edition == replica->shown_edition && merged == replica->shown_merged &&
         !shown->conflicts.failed)
@@ -144,7 +144,7 @@ static enum outcome add_names(struct lyd_node *status, const char *leaf, const c
  */
 static enum outcome add_status(struct shown_state *shown, struct lyd_node *top, struct error *err)
 {
-    struct text conflicts = {0};
+    struct text conflicts = {.may_fail = true};
     enum outcome outcome = DONE;
     uv_mutex_lock(&shown->lock);
     if (shown->grouped)

@@ -80,7 +80,7 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
 {
     const struct run *run = &replica->run;
     struct backend_call *call = replica->sync_call;
-    struct text lines = {0};
+    struct text lines = {.may_fail = true};
     replica_differences_list(replica->view, run->job_request.base, run->job_request.target,
                              run->job->member, &lines, &call->error);
     text_add_string(&lines, orders->length ? orders->data : "");
@@ -110,7 +110,7 @@ bool replica_sync_approve(struct replica *replica)
     const char *expected = leaf_value(call->request, "digest");
     const bool dry_run = leaf_is(call->request, "dry-run", "true");
     struct shared_changes changes;
-    struct text orders = {0};
+    struct text orders = {.may_fail = true};
     char digest[17];
     if (replica->orders && replica->run.job->orders)
         replica->orders->compare(replica->agent, replica->run.job->orders, ORDERS_REPLACE, &orders);

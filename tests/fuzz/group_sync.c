@@ -71,17 +71,16 @@ static bool compare(void *arg, const struct entry_versions *entry, struct differ
     const bool conflict = !wire_same(entry->base, entry->texts[SIDE_THEIRS]);
     struct difference *difference =
         differences_add(found, entry->name, entry->name, conflict ? SIDE_BOTH : SIDE_OURS);
-    return difference &&
-           shown_settings_add(&difference->settings, entry->name, entry->texts[SIDE_OURS],
-                              entry->texts[SIDE_THEIRS], SIDE_BOTH);
+    shown_settings_add(&difference->settings, entry->name, entry->texts[SIDE_OURS],
+                       entry->texts[SIDE_THEIRS], SIDE_BOTH);
+    return true;
 }
 
 /* A name that begins with "r" is that of a row. */
-static bool row_target(void *arg, const char *name, char **node, char **owner)
+static void row_target(void *arg, const char *name, char **node, char **owner)
 {
     *node = *name == 'r' ? strdup(name + 1) : NULL;
     *owner = *name == 'r' ? strdup(name + 1) : NULL;
-    return true;
 }
 
 static void run_transaction(struct protocol *protocol)

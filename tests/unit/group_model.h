@@ -131,8 +131,7 @@ static bool store_compare(void *arg, const struct entry_versions *entry, struct 
         snprintf(other, sizeof(other), "%u", theirs[i]);
         const enum side changed = who_changed(ours[i] != base[i], theirs[i] != base[i]);
         struct difference *part = whole ? whole : differences_add(found, path, NULL, changed);
-        if (!part || !shown_settings_add(&part->settings, path, own, other, SIDE_BOTH))
-            return false;
+        shown_settings_add(&part->settings, path, own, other, SIDE_BOTH);
     }
     return true;
 }
@@ -152,13 +151,12 @@ static bool store_combine(void *arg, const struct entry_versions *entry, const e
     return !failed;
 }
 
-static bool store_row_target(void *arg, const char *name, char **node, char **owner)
+static void store_row_target(void *arg, const char *name, char **node, char **owner)
 {
     if (entry_of(name) < FIRST_ROW)
-        return true;
+        return;
     *node = strdup(names[rows[entry_of(name)].entry]);
     *owner = strdup(names[rows[entry_of(name)].entry]);
-    return *node && *owner;
 }
 
 #endif

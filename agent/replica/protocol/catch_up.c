@@ -22,11 +22,10 @@
 
 static void set_held(struct protocol *protocol, const char *reason)
 {
-    bool failed = false;
     if (wire_same(reason, protocol->self.status.held))
         return;
     free(protocol->self.status.held);
-    protocol->self.status.held = wire_copy(reason, &failed);
+    protocol->self.status.held = xstrdup(reason);
     status_changed(protocol);
 }
 

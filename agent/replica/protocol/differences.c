@@ -13,18 +13,11 @@ bool path_is_within(const char *path, const char *node)
 
 /* Settings. */
 
-bool shown_settings_add(struct shown_settings *settings, const char *path, const char *ours,
+void shown_settings_add(struct shown_settings *settings, const char *path, const char *ours,
                         const char *theirs, enum side taken)
 {
-    bool failed = false;
-    if (!array_grow(&settings->list, settings->count, &settings->room, sizeof(*settings->list)))
-        return false;
-    struct shown_setting *setting = &settings->list[settings->count++];
-    setting->path = wire_copy(path, &failed);
-    setting->values[SIDE_OURS] = wire_copy(ours, &failed);
-    setting->values[SIDE_THEIRS] = wire_copy(theirs, &failed);
-    setting->taken = taken;
-    return !failed;
+    const struct shown_setting setting = {xstrdup(path), {xstrdup(ours), xstrdup(theirs)}, taken};
+    ARRAY_APPEND(settings->list, settings->count, settings->room, setting);
 }
 
 static void clear_settings(struct shown_settings *settings)
@@ -59,8 +52,7 @@ static void read_settings(struct wire_reader *reader, struct shown_settings *set
     for (size_t left = wire_count(reader); left && !reader->bad; left--) {
         const char *path = wire_word(reader);
         const char *ours = wire_string(reader), *theirs = wire_string(reader);
-        if (!shown_settings_add(settings, path, ours, theirs, read_side(reader)))
-            reader->bad = true;
+        shown_settings_add(settings, path, ours, theirs, read_side(reader));
     }
 }
 
@@ -69,14 +61,10 @@ static void read_settings(struct wire_reader *reader, struct shown_settings *set
 struct difference *differences_add(struct differences *differences, const char *path,
                                    const char *subtree, enum side changed)
 {
-    bool failed = false;
-    if (!array_grow(&differences->list, differences->count, &differences->room,
-                    sizeof(*differences->list)))
-        return NULL;
-    struct difference *difference = &differences->list[differences->count++];
-    *difference = (struct difference){.path = wire_copy(path, &failed), .changed = changed};
-    difference->subtree = wire_copy(subtree, &failed);
-    return failed ? NULL : difference;
+    const struct difference difference = {
+        .path = xstrdup(path), .changed = changed, .subtree = xstrdup(subtree)};
+    ARRAY_APPEND(differences->list, differences->count, differences->room, difference);
+    return &differences->list[differences->count - 1];
 }
 
 void differences_clear(struct differences *differences)
@@ -94,8 +82,7 @@ void differences_clear(struct differences *differences)
 
 struct conflict *conflicts_add(struct conflicts *conflicts)
 {
-    if (!array_grow(&conflicts->list, conflicts->count, &conflicts->room, sizeof(struct conflict)))
-        return NULL;
+    array_grow(&conflicts->list, conflicts->count, &conflicts->room, sizeof(struct conflict));
     conflicts->list[conflicts->count] = (struct conflict){.advised = SIDE_BOTH};
     return &conflicts->list[conflicts->count++];
 }
@@ -116,22 +103,16 @@ void conflicts_write(struct text *out, const struct conflicts *conflicts)
 
 void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts)
 {
-    bool failed = false;
     for (size_t left = wire_count(reader); left && !reader->bad; left--) {
         struct conflict *conflict = conflicts_add(conflicts);
         const char *name = wire_word(reader), *path = wire_string(reader), *values[2];
-        if (!conflict) {
-            reader->bad = true;
-            return;
-        }
-        conflict->name = wire_copy(name, &failed);
+        conflict->name = xstrdup(name);
         for (size_t side = 0; side < 2; side++) {
             values[side] = wire_string(reader);
-            conflict->notes[side] = wire_copy(wire_string(reader), &failed);
+            conflict->notes[side] = xstrdup(wire_string(reader));
         }
-        if (failed || !shown_settings_add(&conflict->settings, path ? path : name,
-                                          values[SIDE_OURS], values[SIDE_THEIRS], SIDE_BOTH))
-            reader->bad = true;
+        shown_settings_add(&conflict->settings, path ? path : name, values[SIDE_OURS],
+                           values[SIDE_THEIRS], SIDE_BOTH);
     }
 }
 

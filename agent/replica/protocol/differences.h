@@ -34,8 +34,8 @@ struct shown_settings {
     size_t count, room;
 };
 
-/** Append a copy of a setting. Return false if out of memory. */
-bool shown_settings_add(struct shown_settings *settings, const char *path, const char *ours,
+/** Append a copy of a setting. */
+void shown_settings_add(struct shown_settings *settings, const char *path, const char *ours,
                         const char *theirs, enum side taken);
 
 /**
@@ -62,7 +62,7 @@ struct differences {
     size_t count, room;
 };
 
-/** Append a difference whose list `settings` is still empty. Return NULL if out of memory. */
+/** Append a difference whose list `settings` is still empty. */
 struct difference *differences_add(struct differences *differences, const char *path,
                                    const char *subtree, enum side changed);
 
@@ -104,9 +104,8 @@ struct entry_store {
      * If the entry `name` is a per-member override, find the data node that it overrides.
      * @param[out] node, owner The path of that data node, and the name of the entry that contains
      *     it. The caller frees them. Both stay NULL if `name` is not an override.
-     * @return false if out of memory.
      */
-    bool (*row_target)(void *arg, const char *name, char **node, char **owner);
+    void (*row_target)(void *arg, const char *name, char **node, char **owner);
     void *arg;
 };
 
@@ -145,7 +144,7 @@ struct conflicts {
     bool detailed;
 };
 
-/** Append an empty conflict. Return NULL if out of memory. */
+/** Append an empty conflict. */
 struct conflict *conflicts_add(struct conflicts *conflicts);
 
 /** Append the conflicts to a message, with only those fields that every release of Noria reads. */
@@ -159,7 +158,7 @@ void conflicts_write_details(struct text *out, const struct conflicts *conflicts
 
 /**
  * Parse what conflicts_write() and conflicts_write_details() have written, respectively. Call them
- * in that order. Running out of memory also sets reader->bad.
+ * in that order.
  */
 void conflicts_read(struct wire_reader *reader, struct conflicts *conflicts);
 void conflicts_read_details(struct wire_reader *reader, struct conflicts *conflicts);

@@ -40,7 +40,7 @@ static void show_conflicts(struct protocol *protocol)
     merging_hide_conflicts(protocol);
     merging->plan.failed = !merge_plan_show(&merging->plan, &status->conflicts);
     status->conflict_total = merge_plan_open(&merging->plan);
-    status->cause = wire_copy(merging->cause, &merging->plan.failed);
+    status->cause = xstrdup(merging->cause);
     status->edition = edition.author + edition.counter;
     status->opponent = merging->source;
     status->sides = merging->sides;
@@ -91,7 +91,7 @@ static bool take_review(struct protocol *protocol)
         if (!merging->plan.detailed)
             make_plan(protocol, true);
         free(merging->cause);
-        merging->cause = wire_copy(refusal, &merging->plan.failed);
+        merging->cause = xstrdup(refusal);
         searches = merge_search_begin(&merging->search, &merging->plan);
     }
     merging->stage = searches ? MERGING_SEARCHING : MERGING_PLANNED;
@@ -211,9 +211,7 @@ void merging_receive_resolve(struct protocol *protocol, struct wire_reader *read
         wire_number(reader) != protocol->self.status.edition)
         return; /* not for this member's current list of conflicts */
     const enum side winner = wire_number(reader) == SIDE_OURS ? SIDE_OURS : SIDE_THEIRS;
-    bool *chosen = calloc(conflicts->count + 1, sizeof(*chosen));
-    if (!chosen)
-        return;
+    bool *chosen = xcalloc(conflicts->count, sizeof(*chosen));
     read_chosen(reader, conflicts, chosen);
     for (size_t i = 0; i < conflicts->count && !reader->bad; i++) {
         struct merge_choice *choice = &merging->plan.choices[conflicts->list[i].choice];
@@ -223,7 +221,7 @@ void merging_receive_resolve(struct protocol *protocol, struct wire_reader *read
     free(chosen);
     free(merging->decider);
     /* An earlier release sends no user name. */
-    merging->decider = wire_copy(wire_string(reader), &merging->plan.failed);
+    merging->decider = xstrdup(wire_string(reader));
     merging->stage = MERGING_PLANNED;
     merging->asked = false;
     merging->retry_at = 0;

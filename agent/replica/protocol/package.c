@@ -17,7 +17,7 @@ static void write_entry(void *out, const char *name, const char *text)
 void package_write(struct text *out, const struct version_log *log, const struct entry_store *store,
                    const struct vector *known)
 {
-    struct text delta = {0};
+    struct text delta = {.may_fail = true};
     delta_of_log(&delta, log, known);
     wire_add_number(out, !known);
     wire_add_string(out, delta.data);
@@ -35,10 +35,8 @@ bool package_open(struct package *package, const char *data, size_t size)
     package->whole = wire_number(reader);
     package->delta = wire_word(reader);
     for (const char *name; (name = wire_string(reader));) {
-        if (!array_grow(&package->entries, package->entry_count, &room, sizeof(*package->entries)))
-            return false;
-        package->entries[package->entry_count++] =
-            (struct packed_entry){.link.text = name, .text = wire_word(reader)};
+        const struct packed_entry entry = {.link.text = name, .text = wire_word(reader)};
+        ARRAY_APPEND(package->entries, package->entry_count, room, entry);
     }
     for (size_t i = 0; i < package->entry_count; i++) {
         struct hash_link *link = &package->entries[i].link;

@@ -25,23 +25,20 @@ void merge_plan_add(struct merge_plan *plan, const struct entry_versions *entry,
                     const char *const notes[2])
 {
     const struct entry_store *store = plan->store;
-    plan->failed = plan->failed || !array_grow(&plan->entries, plan->entry_count, &plan->entry_room,
-                                               sizeof(*plan->entries));
     if (plan->failed)
         return;
+    array_grow(&plan->entries, plan->entry_count, &plan->entry_room, sizeof(*plan->entries));
     struct planned_entry *added = &plan->entries[plan->entry_count++];
-    *added = (struct planned_entry){.changed = changed};
-    added->name = wire_copy(entry->name, &plan->failed);
+    *added = (struct planned_entry){.name = xstrdup(entry->name), .changed = changed};
     added->base = wire_copy(entry->base, &plan->failed);
     for (size_t side = 0; side < 2; side++) {
         added->texts[side] = wire_copy(entry->texts[side], &plan->failed);
-        added->notes[side] = wire_copy(notes[side], &plan->failed);
+        added->notes[side] = xstrdup(notes[side]);
     }
-    const bool compared =
-        plan->detailed || changed == SIDE_BOTH
-            ? store->compare(store->arg, entry, &added->differences)
-            : differences_add(&added->differences, entry->name, entry->name, changed) != NULL;
-    if (!compared || !store->row_target(store->arg, entry->name, &added->node, &added->owner))
+    store->row_target(store->arg, entry->name, &added->node, &added->owner);
+    if (!plan->detailed && changed != SIDE_BOTH)
+        differences_add(&added->differences, entry->name, entry->name, changed);
+    else if (!store->compare(store->arg, entry, &added->differences))
         plan->failed = true;
 }
 
@@ -111,19 +108,17 @@ static const struct difference *find_partner(const struct merge_plan *plan,
     return NULL;
 }
 
-static bool assign_choice(struct merge_plan *plan, const struct planned_entry *entry,
+static void assign_choice(struct merge_plan *plan, const struct planned_entry *entry,
                           struct difference *difference)
 {
     const struct difference *partner = find_partner(plan, entry, difference);
-    if (!array_grow(&plan->choices, plan->choice_count, &plan->choice_room, sizeof(*plan->choices)))
-        return false;
+    array_grow(&plan->choices, plan->choice_count, &plan->choice_room, sizeof(*plan->choices));
     difference->choice = partner ? partner->choice : plan->choice_count++;
     struct merge_choice *choice = &plan->choices[difference->choice];
     const enum side side =
         partner && choice->side != difference->changed ? SIDE_BOTH : difference->changed;
     *choice = (struct merge_choice){
         .changed = side, .side = side, .open = side == SIDE_BOTH, .advised = SIDE_BOTH};
-    return true;
 }
 
 void merge_plan_finish(struct merge_plan *plan)
@@ -133,8 +128,8 @@ void merge_plan_finish(struct merge_plan *plan)
         return;
     qsort(plan->entries, plan->entry_count, sizeof(*plan->entries), compare_entries);
     for (const struct planned_entry *entry; (entry = next_entry(plan, &at));)
-        for (size_t i = 0; i < entry->differences.count && !plan->failed; i++)
-            plan->failed = !assign_choice(plan, entry, &entry->differences.list[i]);
+        for (size_t i = 0; i < entry->differences.count; i++)
+            assign_choice(plan, entry, &entry->differences.list[i]);
 }
 
 size_t merge_plan_open(const struct merge_plan *plan)
@@ -151,13 +146,9 @@ static char *merged_text(const struct merge_plan *plan, const struct planned_ent
                          bool *failed)
 {
     const struct entry_versions versions = versions_of(entry, entry->base);
-    enum side *taken = calloc(entry->differences.count + 1, sizeof(*taken));
+    enum side *taken = xcalloc(entry->differences.count + 1, sizeof(*taken));
     char *text = NULL;
     bool mixed = false;
-    if (!taken) {
-        *failed = true;
-        return NULL;
-    }
     /*
      * If the comparison found no differences, the two XML strings are equivalent, so either side
      * will do.
@@ -200,16 +191,14 @@ void merge_plan_changes(const struct merge_plan *plan, struct text changes[2])
 
 /* The list of conflicts for operators. */
 
-static bool copy_settings(struct shown_settings *to, const struct shown_settings *from,
+static void copy_settings(struct shown_settings *to, const struct shown_settings *from,
                           enum side taken)
 {
     for (size_t i = 0; i < from->count; i++) {
         const struct shown_setting *setting = &from->list[i];
-        if (!shown_settings_add(to, setting->path, setting->values[SIDE_OURS],
-                                setting->values[SIDE_THEIRS], taken))
-            return false;
+        shown_settings_add(to, setting->path, setting->values[SIDE_OURS],
+                           setting->values[SIDE_THEIRS], taken);
     }
-    return true;
 }
 
 /*
@@ -227,39 +216,39 @@ static const char *time_of_note(const char *note)
  * change and when. A conflict may cover an entry and its per-member overrides, and it shows the
  * latest of their notes.
  */
-static void keep_later_note(char **kept, const char *note, bool *failed)
+static void keep_later_note(char **kept, const char *note)
 {
     if (*kept && strcmp(time_of_note(note), time_of_note(*kept)) <= 0)
         return;
     free(*kept);
-    *kept = wire_copy(note, failed);
+    *kept = xstrdup(note);
 }
 
+/* Return false if the difference leaves a conflict without any setting. */
 static bool show_difference(const struct merge_plan *plan, const struct planned_entry *entry,
                             const struct difference *difference, struct conflicts *conflicts)
 {
     const struct merge_choice *choice = &plan->choices[difference->choice];
     size_t at = 0;
-    bool failed = false;
     if (!choice->open) {
         conflicts->merged_total += difference->settings.count;
-        return copy_settings(&conflicts->merged, &difference->settings, choice->side);
+        copy_settings(&conflicts->merged, &difference->settings, choice->side);
+        return true;
     }
     while (at < conflicts->count && conflicts->list[at].choice != difference->choice)
         at++;
     if (at == CONFLICTS_SHOWN)
         return true;
-    if (at == conflicts->count && !conflicts_add(conflicts))
-        return false;
-    struct conflict *conflict = &conflicts->list[at];
+    struct conflict *conflict =
+        at < conflicts->count ? &conflicts->list[at] : conflicts_add(conflicts);
     conflict->choice = difference->choice;
     conflict->advised = choice->advised;
     if (!conflict->name)
-        conflict->name = wire_copy(entry->owner ? entry->owner : entry->name, &failed);
+        conflict->name = xstrdup(entry->owner ? entry->owner : entry->name);
     for (size_t side = 0; side < 2; side++)
-        keep_later_note(&conflict->notes[side], entry->notes[side], &failed);
-    return !failed && copy_settings(&conflict->settings, &difference->settings, SIDE_BOTH) &&
-           conflict->settings.count;
+        keep_later_note(&conflict->notes[side], entry->notes[side]);
+    copy_settings(&conflict->settings, &difference->settings, SIDE_BOTH);
+    return conflict->settings.count;
 }
 
 bool merge_plan_show(const struct merge_plan *plan, struct conflicts *conflicts)

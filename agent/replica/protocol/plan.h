@@ -101,7 +101,7 @@ void merge_plan_changes(const struct merge_plan *plan, struct text changes[2]);
 /**
  * List a merge for the operator: the conflicts, each with all its settings, and all settings that
  * merge without a conflict. A long list of conflicts is truncated. plan->detailed must be set.
- * @return false if out of memory.
+ * @return false if a conflict has no setting to show.
  */
 bool merge_plan_show(const struct merge_plan *plan, struct conflicts *conflicts);
 

@@ -44,7 +44,7 @@ struct commit_id protocol_next_id(struct protocol *protocol)
 
 struct text protocol_message(enum message_kind kind)
 {
-    struct text message = {0};
+    struct text message = {.may_fail = true};
     wire_add_number(&message, PROTOCOL_VERSION);
     wire_add_number(&message, kind);
     return message;
@@ -121,9 +121,8 @@ static void advance(struct protocol *protocol)
 struct protocol *protocol_new(const struct protocol_host *host, struct version_log *log,
                               uint64_t author)
 {
-    struct protocol *protocol = calloc(1, sizeof(*protocol));
-    if (!protocol)
-        return NULL;
+    struct protocol *protocol = xcalloc(1, sizeof(*protocol));
+    protocol->deltas.may_fail = true;
     protocol->host = *host;
     protocol->log = log;
     protocol->last_id.author = author;

@@ -175,7 +175,6 @@ struct protocol_local {
  * Create the protocol's state, with no members yet.
  * @param log Borrowed. The protocol updates it after each stored transaction.
  * @param author A random non-zero number, which makes this member's commit ids unique.
- * @return NULL if out of memory.
  */
 struct protocol *protocol_new(const struct protocol_host *host, struct version_log *log,
                               uint64_t author);

@@ -33,8 +33,8 @@ enum { COMMON = 1, SUPERSEDED = 2 };
 static unsigned char *mark_common(const struct version_history *history,
                                   const struct vector *theirs)
 {
-    unsigned char *marks = calloc(history->count, 1);
-    for (size_t i = history->count; marks && i-- > 0;) {
+    unsigned char *marks = xcalloc(history->count, 1);
+    for (size_t i = history->count; i-- > 0;) {
         if (!vector_has(theirs, history->versions[i].id))
             continue;
         marks[i] |= COMMON;
@@ -59,8 +59,7 @@ static void plan_against_common(struct walk *walk, const struct version_history 
 {
     unsigned char *marks = mark_common(history, walk->theirs);
     bool first = true;
-    walk->plan->failed = walk->plan->failed || !marks;
-    for (size_t i = history->count; marks && i-- > 0;) {
+    for (size_t i = history->count; i-- > 0;) {
         const char *base = history->versions[i].text;
         const bool forgotten = wire_same(base, VERSION_FORGOTTEN);
         if (marks[i] != COMMON)
@@ -242,17 +241,17 @@ void reconcile_plan(struct reconciliation *work, struct merge_plan *plan)
 
 void reconcile(struct reconciliation *work)
 {
-    struct walk walk = {.work = work};
+    struct walk walk = {.work = work, .versions.may_fail = true};
+    work->changes.may_fail = work->deltas.may_fail = true;
     walk_entries(&walk);
     struct vector ours = {0};
-    if (!vector_join(&ours, &work->log->vector) ||
-        (walk.versions.length && !vector_add(&ours, work->id)))
-        work->failed = true;
+    vector_join(&ours, &work->log->vector);
+    if (walk.versions.length)
+        vector_add(&ours, work->id);
     text_add_string(&work->deltas, work->package->delta);
     wire_add_number(&work->deltas, DELTA_APPEND);
     vector_write(&work->deltas, &ours);
-    if (walk.versions.length)
-        text_add(&work->deltas, walk.versions.data, walk.versions.length);
+    text_add(&work->deltas, walk.versions.data, walk.versions.length);
     delta_end(&work->deltas);
     work->failed =
         work->failed || walk.versions.failed || work->deltas.failed || work->changes.failed;

@@ -22,7 +22,8 @@ bool review_ask(struct protocol *protocol, const struct peer *source, const stru
 {
     struct review *review = &protocol->review;
     const struct peer *const sides[2] = {&protocol->self, source};
-    struct text out = protocol_message(MESSAGE_REVIEW), changes[2] = {0};
+    struct text out = protocol_message(MESSAGE_REVIEW);
+    struct text changes[2] = {{.may_fail = true}, {.may_fail = true}};
     free(review->refusal);
     review->refusal = NULL;
     review->id = protocol_next_id(protocol);
@@ -58,9 +59,8 @@ void review_receive_opinion(struct protocol *protocol, struct peer *sender,
     if (reader->bad || !commit_id_same(id, review->id))
         return;
     sender->reviewing = false;
-    if (refusal && !review->refusal &&
-        asprintf(&review->refusal, "%s (found by %s)", refusal, sender->member.name) < 0)
-        review->refusal = NULL;
+    if (refusal && !review->refusal)
+        review->refusal = xformat("%s (found by %s)", refusal, sender->member.name);
 }
 
 bool review_has_ended(const struct protocol *protocol)
@@ -90,8 +90,8 @@ void review_receive(struct protocol *protocol, const struct peer *sender,
      */
     while (*at && (*at)->sender.id != sender->member.id)
         at = &(*at)->next;
-    if (!*at && !(*at = calloc(1, sizeof(**at))))
-        return;
+    if (!*at)
+        *at = xcalloc(1, sizeof(**at));
     wire_close(&(*at)->reader);
     (*at)->sender = sender->member;
     (*at)->reader = *reader;

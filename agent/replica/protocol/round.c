@@ -446,9 +446,7 @@ void round_receive_proposal(struct protocol *protocol, uint32_t sender, struct w
         round->ordered = round->ordered || commit_id_same(commit_id_read(reader), round->id);
         return;
     }
-    struct proposal *proposal = calloc(1, sizeof(*proposal)), **last = &protocol->proposals;
-    if (!proposal)
-        return; /* The proposer will time out waiting for this member. */
+    struct proposal *proposal = xcalloc(1, sizeof(*proposal)), **last = &protocol->proposals;
     proposal->reader = *reader;
     *reader = (struct wire_reader){.bad = true};
     if (!read_proposal(proposal, sender, protocol->self.member.id)) {

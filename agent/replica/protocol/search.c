@@ -55,8 +55,7 @@ static bool end_pass(struct merge_search *search, struct merge_plan *plan, bool 
 bool merge_search_begin(struct merge_search *search, struct merge_plan *plan)
 {
     merge_search_clear(search);
-    search->suspects = calloc(plan->choice_count + 1, sizeof(*search->suspects));
-    plan->failed = plan->failed || !search->suspects;
+    search->suspects = xcalloc(plan->choice_count, sizeof(*search->suspects));
     return !plan->failed && begin_pass(search, plan, SIDE_OURS);
 }
 

@@ -50,11 +50,11 @@ static void write_conflicts(struct text *out, const struct member_status *status
     conflicts_write(out, &status->conflicts);
 }
 
-static void read_conflicts(struct wire_reader *reader, struct member_status *status, bool *failed)
+static void read_conflicts(struct wire_reader *reader, struct member_status *status)
 {
     status->edition = wire_number(reader);
     status->opponent = (uint32_t)wire_number(reader);
-    status->cause = wire_copy(wire_string(reader), failed);
+    status->cause = xstrdup(wire_string(reader));
     status->conflict_total = wire_number(reader);
     conflicts_read(reader, &status->conflicts);
 }
@@ -96,7 +96,6 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
 {
     struct member_status status = {0};
     struct error error = {0}; /* borrows its strings */
-    bool failed = false;
     vector_read(reader, &status.vector);
     vector_read(reader, &status.checkpoint);
     status.confirmed_commit.first = commit_id_read(reader);
@@ -105,8 +104,8 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     status.local.locked = wire_number(reader);
     status.local.unconfirmed = wire_number(reader);
     status.local.digest = wire_number(reader);
-    status.held = wire_copy(wire_string(reader), &failed);
-    read_conflicts(reader, &status, &failed);
+    status.held = xstrdup(wire_string(reader));
+    read_conflicts(reader, &status);
     const struct commit_id round = commit_id_read(reader);
     const enum stage stage = wire_number(reader) == STAGE_STORED ? STAGE_STORED : STAGE_RELEASED;
     const uint64_t outcome = wire_number(reader), tag = wire_number(reader);
@@ -118,7 +117,7 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     conflicts_read_details(reader, &status.conflicts);
     if (reader->at < reader->end)
         status.sides = wire_number(reader);
-    if (reader->bad || failed) {
+    if (reader->bad) {
         status_clear(&status);
         return;
     }

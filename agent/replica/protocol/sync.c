@@ -139,7 +139,7 @@ static bool begin_log(struct protocol *protocol, struct package *package, struct
 {
     delta_of_founding(delta, protocol_next_id(protocol));
     package->delta = delta->data;
-    return !delta->failed && version_log_apply(&package->log, package->delta);
+    return version_log_apply(&package->log, package->delta);
 }
 
 static bool begin_job(struct protocol *protocol, struct package *package, bool founds)

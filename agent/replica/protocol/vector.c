@@ -55,26 +55,22 @@ bool vector_same(const struct vector *one, const struct vector *other)
            (!one->count || !memcmp(one->ids, other->ids, one->count * sizeof(*one->ids)));
 }
 
-bool vector_add(struct vector *vector, struct commit_id id)
+void vector_add(struct vector *vector, struct commit_id id)
 {
     if (vector_has(vector, id))
-        return true;
+        return;
     const size_t at = place_of(vector, id.author);
     if (at == vector->count || vector->ids[at].author != id.author) {
-        if (!array_grow(&vector->ids, vector->count, &vector->room, sizeof(id)))
-            return false;
+        array_grow(&vector->ids, vector->count, &vector->room, sizeof(id));
         memmove(vector->ids + at + 1, vector->ids + at, (vector->count++ - at) * sizeof(id));
     }
     vector->ids[at] = id;
-    return true;
 }
 
-bool vector_join(struct vector *vector, const struct vector *other)
+void vector_join(struct vector *vector, const struct vector *other)
 {
     for (size_t i = 0; i < other->count; i++)
-        if (!vector_add(vector, other->ids[i]))
-            return false;
-    return true;
+        vector_add(vector, other->ids[i]);
 }
 
 uint64_t vector_hash(const struct vector *vector)
@@ -100,7 +96,8 @@ void vector_read(struct wire_reader *reader, struct vector *vector)
 {
     for (size_t left = wire_count(reader); left && !reader->bad; left--) {
         const struct commit_id id = commit_id_read(reader);
-        reader->bad = reader->bad || !vector_add(vector, id);
+        if (!reader->bad)
+            vector_add(vector, id);
     }
 }
 

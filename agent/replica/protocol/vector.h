@@ -45,11 +45,11 @@ bool vector_covers(const struct vector *vector, const struct vector *other);
 /** Whether two vectors have the same commits. */
 bool vector_same(const struct vector *one, const struct vector *other);
 
-/** Add a commit to a vector. Return false if out of memory. */
-bool vector_add(struct vector *vector, struct commit_id id);
+/** Add a commit to a vector. */
+void vector_add(struct vector *vector, struct commit_id id);
 
-/** Add all commits of another vector. Return false if out of memory. */
-bool vector_join(struct vector *vector, const struct vector *other);
+/** Add all commits of another vector. */
+void vector_join(struct vector *vector, const struct vector *other);
 
 /** Return a hash of a vector, for comparing it with others. */
 uint64_t vector_hash(const struct vector *vector);
@@ -57,9 +57,7 @@ uint64_t vector_hash(const struct vector *vector);
 /** Serialise a version vector into `out`, in the format of wire.h. */
 void vector_write(struct text *out, const struct vector *vector);
 
-/**
- * Read a vector, and add its commits to the given one. Running out of memory also sets reader->bad.
- */
+/** Read a vector, and add its commits to the given one. */
 void vector_read(struct wire_reader *reader, struct vector *vector);
 
 /** Free what a vector owns, and empty it. */

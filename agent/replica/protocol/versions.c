@@ -112,12 +112,11 @@ static bool append(struct version_log *log, struct version_history *history,
                    const struct version *version)
 {
     bool failed = false;
-    if (!array_grow(&history->versions, history->count, &history->room, sizeof(*version)))
-        return false;
+    array_grow(&history->versions, history->count, &history->room, sizeof(*version));
     struct version *copy = &history->versions[history->count++];
     *copy = *version;
     copy->text = wire_copy(version->text, &failed);
-    copy->note = wire_copy(version->note, &failed);
+    copy->note = xstrdup(version->note);
     log->size += version->text ? strlen(version->text) : 0;
     return !failed;
 }
@@ -125,11 +124,8 @@ static bool append(struct version_log *log, struct version_history *history,
 static struct version_history *begin_history(struct version_log *log, const char *name,
                                              const char *root)
 {
-    struct version_history *history = calloc(1, sizeof(*history));
-    if (!history || !(history->name = strdup(name))) {
-        free(history);
-        return NULL;
-    }
+    struct version_history *history = xcalloc(1, sizeof(*history));
+    history->name = xstrdup(name);
     hash_table_add_text(&log->histories, &history->link, history->name);
     const struct version version = {.id = VERSION_ROOT, .text = (char *)root};
     return append(log, history, &version) ? history : NULL;
@@ -163,7 +159,7 @@ static void read_delta(struct wire_reader *reader, struct version_log *log)
         vector_read(reader, &log->checkpoint);
     } else if (kind == DELTA_CHECKPOINT) {
         clear_histories(log);
-        reader->bad = reader->bad || !vector_join(&log->checkpoint, &log->vector);
+        vector_join(&log->checkpoint, &log->vector);
     }
     vector_read(reader, &log->vector);
     for (const char *name; (name = wire_string(reader));)
@@ -175,11 +171,10 @@ static void forget_former_texts(struct version_log *log)
     for (const struct version_history *history = NULL;
          (history = hash_table_next(&log->histories, history));) {
         for (size_t i = 0; i + 1 < history->count; i++) {
-            char *mark = history->versions[i].text ? strdup(VERSION_FORGOTTEN) : NULL;
-            if (!mark)
+            if (!history->versions[i].text)
                 continue;
             free(history->versions[i].text);
-            history->versions[i].text = mark;
+            history->versions[i].text = xstrdup(VERSION_FORGOTTEN);
         }
     }
     log->size = 0;

@@ -60,7 +60,10 @@ const char *wire_word(struct wire_reader *reader);
 /** Whether two strings are equal; either may be NULL. */
 bool wire_same(const char *one, const char *other);
 
-/** Return a copy of a string, to be freed, or NULL for NULL. Set *failed if out of memory. */
+/**
+ * Return a copy of a string that may be large, such as an entry's XML, to be freed, or NULL for
+ * NULL. Set *failed if out of memory.
+ */
 char *wire_copy(const char *string, bool *failed);
 
 #endif
