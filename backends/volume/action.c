@@ -95,12 +95,9 @@ void action_begin(struct backend *backend, struct backend_call *call,
     const struct lyd_node *parent = lyd_parent(call->request);
     const char *name =
         leaf_value(strcmp(LYD_NAME(parent), "volume") ? parent : lyd_parent(parent), "name");
-    struct action *action = calloc(1, sizeof(*action));
-    if (!action || !volume_turn_add(&action->turn, name)) {
-        free(action);
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct action *action = xcalloc(1, sizeof(*action));
+
+    volume_turn_add(&action->turn, name);
     action->volume = backend->data;
     action->call = call;
     action->run = run;
@@ -183,11 +180,8 @@ static void look_for_effect(struct volume_job *job)
 
 void action_await(struct action *action, unsigned seconds, bool (*shown)(struct action *action))
 {
-    struct wait *wait = malloc(sizeof(*wait));
-    if (!wait) {
-        action_end(action, fail_memory(&action->call->error));
-        return;
-    }
+    struct wait *wait = xmalloc(sizeof(*wait));
+
     *wait =
         (struct wait){.job = {.run = pause_briefly, .done = look_for_effect},
                       .action = action,

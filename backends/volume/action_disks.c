@@ -455,11 +455,7 @@ static void begin_creation(struct action *action, void (*job)(struct volume_job 
         action_refuse(action, TAG_IN_USE, "%s", disk.why);
         return;
     }
-    struct creation *creation = malloc(sizeof(*creation));
-    if (!creation) {
-        action_end(action, fail_memory(&action->call->error));
-        return;
-    }
+    struct creation *creation = xmalloc(sizeof(*creation));
     *creation = (struct creation){
         .job = {.run = job, .done = on_created},
         .action = action,

@@ -10,6 +10,7 @@
 #include "agent/schema/schema.h"
 #include "backends/volume/volume.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "distribution.h"
 
 #define OUTPUT_MAX ((size_t)1 << 26)
@@ -96,14 +97,11 @@ static bool run(struct adoption *adoption, char *const *arguments,
 static char *modules_option(const struct schema *schema)
 {
     const char *const *folders = ly_ctx_get_searchdirs(schema->ctx);
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    for (size_t i = 0; out && folders && folders[i]; i++)
-        fprintf(out, "%s%s", i ? ":" : "--yang-dirs=", folders[i]);
-    if (out)
-        fclose(out);
-    return text;
+    struct text option = {0};
+
+    for (size_t i = 0; folders && folders[i]; i++)
+        text_printf(&option, "%s%s", i ? ":" : "--yang-dirs=", folders[i]);
+    return text_take(&option);
 }
 
 /*
@@ -139,8 +137,8 @@ enum outcome volume_adopt(const struct schema *schema, struct lyd_node **tree, s
     char *import[] = {"noria-import", option, "drbd", "/etc/drbd.conf", NULL};
     struct adoption adoption = {.schema = schema, .outcome = DONE, .err = err};
     *tree = NULL;
-    if (option && !access("/proc/drbd", F_OK) && run(&adoption, events, on_running) &&
-        adoption.table.count && run(&adoption, import, on_imported) && adoption.tree)
+    if (!access("/proc/drbd", F_OK) && run(&adoption, events, on_running) && adoption.table.count &&
+        run(&adoption, import, on_imported) && adoption.tree)
         keep_running(&adoption);
     drbd_table_clear(&adoption.table);
     free(option);

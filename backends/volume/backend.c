@@ -31,10 +31,7 @@ static void volume_free(struct volume *volume)
 
 static enum outcome make_folder(struct volume *volume, struct error *err)
 {
-    if (asprintf(&volume->folder, "%s/volumes", volume->backend->agent->options.run_dir) < 0) {
-        volume->folder = NULL;
-        return fail_memory(err);
-    }
+    volume->folder = xformat("%s/volumes", volume->backend->agent->options.run_dir);
     if (mkdir(volume->folder, 0700) && errno != EEXIST)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot use the folder %s: %s.",
                     volume->folder, strerror(errno));
@@ -57,10 +54,8 @@ static void on_readiness(void *arg)
 static enum outcome volume_start(struct backend *backend, const struct snapshot *running,
                                  struct error *err)
 {
-    struct volume *volume = calloc(1, sizeof(*volume));
+    struct volume *volume = xcalloc(1, sizeof(*volume));
     struct utsname node;
-    if (!volume)
-        return fail_memory(err);
     volume->backend = backend;
     volume->runner = volume_runner(backend->loop, AREA_VOLUME);
     volume->runner.subject_of = volume_name_of;
@@ -81,9 +76,10 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     uv_timer_init(backend->loop, &volume->refresh.timer);
     uv_async_init(backend->loop, &volume->job_ended, volume_jobs_collect);
     volume->refresh.timer.data = volume->job_ended.data = volume;
-    if (!volume_runtimes_set(volume, false) || !volume_stored_state_open(volume) ||
-        !volume_verifications_open(volume) || !volume_orders_open(volume))
-        return fail_memory(err);
+    volume_runtimes_set(volume, false);
+    volume_stored_state_open(volume);
+    volume_verifications_open(volume);
+    volume_orders_open(volume);
     volume->standing = (struct standing_follower){.changed = on_standing, .arg = volume};
     standing_follow(backend->agent, &volume->standing);
     volume->readiness = (struct readiness_follower){.changed = on_readiness, .arg = volume};

@@ -101,27 +101,26 @@ static void note_left(struct volume_plan *plan, const char *name, const char *fa
 
 /*
  * Return the settings that decide a resource's mounts and services, as text for comparison. The
- * caller frees it. NULL means out of memory.
+ * caller frees it.
  */
 static char *describe_use(const struct lyd_node *node)
 {
     struct ledger_mount mount;
     struct ledger_service service;
-    char *text = NULL;
-    size_t size;
-    FILE *out = open_memstream(&text, &size);
-    for (const struct lyd_node *at = NULL; out && (at = volume_next(node, "volume", at));) {
-        ledger_mount_read(at, &mount);
+    struct text text = {0};
+
+    CHILDREN(node, "volume", place) {
+        ledger_mount_read(place, &mount);
         if (*mount.type)
-            fprintf(out, "%u %s %s %s\n", mount.minor, mount.type, mount.point, mount.options);
+            text_printf(&text, "%u %s %s %s\n", mount.minor, mount.type, mount.point,
+                        mount.options);
     }
-    for (const struct lyd_node *at = NULL; out && (at = volume_next(node, "service", at));) {
-        ledger_service_read(at, &service);
-        fprintf(out, "%s %s %s %s\n", service.name, service.unit, service.user, service.start);
+    CHILDREN(node, "service", entry) {
+        ledger_service_read(entry, &service);
+        text_printf(&text, "%s %s %s %s\n", service.name, service.unit, service.user,
+                    service.start);
     }
-    if (out)
-        fclose(out);
-    return text;
+    return text_take(&text);
 }
 
 /*
@@ -135,11 +134,9 @@ static bool is_to_adapt(const struct volume_plan *plan, const struct change *cha
     if (!node || !drbd_is_primary(drbd_resource_find(&plan->volume->table, name)) ||
         volume_wanted_role(plan->volume, node) == STANDING_BACKUP)
         return false;
-    char *one = describe_use(node), *other = describe_use(side_of(plan, change, false));
-    const bool differ = !one || !other || strcmp(one, other) != 0;
-    free(one);
-    free(other);
-    return differ;
+    AUTO_FREE char *one = describe_use(node);
+    AUTO_FREE char *other = describe_use(side_of(plan, change, false));
+    return strcmp(one, other) != 0;
 }
 
 static void adapt_next(struct volume_plan *plan);
@@ -266,10 +263,7 @@ static void apply_snapshot(struct volume_plan *plan)
         finish(plan);
         return;
     }
-    if (!volume_runtimes_set(volume, goes_back(plan)) && !goes_back(plan)) {
-        undo(plan, "The agent cannot note ", "the resources", "it has no memory.");
-        return;
-    }
+    volume_runtimes_set(volume, goes_back(plan));
     volume_watch(volume);
     plan->waiter.fresh = reconcile;
     if (volume->table.complete)
@@ -291,12 +285,10 @@ static char *describe_removals(const struct volume_plan *plan)
             changes->changes[i].after ? NULL : volume_change_name(&changes->changes[i]);
         const struct drbd_resource *resource =
             name ? drbd_resource_find(&plan->volume->table, name) : NULL;
-        if (!resource)
-            continue;
-        text_add_string(&notes, "The replicated resource ");
-        text_add_string(&notes, name);
-        text_add_string(&notes, drbd_is_primary(resource) ? ", which was primary," : "");
-        text_add_string(&notes, " is taken down. Its data stay on its disks.\n");
+        if (resource)
+            text_printf(&notes,
+                        "The replicated resource %s%s is taken down. Its data stay on its disks.\n",
+                        name, drbd_is_primary(resource) ? ", which was primary," : "");
     }
     return notes.length ? text_take(&notes) : NULL;
 }
@@ -330,7 +322,6 @@ static void begin(void *arg)
 static void take_turn(struct backend_step *step, bool reverts)
 {
     struct volume_plan *plan = step->plan;
-    bool whole = true;
     plan->step = step;
     plan->undoing = plan->reverts = reverts;
     plan->applied = false;
@@ -340,16 +331,12 @@ static void take_turn(struct backend_step *step, bool reverts)
         step_done(step, DONE);
         return;
     }
-    for (size_t i = 0; whole && i < step->changes->count; i++) {
+    for (size_t i = 0; i < step->changes->count; i++) {
         const char *name = volume_change_name(&step->changes->changes[i]);
-        whole = !name || volume_turn_add(&plan->turn, name);
+        if (name)
+            volume_turn_add(&plan->turn, name);
     }
-    if (whole) {
-        volume_turn_take(plan->volume, &plan->turn, begin, plan);
-        return;
-    }
-    volume_turn_end(&plan->turn);
-    step_done(step, fail_memory(&step->error));
+    volume_turn_take(plan->volume, &plan->turn, begin, plan);
 }
 
 void volume_apply(struct backend *backend, struct backend_step *step)

@@ -40,7 +40,7 @@ bool volume_file_put(struct volume *volume, const char *text)
 {
     char to[PATH_MAX];
     char *made = text ? NULL : volume_file_text(volume, volume->running, NULL);
-    struct text all = {.failed = !text && !made};
+    struct text all = {.may_fail = true, .failed = !text && !made};
     text_add_string(&all, text ? text : made ? made : "");
     for (size_t i = 0; i < volume->runtime_count; i++) {
         if (!volume->runtimes[i].pending)
@@ -84,7 +84,7 @@ void volume_file_recall(struct volume *volume)
         if (!pending && sscanf(line, "resource%*[ \"]%64[^ \"]", name) != 1)
             continue;
         struct volume_runtime *runtime = volume_runtime_add(volume, name);
-        if (runtime && (pending || !runtime->configured))
+        if (pending || !runtime->configured)
             runtime->needs_reconcile = runtime->pending = runtime->not_undone = true;
     }
     for (size_t i = 0; !text && i < volume->runtime_count; i++)

@@ -26,7 +26,7 @@ struct volume_disk *volume_disk_find(const struct volume_runtime *runtime, unsig
     return NULL;
 }
 
-bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node)
+void volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node)
 {
     size_t kept = 0;
     for (size_t i = 0; i < runtime->disk_count; i++)
@@ -35,15 +35,10 @@ bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *nod
     runtime->disk_count = kept;
     CHILDREN(node, "volume", place) {
         const unsigned number = leaf_number(place, "number");
-        if (volume_disk_find(runtime, number))
-            continue;
-        if (!array_grow(&runtime->disks, runtime->disk_count, &runtime->disk_room,
-                        sizeof(*runtime->disks)))
-            return false;
-        runtime->disks[runtime->disk_count++] =
-            (struct volume_disk){.number = number, .probe = true};
+        if (!volume_disk_find(runtime, number))
+            ARRAY_APPEND(runtime->disks, runtime->disk_count, runtime->disk_room,
+                         (struct volume_disk){.number = number, .probe = true});
     }
-    return true;
 }
 
 struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place)

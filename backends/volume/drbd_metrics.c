@@ -31,9 +31,7 @@ static void add_state_rows(struct metric_table *table, const char **labels, size
 {
     for (; *words; words++) {
         labels[last] = *words;
-        double *row = metric_table_add(table, labels);
-        if (row)
-            row[0] = metric_whole(!strcmp(*words, state));
+        metric_table_add(table, labels)[0] = metric_whole(!strcmp(*words, state));
     }
 }
 
@@ -42,8 +40,6 @@ static void add_state_rows(struct metric_table *table, const char **labels, size
 static void add_resource(struct metric_table *table, const struct drbd_resource *resource)
 {
     double *row = metric_table_add(table, (const char *[]){resource->name});
-    if (!row)
-        return;
     row[0] = metric_whole(resource->suspended != 0);
     row[1] = volume_metric_is(resource->may_promote, "true");
     if (resource->promotion_score >= 0)
@@ -66,8 +62,6 @@ static void add_connections(struct metric_table *table, const struct drbd_resour
         char peer[NUMBER_SIZE];
         double *row = metric_table_add(table, (const char *[]){resource->name, connection->name,
                                                                number_of(connection->peer, peer)});
-        if (!row)
-            return;
         row[0] = volume_metric_is(connection->congested, "true");
         row[1] = volume_metric_figure(connection->in_flight * SECTOR,
                                       connection->unknown & DRBD_IN_FLIGHT);
@@ -98,8 +92,6 @@ static void add_peer_devices(struct metric_table *table, const struct drbd_resou
                 metric_table_add(table, (const char *[]){resource->name, connection->name,
                                                          number_of(connection->peer, peer),
                                                          number_of(device->volume, volume)});
-            if (!row)
-                return;
             row[0] =
                 volume_metric_figure(device->out_of_sync * KIB, device->unknown & DRBD_OUT_OF_SYNC);
             row[1] = volume_metric_figure(device->sent * KIB, device->unknown & DRBD_SENT);
@@ -118,8 +110,6 @@ static void add_devices(struct metric_table *table, const struct drbd_resource *
         double *row = metric_table_add(table, (const char *[]){resource->name,
                                                                number_of(device->volume, volume),
                                                                number_of(device->minor, minor)});
-        if (!row)
-            return;
         bool client = device->client && !strcmp(device->client, "true");
         row[0] = device->client ? volume_metric_is(device->client, "true") : 0;
         row[1] = client ? 0 : volume_metric_is(device->disk, "Diskless");
@@ -234,12 +224,9 @@ static enum outcome read_module(struct backend *backend, const struct snapshot *
 {
     struct volume *volume = backend->data;
     uv_mutex_lock(&volume->lock);
-    double *row = *volume->module
-                      ? metric_table_add(table, (const char *[]){volume->module, volume->utilities})
-                      : NULL;
+    if (*volume->module)
+        metric_table_add(table, (const char *[]){volume->module, volume->utilities})[0] = 1;
     uv_mutex_unlock(&volume->lock);
-    if (row)
-        row[0] = 1;
     return DONE;
 }
 
@@ -280,9 +267,8 @@ static enum outcome read_count(struct backend *backend, const struct snapshot *r
 {
     struct volume *volume = backend->data;
     uv_mutex_lock(&volume->lock);
-    double *row = volume->table.count ? metric_table_add(table, NULL) : NULL;
-    if (row)
-        row[0] = metric_whole(volume->table.count);
+    if (volume->table.count)
+        metric_table_add(table, NULL)[0] = metric_whole(volume->table.count);
     uv_mutex_unlock(&volume->lock);
     return DONE;
 }

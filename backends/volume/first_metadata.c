@@ -33,15 +33,13 @@ static void on_done(struct backend_call *call, enum outcome outcome)
 }
 
 /*
- * Call create-metadata for a volume. If memory runs out, the volume waits for an operator's call,
- * as it does outside a device group.
+ * Call create-metadata for a volume. If the request cannot be built, the volume waits for an
+ * operator's call, as it does outside a device group.
  */
 static void create(struct volume *volume, const struct lyd_node *place)
 {
-    struct own_call *own = calloc(1, sizeof(*own));
+    struct own_call *own = xcalloc(1, sizeof(*own));
     struct lyd_node *request = NULL;
-    if (!own)
-        return;
     if (lyd_dup_single(place, NULL, LYD_DUP_WITH_PARENTS, &own->volume) ||
         lyd_new_inner(own->volume, NULL, "create-metadata", 0, &request)) {
         lyd_free_all(own->volume);

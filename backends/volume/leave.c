@@ -40,12 +40,9 @@ static void on_run(struct volume_job *job)
 static struct leaving *plan(const struct volume *volume, const struct volume_runtime *runtime)
 {
     const struct lyd_node *node = volume_node_of(volume, runtime->name);
-    struct leaving *leaving = calloc(1, sizeof(*leaving));
-    if (!leaving || !volume_use_of(volume, runtime, node, &leaving->use)) {
-        log_error(AREA_VOLUME, "%s: not taken down: out of memory", runtime->name);
-        free(leaving);
-        return NULL;
-    }
+    struct leaving *leaving = xcalloc(1, sizeof(*leaving));
+
+    volume_use_of(volume, runtime, node, &leaving->use);
     leaving->job = (struct volume_job){.run = run, .done = on_run};
     leaving->use.whole = leaving->use.compelled = true;
     leaving->use.primary = true; /* A promotion may be under way. */
@@ -59,10 +56,9 @@ struct volume_job *volume_leave_plan(const struct volume *volume)
         return NULL;
     for (size_t i = 0; i < volume->runtime_count; i++) {
         const struct volume_runtime *runtime = &volume->runtimes[i];
-        struct leaving *leaving =
-            drbd_resource_find(&volume->table, runtime->name) ? plan(volume, runtime) : NULL;
-        if (!leaving)
+        if (!drbd_resource_find(&volume->table, runtime->name))
             continue;
+        struct leaving *leaving = plan(volume, runtime);
         leaving->job.next = jobs;
         jobs = &leaving->job;
     }

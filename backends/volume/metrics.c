@@ -36,8 +36,6 @@ double volume_metric_figure(uint64_t value, bool unknown)
 static void add_role(struct metric_table *table, const struct drbd_resource *resource)
 {
     double *row = metric_table_add(table, (const char *[]){resource->name});
-    if (!row)
-        return;
     row[0] = volume_metric_is(resource->role, "Primary");
     row[1] = metric_whole(resource->suspended != 0);
 }
@@ -49,8 +47,6 @@ static void add_devices(struct metric_table *table, const struct drbd_resource *
         char number[16];
         snprintf(number, sizeof(number), "%u", device->volume);
         double *row = metric_table_add(table, (const char *[]){resource->name, number});
-        if (!row)
-            return;
         row[0] = volume_metric_is(device->disk, "UpToDate");
         row[1] = volume_metric_figure(device->size * KIB, device->unknown & DRBD_SIZE);
         row[2] = volume_metric_figure(device->read * KIB, device->unknown & DRBD_READ);
@@ -67,8 +63,6 @@ static void add_peer(struct metric_table *table, const struct drbd_resource *res
         snprintf(number, sizeof(number), "%u", device->volume);
         double *row =
             metric_table_add(table, (const char *[]){resource->name, number, connection->name});
-        if (!row)
-            return;
         row[0] = volume_metric_is(connection->state, "Connected");
         row[1] =
             volume_metric_figure(device->out_of_sync * KIB, device->unknown & DRBD_OUT_OF_SYNC);

@@ -192,8 +192,7 @@ static void on_done(struct volume_job *job)
 static struct look *add(struct monitor *monitor, enum kind kind,
                         const struct volume_runtime *runtime, unsigned number, const char *path)
 {
-    if (!array_grow(&monitor->looks, monitor->count, &monitor->room, sizeof(*monitor->looks)))
-        return NULL;
+    array_grow(&monitor->looks, monitor->count, &monitor->room, sizeof(*monitor->looks));
     struct look *look = &monitor->looks[monitor->count++];
     *look = (struct look){.kind = kind, .turns = runtime->turns, .number = number};
     memcpy(look->resource, runtime->name, sizeof(look->resource));
@@ -205,12 +204,9 @@ static struct look *add_service(struct monitor *monitor, enum kind kind,
                                 const struct volume_runtime *runtime, unsigned index,
                                 const struct ledger_service *service)
 {
-    struct ledger_service *copy = malloc(sizeof(*copy));
-    struct look *look = copy ? add(monitor, kind, runtime, index, "") : NULL;
-    if (look)
-        look->service = memcpy(copy, service, sizeof(*copy));
-    else
-        free(copy);
+    struct look *look = add(monitor, kind, runtime, index, "");
+
+    look->service = xmemdup(service, sizeof(*service));
     return look;
 }
 
@@ -231,9 +227,7 @@ static void add_services(struct monitor *monitor, struct volume_runtime *runtime
     unsigned count = 0;
     CHILDREN(!primary && ledger_is_empty(runtime->ledger) ? resource : NULL, "service", node) {
         ledger_service_read(node, &other);
-        struct look *look = add_service(monitor, LOOK_STANDBY, runtime, count++, &other);
-        if (look)
-            look->node = node;
+        add_service(monitor, LOOK_STANDBY, runtime, count++, &other)->node = node;
     }
     if (!count)
         *runtime->service_lack = 0;
@@ -273,9 +267,10 @@ void volume_monitor(struct volume *volume)
 {
     const uint64_t now = uv_now(volume->backend->loop);
     const bool regular = now - volume->monitored_at >= EVERY_MS;
-    struct monitor *monitor = volume->monitoring ? NULL : calloc(1, sizeof(*monitor));
-    if (!monitor)
+
+    if (volume->monitoring)
         return;
+    struct monitor *monitor = xcalloc(1, sizeof(*monitor));
     for (size_t i = 0; i < volume->runtime_count; i++) {
         struct volume_runtime *runtime = &volume->runtimes[i];
         const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);

@@ -46,10 +46,9 @@ static const struct orders_type type = {
     .only_stored = true,
 };
 
-bool volume_orders_open(struct volume *volume)
+void volume_orders_open(struct volume *volume)
 {
     volume->orders = orders_open(&type, volume->backend->agent, volume);
-    return volume->orders;
 }
 
 const char *volume_order_name(unsigned kind)

@@ -1,7 +1,6 @@
 #include "backends/volume/owners.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -26,8 +25,8 @@ struct volume_owners *volume_owners_copy(struct volume *volume)
     size_t room = 0;
     for (size_t i = 0; i < volume->runtime_count; i++)
         room += volume->runtimes[i].disk_count;
-    struct volume_owners *owners = calloc(1, sizeof(*owners) + room * sizeof(*owners->list));
-    for (size_t i = 0; owners && i < volume->runtime_count; i++) {
+    struct volume_owners *owners = xcalloc(1, sizeof(*owners) + room * sizeof(*owners->list));
+    for (size_t i = 0; i < volume->runtime_count; i++) {
         const struct volume_runtime *runtime = &volume->runtimes[i];
         CHILDREN(volume_node_of(volume, runtime->name), "volume", node) {
             const struct volume_disk *disk = volume_disk_find(runtime, leaf_number(node, "number"));
@@ -70,11 +69,7 @@ static bool check_uuid(const struct volume_owners *owners, const char *device, u
 bool volume_owners_check(const struct volume_owners *owners, const struct drbd_place *place,
                          struct volume_disk *disk)
 {
-    if (owners)
-        return check_uuid(owners, place->meta ? place->meta : place->disk, disk->found_uuid, disk);
-    disk->state = VOLUME_DISK_FOREIGN;
-    snprintf(disk->why, sizeof(disk->why), "The agent had no memory to check the disk. Try again.");
-    return false;
+    return check_uuid(owners, place->meta ? place->meta : place->disk, disk->found_uuid, disk);
 }
 
 static bool search_device(const struct volume_owners *owners, struct drbd_place probe,

@@ -10,7 +10,7 @@
 
 /**
  * List the volumes whose disks are detached. Core thread.
- * @return A list to release with free(), or NULL if out of memory.
+ * @return A list to release with free().
  */
 struct volume_owners *volume_owners_copy(struct volume *volume);
 

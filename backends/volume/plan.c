@@ -452,11 +452,9 @@ static void on_loaded(void *arg, const struct command_fault *fault)
 void volume_prepare(struct backend *backend, struct backend_step *step)
 {
     struct volume *volume = backend->data;
-    struct volume_plan *plan = step->plan = calloc(1, sizeof(*plan));
-    if (!plan || !(plan->unwell = calloc(step->changes->count + 1, sizeof(*plan->unwell)))) {
-        step_done(step, fail_memory(&step->error));
-        return;
-    }
+    struct volume_plan *plan = step->plan = xcalloc(1, sizeof(*plan));
+
+    plan->unwell = xcalloc(step->changes->count, sizeof(*plan->unwell));
     plan->waiter.fresh = on_fresh;
     plan->volume = volume;
     plan->step = step;

@@ -78,11 +78,11 @@ bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_runtime
 
 /* Planning. */
 
-static bool plan_disks(struct volume *volume, struct task *task, struct volume_runtime *runtime,
+static void plan_disks(struct volume *volume, struct task *task, struct volume_runtime *runtime,
                        const struct drbd_resource *resource)
 {
-    task->candidates = calloc(runtime->disk_count + 1, sizeof(*task->candidates));
-    for (size_t i = 0; task->candidates && i < runtime->disk_count; i++) {
+    task->candidates = xcalloc(runtime->disk_count, sizeof(*task->candidates));
+    for (size_t i = 0; i < runtime->disk_count; i++) {
         struct volume_disk *disk = &runtime->disks[i];
         const struct drbd_device *device =
             resource ? drbd_device_find(resource, disk->number) : NULL;
@@ -98,7 +98,6 @@ static bool plan_disks(struct volume *volume, struct task *task, struct volume_r
         candidate->barred = disk->state == VOLUME_DISK_LOST ||
                             !volume_disk_check_owner(volume, &place, &candidate->disk);
     }
-    return task->candidates;
 }
 
 static void plan(struct volume *volume, struct task *task, struct volume_runtime *runtime)
@@ -108,9 +107,9 @@ static void plan(struct volume *volume, struct task *task, struct volume_runtime
     task->order = runtime->order.kind;
     task->may_be_paused = runtime->may_be_paused;
     task->up = volume_is_to_be_up(task->node, runtime);
-    if (!volume_use_of(volume, runtime, task->node, &task->use) ||
-        (task->up && !plan_disks(volume, task, runtime, resource)))
-        volume_fail(task->fault, "The agent has no memory.");
+    volume_use_of(volume, runtime, task->node, &task->use);
+    if (task->up)
+        plan_disks(volume, task, runtime, resource);
     if (task->up && volume->unwritten && !volume_file_put(volume, NULL))
         volume_fail(task->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
                     strerror(errno));
@@ -460,8 +459,7 @@ static void explain_failure(struct task *task, const char *text)
 
 /*
  * Record a command's failure for the resource that `fault->subject` names, and return whether to
- * run the remaining commands. A failure with an empty subject, such as running out of memory,
- * applies to all resources.
+ * run the remaining commands. A failure with an empty subject applies to all resources.
  */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
@@ -521,8 +519,8 @@ static void on_prepared(struct volume_job *job)
 static struct batch *new_batch(const struct volume_turn *turn)
 {
     const size_t tasks = sizeof(struct batch) + turn->count * sizeof(struct task);
-    struct batch *batch = calloc(1, tasks + turn->count * sizeof(*turn->names));
-    for (size_t i = 0; batch && i < turn->count; i++)
+    struct batch *batch = xcalloc(1, tasks + turn->count * sizeof(*turn->names));
+    for (size_t i = 0; i < turn->count; i++)
         if (volume_runtime_find(turn->volume, turn->names[i]))
             batch->tasks[batch->count++].name =
                 memcpy((char *)batch + tasks + i * DRBD_NAME_SIZE, turn->names[i], DRBD_NAME_SIZE);
@@ -534,10 +532,6 @@ void volume_reconcile(struct volume_turn *turn, const struct volume_callback *ca
     struct volume *volume = turn->volume;
     struct batch *batch = new_batch(turn);
     bool job = false;
-    if (!batch) {
-        callback->done(callback->arg, "", "The agent has no memory.");
-        return;
-    }
     batch->job = (struct volume_job){.run = run_job, .done = on_prepared, .volume = volume};
     batch->waiter.fresh = on_fresh;
     batch->callback = *callback;
@@ -596,10 +590,13 @@ void volume_reconcile_due(struct volume *volume)
     struct volume_turn *turn = NULL;
     for (size_t i = 0; volume->table.complete && i < volume->runtime_count; i++) {
         const struct volume_runtime *runtime = &volume->runtimes[i];
-        if ((runtime->needs_reconcile || has_got_disk(volume, runtime)) &&
-            uv_now(volume->backend->loop) >= runtime->reconcile_again &&
-            !volume_is_busy(volume, runtime->name) && (turn || (turn = calloc(1, sizeof(*turn)))))
-            volume_turn_add(turn, runtime->name);
+        if ((!runtime->needs_reconcile && !has_got_disk(volume, runtime)) ||
+            uv_now(volume->backend->loop) < runtime->reconcile_again ||
+            volume_is_busy(volume, runtime->name))
+            continue;
+        if (!turn)
+            turn = xcalloc(1, sizeof(*turn));
+        volume_turn_add(turn, runtime->name);
     }
     if (turn)
         volume_turn_take(volume, turn, catch_up, turn);

@@ -46,7 +46,7 @@ struct move {
     bool done;
 };
 
-bool volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
+void volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
                    const struct lyd_node *node, struct use *use)
 {
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
@@ -56,8 +56,8 @@ bool volume_use_of(const struct volume *volume, const struct volume_runtime *run
                         .version = volume->version,
                         .primary = drbd_is_primary(resource),
                         .peer_primary = resource && drbd_has_primary_peer(resource),
-                        .volumes = calloc(count + 1, sizeof(*use->volumes))};
-    for (size_t i = 0; use->volumes && i < count; i++) {
+                        .volumes = xcalloc(count, sizeof(*use->volumes))};
+    for (size_t i = 0; i < count; i++) {
         const struct drbd_device *device = &resource->devices[i];
         const struct volume_disk *disk = volume_disk_find(runtime, device->volume);
         const struct lyd_node *place = volume_place_of(node, device->volume);
@@ -69,7 +69,6 @@ bool volume_use_of(const struct volume *volume, const struct volume_runtime *run
                                 .used = !disk || disk->used,
                                 .leaves = !place || leaf_number(place, "minor") != device->minor};
     }
-    return use->volumes;
 }
 
 void volume_set_on_trial(struct volume *volume, struct volume_runtime *runtime, bool on_trial)
@@ -166,12 +165,9 @@ void volume_move(struct volume *volume, const char *name, enum volume_move kind,
                  const struct volume_callback *callback)
 {
     struct volume_runtime *runtime = volume_runtime_find(volume, name);
-    struct move *move = runtime ? calloc(1, sizeof(*move)) : NULL;
-    if (!move || !volume_use_of(volume, runtime, volume_node_of(volume, name), &move->use)) {
-        free(move);
-        callback->done(callback->arg, name, "The agent has no memory.");
-        return;
-    }
+    struct move *move = xcalloc(1, sizeof(*move));
+
+    volume_use_of(volume, runtime, volume_node_of(volume, name), &move->use);
     move->job = (struct volume_job){.run = run, .done = on_run};
     move->waiter.fresh = on_fresh;
     move->running = snapshot_ref(volume->running);
@@ -457,10 +453,8 @@ void volume_roles_follow(struct volume *volume, const char *name)
         if (find_need(volume, runtime) == NEEDS_NOTHING ||
             uv_now(volume->backend->loop) < runtime->move_again)
             continue;
-        struct volume_turn *turn = calloc(1, sizeof(*turn));
-        if (turn && volume_turn_add(turn, runtime->name))
-            volume_turn_take(volume, turn, follow, turn);
-        else
-            free(turn);
+        struct volume_turn *turn = xcalloc(1, sizeof(*turn));
+        volume_turn_add(turn, runtime->name);
+        volume_turn_take(volume, turn, follow, turn);
     }
 }

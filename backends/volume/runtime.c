@@ -33,20 +33,15 @@ static void free_runtime(struct volume_runtime *runtime)
 struct volume_runtime *volume_runtime_add(struct volume *volume, const char *name)
 {
     struct volume_runtime *runtime = volume_runtime_find(volume, name);
-    struct ledger *ledger = runtime ? NULL : ledger_open(volume->folder, name, &volume->ending);
-    if (!ledger)
+
+    if (runtime)
         return runtime;
+    struct volume_runtime added = {.ledger = ledger_open(volume->folder, name, &volume->ending)};
+    snprintf(added.name, sizeof(added.name), "%s", name);
     uv_mutex_lock(&volume->lock);
-    if (array_grow(&volume->runtimes, volume->runtime_count, &volume->runtime_room,
-                   sizeof(*runtime))) {
-        runtime = &volume->runtimes[volume->runtime_count++];
-        *runtime = (struct volume_runtime){.ledger = ledger};
-        snprintf(runtime->name, sizeof(runtime->name), "%s", name);
-    }
+    ARRAY_APPEND(volume->runtimes, volume->runtime_count, volume->runtime_room, added);
     uv_mutex_unlock(&volume->lock);
-    if (!runtime)
-        ledger_free(ledger);
-    return runtime;
+    return &volume->runtimes[volume->runtime_count - 1];
 }
 
 static void forget_retired(struct volume *volume, struct volume_runtime *runtime)
@@ -75,13 +70,10 @@ void volume_runtime_drop(struct volume *volume, struct volume_runtime *runtime)
 {
     if (volume->retired_count == RETIRED_MOST)
         forget_retired(volume, volume->retired);
-    if (array_grow(&volume->retired, volume->retired_count, &volume->retired_room,
-                   sizeof(*runtime))) {
-        struct volume_runtime *retired = &volume->retired[volume->retired_count++];
-        *retired = (struct volume_runtime){0};
-        memcpy(retired->name, runtime->name, sizeof(runtime->name));
-        move_stored(retired, runtime);
-    }
+    struct volume_runtime retired = {0};
+    memcpy(retired.name, runtime->name, sizeof(runtime->name));
+    move_stored(&retired, runtime);
+    ARRAY_APPEND(volume->retired, volume->retired_count, volume->retired_room, retired);
     uv_mutex_lock(&volume->lock);
     free_runtime(runtime);
     memmove(runtime, runtime + 1,
@@ -90,11 +82,9 @@ void volume_runtime_drop(struct volume *volume, struct volume_runtime *runtime)
     state_file_changed(volume->stored_state);
 }
 
-static bool configure(struct volume *volume, const struct lyd_node *node, bool goes_back)
+static void configure(struct volume *volume, const struct lyd_node *node, bool goes_back)
 {
     struct volume_runtime *runtime = volume_runtime_add(volume, leaf_value(node, "name"));
-    if (!runtime)
-        return false;
     for (size_t i = 0; !runtime->configured && i < volume->retired_count; i++) {
         if (strcmp(volume->retired[i].name, runtime->name) != 0)
             continue;
@@ -112,16 +102,13 @@ static bool configure(struct volume *volume, const struct lyd_node *node, bool g
         orders_read(volume->orders, runtime->name, &runtime->order);
     runtime->configured = true;
     uv_mutex_unlock(&volume->lock);
-    return volume_disks_set(runtime, node);
+    volume_disks_set(runtime, node);
 }
 
-bool volume_runtimes_set(struct volume *volume, bool goes_back)
+void volume_runtimes_set(struct volume *volume, bool goes_back)
 {
-    const struct entry_list list =
-        lookup_list(volume->backend->schema, volume->running, VOLUME_RESOURCE);
-    bool whole = true;
-    for (size_t i = 0; i < list.count; i++)
-        whole = configure(volume, list.entries[i]->node, goes_back) && whole;
+    EACH_ENTRY(volume->backend->schema, volume->running, VOLUME_RESOURCE, entry)
+        configure(volume, entry->node, goes_back);
     for (size_t i = 0; i < volume->runtime_count; i++) {
         struct volume_runtime *runtime = &volume->runtimes[i];
         if (!runtime->configured || volume_node_of(volume, runtime->name))
@@ -130,7 +117,6 @@ bool volume_runtimes_set(struct volume *volume, bool goes_back)
         volume_observe_removal(volume, runtime->name);
         volume_staleness_update(volume, runtime, NULL);
     }
-    return whole;
 }
 
 void volume_runtime_set_fault(struct volume *volume, struct volume_runtime *runtime,
@@ -143,7 +129,7 @@ void volume_runtime_set_fault(struct volume *volume, struct volume_runtime *runt
         log_warning(AREA_VOLUME, "%s: %s", runtime->name, fault);
     uv_mutex_lock(&volume->lock);
     free(runtime->faults[kind]);
-    runtime->faults[kind] = fault ? strdup(fault) : NULL;
+    runtime->faults[kind] = xstrdup(fault);
     runtime->fault = NULL;
     for (size_t i = 0; !runtime->fault && i < VOLUME_FAULTS; i++)
         runtime->fault = runtime->faults[i];

@@ -100,10 +100,9 @@ static const struct state_file_type type = {
     .read = read_state,
 };
 
-bool volume_stored_state_open(struct volume *volume)
+void volume_stored_state_open(struct volume *volume)
 {
     const struct agent *agent = volume->backend->agent;
     volume->stored_state =
         state_file_open(&type, volume->backend->loop, agent->options.state_dir, volume);
-    return volume->stored_state;
 }

@@ -8,12 +8,10 @@
 #include "backends/volume/volume.h"
 #include "base/array.h"
 
-bool volume_turn_add(struct volume_turn *turn, const char *name)
+void volume_turn_add(struct volume_turn *turn, const char *name)
 {
-    if (!array_grow(&turn->names, turn->count, &turn->room, sizeof(*turn->names)))
-        return false;
+    array_grow(&turn->names, turn->count, &turn->room, sizeof(*turn->names));
     snprintf(turn->names[turn->count++], sizeof(*turn->names), "%s", name);
-    return true;
 }
 
 static bool has(const struct volume_turn *turn, const char *name)

@@ -79,11 +79,8 @@ struct volume_turn {
     struct volume_turn *next;
 };
 
-/**
- * Add a resource to the set that `turn` will lock. Call it before volume_turn_take(). Return false
- * if out of memory.
- */
-bool volume_turn_add(struct volume_turn *turn, const char *name);
+/** Add a resource to the set that `turn` will lock. Call it before volume_turn_take(). */
+void volume_turn_add(struct volume_turn *turn, const char *name);
 
 /**
  * Lock the resources of `turn`. begin() is called once all earlier locks on these resources are

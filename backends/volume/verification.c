@@ -26,12 +26,9 @@ static struct volume_verification *verification_of(struct volume_runtime *runtim
     for (size_t i = 0; i < runtime->verification_count; i++)
         if (runtime->verifications[i].volume == number)
             return &runtime->verifications[i];
-    if (!array_grow(&runtime->verifications, runtime->verification_count,
-                    &runtime->verification_room, sizeof(*runtime->verifications)))
-        return NULL;
-    runtime->verifications[runtime->verification_count] =
-        (struct volume_verification){.volume = number, .noted = clock_now()};
-    return &runtime->verifications[runtime->verification_count++];
+    ARRAY_APPEND(runtime->verifications, runtime->verification_count, runtime->verification_room,
+                 (struct volume_verification){.volume = number, .noted = clock_now()});
+    return &runtime->verifications[runtime->verification_count - 1];
 }
 
 /* Tracking the start and end of verifications. */
@@ -70,17 +67,18 @@ void volume_verification_update(struct volume *volume, const struct drbd_change 
         drbd_peer_device_find(change->connection, change->volume);
     const bool begins = drbd_is_verifying(change->after), ends = drbd_is_verifying(change->before);
     const bool whole = !strcmp(change->after, "Established");
-    struct volume_verification *check =
-        runtime && device && (begins || ends) ? verification_of(runtime, change->volume) : NULL;
-    if (check && begins) {
+
+    if (!runtime || !device || (!begins && !ends))
+        return;
+    struct volume_verification *check = verification_of(runtime, change->volume);
+    if (begins) {
         begin_verification(check, device);
-    } else if (check && check->started) {
+    } else if (check->started) {
         end_verification(check, runtime->name, device->out_of_sync, whole);
         if (whole)
             volume_notify_verified(volume, change, check->differences);
     }
-    if (check)
-        state_file_changed(volume->verifications);
+    state_file_changed(volume->verifications);
 }
 
 /*
@@ -240,12 +238,10 @@ static enum outcome read_verifications(void *arg, char *data, size_t size, struc
         while (results[known] && strcmp(results[known], result) != 0)
             known++;
         struct volume_runtime *runtime = volume_runtime_find(arg, name);
-        struct volume_verification *check =
-            runtime && results[known] ? verification_of(runtime, read.volume) : NULL;
         read.result = (enum volume_result)known;
         read.before = 0;
-        if (check)
-            *check = read;
+        if (runtime && results[known])
+            *verification_of(runtime, read.volume) = read;
     }
     return DONE;
 }
@@ -260,10 +256,9 @@ static const struct state_file_type type = {
     .read = read_verifications,
 };
 
-bool volume_verifications_open(struct volume *volume)
+void volume_verifications_open(struct volume *volume)
 {
     const struct agent *agent = volume->backend->agent;
     volume->verifications =
         state_file_open(&type, volume->backend->loop, agent->options.state_dir, volume);
-    return volume->verifications;
 }

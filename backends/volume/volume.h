@@ -304,7 +304,7 @@ struct volume_callback {
 /** A resource's runtime state, or NULL. Valid until a runtime is added or dropped. */
 struct volume_runtime *volume_runtime_find(const struct volume *volume, const char *name);
 
-/** Return a resource's runtime state, and add it if it is missing. Return NULL if out of memory. */
+/** Return a resource's runtime state, and add it if it is missing. */
 struct volume_runtime *volume_runtime_add(struct volume *volume, const char *name);
 
 /**
@@ -317,9 +317,8 @@ void volume_runtime_drop(struct volume *volume, struct volume_runtime *runtime);
  * Make sure that each resource of volume->running has runtime state. The state of other resources
  * stays until volume_runtime_drop().
  * @param goes_back Whether this is a rollback. If so, restored resources get their former state.
- * @return false if out of memory.
  */
-bool volume_runtimes_set(struct volume *volume, bool goes_back);
+void volume_runtimes_set(struct volume *volume, bool goes_back);
 
 /**
  * Set a fault of a resource, and log it if it is new.
@@ -363,11 +362,8 @@ struct volume_owners;
 /** The state of a volume's disk, or NULL. */
 struct volume_disk *volume_disk_find(const struct volume_runtime *runtime, unsigned number);
 
-/**
- * Make runtime->disks hold a record for each volume of a configured resource. Return false if out
- * of memory.
- */
-bool volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node);
+/** Make runtime->disks hold a record for each volume of a configured resource. */
+void volume_disks_set(struct volume_runtime *runtime, const struct lyd_node *node);
 
 /** Return the devices that hold a volume on this node. The result points into the configuration. */
 struct drbd_place volume_disk_place(struct volume *volume, const struct lyd_node *place);
@@ -403,11 +399,8 @@ void volume_disks_follow(struct volume *volume, struct volume_runtime *runtime,
 
 /* stored_state.c */
 
-/**
- * Load the stored state of disks and peers. Call it after the configuration is set. Return false if
- * out of memory.
- */
-bool volume_stored_state_open(struct volume *volume);
+/** Load the stored state of disks and peers. Call it after the configuration is set. */
+void volume_stored_state_open(struct volume *volume);
 
 /* staleness.c */
 
@@ -549,11 +542,8 @@ void volume_verifications_begin(struct volume *volume);
 /** Return the name of a result in the YANG model, or NULL for VOLUME_NEVER. */
 const char *volume_result_name(enum volume_result result);
 
-/**
- * Load the stored results of verifications. Call it after the configuration is set. Return false if
- * out of memory.
- */
-bool volume_verifications_open(struct volume *volume);
+/** Load the stored results of verifications. Call it after the configuration is set. */
+void volume_verifications_open(struct volume *volume);
 
 /* roles.c */
 
@@ -570,9 +560,9 @@ enum volume_move {
 
 /**
  * Fill `use` with a resource's description for the functions of use.h. The caller frees
- * use->volumes. Return false if out of memory.
+ * use->volumes.
  */
-bool volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
+void volume_use_of(const struct volume *volume, const struct volume_runtime *runtime,
                    const struct lyd_node *node, struct use *use);
 
 /**
@@ -788,8 +778,8 @@ extern const struct backend_operation volume_operations[];
 
 /* orders.c */
 
-/** Set up the handling of operators' orders. Return false if out of memory. */
-bool volume_orders_open(struct volume *volume);
+/** Set up the handling of operators' orders. */
+void volume_orders_open(struct volume *volume);
 
 /** Return the name of an enum volume_order value, such as "disconnect". */
 const char *volume_order_name(unsigned kind);

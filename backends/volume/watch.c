@@ -156,8 +156,6 @@ static void begin(struct volume *volume)
     volume->begun_at = uv_now(volume->backend->loop);
     volume->events = program_start(volume->backend->loop, &options);
     volume_utilities_look(volume);
-    if (!volume->events)
-        volume->restart_at = uv_now(volume->backend->loop) + AGAIN_MS;
 }
 
 static void on_loaded(void *arg, const struct command_fault *fault)

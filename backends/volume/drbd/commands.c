@@ -3,7 +3,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "backends/volume/drbd/diagnostics.h"
 
@@ -19,10 +18,10 @@ bool volume_fail(char fault[VOLUME_FAULT_SIZE], const char *format, ...)
 static char *explain_queued(const char *name, const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE], *text = drbd_diagnostics(result->output.text);
-    if (text && *text && !result->late)
+    if (*text && !result->late)
         return text;
     free(text);
-    return strdup(result->fault ? "it cannot be started" : program_ending(result, ending));
+    return xstrdup(result->fault ? "it cannot be started" : program_ending(result, ending));
 }
 
 struct command_runner volume_runner(uv_loop_t *loop, struct log_area *area)
@@ -38,11 +37,11 @@ static void explain(struct command *tool, const char *name, const struct program
 {
     char ending[PROGRAM_ENDING_SIZE], *text = drbd_diagnostics(result->errors.text);
     /* Keep only printable ASCII: the text goes into XML and onto terminals. */
-    for (char *at = text; at && *at; at++)
+    for (char *at = text; *at; at++)
         if (*at < ' ' || *at > '~')
             *at = ' ';
     program_ending(result, ending);
-    if (!text || !*text)
+    if (!*text)
         snprintf(tool->text, sizeof(tool->text), "%s %s.", name, ending);
     else if (tool->configured || result->late)
         snprintf(tool->text, sizeof(tool->text), "%s %s: %s", name, ending, text);

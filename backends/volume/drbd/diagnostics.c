@@ -66,7 +66,7 @@ static char *object_of(const char *call)
     if (has_verb)
         word += strcspn(word, " \n");
     word += strspn(word, " ");
-    return strndup(word, strcspn(word, " \n"));
+    return xstrndup(word, strcspn(word, " \n"));
 }
 
 /*
@@ -103,18 +103,18 @@ struct command_failure *drbd_failures_find(const char *output, size_t *count)
         more = *line;
         if (more && !is_call(line))
             continue;
-        const char *from = call ? call + strcspn(call, "\n") : line;
-        char *said = strndup(from, (size_t)(line - from));
-        struct command_failure failure = {.object = call ? object_of(call) : NULL,
-                                          .text = said ? drbd_diagnostics(said) : NULL};
-        if (failure.object && failure.text && has_failed(&failure, said, line) &&
-            array_grow(&failures, *count, &room, sizeof(*failures))) {
-            failures[(*count)++] = failure;
-        } else {
-            free(failure.object);
-            free(failure.text);
+        if (call) {
+            const char *from = call + strcspn(call, "\n");
+            AUTO_FREE char *said = xstrndup(from, (size_t)(line - from));
+            struct command_failure failure = {.object = object_of(call),
+                                              .text = drbd_diagnostics(said)};
+            if (has_failed(&failure, said, line)) {
+                ARRAY_APPEND(failures, *count, room, failure);
+            } else {
+                free(failure.object);
+                free(failure.text);
+            }
         }
-        free(said);
         call = line;
     }
     return failures;

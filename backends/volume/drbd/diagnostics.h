@@ -9,7 +9,7 @@
 /**
  * Condense a tool's output into one line. Noise is dropped, and so are command lines, which may
  * contain a secret.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 char *drbd_diagnostics(const char *output);
 
@@ -17,7 +17,7 @@ char *drbd_diagnostics(const char *output);
  * Find the failed calls in the output of a 'drbdadm -v' for several resources. drbdadm prints each
  * call of drbdsetup or drbdmeta before that call's output. A failure's object is a minor, a
  * resource's name, or "ipv4:ADDRESS:PORT".
- * @param[out] count The number of failures returned. Some may be missing if memory ran out.
+ * @param[out] count The number of failures returned.
  * @return An array to free with command_failures_free(), or NULL if there is no failure.
  */
 struct command_failure *drbd_failures_find(const char *output, size_t *count);

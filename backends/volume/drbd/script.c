@@ -45,13 +45,12 @@ bool drbd_script_read(char *text, struct drbd_script *script)
     for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         size_t count;
         char **words = split(line, &count);
-        if (count < 3 || !name_program(words) ||
-            !array_grow(&script->commands, script->count, &script->room, sizeof(words))) {
+        if (count < 3 || !name_program(words)) {
             free(words);
             drbd_script_free(script);
             return false;
         }
-        script->commands[script->count++] = words;
+        ARRAY_APPEND(script->commands, script->count, script->room, words);
     }
     return true;
 }

@@ -52,57 +52,46 @@ struct drbd_peer_device *drbd_peer_device_find(const struct drbd_connection *con
 
 /* Adding and removing. */
 
-static bool copy_name(char name[DRBD_NAME_SIZE], const char *text)
-{
-    return text && *text && snprintf(name, DRBD_NAME_SIZE, "%s", text) < DRBD_NAME_SIZE;
-}
-
 static struct drbd_resource *add_resource(struct drbd_table *table, const char *name)
 {
-    struct drbd_resource runtime = {.role = drbd_roles[0], .promotion_score = -1};
-    if (!copy_name(runtime.name, name) ||
-        !array_grow(&table->resources, table->count, &table->room, sizeof(runtime)))
-        return NULL;
-    table->resources[table->count] = runtime;
-    return &table->resources[table->count++];
+    struct drbd_resource resource = {.role = drbd_roles[0], .promotion_score = -1};
+
+    snprintf(resource.name, sizeof(resource.name), "%s", name);
+    ARRAY_APPEND(table->resources, table->count, table->room, resource);
+    return &table->resources[table->count - 1];
 }
 
 static struct drbd_device *add_device(struct drbd_resource *resource, unsigned volume)
 {
-    if (!array_grow(&resource->devices, resource->device_count, &resource->device_room,
-                    sizeof(*resource->devices)))
-        return NULL;
-    struct drbd_device *device = &resource->devices[resource->device_count++];
-    *device = (struct drbd_device){
+    const struct drbd_device device = {
         .volume = volume, .minor = DRBD_NO_MINOR, .disk = "Diskless", .reported = "Diskless"};
-    return device;
+
+    ARRAY_APPEND(resource->devices, resource->device_count, resource->device_room, device);
+    return &resource->devices[resource->device_count - 1];
 }
 
 static struct drbd_connection *add_connection(struct drbd_resource *resource, const char *name)
 {
-    struct drbd_connection runtime = {
+    struct drbd_connection connection = {
         .state = "StandAlone", .reported = "StandAlone", .role = DRBD_UNKNOWN};
-    if (!copy_name(runtime.name, name) ||
-        !array_grow(&resource->connections, resource->connection_count, &resource->connection_room,
-                    sizeof(runtime)))
-        return NULL;
-    resource->connections[resource->connection_count] = runtime;
-    return &resource->connections[resource->connection_count++];
+
+    snprintf(connection.name, sizeof(connection.name), "%s", name);
+    ARRAY_APPEND(resource->connections, resource->connection_count, resource->connection_room,
+                 connection);
+    return &resource->connections[resource->connection_count - 1];
 }
 
 static struct drbd_peer_device *add_peer_device(struct drbd_connection *connection, unsigned volume)
 {
-    if (!array_grow(&connection->devices, connection->count, &connection->room,
-                    sizeof(*connection->devices)))
-        return NULL;
-    struct drbd_peer_device *device = &connection->devices[connection->count++];
-    *device = (struct drbd_peer_device){.volume = volume,
-                                        .replication = "Off",
-                                        .reported = "Off",
-                                        .disk = "DUnknown",
-                                        .reported_disk = "DUnknown",
-                                        .done = -1};
-    return device;
+    const struct drbd_peer_device device = {.volume = volume,
+                                            .replication = "Off",
+                                            .reported = "Off",
+                                            .disk = "DUnknown",
+                                            .reported_disk = "DUnknown",
+                                            .done = -1};
+
+    ARRAY_APPEND(connection->devices, connection->count, connection->room, device);
+    return &connection->devices[connection->count - 1];
 }
 
 static void clear_resource(struct drbd_resource *resource)
@@ -420,16 +409,15 @@ static bool take_object(const struct take *take, struct drbd_resource *resource,
         return connection;
     case DRBD_DEVICE:
         device = drbd_device_find(resource, volume);
-        device = device ? device : add_device(resource, volume);
-        if (device)
-            take_device(take, resource, device);
-        return device;
+        take_device(take, resource, device ? device : add_device(resource, volume));
+        return true;
     case DRBD_PEER_DEVICE:
-        peer = connection ? drbd_peer_device_find(connection, volume) : NULL;
-        peer = peer || !connection ? peer : add_peer_device(connection, volume);
-        if (peer)
-            take_peer_device(take, resource, connection, peer);
-        return peer;
+        if (!connection)
+            return false;
+        peer = drbd_peer_device_find(connection, volume);
+        take_peer_device(take, resource, connection,
+                         peer ? peer : add_peer_device(connection, volume));
+        return true;
     default:
         return true;
     }

@@ -163,8 +163,8 @@ struct drbd_watcher {
  * Apply an event to the table. An event whose object cannot be identified is skipped.
  * @param now Nanoseconds since 1970 UTC.
  * @param watcher May be NULL.
- * @return false if the event contradicts the earlier ones, or if out of memory. The table must then
- *     be read again from scratch.
+ * @return false if the event contradicts the earlier ones. The table must then be read again from
+ *     scratch.
  */
 bool drbd_table_take(struct drbd_table *table, const struct drbd_event *event, int64_t now,
                      const struct drbd_watcher *watcher);

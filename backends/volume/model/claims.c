@@ -1,5 +1,6 @@
 #include "backends/volume/model/claims.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,62 +25,58 @@ struct claims {
     size_t count, room;
 };
 
-static struct claim *add(struct claims *claims, const struct lyd_node *resource,
-                         const struct lyd_node *volume)
+/* Record a claim, whose key is formatted as by printf(3). */
+__attribute__((format(printf, 4, 5))) static void add(struct claims *claims,
+                                                      const struct lyd_node *resource,
+                                                      const struct lyd_node *volume,
+                                                      const char *format, ...)
 {
-    if (!array_grow(&claims->list, claims->count, &claims->room, sizeof(*claims->list)))
-        return NULL;
-    claims->list[claims->count] = (struct claim){.resource = resource, .volume = volume};
-    return &claims->list[claims->count++];
+    struct claim claim = {.resource = resource, .volume = volume};
+    va_list values;
+
+    va_start(values, format);
+    vsnprintf(claim.what, sizeof(claim.what), format, values);
+    va_end(values);
+    ARRAY_APPEND(claims->list, claims->count, claims->room, claim);
 }
 
 /*
  * Record the use of a device by its resolved path, since a device may have several names, as in
  * /dev/disk.
  */
-static void claim_device(struct claim *claim, const char *device, const char *index)
+static void claim_device(struct claims *claims, const struct lyd_node *resource,
+                         const struct lyd_node *volume, const char *device, const char *index)
 {
     char resolved[PATH_MAX];
     mount_point_resolve(device, resolved);
-    snprintf(claim->what, sizeof(claim->what), index ? "metadata on %.270s [%.3s]" : "disk %.270s",
-             resolved, index);
+    add(claims, resource, volume, index ? "metadata on %.270s [%.3s]" : "disk %.270s", resolved,
+        index);
 }
 
-static bool claim_volume(struct claims *claims, const struct lyd_node *resource,
+static void claim_volume(struct claims *claims, const struct lyd_node *resource,
                          const struct lyd_node *volume, const char *node)
 {
     const char *disk = volume_on_node(volume, node, "disk");
-    const char *meta = volume_on_node(volume, node, "meta-disk");
-    const char *index = volume_on_node(volume, node, "meta-disk-index");
-    struct claim *claim = add(claims, resource, volume);
-    if (!claim)
-        return false;
-    snprintf(claim->what, sizeof(claim->what), "minor %s", leaf_value(volume, "minor"));
+    const char *meta = volume_meta_disk(volume, node);
     const char *point = leaf_value(volume, "file-system/mount-point");
+    char resolved[PATH_MAX];
+
+    add(claims, resource, volume, "minor %s", leaf_value(volume, "minor"));
     if (point) {
-        char resolved[PATH_MAX];
-        if (!(claim = add(claims, resource, volume)))
-            return false;
         mount_point_resolve(point, resolved);
-        snprintf(claim->what, sizeof(claim->what), "mount point %.280s", resolved);
+        add(claims, resource, volume, "mount point %.280s", resolved);
     }
-    if (disk) {
-        if (!(claim = add(claims, resource, volume)))
-            return false;
-        claim_device(claim, disk, NULL);
-    }
-    if (disk && meta && strcmp(meta, "internal") != 0) {
-        if (!(claim = add(claims, resource, volume)))
-            return false;
-        claim_device(claim, meta, index);
-    }
-    return true;
+    if (disk)
+        claim_device(claims, resource, volume, disk, NULL);
+    if (disk && meta)
+        claim_device(claims, resource, volume, meta,
+                     volume_on_node(volume, node, "meta-disk-index"));
 }
 
 static enum outcome claim_resource(struct claims *claims, const struct lyd_node *resource,
                                    const char *name, struct error *err)
 {
-    const struct lyd_node *volume, *node = lookup_child(resource, "node", name);
+    const struct lyd_node *node = lookup_child(resource, "node", name);
     if (!node) {
         char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
         refuse(
@@ -89,25 +86,13 @@ static enum outcome claim_resource(struct claims *claims, const struct lyd_node 
         free(path);
         return REFUSED;
     }
-    struct claim *claim = add(claims, resource, NULL);
-    if (!claim)
-        return fail_memory(err);
-    snprintf(claim->what, sizeof(claim->what), "address %s port %s", leaf_value(node, "address"),
-             leaf_value(node, "port"));
-    for (const struct lyd_node *service = NULL;
-         (service = volume_next(resource, "service", service));) {
-        if (!leaf_value(service, "unit"))
-            continue;
-        if (!(claim = add(claims, resource, service)))
-            return fail_memory(err);
-        snprintf(claim->what, sizeof(claim->what), "unit %s", leaf_value(service, "unit"));
-    }
-    LY_LIST_FOR(lyd_child(resource), volume)
-    {
-        if (!strcmp(volume->schema->name, "volume") &&
-            !claim_volume(claims, resource, volume, name))
-            return fail_memory(err);
-    }
+    add(claims, resource, NULL, "address %s port %s", leaf_value(node, "address"),
+        leaf_value(node, "port"));
+    CHILDREN(resource, "service", service)
+        if (leaf_value(service, "unit"))
+            add(claims, resource, service, "unit %s", leaf_value(service, "unit"));
+    CHILDREN(resource, "volume", volume)
+        claim_volume(claims, resource, volume, name);
     return DONE;
 }
 

@@ -13,6 +13,7 @@
 #include "backends/volume/model/resource_file.h"
 #include "base/array.h"
 #include "base/file.h"
+#include "base/text.h"
 
 #define FILE_MAX ((size_t)1 << 24)
 
@@ -49,18 +50,19 @@ void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount)
  * which never contain a tab.
  */
 
-static void print(FILE *out, const struct ledger *ledger)
+static void print(struct text *text, const struct ledger *ledger)
 {
     for (size_t i = 0; i < ledger->mount_count; i++) {
         const struct ledger_mount *mount = &ledger->mounts[i];
-        fprintf(out, "mount\t%u\t%s\t%s\t%s\n", mount->minor, mount->type, mount->point,
-                mount->options);
+        text_printf(text, "mount\t%u\t%s\t%s\t%s\n", mount->minor, mount->type, mount->point,
+                    mount->options);
     }
     for (size_t i = 0; i < ledger->service_count; i++) {
         const struct ledger_service *service = &ledger->services[i];
-        fprintf(out, "service\t%s\t%s\t%s\t%s\t%s\t%s\t%u\t%u\t%s\n", service->name, service->unit,
-                service->start, service->stop, service->status, service->user,
-                service->start_seconds, service->stop_seconds, ledger_state_name(service->state));
+        text_printf(text, "service\t%s\t%s\t%s\t%s\t%s\t%s\t%u\t%u\t%s\n", service->name,
+                    service->unit, service->start, service->stop, service->status, service->user,
+                    service->start_seconds, service->stop_seconds,
+                    ledger_state_name(service->state));
     }
 }
 
@@ -70,18 +72,13 @@ static void print(FILE *out, const struct ledger *ledger)
  */
 static void store(const struct ledger *ledger)
 {
-    char *text = NULL;
-    size_t size = 0;
-    bool printed = true; /* For an empty record, `text` stays NULL, which deletes the file. */
-    if (!ledger_is_empty(ledger)) {
-        FILE *out = open_memstream(&text, &size);
-        if (out)
-            print(out, ledger);
-        printed = out && !fclose(out);
-    }
-    if (!printed || !generated_file_put(GENERATED_RUN, ledger->file, text, size))
+    struct text text = {0};
+
+    print(&text, ledger);
+    /* For an empty record, `text.data` stays NULL, which deletes the file. */
+    if (!generated_file_put(GENERATED_RUN, ledger->file, text.data, text.length))
         log_error(AREA_VOLUME, "cannot write %s: %s", ledger->file, strerror(errno));
-    free(text);
+    text_free(&text);
 }
 
 static const char *next_field(char **line)
@@ -95,9 +92,8 @@ static const char *next_field(char **line)
 
 static void read_service(struct ledger *ledger, char *line)
 {
-    if (!array_grow(&ledger->services, ledger->service_count, &ledger->service_room,
-                    sizeof(*ledger->services)))
-        return;
+    array_grow(&ledger->services, ledger->service_count, &ledger->service_room,
+               sizeof(*ledger->services));
     struct ledger_service *service = &ledger->services[ledger->service_count++];
     READ_TEXT(service->name, &line);
     READ_TEXT(service->unit, &line);
@@ -114,9 +110,7 @@ static void read_service(struct ledger *ledger, char *line)
 
 static void read_mount(struct ledger *ledger, char *line)
 {
-    if (!array_grow(&ledger->mounts, ledger->mount_count, &ledger->mount_room,
-                    sizeof(*ledger->mounts)))
-        return;
+    array_grow(&ledger->mounts, ledger->mount_count, &ledger->mount_room, sizeof(*ledger->mounts));
     struct ledger_mount *mount = &ledger->mounts[ledger->mount_count++];
     mount->minor = READ_NUMBER(&line);
     READ_TEXT(mount->type, &line);
@@ -126,11 +120,9 @@ static void read_mount(struct ledger *ledger, char *line)
 
 struct ledger *ledger_open(const char *folder, const char *resource, const atomic_bool *hurry)
 {
-    struct ledger *ledger = calloc(1, sizeof(*ledger));
-    if (!ledger || asprintf(&ledger->file, "%s/%s.duty", folder, resource) < 0) {
-        free(ledger);
-        return NULL;
-    }
+    struct ledger *ledger = xcalloc(1, sizeof(*ledger));
+
+    ledger->file = xformat("%s/%s.duty", folder, resource);
     COPY(ledger->resource, resource);
     ledger->hurry = hurry;
     uv_mutex_init(&ledger->lock);
@@ -164,18 +156,15 @@ bool ledger_is_empty(const struct ledger *ledger)
 
 /* Services. */
 
-bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service)
+void ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service)
 {
     uv_mutex_lock(&ledger->lock);
-    const bool room = index < ledger->service_count ||
-                      array_grow(&ledger->services, index, &ledger->service_room, sizeof(*service));
-    if (room) {
+    if (index < ledger->service_count)
         ledger->services[index] = *service;
-        ledger->service_count += index == ledger->service_count;
-    }
+    else
+        ARRAY_APPEND(ledger->services, ledger->service_count, ledger->service_room, *service);
     uv_mutex_unlock(&ledger->lock);
     store(ledger);
-    return room;
 }
 
 bool ledger_service_has_check(const struct ledger_service *service)
@@ -229,8 +218,7 @@ void ledger_mount_put(struct ledger *ledger, unsigned minor, const struct ledger
         const size_t index = (size_t)(former - ledger->mounts);
         ledger->mounts[index] = ledger->mounts[--ledger->mount_count];
     }
-    if (mount &&
-        array_grow(&ledger->mounts, ledger->mount_count, &ledger->mount_room, sizeof(*mount)))
-        ledger->mounts[ledger->mount_count++] = *mount;
+    if (mount)
+        ARRAY_APPEND(ledger->mounts, ledger->mount_count, ledger->mount_room, *mount);
     store(ledger);
 }

@@ -58,7 +58,7 @@ struct ledger {
  * Open the record of a resource's mounts and services (its ledger), and load what an earlier run of
  * the agent has stored in it.
  * @param folder The volume backend's subfolder of the run folder.
- * @return A ledger to free with ledger_free(), or NULL if out of memory.
+ * @return A ledger to free with ledger_free().
  */
 struct ledger *ledger_open(const char *folder, const char *resource, const atomic_bool *hurry);
 
@@ -77,9 +77,9 @@ void ledger_mount_read(const struct lyd_node *place, struct ledger_mount *mount)
 
 /**
  * Record a service at `index` in `ledger->services`. An index equal to `service_count` appends the
- * service. Return false if out of memory.
+ * service.
  */
-bool ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service);
+void ledger_service_put(struct ledger *ledger, size_t index, const struct ledger_service *service);
 
 /** Whether the agent can find out that a service has ended. Any thread. */
 bool ledger_service_has_check(const struct ledger_service *service);

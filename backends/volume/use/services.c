@@ -30,7 +30,7 @@ static bool run(const struct ledger_service *service, const char *verb, const ch
     tool->user = service->user;
     tool->status = -1;
     snprintf(tool->text, sizeof(tool->text), "The agent has no memory.");
-    const bool fine = words && *words && volume_tool_run(tool, (const char *const *)words);
+    const bool fine = *words && volume_tool_run(tool, (const char *const *)words);
     free(words);
     return fine;
 }
@@ -87,7 +87,7 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
      * The agent's sandbox hides /tmp, /var/tmp, /home and /root, so programs there cannot be
      * checked.
      */
-    const bool missing = words && *words && path_answers(*words) && access(*words, F_OK) &&
+    const bool missing = *words && path_answers(*words) && access(*words, F_OK) &&
                          errno == ENOENT && strncmp(command, "/tmp/", 5) != 0 &&
                          strncmp(command, "/var/tmp/", 9) != 0 &&
                          strncmp(command, "/home/", 6) != 0 && strncmp(command, "/root/", 6) != 0;
@@ -190,8 +190,7 @@ static bool start(struct ledger *ledger, struct ledger_service *service,
     struct command tool = {.hurry = ledger->hurry, .limit_ms = service->start_seconds * 1000};
     const size_t index = ledger->service_count;
     service->state = SERVICE_STARTING;
-    if (!ledger_service_put(ledger, index, service))
-        return volume_fail(fault, "The agent has no memory.");
+    ledger_service_put(ledger, index, service);
     /*
      * The service may already be running, as on nodes that were set up before the agent managed
      * them. A systemd unit needs no such check, because systemd never starts it twice.

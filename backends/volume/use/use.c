@@ -221,9 +221,9 @@ static bool withdraw(struct use *use, size_t keep, const bool *chosen)
 
 bool use_end(struct use *use)
 {
-    bool *chosen = calloc(use->count + 1, sizeof(*chosen)), stops = use->whole;
-    if (!chosen)
-        return volume_fail(use->fault, "The agent has no memory.");
+    AUTO_FREE bool *chosen = xcalloc(use->count, sizeof(*chosen));
+    bool stops = use->whole;
+
     for (size_t i = 0; i < use->count; i++) {
         chosen[i] = use->whole || use->volumes[i].leaves;
         stops = stops || (chosen[i] && ledger_mount_find(use->ledger, use->volumes[i].minor));
@@ -235,7 +235,6 @@ bool use_end(struct use *use)
     /* Forget the mounts of devices that no longer exist. */
     while (fine && use->whole && use->ledger->mount_count)
         ledger_mount_put(use->ledger, use->ledger->mounts->minor, NULL);
-    free(chosen);
     return fine;
 }
 
@@ -430,13 +429,10 @@ static size_t choose_misplaced(struct use *use, bool *chosen)
 
 bool use_begin(struct use *use)
 {
-    bool *chosen = calloc(use->count + 1, sizeof(*chosen));
-    if (!chosen)
-        return volume_fail(use->fault, "The agent has no memory.");
+    AUTO_FREE bool *chosen = xcalloc(use->count, sizeof(*chosen));
     const bool mounted = promote(use) && withdraw(use, choose_misplaced(use, chosen), chosen) &&
                          mount_all(use, chosen);
     const size_t running = use->ledger->service_count;
-    free(chosen);
     return mounted && services_start(use->ledger, use->node, use->fault) &&
            (!volume_is_clustered(use->node) || services_confirm(use->ledger, running, use->fault));
 }

@@ -48,9 +48,8 @@ static struct processes find(bool (*is)(pid_t pid, unsigned minor), unsigned min
     DIR *folder = opendir("/proc");
     for (struct dirent *entry; folder && !atomic_load(hurry) && (entry = readdir(folder));) {
         const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
-        if (pid > 0 && is(pid, minor) &&
-            array_grow(&found.list, found.count, &found.room, sizeof(*found.list)))
-            found.list[found.count++] = pid;
+        if (pid > 0 && is(pid, minor))
+            ARRAY_APPEND(found.list, found.count, found.room, pid);
     }
     if (folder)
         closedir(folder);
