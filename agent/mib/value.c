@@ -100,10 +100,8 @@ static bool path_name_of(const char *text, struct snmp_value *value)
 {
     if (*text != '/' || text[1 + strcspn(text + 1, ":/")] != ':')
         return set_text(value, text);
-    char *name = path_name(text, false);
-    bool known = name && set_text(value, name);
-    free(name);
-    return known;
+    AUTO_FREE char *name = path_name(text, false);
+    return set_text(value, name);
 }
 
 static bool number_of(const struct lyd_value *from, uint64_t *number)

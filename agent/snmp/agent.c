@@ -85,7 +85,7 @@ static void on_report(uv_async_t *handle)
     else if (report.up)
         backend_report_up(snmp->backend);
     else
-        backend_report_down(snmp->backend, "%s", report.reason ? report.reason : "out of memory");
+        backend_report_down(snmp->backend, "%s", report.reason);
     if (report.finished)
         end_step(snmp, &report);
     error_clear(&report.error);
@@ -96,22 +96,16 @@ static void on_report(uv_async_t *handle)
 
 static enum outcome load_id(struct backend *backend, struct snmp_agent *snmp, struct error *err)
 {
-    char *folder;
+    AUTO_FREE char *folder = xformat("%s/snmp", backend->agent->options.state_dir);
 
-    if (asprintf(&folder, "%s/snmp", backend->agent->options.state_dir) < 0)
-        return fail_memory(err);
-    enum outcome outcome = snmp_engine_id_load(folder, &snmp->id, err);
-    free(folder);
-    return outcome;
+    return snmp_engine_id_load(folder, &snmp->id, err);
 }
 
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
-    struct snmp_agent *snmp = calloc(1, sizeof(*snmp));
+    struct snmp_agent *snmp = xcalloc(1, sizeof(*snmp));
 
-    if (!snmp)
-        return fail_memory(err);
     if (load_id(backend, snmp, err) != DONE) {
         free(snmp);
         return FAILED;

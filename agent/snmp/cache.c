@@ -77,15 +77,9 @@ enum outcome snmp_cache_new(struct agent *agent, const struct snmp_table *const 
 
     while (tables[count])
         count++;
-    struct snmp_cache *made = calloc(1, sizeof(*made) + count * sizeof(made->tables[0]));
-    if (!made)
-        return fail_memory(err);
+    struct snmp_cache *made = xcalloc(1, sizeof(*made) + count * sizeof(made->tables[0]));
     made->agent = agent;
-    made->sources = calloc(count + 1, sizeof(*made->sources));
-    if (!made->sources) {
-        snmp_cache_free(made);
-        return fail_memory(err);
-    }
+    made->sources = xcalloc(count, sizeof(*made->sources));
     for (size_t i = 0; i < count; i++) {
         if (add_table(made, tables[i], err) != DONE) {
             snmp_cache_free(made);
@@ -113,16 +107,13 @@ static enum outcome read_state(struct agent *agent, const struct lysc_node *top,
                                struct operational *state, struct error *err)
 {
     const struct schema *schema = agent->schema;
-    struct entry_choice *choices = calloc(schema->unit_count, sizeof(*choices));
-    if (!choices)
-        return fail_memory(err);
+    AUTO_FREE struct entry_choice *choices = xcalloc(schema->unit_count, sizeof(*choices));
+
     for (size_t i = 0; i < schema->unit_count; i++) {
         choices[i].wanted = choices[i].all = schema->units[i].top == top;
         choices[i].named = !strcmp(top->name, "verdict"); /* it is empty unless it is named */
     }
-    enum outcome outcome = operational_read_bare(agent, choices, state, err);
-    free(choices);
-    return outcome;
+    return operational_read_bare(agent, choices, state, err);
 }
 
 static enum outcome read_source(struct snmp_cache *cache, struct source *source, struct error *err)
@@ -133,7 +124,7 @@ static enum outcome read_source(struct snmp_cache *cache, struct source *source,
     for (size_t i = 0; i < cache->count && outcome == DONE; i++) {
         struct snmp_rows *rows = &cache->tables[i].rows;
         if ((rows->asked || rows->filled) && cache->tables[i].source == source)
-            outcome = snmp_pages_fill(cache->agent, rows, &state, err);
+            snmp_pages_fill(cache->agent, rows, &state);
     }
     operational_free(&state);
     memory_give_back();

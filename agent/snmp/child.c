@@ -123,15 +123,9 @@ static char *write_address(netsnmp_transport *transport, const void *ends, int l
 
 static netsnmp_transport *make_transport(struct snmp_child *child)
 {
-    netsnmp_transport *transport = calloc(1, sizeof(*transport));
-    struct snmp_child **data = calloc(1, sizeof(struct snmp_child *));
-    if (!transport || !data) {
-        free(transport);
-        free(data);
-        return NULL;
-    }
-    *data = child;
-    transport->data = data;
+    netsnmp_transport *transport = xcalloc(1, sizeof(*transport));
+
+    transport->data = xmemdup(&child, sizeof(struct snmp_child *));
     transport->data_length = sizeof(struct snmp_child *);
     transport->sock = child->socket;
     transport->domain = netsnmpUDPDomain;
@@ -153,9 +147,7 @@ enum outcome snmp_child_open(struct snmp_child *child, struct snmp_tables *table
     session.version = SNMP_DEFAULT_VERSION;
     session.callback_magic = child;
     session.isAuthoritative = SNMP_SESS_AUTHORITATIVE;
-    if (transport)
-        child->session =
-            snmp_add_full(&session, transport, NULL, NULL, NULL, NULL, build, NULL, NULL);
+    child->session = snmp_add_full(&session, transport, NULL, NULL, NULL, NULL, build, NULL, NULL);
     child->tables = tables;
     return child->session ? DONE : fail_memory(err);
 }
@@ -182,20 +174,17 @@ static void wake(struct snmp_child *child)
 void snmp_child_set_managers(struct snmp_child *child, const struct snmp_settings *settings)
 {
     instructions_drop(&child->instructions, SNMP_MANAGERS, 0);
-    struct instruction *instruction = instructions_add(&child->instructions, SNMP_MANAGERS);
-    if (instruction)
-        messages_put_managers(&instruction->octets, settings);
+    messages_put_managers(&instructions_add(&child->instructions, SNMP_MANAGERS)->octets, settings);
     wake(child);
 }
 
 void snmp_child_serve_socket(struct snmp_child *child, int socket, uint32_t number)
 {
     struct instruction *instruction = instructions_add(&child->instructions, SNMP_SOCKET);
-    if (instruction) {
-        instruction->number = number;
-        instruction->file = socket;
-        octets_put(&instruction->octets, number);
-    }
+
+    instruction->number = number;
+    instruction->file = socket;
+    octets_put(&instruction->octets, number);
     wake(child);
 }
 
@@ -203,19 +192,14 @@ void snmp_child_close_socket(struct snmp_child *child, uint32_t number)
 {
     if (instructions_drop(&child->instructions, SNMP_SOCKET, number))
         return;
-    struct instruction *instruction = instructions_add(&child->instructions, SNMP_CLOSE);
-    if (instruction)
-        octets_put(&instruction->octets, number);
+    octets_put(&instructions_add(&child->instructions, SNMP_CLOSE)->octets, number);
     wake(child);
 }
 
 void snmp_child_notify(struct snmp_child *child, const netsnmp_variable_list *variables)
 {
-    struct instruction *instruction = child->instructions.count < WAITING_MAX
-                                          ? instructions_add(&child->instructions, SNMP_NOTIFY)
-                                          : NULL;
-    if (instruction)
-        pdu_put_variables(&instruction->octets, variables);
+    if (child->instructions.count < WAITING_MAX)
+        pdu_put_variables(&instructions_add(&child->instructions, SNMP_NOTIFY)->octets, variables);
     wake(child);
 }
 
@@ -406,9 +390,8 @@ struct snmp_child *snmp_child_new(int socket, const struct snmp_engine_id *id,
                                   void *owner)
 {
     const struct timeval wait = {.tv_usec = WAIT}, patience = {.tv_sec = SEND_SECONDS};
-    struct snmp_child *child = calloc(1, sizeof(*child));
-    if (!child)
-        return NULL;
+    struct snmp_child *child = xcalloc(1, sizeof(*child));
+
     child->socket = socket;
     child->id = id;
     child->precedence = precedence;

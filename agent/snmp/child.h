@@ -33,7 +33,6 @@ struct snmp_clock {
  * @param socket The socket to the process. Borrowed.
  * @param precedence Makes SNMP requests yield briefly to requests that have priority. Borrowed.
  * @param introduce A callback that queues everything that a new process must know.
- * @return NULL if out of memory.
  */
 struct snmp_child *snmp_child_new(int socket, const struct snmp_engine_id *id,
                                   struct precedence *precedence, void (*introduce)(void *owner),

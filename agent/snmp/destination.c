@@ -3,31 +3,27 @@
  */
 #include "agent/snmp/destination.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/snmp/settings.h"
 
-enum outcome snmp_destination_read(struct snmp_destination *destination,
-                                   const struct lyd_node *node, struct error *err)
+void snmp_destination_read(struct snmp_destination *destination, const struct lyd_node *node)
 {
-    const char *type = leaf_value(node, "type"), *port = leaf_value(node, "port");
     const struct lyd_node *remote = child_node(node, "remote-user");
-    *destination = (struct snmp_destination){0};
-    if (!leaf_copy(node, "name", &destination->name) ||
-        !leaf_copy(node, "community", &destination->community) ||
-        !leaf_copy(node, "user", &destination->user) ||
-        !leaf_copy(node, "address", &destination->address))
-        return fail_memory(err);
-    destination->port = (uint16_t)strtoul(port, NULL, 10);
-    if (remote && snmp_user_read(&destination->remote, remote, err) != DONE)
-        return FAILED;
-    snmp_engine_id_read(leaf_value(node, "remote-user/engine-id"), &destination->engine);
-    destination->inform = type && !strcmp(type, "inform");
-    destination->timeout = (unsigned)strtoul(leaf_value(node, "timeout"), NULL, 10);
-    destination->retries = (unsigned)strtoul(leaf_value(node, "retries"), NULL, 10);
-    return DONE;
+
+    *destination = (struct snmp_destination){.name = xstrdup(leaf_value(node, "name")),
+                                             .community = xstrdup(leaf_value(node, "community")),
+                                             .user = xstrdup(leaf_value(node, "user")),
+                                             .address = xstrdup(leaf_value(node, "address")),
+                                             .port = leaf_number(node, "port"),
+                                             .inform = leaf_is(node, "type", "inform"),
+                                             .timeout = leaf_number(node, "timeout"),
+                                             .retries = leaf_number(node, "retries")};
+    if (remote)
+        snmp_user_read(&destination->remote, remote);
+    snmp_engine_id_read(leaf_value(remote, "engine-id"), &destination->engine);
 }
 
 static bool is_same_key(const struct snmp_key *a, const struct snmp_key *b)
@@ -50,14 +46,12 @@ static bool is_at_odds(const struct snmp_destination *a, const struct snmp_desti
 static enum outcome refuse_user(const struct snmp_destination *destination, const char *message,
                                 struct error *err)
 {
-    char quote = strchr(destination->name, '\'') ? '"' : '\'', *path;
+    const char quote = strchr(destination->name, '\'') ? '"' : '\'';
+    AUTO_FREE char *path =
+        xformat("/noria-agent:snmp-agent/target[name=%c%s%c]/remote-user/engine-id", quote,
+                destination->name, quote);
 
-    if (asprintf(&path, "/noria-agent:snmp-agent/target[name=%c%s%c]/remote-user/engine-id", quote,
-                 destination->name, quote) < 0)
-        path = NULL;
-    refuse(err, TAG_INVALID_VALUE, path, "%s", message);
-    free(path);
-    return REFUSED;
+    return refuse(err, TAG_INVALID_VALUE, path, "%s", message);
 }
 
 enum outcome snmp_destinations_check(const struct snmp_settings *settings,

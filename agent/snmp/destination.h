@@ -27,12 +27,8 @@ struct snmp_destination {
     unsigned retries;
 };
 
-/**
- * Read a destination from its configuration node. Call snmp_destination_clear() after a failure
- * too.
- */
-enum outcome snmp_destination_read(struct snmp_destination *destination,
-                                   const struct lyd_node *node, struct error *err);
+/** Read a destination from its configuration node. Free it with snmp_destination_clear(). */
+void snmp_destination_read(struct snmp_destination *destination, const struct lyd_node *node);
 
 struct snmp_settings;
 

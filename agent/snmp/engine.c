@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <net-snmp/agent/net-snmp-agent-includes.h>
 #include <net-snmp/library/large_fd_set.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -37,16 +36,6 @@
 #define SETTLE_SHORTLY 1000
 
 /* --- Net-SNMP up and down --- */
-
-static enum outcome name_directory(struct snmp_engine *engine, struct error *err)
-{
-    if (!engine->directory &&
-        asprintf(&engine->directory, "%s/snmp", engine->agent->options.state_dir) < 0) {
-        engine->directory = NULL;
-        return fail_memory(err);
-    }
-    return DONE;
-}
 
 static void use_own_file(bool use)
 {
@@ -88,10 +77,10 @@ static void introduce(void *owner)
 /* What outlives Net-SNMP's own ups and downs. */
 static enum outcome make_parts(struct snmp_engine *engine, struct error *err)
 {
-    if (name_directory(engine, err) != DONE)
-        return FAILED;
-    if (!engine->known && snmp_tables_gather(&engine->known, err) != DONE)
-        return FAILED;
+    if (!engine->directory)
+        engine->directory = xformat("%s/snmp", engine->agent->options.state_dir);
+    if (!engine->known)
+        engine->known = snmp_tables_gather();
     if (!engine->cache && snmp_cache_new(engine->agent, engine->known, &engine->cache, err) != DONE)
         return FAILED;
     const struct snmp_set_context context = {.agent = engine->agent,
@@ -108,7 +97,7 @@ static enum outcome make_parts(struct snmp_engine *engine, struct error *err)
         engine->child = snmp_child_new(engine->health_child_socket, &engine->id,
                                        &engine->agent->precedence, introduce, engine);
     engine->listeners.child = engine->child;
-    return engine->set && engine->notifier && engine->child ? DONE : fail_memory(err);
+    return DONE;
 }
 
 static enum outcome open_library(struct snmp_engine *engine, struct snmp_settings *settings,
@@ -224,13 +213,11 @@ static void tell_overlap(const struct snmp_settings *settings, const struct snmp
             continue;
         const struct snmp_address *all = is_wildcard(other) ? other : address;
         const struct snmp_address *one = all == other ? address : other;
-        char *wide = path_name(all->path, false), *narrow = path_name(one->path, false);
-        if (wide && narrow)
-            fail(err, TAG_OPERATION_FAILED, address->path,
-                 "listen %s (%s) overlaps listen %s (%s). Run: noria delete snmp-agent listen '%s'",
-                 wide, all->spec, narrow, one->spec, narrow);
-        free(wide);
-        free(narrow);
+        AUTO_FREE char *wide = path_name(all->path, false);
+        AUTO_FREE char *narrow = path_name(one->path, false);
+        fail(err, TAG_OPERATION_FAILED, address->path,
+             "listen %s (%s) overlaps listen %s (%s). Run: noria delete snmp-agent listen '%s'",
+             wide, all->spec, narrow, one->spec, narrow);
     }
 }
 
@@ -325,13 +312,10 @@ enum outcome snmp_engine_retry(struct snmp_engine *engine, struct error *err)
 
 /* --- requests --- */
 
-static bool add_polled(struct snmp_engine *engine, int fd)
+static void add_polled(struct snmp_engine *engine, int fd)
 {
-    if (!array_grow(&engine->polled, engine->polled_count, &engine->polled_room,
-                    sizeof(*engine->polled)))
-        return false;
-    engine->polled[engine->polled_count++] = (struct pollfd){.fd = fd, .events = POLLIN};
-    return true;
+    ARRAY_APPEND(engine->polled, engine->polled_count, engine->polled_room,
+                 (struct pollfd){.fd = fd, .events = POLLIN});
 }
 
 /* What to wait for: the wake-up, the listeners, and what Net-SNMP has now, of which one is
@@ -350,14 +334,14 @@ static int collect_descriptors(struct snmp_engine *engine, unsigned milliseconds
     engine->polled_count = 0;
     engine->listening =
         engine->mode == SNMP_MASTER ? snmp_listeners_poll_count(&engine->listeners) : 0;
-    bool room = add_polled(engine, engine->wake);
-    for (size_t i = 0; i < engine->listening && room; i++)
-        room = add_polled(engine, -1);
-    if (room && engine->listening)
+    add_polled(engine, engine->wake);
+    for (size_t i = 0; i < engine->listening; i++)
+        add_polled(engine, -1);
+    if (engine->listening)
         snmp_listeners_poll(&engine->listeners, engine->polled + 1);
-    for (int fd = 0; fd < count && room; fd++) {
+    for (int fd = 0; fd < count; fd++) {
         if (NETSNMP_LARGE_FD_ISSET(fd, &all))
-            room = add_polled(engine, fd);
+            add_polled(engine, fd);
     }
     netsnmp_large_fd_set_cleanup(&all);
     return (int)(timeout.tv_sec * 1000 + (timeout.tv_usec + 999) / 1000);

@@ -11,9 +11,8 @@ void instruction_free(struct instruction *instruction)
 
 struct instruction *instructions_add(struct instructions *instructions, enum snmp_message kind)
 {
-    struct instruction *instruction = calloc(1, sizeof(*instruction));
-    if (!instruction)
-        return NULL;
+    struct instruction *instruction = xcalloc(1, sizeof(*instruction));
+
     instruction->kind = kind;
     instruction->file = -1;
     *instructions->last = instruction;

@@ -25,10 +25,7 @@ struct instructions {
 /** Free all instructions, and leave the queue empty. */
 void instructions_clear(struct instructions *instructions);
 
-/**
- * Append an empty instruction for the caller to fill in. The queue owns it.
- * @return NULL if out of memory.
- */
+/** Append an empty instruction for the caller to fill in. The queue owns it. */
 struct instruction *instructions_add(struct instructions *instructions, enum snmp_message kind);
 
 /**

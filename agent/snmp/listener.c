@@ -163,23 +163,16 @@ enum outcome snmp_listeners_open(struct snmp_listeners *listeners,
         if (!strcmp(listeners->open[i].spec, address->spec))
             return DONE;
     }
-    struct snmp_listener *open =
-        realloc(listeners->open, (listeners->count + 1) * sizeof(*listeners->open));
-    if (!open)
-        return fail_memory(err);
-    listeners->open = open;
-    struct snmp_listener *made = &open[listeners->count];
-    *made = (struct snmp_listener){.spec = strdup(address->spec), .type = address->socktype};
-    if (!made->spec)
-        return fail_memory(err);
-    made->socket = open_socket(address);
-    if (made->socket < 0) {
-        int number = errno;
-        free(made->spec);
-        return fail_address(address, number, err);
-    }
-    made->number = ++listeners->last_number;
-    listeners->count++;
+    const int socket = open_socket(address);
+    if (socket < 0)
+        return fail_address(address, errno, err);
+    listeners->open =
+        xreallocarray(listeners->open, listeners->count + 1, sizeof(*listeners->open));
+    struct snmp_listener *made = &listeners->open[listeners->count++];
+    *made = (struct snmp_listener){.spec = xstrdup(address->spec),
+                                   .type = address->socktype,
+                                   .socket = socket,
+                                   .number = ++listeners->last_number};
     if (made->type == SOCK_DGRAM)
         snmp_child_serve_socket(listeners->child, made->socket, made->number);
     log_info(AREA_SNMP, "listening on %s", address->spec);

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+
 /* "aa:bb:cc" (RFC 6991, hex-string). */
 static void read_key(const char *text, struct snmp_key *key)
 {
@@ -31,17 +33,16 @@ static int level_of(const char *name)
     return !strcmp(name, "auth-no-priv") ? SNMP_SEC_LEVEL_AUTHNOPRIV : SNMP_SEC_LEVEL_AUTHPRIV;
 }
 
-enum outcome snmp_user_read(struct snmp_user *user, const struct lyd_node *node, struct error *err)
+void snmp_user_read(struct snmp_user *user, const struct lyd_node *node)
 {
-    const char *level = leaf_value(node, "security-level");
-    *user = (struct snmp_user){0};
-    if (!leaf_copy(node, "name", &user->name) || !leaf_copy(node, "auth/protocol", &user->hash) ||
-        !leaf_copy(node, "view", &user->view) || !leaf_copy(node, "write-as", &user->writer))
-        return fail_memory(err);
+    *user =
+        (struct snmp_user){.name = xstrdup(leaf_value(node, "name")),
+                           .hash = xstrdup(leaf_value(node, "auth/protocol")),
+                           .view = xstrdup(leaf_value(node, "view")),
+                           .writer = xstrdup(leaf_value(node, "write-as")),
+                           .level = level_of(leaf_value_or(node, "security-level", "auth-priv"))};
     read_key(leaf_value(node, "auth/key"), &user->auth);
     read_key(leaf_value(node, "privacy/key"), &user->privacy);
-    user->level = level_of(level ? level : "auth-priv");
-    return DONE;
 }
 
 void snmp_user_clear(struct snmp_user *user)
@@ -70,25 +71,18 @@ static bool read_oid(const char *text, struct snmp_subtree *subtree)
     return subtree->length > 0;
 }
 
-enum outcome snmp_view_read(struct snmp_view *view, const struct lyd_node *node, struct error *err)
+void snmp_view_read(struct snmp_view *view, const struct lyd_node *node)
 {
-    const struct lyd_node *child;
-    size_t count = 0;
-    *view = (struct snmp_view){0};
-    LY_LIST_FOR(lyd_child(node), child)
-    count++;
-    view->subtrees = calloc(count + 1, sizeof(*view->subtrees));
-    if (!view->subtrees || !leaf_copy(node, "name", &view->name))
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
+    *view = (struct snmp_view){.name = xstrdup(leaf_value(node, "name"))};
+    view->subtrees = xcalloc(lookup_count(node, "include") + lookup_count(node, "exclude") + 1,
+                             sizeof(*view->subtrees));
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next) {
         struct snmp_subtree *subtree = &view->subtrees[view->count];
         subtree->excluded = !strcmp(LYD_NAME(child), "exclude");
         if ((subtree->excluded || !strcmp(LYD_NAME(child), "include")) &&
             read_oid(lyd_get_value(child), subtree))
             view->count++;
     }
-    return DONE;
 }
 
 void snmp_view_clear(struct snmp_view *view)

@@ -71,14 +71,14 @@ void snmp_engine_id_read(const char *text, struct snmp_engine_id *id);
 /** Return whether two engine IDs are equal. */
 bool snmp_engine_id_is(const struct snmp_engine_id *a, const struct snmp_engine_id *b);
 
-/** Read a user from its configuration node. Call snmp_user_clear() after a failure too. */
-enum outcome snmp_user_read(struct snmp_user *user, const struct lyd_node *node, struct error *err);
+/** Read a user from its configuration node. Free it with snmp_user_clear(). */
+void snmp_user_read(struct snmp_user *user, const struct lyd_node *node);
 
 /** Free what a user owns. */
 void snmp_user_clear(struct snmp_user *user);
 
-/** Read a view from its configuration node. Call snmp_view_clear() after a failure too. */
-enum outcome snmp_view_read(struct snmp_view *view, const struct lyd_node *node, struct error *err);
+/** Read a view from its configuration node. Free it with snmp_view_clear(). */
+void snmp_view_read(struct snmp_view *view, const struct lyd_node *node);
 
 /** Free what a view owns. */
 void snmp_view_clear(struct snmp_view *view);

@@ -99,9 +99,8 @@ static void *get_list(struct octets *octets, size_t size, size_t *count)
 
 struct snmp_settings *messages_get_managers(struct octets *octets)
 {
-    struct snmp_settings *settings = calloc(1, sizeof(*settings));
-    if (!settings)
-        return NULL;
+    struct snmp_settings *settings = xcalloc(1, sizeof(*settings));
+
     settings->mode = SNMP_MASTER;
     settings->users = get_list(octets, sizeof(*settings->users), &settings->user_count);
     for (size_t i = 0; i < settings->user_count; i++)

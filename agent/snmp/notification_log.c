@@ -57,7 +57,7 @@ struct snmp_log {
 
 struct snmp_log *snmp_log_new(void)
 {
-    return calloc(1, sizeof(struct snmp_log));
+    return xcalloc(1, sizeof(struct snmp_log));
 }
 
 void snmp_log_free(struct snmp_log *log)
@@ -80,16 +80,14 @@ static size_t whole_octets(size_t length)
     return (length + sizeof(oid) - 1) / sizeof(oid) * sizeof(oid);
 }
 
-/* @return In one piece; NULL for want of memory. */
+/* @return In one piece. */
 static struct logged *copy_variables(const netsnmp_variable_list *variables, size_t *count)
 {
     size_t size = 0;
     *count = 0;
     for (const netsnmp_variable_list *at = variables; at; at = at->next_variable, ++*count)
         size += sizeof(struct logged) + at->name_length * sizeof(oid) + whole_octets(at->val_len);
-    struct logged *made = malloc(size + 1), *to = made;
-    if (!made)
-        return NULL;
+    struct logged *made = xmalloc(size), *to = made;
     unsigned char *data = (unsigned char *)(made + *count);
     for (const netsnmp_variable_list *at = variables; at; at = at->next_variable, to++) {
         *to = (struct logged){.name = (const oid *)data,
@@ -113,8 +111,6 @@ void snmp_log_add(struct snmp_log *log, uint64_t number, int64_t time, uint32_t 
     if (number <= log->last || number > UINT32_MAX)
         return;
     struct logged *copy = copy_variables(variables, &count);
-    if (!copy)
-        return;
     if (log->count == SNMP_LOG_MAX) {
         free(entry_at(log, 0)->variables);
         log->first = (log->first + 1) % SNMP_LOG_MAX;

@@ -17,7 +17,7 @@
 
 struct snmp_log;
 
-/** Create an empty log. Return NULL if out of memory. */
+/** Create an empty log. */
 struct snmp_log *snmp_log_new(void);
 
 /** Free the log, after Net-SNMP has been shut down. The log may be NULL. */

@@ -50,18 +50,12 @@ struct snmp_notifier {
 
 struct snmp_notifier *snmp_notifier_new(struct agent *agent, int wake)
 {
-    struct snmp_notifier *notifier = calloc(1, sizeof(*notifier));
-    if (!notifier)
-        return NULL;
+    struct snmp_notifier *notifier = xcalloc(1, sizeof(*notifier));
+
     notifier->agent = agent;
     notifier->wake = wake;
     notifier->log = snmp_log_new();
-    notifier->subscriber = notifier->log ? event_subscribe(agent, "SNMP", wake) : NULL;
-    if (!notifier->subscriber) {
-        snmp_log_free(notifier->log);
-        free(notifier);
-        return NULL;
-    }
+    notifier->subscriber = event_subscribe(agent, "SNMP", wake);
     notifier->replay = event_replay_new(notifier->subscriber);
     return notifier;
 }

@@ -18,7 +18,6 @@ struct snmp_notifier;
 /**
  * Create a notifier, and subscribe it to events.
  * @param wake An eventfd that is written to when there is something to send.
- * @return NULL if out of memory.
  */
 struct snmp_notifier *snmp_notifier_new(struct agent *agent, int wake);
 

@@ -86,19 +86,16 @@ static int compare_places(const void *a, const void *b)
 }
 
 /* Allocate the page slots, and fill `places` with the configuration entries, sorted by number. */
-static bool find_places(struct snmp_pages *pages, size_t first, size_t count)
+static void find_places(struct snmp_pages *pages, size_t first, size_t count)
 {
-    pages->places = calloc(count, sizeof(*pages->places));
-    pages->slots = calloc(count / PAGE_ENTRIES + 1, sizeof(*pages->slots));
-    if (!pages->places || !pages->slots)
-        return false;
+    pages->places = xcalloc(count, sizeof(*pages->places));
+    pages->slots = xcalloc(count / PAGE_ENTRIES + 1, sizeof(*pages->slots));
     for (size_t i = first; i < first + count; i++) {
         const struct entry *entry = pages->running->entries[i];
         pages->places[pages->count++] = (struct snmp_place){entry->number, entry};
     }
     qsort(pages->places, pages->count, sizeof(*pages->places), compare_places);
     pages->slot_count = (pages->count + PAGE_ENTRIES - 1) / PAGE_ENTRIES;
-    return true;
 }
 
 bool snmp_pages_begin(struct snmp_pages *pages)
@@ -111,28 +108,27 @@ bool snmp_pages_begin(struct snmp_pages *pages)
     uint64_t began = uv_hrtime();
     pages->running = agent_running(pages->agent);
     first = snapshot_range(pages->running, pages->unit, &count);
-    if (count < ENTRIES_MIN || !find_places(pages, first, count)) {
+    if (count < ENTRIES_MIN) {
         snmp_pages_end(pages);
         return false;
     }
+    find_places(pages, first, count);
     pages->cost = uv_hrtime() - began;
     pages->expires = began + LIFETIME_MIN + LIFETIME_PER_COST * pages->cost;
     return true;
 }
 
-enum outcome snmp_pages_fill(struct agent *agent, struct snmp_rows *rows,
-                             const struct operational *state, struct error *err)
+void snmp_pages_fill(struct agent *agent, struct snmp_rows *rows, const struct operational *state)
 {
     const struct snmp_table *table = rows->table;
     struct snapshot *running = table->look ? agent_running(agent) : NULL;
 
     if (table->look)
         table->look(agent->schema, running);
-    enum outcome outcome = snmp_rows_fill(rows, state, err);
+    snmp_rows_fill(rows, state);
     if (table->look)
         table->look(agent->schema, NULL);
     snapshot_unref(running);
-    return outcome;
 }
 
 static int compare_keys(const void *a, const void *b)
@@ -148,13 +144,11 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
                                  struct snmp_rows *rows, struct error *err)
 {
     struct agent *agent = pages->agent;
-    struct entry_choice *choices = calloc(agent->schema->unit_count, sizeof(*choices));
+    struct entry_choice *choices = xcalloc(agent->schema->unit_count, sizeof(*choices));
     char *keys[PAGE_ENTRIES];
     size_t key_count = 0;
     struct operational state;
 
-    if (!choices)
-        return fail_memory(err);
     for (size_t i = first; i < first + count; i++)
         if (snmp_rows_may_have(pages->model, pages->places[i].entry->node))
             keys[key_count++] = pages->places[i].entry->key;
@@ -178,12 +172,12 @@ static enum outcome read_entries(struct snmp_pages *pages, size_t first, size_t 
             number > pages->places[first + count - 1].number)
             state.nodes[i] = NULL;
     }
-    outcome = snmp_pages_fill(agent, rows, &state, err);
+    snmp_pages_fill(agent, rows, &state);
     operational_free(&state);
-    return outcome;
+    return DONE;
 }
 
-/* Return the page in a slot, reading it first if necessary. Return NULL if out of memory. */
+/* Return the page in a slot, reading it first if necessary. */
 static const struct snmp_page *page_at(struct snmp_pages *pages, size_t slot)
 {
     struct error err = {0};
@@ -191,9 +185,7 @@ static const struct snmp_page *page_at(struct snmp_pages *pages, size_t slot)
     pages->last = slot;
     if (pages->slots[slot])
         return pages->slots[slot];
-    struct snmp_page *page = calloc(1, sizeof(*page));
-    if (!page)
-        return NULL;
+    struct snmp_page *page = xcalloc(1, sizeof(*page));
     page->rows = (struct snmp_rows){.table = pages->model->table,
                                     .schema = pages->model->schema,
                                     .other = pages->model->other,
@@ -254,10 +246,10 @@ const struct snmp_rows *snmp_pages_rows(struct snmp_pages *pages, const oid *suf
      * index starts at suffix[2]. If no row can match, any page will do.
      */
     size_t slot = length > 2 ? slot_of(pages, suffix[2]) : 0;
-    const struct snmp_page *page =
-        pages->slot_count ? page_at(pages, slot < pages->slot_count ? slot : 0) : NULL;
 
-    return page ? &page->rows : NULL;
+    if (!pages->slot_count)
+        return NULL;
+    return &page_at(pages, slot < pages->slot_count ? slot : 0)->rows;
 }
 
 /* Find the next instance in one column, searching the pages from `slot` onwards. */
@@ -267,8 +259,7 @@ static const struct snmp_rows *next_in_column(struct snmp_pages *pages, size_t c
 {
     while (slot < pages->slot_count) {
         const struct snmp_page *page = page_at(pages, slot);
-        if (page && snmp_rows_next(&page->rows, suffix, length, inclusive, at) &&
-            at->column == column)
+        if (snmp_rows_next(&page->rows, suffix, length, inclusive, at) && at->column == column)
             return &page->rows;
         slot++;
     }

@@ -55,8 +55,8 @@ void snmp_pages_init(struct snmp_pages *pages, struct agent *agent, const struct
 
 /**
  * Discard all pages, and start again from the current running configuration.
- * @return true if the table is read in pages. false if it has too few entries for paging, or if out
- *     of memory; there are then no pages.
+ * @return true if the table is read in pages. false if it has too few entries for paging; there are
+ *     then no pages.
  */
 bool snmp_pages_begin(struct snmp_pages *pages);
 
@@ -81,7 +81,6 @@ const struct snmp_rows *snmp_pages_next(struct snmp_pages *pages, const oid *suf
  * Call snmp_rows_fill(). If the table has a `look` callback, pass it the running configuration
  * beforehand, and NULL afterwards.
  */
-enum outcome snmp_pages_fill(struct agent *agent, struct snmp_rows *rows,
-                             const struct operational *state, struct error *err);
+void snmp_pages_fill(struct agent *agent, struct snmp_rows *rows, const struct operational *state);
 
 #endif

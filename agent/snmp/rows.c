@@ -107,9 +107,7 @@ enum outcome snmp_rows_init(struct snmp_rows *rows, const struct snmp_table *tab
     if ((table->other_row && !rows->other) || (table->third_row && !rows->third))
         return fail(err, TAG_OPERATION_FAILED, NULL, "%s: no node %s", table->name,
                     rows->other ? table->third_row : table->other_row);
-    rows->leaves = calloc(2 * SNMP_LISTS_MAX * table->column_count, sizeof(*rows->leaves));
-    if (!rows->leaves)
-        return fail_memory(err);
+    rows->leaves = xcalloc(2 * SNMP_LISTS_MAX * table->column_count, sizeof(*rows->leaves));
     for (size_t i = 0; i < table->column_count; i++) {
         if (table->columns[i].kind == KIND_ACTION)
             continue;
@@ -162,38 +160,30 @@ static bool is_present(const struct snmp_rows *rows, size_t column, size_t row)
            1;
 }
 
-static bool add_text(struct snmp_rows *rows, const struct snmp_value *value, snmp_cell *cell)
+static void add_text(struct snmp_rows *rows, const struct snmp_value *value, snmp_cell *cell)
 {
     if (rows->text_size + value->length + 1 > rows->text_capacity) {
-        size_t capacity = 2 * rows->text_capacity + 4096;
-        unsigned char *texts = realloc(rows->texts, capacity);
-        if (!texts)
-            return false;
-        rows->texts = texts;
-        rows->text_capacity = capacity;
+        rows->text_capacity = 2 * rows->text_capacity + 4096;
+        rows->texts = xreallocarray(rows->texts, rows->text_capacity, 1);
     }
     *cell = rows->text_size;
     rows->texts[rows->text_size++] = (unsigned char)value->length;
     memcpy(rows->texts + rows->text_size, value->text, value->length);
     rows->text_size += value->length;
-    return true;
 }
 
 /* The present bits are by the place before sorting here; sort() puts them in order. */
-static bool set_cell(struct snmp_rows *rows, size_t column, const struct snmp_value *value)
+static void set_cell(struct snmp_rows *rows, size_t column, const struct snmp_value *value)
 {
     size_t row = rows->count - 1;
     snmp_cell *cell = &rows->cells[column * rows->capacity + row];
 
-    if (snmp_kind_is_text(rows->table->columns[column].kind)) {
-        if (!add_text(rows, value, cell))
-            return false;
-    } else {
+    if (snmp_kind_is_text(rows->table->columns[column].kind))
+        add_text(rows, value, cell);
+    else
         *cell = value->number;
-    }
     rows->present[column * rows->word_count + row / SNMP_WORD_BITS] |= UINT64_C(1)
                                                                        << row % SNMP_WORD_BITS;
-    return true;
 }
 
 static size_t first_leaf(const struct snmp_rows *rows, const struct lysc_node *schema)
@@ -210,7 +200,7 @@ static size_t first_leaf(const struct snmp_rows *rows, const struct lysc_node *s
     return low;
 }
 
-static bool take_leaf(struct snmp_rows *rows, const struct lyd_node *node)
+static void take_leaf(struct snmp_rows *rows, const struct lyd_node *node)
 {
     struct snmp_value value;
 
@@ -219,36 +209,34 @@ static bool take_leaf(struct snmp_rows *rows, const struct lyd_node *node)
         const struct snmp_leaf *leaf = &rows->leaves[i];
         if (leaf->other && is_present(rows, leaf->column, rows->count - 1))
             continue;
-        if (snmp_value_of(rows->table->columns[leaf->column].kind, node, &value) &&
-            !set_cell(rows, leaf->column, &value))
-            return false;
+        if (snmp_value_of(rows->table->columns[leaf->column].kind, node, &value))
+            set_cell(rows, leaf->column, &value);
     }
-    return true;
 }
 
-static bool take_leaves(struct snmp_rows *rows, const struct lyd_node *parent);
+static void take_leaves(struct snmp_rows *rows, const struct lyd_node *parent);
 
-static bool take_node(struct snmp_rows *rows, const struct lyd_node *node)
+static void take_node(struct snmp_rows *rows, const struct lyd_node *node)
 {
     if (node->schema->nodetype == LYS_CONTAINER)
-        return take_leaves(rows, node);
-    return node->schema->nodetype != LYS_LEAF || take_leaf(rows, node);
+        take_leaves(rows, node);
+    else if (node->schema->nodetype == LYS_LEAF)
+        take_leaf(rows, node);
 }
 
 /* Those of the node's children, and of the shared defaults that no child stands for. */
-static bool take_leaves(struct snmp_rows *rows, const struct lyd_node *parent)
+static void take_leaves(struct snmp_rows *rows, const struct lyd_node *parent)
 {
     for (const struct lyd_node *node = lyd_child(parent); node; node = node->next)
-        if (node->schema && !take_node(rows, node))
-            return false;
+        if (node->schema)
+            take_node(rows, node);
     for (const struct lyd_node *shared = defaults_of(parent); shared; shared = shared->next)
-        if (child_node(parent, shared->schema->name) == shared && !take_node(rows, shared))
-            return false;
-    return true;
+        if (child_node(parent, shared->schema->name) == shared)
+            take_node(rows, shared);
 }
 
 /* Leaves of what the row is in, as the name of a real server's virtual server. */
-static bool take_outer_leaves(struct snmp_rows *rows, const struct lyd_node *row)
+static void take_outer_leaves(struct snmp_rows *rows, const struct lyd_node *row)
 {
     for (size_t i = 0; i < rows->leaf_count; i++) {
         const struct lysc_node *schema = rows->leaves[i].schema;
@@ -258,10 +246,9 @@ static bool take_outer_leaves(struct snmp_rows *rows, const struct lyd_node *row
         for (unsigned level = 0; level < rows->leaves[i].levels && parent; level++)
             parent = lyd_parent(parent);
         const struct lyd_node *node = child_node(parent, schema->name);
-        if (node && node->schema == schema && !take_leaf(rows, node))
-            return false;
+        if (node && node->schema == schema)
+            take_leaf(rows, node);
     }
-    return true;
 }
 
 const uint32_t *snmp_rows_index(const struct snmp_rows *rows, const struct snmp_row *row,
@@ -286,7 +273,7 @@ static size_t index_part(enum snmp_kind kind, size_t length)
     }
 }
 
-static bool take_derived(struct snmp_rows *rows, const struct lyd_node *node)
+static void take_derived(struct snmp_rows *rows, const struct lyd_node *node)
 {
     size_t length;
     const uint32_t *index = snmp_rows_index(rows, &rows->rows[rows->count - 1], &length);
@@ -301,59 +288,47 @@ static bool take_derived(struct snmp_rows *rows, const struct lyd_node *node)
             known = !is_present(rows, i, rows->count - 1) && column->derive &&
                     (node->schema == rows->schema || !other_lacks(rows->table, column->id)) &&
                     column->derive(node, &value);
-        if (known && !set_cell(rows, i, &value))
-            return false;
+        if (known)
+            set_cell(rows, i, &value);
     }
+}
+
+/*
+ * Have the table make a row's index, keep it, and replace `numbers` by its place and length. Return
+ * false if the row has no index, and is to be left out.
+ */
+static bool make_index(struct snmp_rows *rows, const struct lyd_node *node, uint32_t *numbers)
+{
+    uint32_t index[SNMP_INDEX_LONGEST];
+    const size_t length = rows->table->index(node, numbers, index);
+
+    if (!length)
+        return false;
+    if (rows->index_size + length > rows->index_capacity) {
+        rows->index_capacity = 2 * rows->index_capacity + 16 * SNMP_INDEX_LONGEST;
+        rows->indexes = xreallocarray(rows->indexes, rows->index_capacity, sizeof(*index));
+    }
+    memcpy(rows->indexes + rows->index_size, index, length * sizeof(*index));
+    numbers[0] = (uint32_t)rows->index_size;
+    numbers[1] = (uint32_t)length;
+    rows->index_size += length;
     return true;
 }
 
-/* Keep an index that the table makes. @return Where, or SIZE_MAX for want of memory. */
-static size_t keep_index(struct snmp_rows *rows, const uint32_t *index, size_t length)
-{
-    size_t place = rows->index_size;
-
-    if (place + length > rows->index_capacity) {
-        size_t capacity = 2 * rows->index_capacity + 16 * SNMP_INDEX_LONGEST;
-        uint32_t *indexes = realloc(rows->indexes, capacity * sizeof(*indexes));
-        if (!indexes)
-            return SIZE_MAX;
-        rows->indexes = indexes;
-        rows->index_capacity = capacity;
-    }
-    memcpy(rows->indexes + place, index, length * sizeof(*index));
-    rows->index_size += length;
-    return place;
-}
-
-/* @return false for want of memory; a row without an index is left out. */
-static bool make_index(struct snmp_rows *rows, const struct lyd_node *node, uint32_t *numbers,
-                       bool *made)
-{
-    uint32_t index[SNMP_INDEX_LONGEST];
-    size_t length = rows->table->index(node, numbers, index);
-    size_t place = length ? keep_index(rows, index, length) : 0;
-
-    *made = length;
-    numbers[0] = (uint32_t)place;
-    numbers[1] = (uint32_t)length;
-    return place != SIZE_MAX;
-}
-
-static bool add_row(struct snmp_rows *rows, const struct lyd_node *node,
+static void add_row(struct snmp_rows *rows, const struct lyd_node *node,
                     uint32_t index[SNMP_INDEX_MAX])
 {
     struct snmp_row *row = &rows->rows[rows->count];
-    bool made = true;
 
-    if (rows->table->index && !make_index(rows, node, index, &made))
-        return false;
-    if (!made)
-        return true;
+    if (rows->table->index && !make_index(rows, node, index))
+        return;
     row->cell = (uint32_t)rows->count++;
     memcpy(row->index, index, sizeof(row->index));
-    if (node->schema->nodetype == LYS_LEAFLIST && !take_leaf(rows, node))
-        return false;
-    return take_leaves(rows, node) && take_outer_leaves(rows, node) && take_derived(rows, node);
+    if (node->schema->nodetype == LYS_LEAFLIST)
+        take_leaf(rows, node);
+    take_leaves(rows, node);
+    take_outer_leaves(rows, node);
+    take_derived(rows, node);
 }
 
 /* What to do with each row's node; number is its place among the rows that have no number. */
@@ -415,7 +390,8 @@ static bool take_row(struct snmp_rows *rows, const struct entry *entry, const st
         if (!index[i])
             return true;
     }
-    return add_row(rows, node, index);
+    add_row(rows, node, index);
+    return true;
 }
 
 static bool leads_to(const struct lysc_node *above, const struct lysc_node *node)
@@ -458,7 +434,7 @@ static bool each_below(struct snmp_rows *rows, const struct entry *entry,
 }
 
 /* A row is a node that was read, or below one. */
-static bool each_row(struct snmp_rows *rows, const struct operational *state, row_function function)
+static void each_row(struct snmp_rows *rows, const struct operational *state, row_function function)
 {
     uint32_t place = 0;
 
@@ -467,14 +443,11 @@ static bool each_row(struct snmp_rows *rows, const struct operational *state, ro
         const struct lyd_node *node = state->nodes[i];
         if (!node)
             continue;
-        if (is_row(rows, node->schema)) {
-            if (!function(rows, entry, node, ++place))
-                return false;
-        } else if (leads_to_rows(rows, node->schema) && !each_below(rows, entry, node, function)) {
-            return false;
-        }
+        if (is_row(rows, node->schema))
+            function(rows, entry, node, ++place);
+        else if (leads_to_rows(rows, node->schema))
+            each_below(rows, entry, node, function);
     }
-    return true;
 }
 
 static bool is_no_row(struct snmp_rows *rows, const struct entry *entry,
@@ -506,13 +479,11 @@ static int compare_rows(const void *a, const void *b, void *arg)
     return (left_length > right_length) - (left_length < right_length);
 }
 
-static bool sort(struct snmp_rows *rows)
+static void sort(struct snmp_rows *rows)
 {
     size_t columns = rows->table->column_count;
-    uint64_t *sorted = calloc(columns * rows->word_count + 1, sizeof(*sorted));
+    uint64_t *sorted = xcalloc(columns * rows->word_count + 1, sizeof(*sorted));
 
-    if (!sorted)
-        return false;
     qsort_r(rows->rows, rows->count, sizeof(*rows->rows), compare_rows, rows);
     for (size_t row = 0; row < rows->count; row++) {
         for (size_t column = 0; column < columns; column++) {
@@ -523,25 +494,19 @@ static bool sort(struct snmp_rows *rows)
     }
     free(rows->present);
     rows->present = sorted;
-    return true;
 }
 
-enum outcome snmp_rows_fill(struct snmp_rows *rows, const struct operational *state,
-                            struct error *err)
+void snmp_rows_fill(struct snmp_rows *rows, const struct operational *state)
 {
     size_t columns = rows->table->column_count;
 
     snmp_rows_empty(rows);
     each_row(rows, state, count_row);
     rows->word_count = (rows->capacity + SNMP_WORD_BITS - 1) / SNMP_WORD_BITS;
-    rows->rows = calloc(rows->capacity + 1, sizeof(*rows->rows));
-    rows->cells = calloc(rows->capacity * columns + 1, sizeof(*rows->cells));
-    rows->present = calloc(columns * rows->word_count + 1, sizeof(*rows->present));
-    if (!rows->rows || !rows->cells || !rows->present || !each_row(rows, state, take_row) ||
-        !sort(rows)) {
-        snmp_rows_empty(rows);
-        return fail_memory(err);
-    }
+    rows->rows = xcalloc(rows->capacity + 1, sizeof(*rows->rows));
+    rows->cells = xcalloc(rows->capacity * columns + 1, sizeof(*rows->cells));
+    rows->present = xcalloc(columns * rows->word_count + 1, sizeof(*rows->present));
+    each_row(rows, state, take_row);
+    sort(rows);
     rows->filled = true;
-    return DONE;
 }

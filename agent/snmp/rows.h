@@ -91,9 +91,8 @@ void snmp_rows_empty(struct snmp_rows *rows);
 /** Free the memory that `rows` owns, and leave it empty. */
 void snmp_rows_free(struct snmp_rows *rows);
 
-/** Replace the rows with those built from operational state. On failure, no rows are left. */
-enum outcome snmp_rows_fill(struct snmp_rows *rows, const struct operational *state,
-                            struct error *err);
+/** Replace the rows with those built from operational state. */
+void snmp_rows_fill(struct snmp_rows *rows, const struct operational *state);
 
 /**
  * Find the instance with exactly the given OID.

@@ -47,9 +47,9 @@ struct snmp_set {
 
 struct snmp_set *snmp_set_new(const struct snmp_set_context *context)
 {
-    struct snmp_set *set = calloc(1, sizeof(*set));
-    if (set)
-        set->context = *context;
+    struct snmp_set *set = xcalloc(1, sizeof(*set));
+
+    set->context = *context;
     return set;
 }
 
@@ -90,7 +90,7 @@ static void begin(struct snmp_set *set, netsnmp_agent_request_info *info)
     forget(set);
     set->asp = info->asp;
     set->stage = STAGE_RESERVED;
-    set->user = user ? strdup(user) : NULL;
+    set->user = xstrdup(user);
     snmp_access_host(info->asp->pdu, set->host, sizeof(set->host));
     snmp_targets_begin(&set->targets, set->context.agent);
 }
@@ -128,13 +128,12 @@ static bool add_leaf(const struct ly_ctx *ctx, struct lyd_node **tree, const cha
 /* Add what takes the container of a leaf away. */
 static bool add_removal(const struct ly_ctx *ctx, struct lyd_node **tree, const char *path)
 {
-    char *container = strndup(path, (size_t)(strrchr(path, '/') - path));
-    bool well = container && add_leaf(ctx, tree, container, NULL, "remove");
-    free(container);
-    return well;
+    AUTO_FREE char *container = xstrndup(path, (size_t)(strrchr(path, '/') - path));
+
+    return add_leaf(ctx, tree, container, NULL, "remove");
 }
 
-/* Where a variable leads to. @return Whether there is such a row, and memory. */
+/* Where a variable leads to. @return Whether there is such a row. */
 static bool find_target(struct snmp_set *set, const struct snmp_rows *rows, size_t column,
                         const oid *suffix, size_t length, struct assignment *variable)
 {
@@ -161,20 +160,13 @@ static int reserve(struct snmp_set *set, const struct snmp_rows *rows, const oid
     if (status != SNMP_ERR_NOERROR)
         return status;
     if (!find_target(set, rows, column, var->name + root_length, var->name_length - root_length,
-                     &variable)) {
-        assignment_clear(&variable);
+                     &variable))
         return SNMP_ERR_NOCREATION;
-    }
     memcpy(variable.name, var->name, var->name_length * sizeof(oid));
-    variable.after = strdup(text);
-    if (!variable.after ||
-        !array_grow(&set->variables, set->count, &set->room, sizeof(*set->variables))) {
-        assignment_clear(&variable);
-        return SNMP_ERR_RESOURCEUNAVAILABLE;
-    }
-    set->variables[set->count++] = variable;
-    enum snmp_kind kind = rows->table->columns[column].kind;
-    set->variables[set->count - 1].action = kind == KIND_ACTION;
+    const enum snmp_kind kind = rows->table->columns[column].kind;
+    variable.after = xstrdup(text);
+    variable.action = kind == KIND_ACTION;
+    ARRAY_APPEND(set->variables, set->count, set->room, variable);
     if (kind == KIND_ACTION)
         return SNMP_ERR_NOERROR;
     const struct ly_ctx *ctx = set->context.agent->schema->ctx;

@@ -37,7 +37,7 @@ struct snmp_set_context {
     void *owner;
 };
 
-/** Create the SET handler. Return NULL if out of memory. */
+/** Create the SET handler. */
 struct snmp_set *snmp_set_new(const struct snmp_set_context *context);
 
 /** Free the SET handler. `set` may be NULL. */

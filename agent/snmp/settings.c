@@ -9,17 +9,14 @@
 #include "agent/mib/foreign_notification.h"
 
 #define TEXT_MAX 255
+#define TOP "/noria-agent:snmp-agent"
 
 /* The notifications of other MIBs; VRRP's are sent unless it is said otherwise. */
-static unsigned foreign_of(const struct entry *entry)
+static unsigned foreign_of(const struct lyd_node *node)
 {
-    const char *keepalived = entry ? leaf_value(entry->node, "keepalived-notifications") : NULL;
-    const char *vrrp = entry ? leaf_value(entry->node, "vrrp-notifications") : NULL;
-    const char *pacemaker = entry ? leaf_value(entry->node, "pacemaker-notifications") : NULL;
-
-    return (keepalived && !strcmp(keepalived, "true") ? SNMP_FOREIGN_KEEPALIVED : 0) |
-           (pacemaker && !strcmp(pacemaker, "true") ? SNMP_FOREIGN_PACEMAKER : 0) |
-           (!vrrp || !strcmp(vrrp, "true") ? SNMP_FOREIGN_VRRP : 0);
+    return (leaf_flag(node, "keepalived-notifications") ? SNMP_FOREIGN_KEEPALIVED : 0) |
+           (leaf_flag(node, "pacemaker-notifications") ? SNMP_FOREIGN_PACEMAKER : 0) |
+           (leaf_is(node, "vrrp-notifications", "false") ? 0 : SNMP_FOREIGN_VRRP);
 }
 
 /* A DisplayString has 255 octets at most (RFC 2579); YANG can count characters alone. */
@@ -30,35 +27,28 @@ static enum outcome check_text(const struct lyd_node *node, const char *name, st
     if (length <= TEXT_MAX)
         return DONE;
     char path[64];
-    snprintf(path, sizeof(path), "/noria-agent:snmp-agent/%s", name);
+    snprintf(path, sizeof(path), TOP "/%s", name);
     return refuse(err, TAG_INVALID_VALUE, path,
                   "The %s has %zu octets of UTF-8, SNMP takes %d: shorten it.", name, length,
                   TEXT_MAX);
 }
 
-static enum outcome set_general(struct snmp_settings *settings, const struct entry *entry,
+static enum outcome set_general(struct snmp_settings *settings, const struct lyd_node *node,
                                 struct error *err)
 {
-    const struct lyd_node *node = entry ? entry->node : NULL;
-    const char *enabled = leaf_value(node, "enabled"), *mode = leaf_value(node, "mode");
-    const char *path = leaf_value(node, "agentx-socket");
-    const char *rate = leaf_value(node, "notification-rate");
-
     if (check_text(node, "contact", err) != DONE || check_text(node, "location", err) != DONE)
         return REFUSED;
-    settings->host_mibs = entry && leaf_flag(entry->node, "host-mibs");
-    settings->rate = rate ? (unsigned)strtoul(rate, NULL, 10) : 20;
-    settings->foreign = foreign_of(entry);
-    settings->mode = mode && !strcmp(mode, "agentx") ? SNMP_AGENTX : SNMP_MASTER;
-    if (enabled && !strcmp(enabled, "false"))
+    settings->host_mibs = leaf_flag(node, "host-mibs");
+    settings->rate = leaf_number_or(node, "notification-rate", 20);
+    settings->foreign = foreign_of(node);
+    settings->mode = leaf_is(node, "mode", "agentx") ? SNMP_AGENTX : SNMP_MASTER;
+    if (leaf_is(node, "enabled", "false"))
         settings->mode = SNMP_OFF;
-    settings->agentx_socket = strdup(path ? path : "/var/agentx/master");
-    return settings->agentx_socket &&
-                   leaf_copy(node, "agentx-write-as", &settings->agentx_writer) &&
-                   leaf_copy(node, "contact", &settings->contact) &&
-                   leaf_copy(node, "location", &settings->location)
-               ? DONE
-               : fail_memory(err);
+    settings->agentx_socket = xstrdup(leaf_value_or(node, "agentx-socket", "/var/agentx/master"));
+    settings->agentx_writer = xstrdup(leaf_value(node, "agentx-write-as"));
+    settings->contact = xstrdup(leaf_value(node, "contact"));
+    settings->location = xstrdup(leaf_value(node, "location"));
+    return DONE;
 }
 
 static void set_socket(struct snmp_address *address, const char *text, uint16_t port)
@@ -88,12 +78,10 @@ static enum outcome set_address(struct snmp_address *address, const struct entry
     port = port ? port : "161";
     set_socket(address, text, (uint16_t)strtoul(port, NULL, 10));
     address->socktype = tcp ? SOCK_STREAM : SOCK_DGRAM;
-    if (asprintf(&address->path, "%s%s/address", entry->unit->path, entry->key) < 0)
-        address->path = NULL;
-    if (asprintf(&address->spec, "%s%s:%s%s%s:%s", tcp ? "tcp" : "udp", v6 ? "6" : "",
-                 v6 ? "[" : "", text, v6 ? "]" : "", port) < 0)
-        address->spec = NULL;
-    return address->path && address->spec ? DONE : fail_memory(err);
+    address->path = xformat("%s%s/address", entry->unit->path, entry->key);
+    address->spec = xformat("%s%s:%s%s%s:%s", tcp ? "tcp" : "udp", v6 ? "6" : "", v6 ? "[" : "",
+                            text, v6 ? "]" : "", port);
+    return DONE;
 }
 
 static bool read_network(const char *text, struct snmp_network *network)
@@ -110,115 +98,72 @@ static bool read_network(const char *text, struct snmp_network *network)
     return inet_pton(network->family, net, network->net) == 1;
 }
 
-static enum outcome set_sources(struct snmp_community *community, const struct entry *entry,
-                                struct error *err)
-{
-    const struct lyd_node *child;
-    size_t count = 0;
-
-    LY_LIST_FOR(lyd_child(entry->node), child)
-    count++;
-    community->sources = calloc(count, sizeof(*community->sources));
-    if (count && !community->sources)
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(entry->node), child)
-    {
-        if (strcmp(LYD_NAME(child), "source") != 0)
-            continue;
-        if (!read_network(lyd_get_value(child), &community->sources[community->source_count++]))
-            return fail(err, TAG_OPERATION_FAILED, entry->unit->path, "%s is no prefix",
-                        lyd_get_value(child));
-    }
-    return DONE;
-}
-
 static enum outcome set_community(struct snmp_community *community, const struct entry *entry,
                                   struct error *err)
 {
-    const char *name = leaf_value(entry->node, "name");
-
-    community->name = strdup(name ? name : "");
-    if (!community->name || !leaf_copy(entry->node, "write-as", &community->writer) ||
-        !leaf_copy(entry->node, "view", &community->view))
-        return fail_memory(err);
+    community->name = xstrdup(leaf_value_or(entry->node, "name", ""));
     community->length = strlen(community->name);
-    return set_sources(community, entry, err);
+    community->writer = xstrdup(leaf_value(entry->node, "write-as"));
+    community->view = xstrdup(leaf_value(entry->node, "view"));
+    community->sources = xcalloc(lookup_count(entry->node, "source"), sizeof(*community->sources));
+    CHILDREN(entry->node, "source", source)
+        if (!read_network(lyd_get_value(source), &community->sources[community->source_count++]))
+            return fail(err, TAG_OPERATION_FAILED, entry->unit->path, "%s is no prefix",
+                        lyd_get_value(source));
+    return DONE;
 }
 
-static size_t range_of(const struct schema *schema, const struct snapshot *snapshot,
-                       const char *path, size_t *count)
+static void set_managers(struct snmp_settings *settings, const struct schema *schema,
+                         const struct snapshot *snapshot)
 {
-    const struct unit *unit = schema_unit_find(schema, path);
+    struct entry_list list = lookup_list(schema, snapshot, TOP "/user");
 
-    *count = 0;
-    return unit ? snapshot_range(snapshot, unit, count) : 0;
-}
+    settings->users = xcalloc(list.count, sizeof(*settings->users));
+    for (size_t i = 0; i < list.count; i++)
+        snmp_user_read(&settings->users[settings->user_count++], list.entries[i]->node);
 
-static enum outcome set_managers(struct snmp_settings *settings, const struct schema *schema,
-                                 const struct snapshot *snapshot, struct error *err)
-{
-    enum outcome outcome = DONE;
-    size_t count, first = range_of(schema, snapshot, "/noria-agent:snmp-agent/user", &count);
+    list = lookup_list(schema, snapshot, TOP "/target");
+    settings->destinations = xcalloc(list.count, sizeof(*settings->destinations));
+    for (size_t i = 0; i < list.count; i++)
+        snmp_destination_read(&settings->destinations[settings->destination_count++],
+                              list.entries[i]->node);
 
-    settings->users = calloc(count + 1, sizeof(*settings->users));
-    if (!settings->users)
-        return fail_memory(err);
-    for (size_t i = 0; i < count && outcome == DONE; i++)
-        outcome = snmp_user_read(&settings->users[settings->user_count++],
-                                 snapshot->entries[first + i]->node, err);
-    first = range_of(schema, snapshot, "/noria-agent:snmp-agent/target", &count);
-    settings->destinations = calloc(count + 1, sizeof(*settings->destinations));
-    if (!settings->destinations)
-        return fail_memory(err);
-    for (size_t i = 0; i < count && outcome == DONE; i++)
-        outcome = snmp_destination_read(&settings->destinations[settings->destination_count++],
-                                        snapshot->entries[first + i]->node, err);
-    first = range_of(schema, snapshot, "/noria-agent:snmp-agent/view", &count);
-    settings->views = calloc(count + 1, sizeof(*settings->views));
-    if (!settings->views)
-        return fail_memory(err);
-    for (size_t i = 0; i < count && outcome == DONE; i++)
-        outcome = snmp_view_read(&settings->views[settings->view_count++],
-                                 snapshot->entries[first + i]->node, err);
-    return outcome;
+    list = lookup_list(schema, snapshot, TOP "/view");
+    settings->views = xcalloc(list.count, sizeof(*settings->views));
+    for (size_t i = 0; i < list.count; i++)
+        snmp_view_read(&settings->views[settings->view_count++], list.entries[i]->node);
 }
 
 static enum outcome fill(struct snmp_settings *settings, const struct schema *schema,
                          const struct snapshot *snapshot, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(schema, "/noria-agent:snmp-agent");
-    size_t count, first;
-
-    if (set_general(settings, unit ? snapshot_find(snapshot, unit, "") : NULL, err) != DONE)
+    if (set_general(settings, lookup_container(schema, snapshot, TOP), err) != DONE)
         return FAILED;
-    first = range_of(schema, snapshot, "/noria-agent:snmp-agent/listen", &count);
-    settings->addresses = calloc(count + 1, sizeof(*settings->addresses));
-    if (!settings->addresses)
-        return fail_memory(err);
-    for (size_t i = 0; i < count; i++) {
+
+    struct entry_list list = lookup_list(schema, snapshot, TOP "/listen");
+    settings->addresses = xcalloc(list.count, sizeof(*settings->addresses));
+    for (size_t i = 0; i < list.count; i++) {
         struct snmp_address *address = &settings->addresses[settings->address_count++];
-        if (set_address(address, snapshot->entries[first + i], err) != DONE)
+        if (set_address(address, list.entries[i], err) != DONE)
             return FAILED;
     }
-    first = range_of(schema, snapshot, "/noria-agent:snmp-agent/community", &count);
-    settings->communities = calloc(count + 1, sizeof(*settings->communities));
-    if (!settings->communities)
-        return fail_memory(err);
-    for (size_t i = 0; i < count; i++) {
+
+    list = lookup_list(schema, snapshot, TOP "/community");
+    settings->communities = xcalloc(list.count, sizeof(*settings->communities));
+    for (size_t i = 0; i < list.count; i++) {
         struct snmp_community *community = &settings->communities[settings->community_count++];
-        if (set_community(community, snapshot->entries[first + i], err) != DONE)
+        if (set_community(community, list.entries[i], err) != DONE)
             return FAILED;
     }
-    return set_managers(settings, schema, snapshot, err);
+    set_managers(settings, schema, snapshot);
+    return DONE;
 }
 
 enum outcome snmp_settings_new(const struct schema *schema, const struct snapshot *snapshot,
                                struct snmp_settings **settings, struct error *err)
 {
-    struct snmp_settings *made = calloc(1, sizeof(*made));
+    struct snmp_settings *made = xcalloc(1, sizeof(*made));
 
-    if (!made)
-        return fail_memory(err);
     if (fill(made, schema, snapshot, err) != DONE) {
         snmp_settings_free(made);
         return FAILED;

@@ -382,9 +382,7 @@ enum outcome snmp_tables_register(struct snmp_cache *cache, struct snmp_set *set
 
     while (tables[count])
         count++;
-    struct snmp_tables *made = calloc(1, sizeof(*made) + count * sizeof(made->tables[0]));
-    if (!made)
-        return fail_memory(err);
+    struct snmp_tables *made = xcalloc(1, sizeof(*made) + count * sizeof(made->tables[0]));
     for (size_t i = 0; i < count && outcome == DONE; i++) {
         made->tables[made->count] = (struct registered_table){
             .cache = cache, .set = set, .settings = settings, .table = tables[i]};

@@ -116,23 +116,19 @@ static int compare_numbers(const void *a, const void *b)
 }
 
 /* The entries of a unit by their numbers, made when the first one is looked for. */
-static bool index_unit(struct snmp_targets *targets, const struct unit *unit)
+static void index_unit(struct snmp_targets *targets, const struct unit *unit)
 {
     size_t count, first;
     if (targets->unit == unit)
-        return true;
+        return;
     first = snapshot_range(targets->running, unit, &count);
-    const struct entry **entries = malloc((count + 1) * sizeof(*entries));
-    if (!entries)
-        return false;
-    for (size_t i = 0; i < count; i++)
-        entries[i] = targets->running->entries[first + i];
+    const struct entry **entries =
+        xmemdup(&targets->running->entries[first], count * sizeof(*entries));
     qsort(entries, count, sizeof(*entries), compare_numbers);
     free(targets->entries);
     targets->entries = entries;
     targets->count = count;
     targets->unit = unit;
-    return true;
 }
 
 static const struct entry *find_entry(struct snmp_targets *targets, const struct unit *unit,
@@ -140,8 +136,9 @@ static const struct entry *find_entry(struct snmp_targets *targets, const struct
 {
     struct entry wanted = {.number = (uint32_t)number};
     const struct entry *key = &wanted;
-    if (!number || number > UINT32_MAX || !index_unit(targets, unit))
+    if (!number || number > UINT32_MAX)
         return NULL;
+    index_unit(targets, unit);
     const struct entry **found =
         bsearch(&key, targets->entries, targets->count, sizeof(*targets->entries), compare_numbers);
     return found ? *found : NULL;
@@ -189,7 +186,7 @@ static char *value_set(const struct entry *entry, const char *row, const char *n
         ly_err_clean((struct ly_ctx *)LYD_CTX(entry->node), NULL);
         return NULL;
     }
-    return strdup(lyd_get_value(leaf));
+    return xstrdup(lyd_get_value(leaf));
 }
 
 bool snmp_target_find(struct snmp_targets *targets, const struct snmp_rows *rows, size_t column,
@@ -210,8 +207,9 @@ bool snmp_target_find(struct snmp_targets *targets, const struct snmp_rows *rows
     const struct entry *entry = unit ? find_entry(targets, unit, suffix[2]) : NULL;
     const char *row =
         entry && table->index_count > 1 ? find_row(entry, rows->schema->name, suffix[3]) : "";
-    if (!entry || !row || asprintf(path, "%s%s%s/%s", unit->path, entry->key, row, name) < 0)
+    if (!entry || !row)
         return false;
+    *path = xformat("%s%s%s/%s", unit->path, entry->key, row, name);
     *before = action ? NULL : value_set(entry, row, name);
     return true;
 }
@@ -244,7 +242,7 @@ bool snmp_target_rpc(const struct snmp_rows *rows, size_t column, const oid *suf
         !find_column(rows->table, own->other, &at.column) || !snmp_rows_has(rows, &at))
         return false;
     snmp_rows_value(rows, &at, &text);
-    *path = strndup(own->leaf, (size_t)(strrchr(own->leaf, '/') - own->leaf));
-    *value = strndup((const char *)text.text, text.length);
-    return *path && *value;
+    *path = xstrndup(own->leaf, (size_t)(strrchr(own->leaf, '/') - own->leaf));
+    *value = xstrndup((const char *)text.text, text.length);
+    return true;
 }

@@ -49,7 +49,7 @@ int snmp_target_value(const struct snmp_rows *rows, size_t column, const netsnmp
  * Find the column's leaf or action in the row that an OID names.
  * @param[out] path The path of the leaf. The caller frees it.
  * @param[out] before The leaf's explicitly set value, or NULL if it has none. The caller frees it.
- * @return false if there is no such row, or if out of memory.
+ * @return false if there is no such row.
  */
 bool snmp_target_find(struct snmp_targets *targets, const struct snmp_rows *rows, size_t column,
                       const oid *suffix, size_t length, char **path, char **before);
@@ -64,7 +64,7 @@ bool snmp_target_is_rpc(const struct snmp_rows *rows, size_t column);
  * @param[out] path The path of the rpc. The caller frees it.
  * @param[out] value The value for the rpc's input leaf, whose name is the last component of the
  *     column's leaf path. The caller frees it.
- * @return false if there is no such row, or if out of memory.
+ * @return false if there is no such row.
  */
 bool snmp_target_rpc(const struct snmp_rows *rows, size_t column, const oid *suffix, size_t length,
                      char **path, char **value);

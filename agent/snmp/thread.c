@@ -47,7 +47,7 @@ static void tell(struct snmp_thread *thread, bool finished, enum outcome outcome
     }
     report->up = up;
     free(report->reason);
-    report->reason = up ? NULL : strdup(missing->message);
+    report->reason = xstrdup(missing->message);
     uv_mutex_unlock(&thread->lock);
     if (news)
         uv_async_send(thread->wake_up);
@@ -154,13 +154,9 @@ enum outcome snmp_thread_start(struct agent *agent, const struct snmp_engine_id 
                                struct snmp_settings *settings, int child, uv_async_t *wake_up,
                                struct snmp_thread **thread, struct error *err)
 {
-    struct snmp_thread *made = calloc(1, sizeof(*made));
+    struct snmp_thread *made = xcalloc(1, sizeof(*made));
 
-    if (!made || uv_mutex_init(&made->lock) != 0) {
-        free(made);
-        snmp_settings_free(settings);
-        return fail_memory(err);
-    }
+    uv_mutex_init(&made->lock);
     made->engine.agent = agent;
     made->engine.id = *id;
     made->engine.health_child_socket = child;
@@ -203,7 +199,7 @@ void snmp_thread_collect(struct snmp_thread *thread, struct snmp_report *report)
     report->finished = thread->report.finished;
     report->outcome = thread->report.outcome;
     report->up = thread->report.up;
-    report->reason = thread->report.reason ? strdup(thread->report.reason) : NULL;
+    report->reason = xstrdup(thread->report.reason);
     error_move(&report->error, &thread->report.error);
     thread->report.finished = false;
     uv_mutex_unlock(&thread->lock);

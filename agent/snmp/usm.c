@@ -67,41 +67,36 @@ static int auth_type(const char *hash)
 enum { AUTHENTICATION = 1, PRIVACY = 2 };
 enum { PRIVACY_NONE = 1, PRIVACY_AES = 4 };
 
-static bool set_protocol(oid **to, size_t *to_length, oid family, oid protocol)
+static void set_protocol(oid **to, size_t *to_length, oid family, oid protocol)
 {
     const oid name[] = {1, 3, 6, 1, 6, 3, 10, 1, family, protocol};
     free(*to);
     *to_length = COUNT(name);
-    *to = snmp_duplicate_objid(name, *to_length);
-    return *to;
+    *to = xmemdup(name, sizeof(name));
 }
 
-static bool set_octets(unsigned char **to, size_t *to_length, const unsigned char *from,
+static void set_octets(unsigned char **to, size_t *to_length, const unsigned char *from,
                        size_t length)
 {
-    *to = malloc(length + 1);
-    *to_length = *to ? length : 0;
-    if (*to)
-        memcpy(*to, from, length);
-    return *to;
+    *to = xmemdup(from, length);
+    *to_length = length;
 }
 
-static bool fill_user(struct usmUser *to, const struct snmp_engine_id *id,
-                      const struct snmp_user *from)
+static void add_user(const struct snmp_engine_id *id, const struct snmp_user *from)
 {
+    struct usmUser *to = allocated(usm_create_user());
     oid hash = (oid)auth_type(from->hash);
     oid privacy = from->privacy.length ? PRIVACY_AES : PRIVACY_NONE;
-    to->name = strdup(from->name);
-    to->secName = strdup(from->name);
+    to->name = xstrdup(from->name);
+    to->secName = xstrdup(from->name);
     to->userStatus = RS_ACTIVE;
     to->userStorageType = ST_READONLY; /* they are ours to store */
-    if (!to->name || !to->secName ||
-        !set_octets(&to->engineID, &to->engineIDLen, id->octets, id->length) ||
-        !set_protocol(&to->authProtocol, &to->authProtocolLen, AUTHENTICATION, hash) ||
-        !set_octets(&to->authKey, &to->authKeyLen, from->auth.octets, from->auth.length))
-        return false;
-    return set_protocol(&to->privProtocol, &to->privProtocolLen, PRIVACY, privacy) &&
-           set_octets(&to->privKey, &to->privKeyLen, from->privacy.octets, from->privacy.length);
+    set_octets(&to->engineID, &to->engineIDLen, id->octets, id->length);
+    set_protocol(&to->authProtocol, &to->authProtocolLen, AUTHENTICATION, hash);
+    set_octets(&to->authKey, &to->authKeyLen, from->auth.octets, from->auth.length);
+    set_protocol(&to->privProtocol, &to->privProtocolLen, PRIVACY, privacy);
+    set_octets(&to->privKey, &to->privKeyLen, from->privacy.octets, from->privacy.length);
+    usm_add_user(to);
 }
 
 static void remove_users(void)
@@ -113,30 +108,15 @@ static void remove_users(void)
     }
 }
 
-static enum outcome add_user(const struct snmp_engine_id *id, const struct snmp_user *from,
-                             struct error *err)
+void snmp_usm_apply(const struct snmp_engine_id *id, const struct snmp_settings *settings)
 {
-    struct usmUser *user = usm_create_user();
-    if (!user || !fill_user(user, id, from)) {
-        usm_free_user(user);
-        return fail_memory(err);
-    }
-    usm_add_user(user);
-    return DONE;
-}
-
-enum outcome snmp_usm_apply(const struct snmp_engine_id *id, const struct snmp_settings *settings,
-                            struct error *err)
-{
-    enum outcome outcome = DONE;
     remove_users();
-    for (size_t i = 0; i < settings->user_count && outcome == DONE; i++)
-        outcome = add_user(id, &settings->users[i], err);
-    for (size_t i = 0; i < settings->destination_count && outcome == DONE; i++) {
+    for (size_t i = 0; i < settings->user_count; i++)
+        add_user(id, &settings->users[i]);
+    for (size_t i = 0; i < settings->destination_count; i++) {
         const struct snmp_destination *at = &settings->destinations[i];
         /* One of our own engine would take the place of a user of ours. */
         if (at->remote.name && !snmp_engine_id_is(&at->engine, id))
-            outcome = add_user(&at->engine, &at->remote, err);
+            add_user(&at->engine, &at->remote);
     }
-    return outcome;
 }

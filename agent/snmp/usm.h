@@ -19,7 +19,6 @@ bool snmp_usm_localize(const struct snmp_engine_id *id, const char *hash, const 
  * Replace Net-SNMP's SNMPv3 users with those in the settings, including the remote users of
  * notification targets. Call it on the SNMP thread.
  */
-enum outcome snmp_usm_apply(const struct snmp_engine_id *id, const struct snmp_settings *settings,
-                            struct error *err);
+void snmp_usm_apply(const struct snmp_engine_id *id, const struct snmp_settings *settings);
 
 #endif

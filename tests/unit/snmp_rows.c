@@ -72,7 +72,7 @@ static struct snmp_rows rows_of(const struct snmp_table *table)
     struct snmp_rows rows;
 
     assert_int_equal(snmp_rows_init(&rows, table, schema->ctx, &error), DONE);
-    assert_int_equal(snmp_rows_fill(&rows, &read_state, &error), DONE);
+    snmp_rows_fill(&rows, &read_state);
     return rows;
 }
 
@@ -109,8 +109,7 @@ static void walk(const struct snmp_table *table, size_t expected)
 
 static void every_table_fits_the_models(void **state)
 {
-    const struct snmp_table **tables;
-    assert_int_equal(snmp_tables_gather(&tables, NULL), DONE);
+    const struct snmp_table **tables = snmp_tables_gather();
     for (const struct snmp_table *const *table = tables; *table; table++) {
         struct snmp_rows rows;
         struct error error = {0};
@@ -261,7 +260,7 @@ static void a_scalar_ends_with_zero(void **state)
     lyd_new_path(agent, NULL, "version", "1.2", 0, NULL);
     nodes[0] = agent;
     assert_int_equal(snmp_rows_init(&rows, &agent_scalars, schema->ctx, &error), DONE);
-    assert_int_equal(snmp_rows_fill(&rows, &state_of_agent, &error), DONE);
+    snmp_rows_fill(&rows, &state_of_agent);
     assert_int_equal(snmp_rows_find(&rows, version, 2, &at), FOUND);
     assert_int_equal(snmp_rows_find(&rows, version, 1, &at), NO_SUCH_INSTANCE);
     assert_true(snmp_rows_next(&rows, version, 2, false, &at));

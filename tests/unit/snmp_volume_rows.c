@@ -75,7 +75,7 @@ static struct snmp_rows rows_of(const struct snmp_table *table)
     struct error error = {0};
     struct snmp_rows rows;
     assert_int_equal(snmp_rows_init(&rows, table, schema->ctx, &error), DONE);
-    assert_int_equal(snmp_rows_fill(&rows, &read_state, &error), DONE);
+    snmp_rows_fill(&rows, &read_state);
     return rows;
 }
 

@@ -11,13 +11,13 @@
 
 static void take_managers(const struct snmp_engine_id *engine)
 {
-    struct error err = {0};
     struct snmp_settings *settings = messages_get_managers(link_answer());
-    if (settings && snmp_usm_apply(engine, settings, &err) == DONE)
-        targets_set(settings, engine);
-    else
+    if (!settings) {
         report(LOG_LEVEL_ERROR, "noria-snmp has no memory for the users and targets");
-    error_clear(&err);
+        return;
+    }
+    snmp_usm_apply(engine, settings);
+    targets_set(settings, engine);
     snmp_settings_free(settings);
 }
 

@@ -11,7 +11,6 @@
 #include <net-snmp/net-snmp-includes.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -60,13 +59,12 @@ static int shorter(int one, int other)
     return one < 0 || (other >= 0 && other < one) ? other : one;
 }
 
-/* Run one iteration of the poll loop. Return false if out of memory. */
-static bool serve(void)
+/* Run one iteration of the poll loop. */
+static void serve(void)
 {
     size_t managers = managers_count(), targets = targets_count();
-    struct pollfd *polled = calloc(managers + targets + 1, sizeof(*polled));
-    if (!polled)
-        return false;
+    AUTO_FREE struct pollfd *polled = xcalloc(managers + targets + 1, sizeof(*polled));
+
     polled[0] = (struct pollfd){.fd = STDIN_FILENO, .events = POLLIN};
     int wait = shorter(managers_poll(polled + 1), targets_poll(polled + 1 + managers));
     if (poll(polled, managers + targets + 1, link_is_woken() ? 0 : wait) < 0)
@@ -75,8 +73,6 @@ static bool serve(void)
         link_read();
     targets_read(polled + 1 + managers, targets);
     managers_read(polled + 1, managers);
-    free(polled);
-    return true;
 }
 
 int main(void)
@@ -92,9 +88,9 @@ int main(void)
         perror("noria-snmp: cannot give up its rights");
         return 1;
     }
-    do {
+    for (;;) {
         instructions_do(&engine);
         managers_forget();
-    } while (serve());
-    return 1;
+        serve();
+    }
 }

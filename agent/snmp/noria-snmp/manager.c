@@ -7,7 +7,6 @@
 #include <net-snmp/library/large_fd_set.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/snmp/noria-snmp/admission.h"
 #include "agent/snmp/noria-snmp/ahead.h"
@@ -226,13 +225,8 @@ void managers_begin(const struct snmp_engine_id *engine)
 void managers_add(int file, uint32_t number)
 {
     netsnmp_session session;
-    struct manager *manager = calloc(1, sizeof(*manager));
-    if (!manager ||
-        !array_grow(&managers.list, managers.count, &managers.room, sizeof(struct manager *))) {
-        free(manager);
-        close(file);
-        return;
-    }
+    struct manager *manager = xcalloc(1, sizeof(*manager));
+
     snmp_sess_init(&session);
     session.version = SNMP_DEFAULT_VERSION;
     session.callback = on_message;
@@ -244,7 +238,7 @@ void managers_add(int file, uint32_t number)
         manager->session = snmp_sess_add_ex(&session, manager->transport, admission_check, NULL,
                                             NULL, NULL, answer_build, measure, NULL);
     if (manager->session)
-        managers.list[managers.count++] = manager;
+        ARRAY_APPEND(managers.list, managers.count, managers.room, manager);
     else
         free(manager);
 }

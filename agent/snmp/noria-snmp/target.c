@@ -135,15 +135,13 @@ static char *identity_of(const struct snmp_destination *destination,
                          const struct snmp_settings *settings)
 {
     const struct snmp_user *user = snmp_destination_user(destination, settings);
-    char engine[2 * SNMP_ENGINE_ID_MAX + 1] = "", *text = NULL;
+    char engine[2 * SNMP_ENGINE_ID_MAX + 1] = "";
     for (size_t i = 0; i < destination->engine.length; i++)
         snprintf(engine + 2 * i, 3, "%02x", destination->engine.octets[i]);
-    if (asprintf(&text, "%s\n%s %u\n%d %u %u\n%s\n%d %s\n%s", destination->name,
-                 destination->address, destination->port, destination->inform, destination->timeout,
-                 destination->retries, engine, user ? level_of(user) : 0, user ? user->name : "",
-                 destination->community ? destination->community : "") < 0)
-        return NULL;
-    return text;
+    return xformat("%s\n%s %u\n%d %u %u\n%s\n%d %s\n%s", destination->name, destination->address,
+                   destination->port, destination->inform, destination->timeout,
+                   destination->retries, engine, user ? level_of(user) : 0, user ? user->name : "",
+                   destination->community ? destination->community : "");
 }
 
 /*
@@ -236,16 +234,12 @@ static struct target *open_target(const struct snmp_destination *destination,
                                   const struct snmp_settings *settings,
                                   const struct snmp_engine_id *id, char *identity)
 {
-    struct target *target = calloc(1, sizeof(*target));
-    if (!target) {
-        forget(identity);
-        return NULL;
-    }
+    struct target *target = xcalloc(1, sizeof(*target));
+
     target->identity = identity;
-    target->name = strdup(destination->name);
+    target->name = xstrdup(destination->name);
     target->inform = destination->inform;
-    if (target->name)
-        open_session(target, destination, settings, id);
+    open_session(target, destination, settings, id);
     if (target->session)
         return target;
     close_target(target);
@@ -273,14 +267,14 @@ void targets_set(const struct snmp_settings *settings, const struct snmp_engine_
     struct target **former = targets.list;
     size_t former_count = targets.count;
     targets.count = 0;
-    targets.list = calloc(settings->destination_count + 1, sizeof(struct target *));
-    for (size_t i = 0; i < settings->destination_count && targets.list; i++) {
+    targets.list = xcalloc(settings->destination_count, sizeof(struct target *));
+    for (size_t i = 0; i < settings->destination_count; i++) {
         const struct snmp_destination *destination = &settings->destinations[i];
         char *identity = identity_of(destination, settings);
-        struct target *target = identity ? take_target(former, former_count, identity) : NULL;
+        struct target *target = take_target(former, former_count, identity);
         if (target)
             forget(identity);
-        else if (identity)
+        else
             target = open_target(destination, settings, id, identity);
         if (target)
             targets.list[targets.count++] = target;

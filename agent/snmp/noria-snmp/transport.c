@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/snmp/noria-snmp/unsent.h"
+#include "base/alloc.h"
 
 /* The timeout of a blocking read, in microseconds. */
 #define WAIT 5000
@@ -92,12 +93,10 @@ static int receive(netsnmp_transport *transport, void *octets, int size, void **
 {
     struct own *own = transport->data;
     const struct transport_datagram *returned = own->returned;
-    struct transport_ends *ends = calloc(1, sizeof(*ends));
+    struct transport_ends *ends = xcalloc(1, sizeof(*ends));
     own->returned = NULL;
     *opaque = ends;
-    *opaque_length = ends ? sizeof(*ends) : 0;
-    if (!ends)
-        return -1;
+    *opaque_length = sizeof(*ends);
     if (!returned)
         return read_socket(transport, octets, size, ends);
     const size_t length = returned->length < (size_t)size ? returned->length : (size_t)size;
@@ -220,16 +219,16 @@ netsnmp_transport *transport_new(int socket, const union transport_address *to)
 {
     const struct timeval wait = {.tv_usec = WAIT};
     int type = 0, family = 0;
-    struct own *own = calloc(1, sizeof(*own));
-    netsnmp_transport *transport = calloc(1, sizeof(*transport));
-    if (own && to)
+    struct own *own = xcalloc(1, sizeof(*own));
+
+    if (to)
         own->to.peer = *to;
-    if (!own || !transport || !look_at(socket, &type, &family, &own->to.peer)) {
+    if (!look_at(socket, &type, &family, &own->to.peer)) {
         free(own);
-        free(transport);
         close(socket);
         return NULL;
     }
+    netsnmp_transport *transport = xcalloc(1, sizeof(*transport));
     if (type == SOCK_DGRAM)
         setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof(wait));
     transport->sock = socket;

@@ -40,8 +40,8 @@ struct transport_datagram {
  * Create a Net-SNMP transport for a socket.
  * @param socket The function takes ownership of it, also on failure.
  * @param to The destination of messages that are not replies, or NULL if only replies are sent.
- * @return The transport, which Net-SNMP closes with its session. NULL if out of memory, or if the
- *     socket is neither UDP nor TCP.
+ * @return The transport, which Net-SNMP closes with its session. NULL if the socket is neither UDP
+ *     nor TCP.
  */
 netsnmp_transport *transport_new(int socket, const union transport_address *to);
 
