@@ -103,14 +103,12 @@ static void schedule(struct neighbor *neighbor)
 static void end_failed(struct check_job *job, const struct bfd_session *session)
 {
     if (session->diagnostic == BFD_TIME_EXPIRED)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE,
-                  "the neighbor was not heard for the detection time");
+        check_fail(job, "the neighbor was not heard for the detection time");
     else if (session->diagnostic == BFD_NEIGHBOR_DOWN)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE,
-                  "the neighbor says that the session is down (diagnostic %u)",
-                  session->neighbor_diagnostic);
+        check_fail(job, "the neighbor says that the session is down (diagnostic %u)",
+                   session->neighbor_diagnostic);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "no session has come up");
+        check_fail(job, "no session has come up");
 }
 
 /* The session may have another state than before. */

@@ -30,8 +30,7 @@ static void judge_fault(struct check_job *job, int error)
     if (error == EAGAIN || error == ENOMEM || error == EMFILE || error == ENFILE)
         check_end_errno(job, "run", error);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "cannot run %s: %s", command->path,
-                  strerror(error));
+        check_fail(job, "cannot run %s: %s", command->path, strerror(error));
 }
 
 static void judge(void *arg, const struct program_result *result)
@@ -41,14 +40,13 @@ static void judge(void *arg, const struct program_result *result)
     if (result->fault)
         judge_fault(job, result->error);
     else if (result->signal)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the command was ended by signal %d",
-                  result->signal);
+        check_fail(job, "the command was ended by signal %d", result->signal);
     else if (!result->status)
         check_pass(job);
     else if (command->dynamic && result->status >= 2)
         check_end(job, CHECK_PASSED, result->status - 2, NULL);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "exit status %d", result->status);
+        check_fail(job, "exit status %d", result->status);
 }
 
 /* Add ldirectord's arguments. @return Where the next one goes. */

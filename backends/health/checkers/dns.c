@@ -14,9 +14,9 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/datagram.h"
 #include "backends/health/io/resend.h"
+#include "backends/health/io/stream.h"
 #include "backends/health/messages/dns_answer.h"
 #include "backends/health/messages/dns_question.h"
-#include "base/ip_address.h"
 
 #define DATAGRAM_MAX 4096
 
@@ -64,21 +64,9 @@ static void end(struct check_job *job, const char *fault)
 {
     close_run(job);
     if (fault)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", fault);
+        check_fail(job, "%s", fault);
     else
         check_pass(job);
-}
-
-static void end_errno(struct check_job *job, const char *what, int error)
-{
-    close_run(job);
-    check_end_errno(job, what, error);
-}
-
-static void end_network(struct check_job *job, const char *what, int error)
-{
-    close_run(job);
-    check_end_network(job, what, error);
 }
 
 static bool is_ours(const struct dns_run *run, const unsigned char *answer, size_t size)
@@ -114,7 +102,7 @@ static void stream_answered(struct health_watch *watch, uint32_t events)
         if (got < 0 && errno == EAGAIN)
             return;
         if (got < 0) {
-            end_network(job, "receive", errno);
+            check_abort_network(job, "receive", errno);
             return;
         }
         if (!got) {
@@ -130,49 +118,28 @@ static void stream_connected(struct health_watch *watch, uint32_t events)
     struct check_job *job = watch->arg;
     struct dns_run *run = job->state;
     size_t size = LENGTH + word(run->question);
-    int error = 0;
-    socklen_t length = sizeof(error);
-    if (events & (EPOLLERR | EPOLLHUP))
-        getsockopt(watch->fd, SOL_SOCKET, SO_ERROR, &error, &length);
-    if (error) {
-        end_network(job, "connect", error);
+    if (!stream_is_connected(watch, events))
         return;
-    }
     /* The buffer of a new connection has room for it. */
     ssize_t sent = send(watch->fd, run->question, size, MSG_NOSIGNAL);
     if (sent < 0 || (size_t)sent < size) {
-        end_network(job, "send", sent < 0 ? errno : ENOBUFS);
+        check_abort_network(job, "send", sent < 0 ? errno : ENOBUFS);
         return;
     }
     job->phase = "waiting for the answer by TCP";
     watch->ready = stream_answered;
-    error = health_watch_change(job->poller, watch, EPOLLIN);
+    int error = health_watch_change(job->poller, watch, EPOLLIN);
     if (error)
-        end_errno(job, "poll", error);
+        check_abort_errno(job, "poll", error);
 }
 
 static void ask_by_stream(struct check_job *job)
 {
-    static const struct linger reset = {.l_onoff = 1};
     struct dns_run *run = job->state;
-    const union socket_address *address = &job->target->address;
     job->phase = "connecting by TCP";
     run->watch = (struct health_watch){.ready = stream_connected, .arg = job};
     run->answer = xmalloc(STREAM_MAX);
-    run->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
-    if (run->watch.fd < 0) {
-        end_errno(job, "socket", errno);
-        return;
-    }
-    setsockopt(run->watch.fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    if (connect(run->watch.fd, &address->any, socket_address_size(address)) &&
-        errno != EINPROGRESS) {
-        end_network(job, "connect", errno);
-        return;
-    }
-    int error = health_watch_start(job->poller, &run->watch, EPOLLOUT);
-    if (error)
-        end_errno(job, "poll", error);
+    stream_connect(job, &run->watch);
 }
 
 /* UDP. */
@@ -226,7 +193,7 @@ static void dns_start(struct check_job *job)
     run->question[1] = (unsigned char)dns->size;
     memcpy(run->question + LENGTH, dns->question, dns->size);
     if (getrandom(run->question + LENGTH, 2, 0) < 0)
-        end_errno(job, "getrandom", errno);
+        check_abort_errno(job, "getrandom", errno);
     else if (dns->tcp)
         ask_by_stream(job);
     else

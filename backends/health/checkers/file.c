@@ -169,8 +169,7 @@ static void end_with(struct check_job *job, int64_t number)
     else if ((number != 0) == follower->reverse)
         check_pass(job);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s holds %lld", follower->path,
-                  (long long)number);
+        check_fail(job, "%s holds %lld", follower->path, (long long)number);
 }
 
 static void judge(struct check_job *job, const struct reading *reading)
@@ -179,19 +178,17 @@ static void judge(struct check_job *job, const struct reading *reading)
     const bool there = !reading->error;
     int64_t number = 0;
     if (reading->error == EINVAL)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is not a regular file", follower->path);
+        check_fail(job, "%s is not a regular file", follower->path);
     else if (!there && reading->error != ENOENT && reading->error != ENOTDIR)
         check_end_errno(job, follower->absent ? "access" : "open", reading->error);
     else if (follower->absent && there == follower->reverse)
         check_pass(job);
     else if (follower->absent)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s is %sthere", follower->path,
-                  there ? "" : "not ");
+        check_fail(job, "%s is %sthere", follower->path, there ? "" : "not ");
     else if (!there)
         end_with(job, follower->initial);
     else if (!tracked_number(reading->text, reading->size, &number))
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s does not hold a whole number",
-                  follower->path);
+        check_fail(job, "%s does not hold a whole number", follower->path);
     else
         end_with(job, number);
 }

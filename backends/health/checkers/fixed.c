@@ -10,7 +10,7 @@ static void on_start(struct check_job *job)
 
 static void off_start(struct check_job *job)
 {
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "it is configured to be off");
+    check_fail(job, "it is configured to be off");
 }
 
 /* A run ends where it starts. */

@@ -34,7 +34,7 @@ static void end_failed(struct request *request, const char *fault)
     if (no_memory)
         check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "no memory for the body");
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s: %s", request->url, fault);
+        check_fail(job, "%s: %s", request->url, fault);
 }
 
 /* @param url That of the answer, after redirections. */
@@ -49,9 +49,9 @@ static void judge(struct request *request, unsigned status, const char *url)
     }
     http_forget_body(request);
     if (!expected)
-        check_end(http->job, CHECK_FAILED, CHECK_WEIGHT_NONE, "status %u of %s", status, url);
+        check_fail(http->job, "status %u of %s", status, url);
     else if (fault)
-        check_end(http->job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s: %s", url, fault);
+        check_fail(http->job, "%s: %s", url, fault);
     else if (++http->at < http->count)
         ask(http);
     else

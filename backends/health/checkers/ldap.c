@@ -57,20 +57,12 @@ static void close_run(struct check_job *job)
     run->found = NULL;
 }
 
-static void end_failed(struct check_job *job, const char *what)
-{
-    close_run(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", what);
-}
-
 /* @param what Was asked for. */
 static void end_refused(struct check_job *job, const char *what, const struct ldap_result *result)
 {
     const char *name = ldap_result_name(result->code);
-    close_run(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s: result %u%s%s%s%s%s", what, result->code,
-              name ? " (" : "", name ? name : "", name ? ")" : "", *result->text ? ": " : "",
-              result->text);
+    check_abort(job, "%s: result %u%s%s%s%s%s", what, result->code, name ? " (" : "",
+                name ? name : "", name ? ")" : "", *result->text ? ": " : "", result->text);
 }
 
 /* The search has come to its end, or to as much as is looked at. */
@@ -89,7 +81,7 @@ static void end_found(struct check_job *job)
     }
     close_run(job);
     if (fault)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", fault);
+        check_fail(job, "%s", fault);
     else
         check_pass(job);
 }
@@ -101,7 +93,7 @@ static bool take_starttls(struct check_job *job, const struct ldap_message *mess
     struct ldap_run *run = job->state;
     struct ldap_result result;
     if (!ldap_starttls_read(message, &result)) {
-        end_failed(job, "StartTLS: the answer is another one's");
+        check_abort(job, "StartTLS: the answer is another one's");
         return false;
     }
     if (result.code) {
@@ -110,7 +102,7 @@ static bool take_starttls(struct check_job *job, const struct ldap_message *mess
     }
     if (run->got > run->taken) {
         /* It was not secured, and must not be taken for a part of what is. */
-        end_failed(job, "StartTLS: something follows the answer");
+        check_abort(job, "StartTLS: something follows the answer");
         return false;
     }
     run->stage = SECURE;
@@ -123,7 +115,7 @@ static bool take_login(struct check_job *job, const struct ldap_message *message
     struct ldap_result result;
     bool read = message->operation == LDAP_BIND_RESPONSE && ldap_result_read(message, &result);
     if (!read)
-        end_failed(job, "login: the answer is another one's");
+        check_abort(job, "login: the answer is another one's");
     else if (result.code)
         end_refused(job, "login denied", &result);
     else
@@ -139,7 +131,7 @@ static bool take_entry(struct check_job *job, const struct ldap_message *message
     if (room && !run->found)
         run->found = xmalloc(FOUND_MAX);
     if (!ldap_entry_print(message, room ? run->found + run->found_size : NULL, room, &size)) {
-        end_failed(job, "search: an entry is damaged");
+        check_abort(job, "search: an entry is damaged");
         return false;
     }
     run->entries++;
@@ -163,7 +155,7 @@ static bool take_found(struct check_job *job, const struct ldap_message *message
         break;
     }
     if (message->operation != LDAP_SEARCH_DONE || !ldap_result_read(message, &result))
-        end_failed(job, "search: the answer is another one's");
+        check_abort(job, "search: the answer is another one's");
     else if (result.code != LDAP_SUCCESS && result.code != LDAP_SIZE_LIMIT)
         end_refused(job, "LDAP search", &result);
     else
@@ -181,7 +173,7 @@ static bool take(struct check_job *job, const struct ldap_message *message)
         return false;
     }
     if (message->number != (unsigned)run->stage) {
-        end_failed(job, "the answer is to another request");
+        check_abort(job, "the answer is to another request");
         return false;
     }
     switch (run->stage) {
@@ -207,8 +199,7 @@ static bool make_room(struct check_job *job)
     size_t room = run->room ? run->room * 2 : ANSWER_ROOM;
     unsigned char *answer = realloc(run->answer, room);
     if (!answer) {
-        close_run(job);
-        check_end_errno(job, "receive", ENOMEM);
+        check_abort_errno(job, "receive", ENOMEM);
         return false;
     }
     run->answer = answer;
@@ -221,14 +212,14 @@ static bool receive(struct check_job *job)
 {
     struct ldap_run *run = job->state;
     if (run->total > TOTAL_MAX) {
-        end_failed(job, "the answer is too long");
+        check_abort(job, "the answer is too long");
         return false;
     }
     if (!make_room(job))
         return false;
     ssize_t got = stream_receive(&run->stream, job, run->answer + run->got, run->room - run->got);
     if (!got)
-        end_failed(job, "the connection was closed before the answer came");
+        check_abort(job, "the connection was closed before the answer came");
     if (got <= 0)
         return false;
     run->got += (size_t)got;
@@ -245,7 +236,7 @@ static bool hear(struct check_job *job)
         struct ldap_message message;
         switch (ldap_message_read(run->answer + run->taken, run->got - run->taken, &message)) {
         case LDAP_WRONG:
-            end_failed(job, "the answer is not LDAP");
+            check_abort(job, "the answer is not LDAP");
             return false;
         case LDAP_MORE:
             if (!receive(job))

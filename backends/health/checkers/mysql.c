@@ -171,7 +171,7 @@ static void end_query(struct check_job *job)
     if (found)
         check_pass(job);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the query gives no row");
+        check_fail(job, "the query gives no row");
 }
 
 /* A call has ended. @return Whether there is another one to begin; if not, the run has ended. */
@@ -181,8 +181,7 @@ static bool next_stage(struct check_job *job)
     struct mysql_run *run = job->state;
     if (run->stage == CONNECT && run->connected && check->login.tls &&
         !mariadb.mysql_get_ssl_cipher(run->mysql)) {
-        close_run(job);
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the server does not offer TLS");
+        check_abort(job, "the server does not offer TLS");
         return false;
     }
     if (run->stage == CONNECT && run->connected && check->login.query) {
@@ -234,8 +233,7 @@ static void wait_for(struct check_job *job, int wanted)
     if (!error)
         return;
     run->watch.fd = -1;
-    close_run(job);
-    check_end_errno(job, "poll", error);
+    check_abort_errno(job, "poll", error);
 }
 
 static void go_on(struct check_job *job, int events)

@@ -55,11 +55,6 @@ static void add_steps(struct dialogue *dialogue, const struct lyd_node *config,
     add_step(dialogue, "QUIT", "QUIT", "^205");
 }
 
-static void nntp_free(void *parameters)
-{
-    dialogue_free(parameters);
-}
-
 static enum outcome nntp_parse(const struct lyd_node *config, struct check_target *target,
                                void **parameters, struct error *err)
 {
@@ -81,7 +76,7 @@ const struct checker nntp_checker = {
     .name = "nntp",
     .state = sizeof(struct dialogue_run),
     .parse = nntp_parse,
-    .free_parameters = nntp_free,
+    .free_parameters = dialogue_free,
     .reads = true,
     .start = dialogue_start,
     .cancel = dialogue_cancel,

@@ -78,7 +78,7 @@ static void take_echo(struct pinger *pinger, const unsigned char *echo, size_t s
     if (size == HEADER + *(const size_t *)job->parameters)
         check_pass(job);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the echo has another size");
+        check_fail(job, "the echo has another size");
 }
 
 static void echoed(struct health_watch *watch, uint32_t events)

@@ -116,8 +116,7 @@ static void wait_for(struct check_job *job, uint32_t events)
     if (!error)
         return;
     run->watch.fd = -1;
-    close_run(job);
-    check_end_errno(job, "poll", error);
+    check_abort_errno(job, "poll", error);
 }
 
 /* Look at the first result: one row is enough, and what follows is not read. */
@@ -131,8 +130,7 @@ static void judge(struct check_job *job)
         close_run(job);
         check_pass(job);
     } else if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK) {
-        close_run(job);
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the query gives no row");
+        check_abort(job, "the query gives no row");
     } else {
         end_with_its_error(job);
     }
@@ -176,9 +174,7 @@ static void go_on(struct check_job *job)
     health_watch_stop(job->poller, &run->watch);
     run->watch.fd = -1;
     if (health_bytes_received(libpq.PQsocket(run->connection)) > RECEIVED_MAX_MIB << 20) {
-        close_run(job);
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the server's answer is longer than %d MiB",
-                  RECEIVED_MAX_MIB);
+        check_abort(job, "the server's answer is longer than %d MiB", RECEIVED_MAX_MIB);
         return;
     }
     if (run->connected) {

@@ -135,8 +135,7 @@ static void judge(struct check_job *job, uint32_t found)
         if (right != counted->reverse)
             check_pass(job);
         else
-            check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%u processes %s run", found,
-                      counted->wanted.command);
+            check_fail(job, "%u processes %s run", found, counted->wanted.command);
         return;
     }
     int32_t weight = counted->reverse ? -counted->weight : counted->weight;

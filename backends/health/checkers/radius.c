@@ -51,12 +51,6 @@ static void close_run(struct check_job *job)
     health_watch_close(job->poller, &run->watch);
 }
 
-static void end_failed(struct check_job *job, const char *fault)
-{
-    close_run(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", fault);
-}
-
 static void judge(struct check_job *job, enum radius_answer answer)
 {
     switch (answer) {
@@ -68,13 +62,13 @@ static void judge(struct check_job *job, enum radius_answer answer)
         check_pass(job);
         break;
     case RADIUS_REJECTED:
-        end_failed(job, "the login was rejected");
+        check_abort(job, "the login was rejected");
         break;
     case RADIUS_CHALLENGED:
-        end_failed(job, "the server asks for more than a password");
+        check_abort(job, "the server asks for more than a password");
         break;
     case RADIUS_OTHER:
-        end_failed(job, "the answer is of another kind");
+        check_abort(job, "the answer is of another kind");
         break;
     }
 }
@@ -89,12 +83,6 @@ static void answered(struct health_watch *watch, uint32_t events)
         judge(job, radius_read_answer(&request, answer, (size_t)size));
 }
 
-static void end_errno(struct check_job *job, const char *what, int error)
-{
-    close_run(job);
-    check_end_errno(job, what, error);
-}
-
 /* @return Whether it was sent; if not, the run has ended. */
 static bool send_request(struct check_job *job)
 {
@@ -104,7 +92,7 @@ static bool send_request(struct check_job *job)
     size_t size = radius_make_request(&request, packet);
     if (size)
         return datagram_send(job, &run->watch, packet, size);
-    end_errno(job, "send", ENOMEM);
+    check_abort_errno(job, "send", ENOMEM);
     return false;
 }
 
@@ -124,7 +112,7 @@ static void radius_start(struct check_job *job)
         radius->resend = resend_new(job->loop, send_again, radius);
     if (getrandom(&run->identifier, 1, 0) < 0 ||
         getrandom(run->authenticator, sizeof(run->authenticator), 0) < 0)
-        end_errno(job, "send", errno);
+        check_abort_errno(job, "send", errno);
     else if (datagram_open(job, &run->watch) && send_request(job))
         resend_start(radius->resend, PAUSE);
 }

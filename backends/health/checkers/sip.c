@@ -12,6 +12,7 @@
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/datagram.h"
 #include "backends/health/io/resend.h"
+#include "backends/health/io/stream.h"
 #include "backends/health/messages/sip_message.h"
 #include "backends/health/messages/status_ranges.h"
 #include "base/ip_address.h"
@@ -47,18 +48,6 @@ static void close_run(struct check_job *job)
     run->answer = NULL;
 }
 
-static void end_errno(struct check_job *job, const char *what, int error)
-{
-    close_run(job);
-    check_end_errno(job, what, error);
-}
-
-static void end_network(struct check_job *job, const char *what, int error)
-{
-    close_run(job);
-    check_end_network(job, what, error);
-}
-
 static void end_status(struct check_job *job, unsigned status)
 {
     const struct sip *sip = job->parameters;
@@ -66,13 +55,7 @@ static void end_status(struct check_job *job, unsigned status)
     if (status_ranges_hold(&sip->statuses, status))
         check_pass(job);
     else
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "status %u", status);
-}
-
-static void end_failed(struct check_job *job, const char *what)
-{
-    close_run(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", what);
+        check_fail(job, "status %u", status);
 }
 
 /* Look at what has come. @return Whether the run goes on. */
@@ -83,7 +66,7 @@ static bool judge(struct check_job *job)
     while (run->got) {
         enum sip_kind kind = sip_read_answer(run->answer, run->got, run->call, &answer);
         if (kind == SIP_WRONG || (kind == SIP_MORE && run->got == ANSWER_MAX)) {
-            end_failed(job, "the answer is not SIP");
+            check_abort(job, "the answer is not SIP");
             return false;
         }
         if (kind == SIP_WHOLE && answer.ours && answer.status >= 200) {
@@ -133,11 +116,11 @@ static void receive(struct check_job *job)
         if (size < 0 && errno == EAGAIN)
             return;
         if (size < 0) {
-            end_network(job, "receive", errno);
+            check_abort_network(job, "receive", errno);
             return;
         }
         if (!size) {
-            end_failed(job, "the connection was closed before the answer came");
+            check_abort(job, "the connection was closed before the answer came");
             return;
         }
         run->got += (size_t)size;
@@ -158,7 +141,7 @@ static bool send_request(struct check_job *job)
         if (sent < 0 && errno == EAGAIN)
             return false;
         if (sent < 0) {
-            end_network(job, "send", errno);
+            check_abort_network(job, "send", errno);
             return false;
         }
         run->sent += (size_t)sent;
@@ -170,50 +153,30 @@ static void goes_on(struct health_watch *watch, uint32_t events)
 {
     struct check_job *job = watch->arg;
     struct sip_run *run = job->state;
-    int error = 0;
-    socklen_t size = sizeof(error);
     if (run->size && run->sent == run->size) {
         receive(job);
         return;
     }
-    if (events & (EPOLLERR | EPOLLHUP))
-        getsockopt(watch->fd, SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error) {
-        end_network(job, "connect", error);
+    if (!stream_is_connected(watch, events))
         return;
-    }
     if (!run->size && !make_request(job)) {
-        end_errno(job, "connect", ENOMEM);
+        check_abort_errno(job, "connect", ENOMEM);
         return;
     }
     job->phase = "sending";
     if (!send_request(job))
         return;
     job->phase = "waiting for the answer";
-    error = health_watch_change(job->poller, watch, EPOLLIN);
+    int error = health_watch_change(job->poller, watch, EPOLLIN);
     if (error)
-        end_errno(job, "poll", error);
+        check_abort_errno(job, "poll", error);
 }
 
 static void start_stream(struct check_job *job)
 {
-    static const struct linger reset = {.l_onoff = 1};
-    const union socket_address *address = &job->target->address;
     struct sip_run *run = job->state;
     run->watch = (struct health_watch){.ready = goes_on, .arg = job};
-    int fd = run->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
-    if (fd < 0) {
-        check_end_errno(job, "socket", errno);
-        return;
-    }
-    setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    if (connect(fd, &address->any, socket_address_size(address)) && errno != EINPROGRESS) {
-        end_network(job, "connect", errno);
-        return;
-    }
-    int error = health_watch_start(job->poller, &run->watch, EPOLLOUT);
-    if (error)
-        end_errno(job, "poll", error);
+    stream_connect(job, &run->watch);
 }
 
 /* UDP. */
@@ -252,7 +215,7 @@ static void start_datagram(struct check_job *job)
     if (!datagram_open(job, &run->watch))
         return;
     if (!make_request(job))
-        end_errno(job, "getrandom", ENOMEM);
+        check_abort_errno(job, "getrandom", ENOMEM);
     else if (send_datagram(job))
         resend_start(sip->resend, T1);
 }

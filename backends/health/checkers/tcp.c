@@ -37,11 +37,6 @@ static void tcp_cancel(struct check_job *job)
         connection_end(job);
 }
 
-static void tcp_free(void *parameters)
-{
-    dialogue_free(parameters);
-}
-
 static int compare_steps(const void *a, const void *b)
 {
     const struct lyd_node *const *one = a, *const *other = b;
@@ -101,7 +96,7 @@ const struct checker tcp_checker = {
     .begin = tcp_begin,
     .end = tcp_end,
     .parse = tcp_parse,
-    .free_parameters = tcp_free,
+    .free_parameters = dialogue_free,
     .start = tcp_start,
     .cancel = tcp_cancel,
 };

@@ -47,7 +47,7 @@ static void end(struct check_job *job, const char *fault)
     silence_broken(&udp->silence, false);
     health_watch_close(job->poller, &udp->watch);
     if (fault)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", fault);
+        check_fail(job, "%s", fault);
     else
         check_pass(job);
 }
@@ -121,8 +121,7 @@ static bool is_known(struct udp *udp, struct check_job *job)
     set_timer(udp, wait);
     udp->running = false;
     if (wait > SOON)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE,
-                  "the port was unreachable, and is asked again when it is its turn");
+        check_fail(job, "the port was unreachable, and is asked again when it is its turn");
     else
         check_end(job, CHECK_UNDECIDED, CHECK_WEIGHT_NONE, NULL);
     return true;

@@ -170,6 +170,9 @@ struct check_job {
 void check_end(struct check_job *job, enum check_ending ending, int32_t weight, const char *format,
                ...) __attribute__((format(printf, 4, 5)));
 
+/** End a run as failed, with a message as for check_end(). */
+#define check_fail(job, ...) check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, __VA_ARGS__)
+
 /** End a run as passed. */
 void check_pass(struct check_job *job);
 
@@ -215,6 +218,19 @@ void check_end_errno(struct check_job *job, const char *what, int error);
  * @param what The operation that failed, such as "connect" or "send".
  */
 void check_end_network(struct check_job *job, const char *what, int error);
+
+/**
+ * Close all that a run has opened, with the checker's cancel(), and end the run as failed. The
+ * message is formatted first, so its arguments may belong to the run.
+ */
+void check_abort(struct check_job *job, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/** Call the checker's cancel(), and then check_end_errno(). */
+void check_abort_errno(struct check_job *job, const char *what, int error);
+
+/** Call the checker's cancel(), and then check_end_network(). */
+void check_abort_network(struct check_job *job, const char *what, int error);
 
 /** Return whether an errno is this node's fault, so that check_end_network() gives CHECK_UNABLE. */
 bool check_network_is_ours(int error);

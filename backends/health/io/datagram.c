@@ -13,7 +13,7 @@ void datagram_end(struct check_job *job, const char *what, int error)
     job->checker->cancel(job);
     job->refused = error == ECONNREFUSED;
     if (error == ECONNREFUSED)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the port is unreachable");
+        check_fail(job, "the port is unreachable");
     else
         check_end_network(job, what, error);
 }
@@ -47,11 +47,9 @@ bool datagram_open(struct check_job *job, struct health_watch *watch)
         error = health_watch_start(job->poller, watch, EPOLLIN);
     }
     job->unheard = true;
-    if (!error)
-        return true;
-    job->checker->cancel(job);
-    check_end_errno(job, what, error);
-    return false;
+    if (error)
+        check_abort_errno(job, what, error);
+    return !error;
 }
 
 bool datagram_send(struct check_job *job, const struct health_watch *watch, const void *data,

@@ -12,7 +12,7 @@ enum progress {
     ENDED, /* the run has; the job is not to be touched */
 };
 
-static void close_run(struct check_job *job)
+void dialogue_cancel(struct check_job *job)
 {
     struct dialogue_run *run = job->state;
     stream_close(&run->stream, job);
@@ -23,9 +23,8 @@ static void close_run(struct check_job *job)
 static void end_failed(struct check_job *job, const char *what)
 {
     const struct dialogue *dialogue = job->parameters;
-    const char *name = dialogue->steps[((struct dialogue_run *)job->state)->step].name;
-    close_run(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s: %s", name, what);
+    const struct dialogue_run *run = job->state;
+    check_abort(job, "%s: %s", dialogue->steps[run->step].name, what);
 }
 
 /* The line that was not expected, without its end. */
@@ -38,8 +37,7 @@ static void end_unexpected(struct check_job *job, const struct dialogue_step *st
     if (size && end[-1] == '\r')
         size--;
     snprintf(line, sizeof(line), "%.*s", (int)size, run->answer);
-    close_run(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "%s: %s", step->name, line);
+    check_abort(job, "%s: %s", step->name, line);
 }
 
 /* Hold what has come against what is waited for. */
@@ -101,11 +99,9 @@ static bool begin(struct check_job *job)
     run->connected = true;
     run->securing = dialogue->tls_first;
     run->answer = malloc(dialogue->max_answer);
-    if (run->answer)
-        return true;
-    close_run(job);
-    check_end_errno(job, "connect", ENOMEM);
-    return false;
+    if (!run->answer)
+        check_abort_errno(job, "connect", ENOMEM);
+    return run->answer;
 }
 
 /* Go on until something has to be waited for, or to the end. */
@@ -133,7 +129,7 @@ static void talk(struct check_job *job)
         run->step++;
         run->sent = run->size = 0;
     }
-    close_run(job);
+    dialogue_cancel(job);
     check_pass(job);
 }
 
@@ -143,11 +139,6 @@ void dialogue_start(struct check_job *job)
     stream_open(&run->stream, job, talk);
 }
 
-void dialogue_cancel(struct check_job *job)
-{
-    close_run(job);
-}
-
 struct dialogue *dialogue_new(size_t room, size_t max_answer)
 {
     struct dialogue *dialogue = xcalloc(1, sizeof(*dialogue) + room * sizeof(*dialogue->steps));
@@ -155,10 +146,9 @@ struct dialogue *dialogue_new(size_t room, size_t max_answer)
     return dialogue;
 }
 
-void dialogue_free(struct dialogue *dialogue)
+void dialogue_free(void *parameters)
 {
-    if (!dialogue)
-        return;
+    struct dialogue *dialogue = parameters;
     tls_settings_free(dialogue->tls);
     for (size_t i = 0; i < dialogue->count; i++) {
         struct dialogue_step *step = &dialogue->steps[i];

@@ -43,8 +43,8 @@ struct dialogue_run {
 /** Create an empty dialogue with space for `room` steps. */
 struct dialogue *dialogue_new(size_t room, size_t max_answer);
 
-/** Free a dialogue, which may be NULL. The data to send is wiped, as it may hold a password. */
-void dialogue_free(struct dialogue *dialogue);
+/** Implements checker.free_parameters(). The data to send is wiped, as it may hold a password. */
+void dialogue_free(void *parameters);
 
 /**
  * Implements checker.start(). job->parameters must be a struct dialogue, and job->state must have

@@ -3,10 +3,10 @@
  */
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "backends/health/io/check.h"
 #include "backends/health/io/timers.h"
+#include "base/string_match.h"
 
 /* A time-out that is noticed later than this shows that the process has stood still. */
 #define STALL_MIN (50 * HEALTH_MS)
@@ -36,6 +36,29 @@ void check_end(struct check_job *job, enum check_ending ending, int32_t weight, 
     const struct check_result result = {
         .ending = ending, .weight = weight, .error = format ? error : NULL};
     job->runner->ended(job, &result);
+}
+
+void check_abort(struct check_job *job, const char *format, ...)
+{
+    char error[CHECK_ERROR_SIZE];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(error, sizeof(error), format, args);
+    va_end(args);
+    job->checker->cancel(job);
+    check_fail(job, "%s", error);
+}
+
+void check_abort_errno(struct check_job *job, const char *what, int error)
+{
+    job->checker->cancel(job);
+    check_end_errno(job, what, error);
+}
+
+void check_abort_network(struct check_job *job, const char *what, int error)
+{
+    job->checker->cancel(job);
+    check_end_network(job, what, error);
 }
 
 void check_pass(struct check_job *job)
@@ -76,8 +99,7 @@ void check_time_out(struct check_job *job)
         check_end(job, job->silence, CHECK_WEIGHT_NONE, NULL);
         return;
     }
-    if (!strncmp(job->phase, "connecting", strlen("connecting")))
+    if (starts_with(job->phase, "connecting"))
         job->unheard = true;
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "timed out after %g s while %s",
-              job->timeout / 1000.0, job->phase);
+    check_fail(job, "timed out after %g s while %s", job->timeout / 1000.0, job->phase);
 }

@@ -1,29 +1,8 @@
 #include "backends/health/io/stream.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
-
-static void end_errno(struct check_job *job, const char *what, int error)
-{
-    job->checker->cancel(job);
-    check_end_errno(job, what, error);
-}
-
-static void end_network(struct check_job *job, const char *what, int error)
-{
-    job->checker->cancel(job);
-    check_end_network(job, what, error);
-}
-
-static void end_tls(struct check_job *job, const char *what)
-{
-    char error[CHECK_ERROR_SIZE];
-    snprintf(error, sizeof(error), "%s", what);
-    job->checker->cancel(job);
-    check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "TLS: %s", error);
-}
 
 /* A call on the connection has failed: wait if that is all, else end the run. */
 static void wait_or_end(struct stream *stream, struct check_job *job, const char *what,
@@ -34,11 +13,11 @@ static void wait_or_end(struct stream *stream, struct check_job *job, const char
         error = health_watch_change(job->poller, &stream->watch,
                                     stream->tls ? tls_session_events(stream->tls) : events);
         if (error)
-            end_errno(job, "poll", error);
+            check_abort_errno(job, "poll", error);
     } else if (stream->tls && error == EPROTO) {
-        end_tls(job, tls_session_error(stream->tls));
+        check_abort(job, "TLS: %s", tls_session_error(stream->tls));
     } else {
-        end_network(job, what, error);
+        check_abort_network(job, what, error);
     }
 }
 
@@ -49,7 +28,7 @@ bool stream_secure(struct stream *stream, struct check_job *job, struct tls_sett
     if (!stream->tls)
         stream->tls = tls_session_new(settings, stream->watch.fd, error);
     if (!stream->tls) {
-        end_tls(job, error);
+        check_abort(job, "TLS: %s", error);
         return false;
     }
     if (!tls_session_handshake(stream->tls))
@@ -95,40 +74,49 @@ static void goes_on(struct health_watch *watch, uint32_t events)
     ((struct stream *)watch)->ready(watch->arg);
 }
 
-static void connected(struct health_watch *watch, uint32_t events)
+bool stream_is_connected(const struct health_watch *watch, uint32_t events)
 {
-    struct check_job *job = watch->arg;
     int error = 0;
     socklen_t size = sizeof(error);
     if (events & (EPOLLERR | EPOLLHUP))
         getsockopt(watch->fd, SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error) {
-        end_network(job, "connect", error);
+    if (error)
+        check_abort_network(watch->arg, "connect", error);
+    return !error;
+}
+
+static void connected(struct health_watch *watch, uint32_t events)
+{
+    if (!stream_is_connected(watch, events))
         return;
-    }
     watch->ready = goes_on;
     goes_on(watch, events);
 }
 
-void stream_open(struct stream *stream, struct check_job *job, void (*ready)(struct check_job *job))
+void stream_connect(struct check_job *job, struct health_watch *watch)
 {
     static const struct linger reset = {.l_onoff = 1};
     const union socket_address *address = &job->target->address;
-    stream->ready = ready;
-    stream->watch = (struct health_watch){.ready = connected, .arg = job};
-    int fd = stream->watch.fd = check_socket(job->target, SOCK_STREAM, 0);
+    int fd = watch->fd = check_socket(job->target, SOCK_STREAM, 0);
     if (fd < 0) {
-        end_errno(job, "socket", errno);
+        check_abort_errno(job, "socket", errno);
         return;
     }
     setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
     if (connect(fd, &address->any, socket_address_size(address)) && errno != EINPROGRESS) {
-        end_network(job, "connect", errno);
+        check_abort_network(job, "connect", errno);
         return;
     }
-    int error = health_watch_start(job->poller, &stream->watch, EPOLLOUT);
+    int error = health_watch_start(job->poller, watch, EPOLLOUT);
     if (error)
-        end_errno(job, "poll", error);
+        check_abort_errno(job, "poll", error);
+}
+
+void stream_open(struct stream *stream, struct check_job *job, void (*ready)(struct check_job *job))
+{
+    stream->ready = ready;
+    stream->watch = (struct health_watch){.ready = connected, .arg = job};
+    stream_connect(job, &stream->watch);
 }
 
 void stream_close(struct stream *stream, struct check_job *job)

@@ -30,6 +30,18 @@ struct stream {
 void stream_open(struct stream *stream, struct check_job *job,
                  void (*ready)(struct check_job *job));
 
+/**
+ * Begin to connect to the job's target, for a checker that reads and writes the socket itself.
+ * @param watch The caller sets its `ready` and `arg`. It is watched for output.
+ */
+void stream_connect(struct check_job *job, struct health_watch *watch);
+
+/**
+ * Return whether the first events after stream_connect() mean a connection. If not, the run has
+ * ended. The watch's `arg` must be the job.
+ */
+bool stream_is_connected(const struct health_watch *watch, uint32_t events);
+
 /** Close the connection. Does nothing if it is not open. */
 void stream_close(struct stream *stream, struct check_job *job);
 

@@ -290,7 +290,7 @@ void transfer_end_check(struct check_job *job, const struct transfer *transfer, 
     else if (error)
         check_end_network(job, "connect", (int)error);
     else if (transfer->heard > HEARD_MAX)
-        check_end(job, CHECK_FAILED, CHECK_WEIGHT_NONE, "the server sends replies without end");
+        check_fail(job, "the server sends replies without end");
     else
         check_end(job, result == CURLE_OUT_OF_MEMORY ? CHECK_UNABLE : CHECK_FAILED,
                   CHECK_WEIGHT_NONE, "%s",
