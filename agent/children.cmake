@@ -16,7 +16,9 @@ add_dependencies(noriad noria-snmp)
 install(TARGETS noria-snmp DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
 
 pkg_check_modules(HTTP REQUIRED IMPORTED_TARGET libmicrohttpd)
-add_executable(noria-http agent/metrics/noria-http/main.c agent/metrics/noria-http/server.c agent/metrics/noria-http/request.c base/sandbox.c
+set(http_child agent/http/noria-servers/child.c)
+add_executable(noria-http agent/metrics/noria-http/main.c agent/metrics/noria-http/server.c agent/metrics/noria-http/request.c
+  ${http_child} base/sandbox.c
   base/background.c base/descriptor_limit.c base/message.c base/ipc.c)
 target_include_directories(noria-http PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria-http PRIVATE PkgConfig::HTTP PkgConfig::SECCOMP)
@@ -26,7 +28,7 @@ install(TARGETS noria-http DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)
 
 pkg_check_modules(TLS REQUIRED IMPORTED_TARGET gnutls)
 file(GLOB restconf_sources CONFIGURE_DEPENDS agent/restconf/noria-restconf/*.c)
-add_executable(noria-restconf ${restconf_sources} base/sandbox.c base/descriptor_limit.c base/message.c
+add_executable(noria-restconf ${restconf_sources} ${http_child} base/sandbox.c base/descriptor_limit.c base/message.c
   base/ipc.c)
 target_include_directories(noria-restconf PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria-restconf PRIVATE PkgConfig::HTTP PkgConfig::TLS PkgConfig::SECCOMP)

@@ -17,7 +17,8 @@ endforeach()
 
 # This one plays the agent to noria-http.
 target_sources(fuzz_order PRIVATE ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/server.c
-  ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/request.c)
+  ${CMAKE_SOURCE_DIR}/agent/metrics/noria-http/request.c
+  ${CMAKE_SOURCE_DIR}/agent/http/noria-servers/child.c)
 target_link_libraries(fuzz_order PRIVATE PkgConfig::HTTP)
 target_link_libraries(fuzz_lines PRIVATE noria_grammar)
 file(GLOB firewall_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/cli/firewall/*.c)

@@ -8,11 +8,11 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "agent/http/noria-servers/child.h"
 #include "agent/metrics/http_messages.h"
 #include "agent/metrics/noria-http/server.h"
 #include "base/alloc.h"
 #include "base/ip_address.h"
-#include "base/ipc.h"
 #include "base/milliseconds.h"
 
 #define STREAMS_MOST 256
@@ -37,18 +37,6 @@ struct request {
      */
     int64_t told, changed;
 };
-
-/*
- * Return a new request number. It includes the process id, so that it differs from the numbers of
- * earlier noria-http processes.
- */
-static int64_t next_number(void)
-{
-    static int64_t last;
-    if (!last)
-        last = (int64_t)getpid() << 32;
-    return ++last;
-}
 
 /* Short answers. */
 
@@ -186,7 +174,7 @@ static enum MHD_Result begin(struct requests *all, struct MHD_Connection *connec
     *request = (struct request){.all = all,
                                 .next = all->first,
                                 .connection = connection,
-                                .number = next_number(),
+                                .number = http_child_next_number(),
                                 .since = milliseconds_now()};
     all->first = *state = request;
     if (all->ending || !ask(request, url))
@@ -256,13 +244,11 @@ bool requests_answer(struct requests *requests, struct ipc_message *message)
         request = request->next;
     if (!request || request->status)
         return request;
-    const char *status = ipc_text(message, HTTP_STATUS), *name, *value;
+    const char *status = ipc_text(message, HTTP_STATUS);
     request->status = status ? (unsigned)strtoul(status, NULL, 10) : 0;
     request->response = new_response(request, message);
-    for (size_t i = HTTP_HEADERS;
-         request->response && (name = ipc_text(message, i)) && (value = ipc_text(message, i + 1));
-         i += 2)
-        MHD_add_response_header(request->response, name, value);
+    if (request->response)
+        http_child_add_headers(request->response, message, HTTP_HEADERS);
     if (!request->response || request->status < MHD_HTTP_OK)
         request->status = MHD_HTTP_SERVICE_UNAVAILABLE;
     let_go(request);

@@ -8,8 +8,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/http/noria-servers/child.h"
 #include "agent/metrics/http_messages.h"
-#include "base/ipc.h"
 #include "base/milliseconds.h"
 
 #define CLIENTS_MAX 2048
@@ -198,20 +198,6 @@ static void take_message(int agent, struct ipc_message *message)
             requests_answer(&servers[i].requests, message))
             break;
     }
-    ipc_close(message);
-}
-
-/* Handle the agent's pending messages. Return false if the agent has exited. */
-static bool hear(int agent)
-{
-    static struct ipc_message message;
-    for (size_t i = 0; i < MESSAGES_MAX; i++) {
-        int got = ipc_receive(agent, &message);
-        if (got <= 0)
-            return got < 0 && (errno == EAGAIN || errno == EBADMSG);
-        take_message(agent, &message);
-    }
-    return true;
 }
 
 /* Wait for the agent, for a client, or for the next timeout. */
@@ -219,24 +205,18 @@ static void wait_for_any(int agent)
 {
     struct pollfd waits[1 + SERVERS_MAX] = {{.fd = agent, .events = POLLIN}};
     nfds_t count = 1;
-    int64_t most = CUT_MS;
-    for (size_t i = 0; i < SERVERS_MAX; i++) {
-        MHD_UNSIGNED_LONG_LONG timeout;
-        if (!servers[i].number)
-            continue;
-        if (MHD_get_timeout(servers[i].daemon, &timeout) == MHD_YES && (int64_t)timeout < most)
-            most = (int64_t)timeout;
-        waits[count++] = (struct pollfd){
-            .fd = MHD_get_daemon_info(servers[i].daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd,
-            .events = POLLIN};
-    }
-    poll(waits, count, (int)most);
+    int most = CUT_MS;
+    for (size_t i = 0; i < SERVERS_MAX; i++)
+        if (servers[i].number)
+            waits[count++] = (struct pollfd){.fd = http_child_descriptor(servers[i].daemon, &most),
+                                             .events = POLLIN};
+    poll(waits, count, most);
 }
 
 int serve(int agent)
 {
     int64_t cut = milliseconds_now();
-    while (hear(agent)) {
+    while (http_child_hear(agent, MESSAGES_MAX, take_message)) {
         bool due = milliseconds_now() - cut >= CUT_MS;
         for (size_t i = 0; i < SERVERS_MAX; i++) {
             if (servers[i].number && due)

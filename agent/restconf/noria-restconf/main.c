@@ -5,22 +5,17 @@
  * when that socket closes. One thread serves all clients, and never blocks on any of them.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
+#include "agent/http/noria-servers/child.h"
 #include "agent/restconf/messages.h"
 #include "agent/restconf/noria-restconf/relay.h"
 #include "base/array.h"
-#include "base/descriptor_limit.h"
 #include "base/ip_address.h"
 #include "base/milliseconds.h"
-#include "base/sandbox.h"
 
 /* Bytes for a request's line and headers, including libmicrohttpd's bookkeeping. */
 #define HEAD_MAX 32768
@@ -132,21 +127,12 @@ static void take_terms(struct ipc_message *message)
     ipc_send(server.relay.agent, message);
 }
 
-/* Handle the agent's pending messages. Return false if the agent has exited. */
-static bool hear_agent(void)
+static void take_message(int agent, struct ipc_message *message)
 {
-    static struct ipc_message message;
-    for (size_t i = 0; i < TURN_MAX; i++) {
-        const int got = ipc_receive(server.relay.agent, &message);
-        if (got <= 0)
-            return got < 0 && (errno == EAGAIN || errno == EBADMSG);
-        if (message.kind == RESTCONF_SERVE)
-            take_terms(&message);
-        else if (message.kind == RESTCONF_ANSWER)
-            relay_take_answer(&server.relay, &message);
-        ipc_close(&message);
-    }
-    return true;
+    if (message->kind == RESTCONF_SERVE)
+        take_terms(message);
+    else if (message->kind == RESTCONF_ANSWER)
+        relay_take_answer(&server.relay, message);
 }
 
 /* Clients. */
@@ -194,14 +180,11 @@ static bool take_turn(void)
         {.fd = server.relay.agent, .events = all_sent ? POLLIN : POLLIN | POLLOUT},
         {.fd = server.resting ? -1 : server.listener, .events = POLLIN},
         {.fd = -1, .events = POLLIN}};
-    MHD_UNSIGNED_LONG_LONG timeout = SWEEP_MS;
-    if (server.daemon) {
-        waits[2].fd = MHD_get_daemon_info(server.daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
-        if (MHD_get_timeout(server.daemon, &timeout) != MHD_YES || timeout > SWEEP_MS)
-            timeout = SWEEP_MS;
-    }
-    poll(waits, COUNT(waits), (int)timeout);
-    if (waits[0].revents && !hear_agent())
+    int timeout = SWEEP_MS;
+    if (server.daemon)
+        waits[2].fd = http_child_descriptor(server.daemon, &timeout);
+    poll(waits, COUNT(waits), timeout);
+    if (waits[0].revents && !http_child_hear(server.relay.agent, TURN_MAX, take_message))
         return false;
     if (waits[1].revents)
         accept_clients();
@@ -212,20 +195,9 @@ static bool take_turn(void)
 
 int main(void)
 {
-    signal(SIGPIPE, SIG_IGN);
-    descriptor_limit_raise();
-    fcntl(STDIN_FILENO, F_SETFL, O_NONBLOCK);
-    if (!sandbox_enter(SANDBOX_CLIENTS)) {
-        fprintf(stderr, "cannot give up its rights: %s\n", strerror(errno));
-        return 1;
-    }
+    http_child_begin();
     server.listener = -1;
-    /*
-     * Base the request numbers on the pid. The agent's replies to an earlier noria-restconf process
-     * may still arrive, and must not match a request of this one.
-     */
-    server.relay = (struct relay){
-        .agent = STDIN_FILENO, .clients = &server.clients, .last = (int64_t)getpid() << 32};
+    server.relay = (struct relay){.agent = STDIN_FILENO, .clients = &server.clients};
     for (int64_t swept = milliseconds_now(); take_turn();) {
         if (milliseconds_now() - swept < SWEEP_MS)
             continue;

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/http/noria-servers/child.h"
 #include "agent/restconf/messages.h"
 #include "base/milliseconds.h"
 #include "base/text.h"
@@ -44,7 +45,7 @@ struct relayed *relay_begin(struct relay *relay, struct MHD_Connection *connecti
     struct relayed **place = &relay->first, *request = xmalloc(sizeof(*request) + strlen(uri) + 1);
     *request = (struct relayed){.connection = connection,
                                 .client = client,
-                                .number = ++relay->last,
+                                .number = http_child_next_number(),
                                 .limit = RESTCONF_SHORT_BODY,
                                 .body.may_fail = true,
                                 .file = -1};
@@ -152,7 +153,7 @@ bool relay_send(struct relay *relay)
 
 static struct MHD_Response *new_response(struct ipc_message *message, uint64_t length)
 {
-    const char *body = ipc_text(message, ANSWER_BODY), *name, *value;
+    const char *body = ipc_text(message, ANSWER_BODY);
     const int file = message->files[0];
     struct MHD_Response *response =
         file < 0
@@ -161,9 +162,7 @@ static struct MHD_Response *new_response(struct ipc_message *message, uint64_t l
     if (!response)
         return NULL;
     message->files[0] = -1;
-    for (size_t i = ANSWER_HEADERS;
-         (name = ipc_text(message, i)) && (value = ipc_text(message, i + 1)); i += 2)
-        MHD_add_response_header(response, name, value);
+    http_child_add_headers(response, message, ANSWER_HEADERS);
     return response;
 }
 

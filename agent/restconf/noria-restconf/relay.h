@@ -19,7 +19,6 @@ struct relay {
     int agent;                     /**< The socket to the agent. */
     const struct clients *clients; /**< Borrowed. */
     struct relayed *first;         /**< The list of requests, oldest first. */
-    int64_t last;                  /**< The number of the last request. */
 };
 
 /** Create a request when its request line has arrived. Free it with relay_end(). */
