@@ -281,8 +281,7 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
                                   .terms = {.socket = -1, .identity = -1}};
     uv_mutex_init(&restconf->lock);
     restconf->timer = timer_new(backend->loop, restconf);
-    if (!(restconf->revoked = revoked_open(backend->agent)))
-        return fail_memory(err);
+    restconf->revoked = revoked_open(backend->agent);
     if (!is_enabled(restconf->settings))
         backend_report_up(backend);
     return DONE;

@@ -406,20 +406,18 @@ static void want_fields(struct filter *filter, const struct fields *fields)
 }
 
 /* Make the filter that reads what lies on the request's path, and is named by its fields. */
-static enum outcome make_filter(const struct display *display, struct filter *filter)
+static void make_filter(const struct display *display, struct filter *filter)
 {
     const struct target *target = &display->request->target;
     struct rpc *rpc = &display->request->rpc;
-    const enum outcome outcome =
-        filter_read_path(rpc->agent->schema, target->schema, target->tree, filter, &rpc->error);
-    if (outcome != DONE || (!display->fields && !target->schema))
-        return outcome;
+    filter_read_path(rpc->agent->schema, target->schema, target->tree, filter, &rpc->error);
+    if (!display->fields && !target->schema)
+        return;
     if (display->fields)
         want_fields(filter, display->fields);
     else
         filter_want_part(filter, target->schema);
     filter_narrow(filter);
-    return DONE;
 }
 
 /* Read the data for a request into rpc->output, and into display->servers. */
@@ -432,13 +430,14 @@ static enum outcome gather(struct display *display, const struct snapshot *runni
                               .arg = display};
     struct snapshot *other = NULL;
     size_t entries = 0;
-    enum outcome outcome = make_filter(display, &reading.filter);
+    enum outcome outcome = DONE;
+    make_filter(display, &reading.filter);
     /* A write to /data changes running, so a read shows that, and not this member's own values. */
     if (request->store == STORE_DATA && member_rows_exist(rpc->agent->schema, running))
         reading.settings = running;
     if (request->store == STORE_INTENDED)
         other = agent_running(rpc->agent);
-    if (outcome == DONE && (request->store == STORE_CANDIDATE || request->store == STORE_STARTUP))
+    if (request->store == STORE_CANDIDATE || request->store == STORE_STARTUP)
         outcome = datastore_fetch(
             rpc->agent, request->store == STORE_STARTUP ? DATASTORE_STARTUP : DATASTORE_CANDIDATE,
             rpc->origin.session, &other, &rpc->error);

@@ -219,10 +219,6 @@ struct revoked *revoked_open(struct agent *agent)
                                 .follower = {on_transaction, revoked, .of_running = true}};
     uv_mutex_init(&revoked->lock);
     revoked->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, revoked);
-    if (!revoked->file) {
-        revoked_close(revoked);
-        return NULL;
-    }
     transactions_follow(agent->transactions, &revoked->follower);
     if (agent->group)
         group_listen(agent->group, RING_TOKENS,
@@ -232,8 +228,6 @@ struct revoked *revoked_open(struct agent *agent)
 
 void revoked_close(struct revoked *revoked)
 {
-    if (!revoked)
-        return;
     if (revoked->agent->group)
         group_listen(revoked->agent->group, RING_TOKENS, NULL);
     transactions_unfollow(revoked->agent->transactions, &revoked->follower);

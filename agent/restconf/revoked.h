@@ -13,11 +13,11 @@ struct revoked;
 
 /**
  * Load the set, and follow the commits and the group's messages. Core thread.
- * @return A handle for revoked_close(), or NULL if out of memory.
+ * @return A handle for revoked_close().
  */
 struct revoked *revoked_open(struct agent *agent);
 
-/** Store and free the set, which may be NULL. Core thread. */
+/** Store and free the set. Core thread. */
 void revoked_close(struct revoked *revoked);
 
 /** Return when a token ended, in nanoseconds since 1970 UTC, or 0 if it has not. Any thread. */
