@@ -307,8 +307,7 @@ void sessions_follow_commit(void *arg, const struct change_set *changes);
 /**
  * Add the current usage of each limit, and how often it was hit, to the node "state". Any thread.
  */
-enum outcome monitoring_limits(struct netconf_server *server, struct lyd_node *state,
-                               struct error *err);
+void monitoring_limits(struct netconf_server *server, struct lyd_node *state);
 
 /** Increment a counter of a session. Any thread; the caller must not hold the server's lock. */
 void session_count(struct session *session, enum counter counter);

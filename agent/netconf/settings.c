@@ -9,6 +9,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/listener_judge.h"
 #include "agent/netconf/internal.h"
@@ -157,18 +158,15 @@ static enum outcome settings_state(struct backend *backend, const struct state_r
                                    struct error *err)
 {
     struct settings *settings = backend->data;
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
-        struct lyd_node *state;
+    for (size_t i = 0; i < request->count; i++) {
         if (request->entries[i]->unit->list)
             continue;
-        if (lyd_new_inner(request->nodes[i], NULL, "state", 0, &state))
-            return fail_memory(err);
-        outcome = hostkeys_state(settings->hostkeys, state, err);
-        if (outcome == DONE && backend->agent->netconf)
-            outcome = monitoring_limits(backend->agent->netconf, state, err);
+        struct lyd_node *state = state_put_container(request->nodes[i], "state");
+        hostkeys_state(settings->hostkeys, state);
+        if (backend->agent->netconf)
+            monitoring_limits(backend->agent->netconf, state);
     }
-    return outcome;
+    return DONE;
 }
 
 static void settings_stop(struct backend *backend)

@@ -182,7 +182,7 @@ void hostkeys_release(struct hostkeys_plan *plan);
 void hostkeys_generate(struct hostkeys *keys, struct backend_call *call);
 
 /** Add the host keys' operational state to the node "state". Any thread. */
-enum outcome hostkeys_state(struct hostkeys *keys, struct lyd_node *state, struct error *err);
+void hostkeys_state(struct hostkeys *keys, struct lyd_node *state);
 
 /**
  * Get the algorithm name and the SHA-256 hash of the first key in use. Any thread.

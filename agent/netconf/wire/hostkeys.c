@@ -11,6 +11,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/netconf/wire/hostkey.h"
 #include "base/log.h"
 
@@ -248,12 +250,11 @@ static void free_call(struct hostkey_call *call)
     free(call);
 }
 
-static bool describe(struct lyd_node *parent, const struct hostkey *key, bool output)
+static void describe(struct lyd_node *parent, const struct hostkey *key)
 {
-    return !lyd_new_term(parent, NULL, "algorithm", hostkey_algorithm_names[key->algorithm], output,
-                         NULL) &&
-           !lyd_new_term(parent, NULL, "public-key", key->line, output, NULL) &&
-           !lyd_new_term(parent, NULL, "fingerprint", key->fingerprint, output, NULL);
+    state_put(parent, "algorithm", hostkey_algorithm_names[key->algorithm]);
+    state_put(parent, "public-key", key->line);
+    state_put(parent, "fingerprint", key->fingerprint);
 }
 
 static void made_anew(uv_work_t *work, int status)
@@ -267,9 +268,8 @@ static void made_anew(uv_work_t *work, int status)
     keys->busy = false;
     keys->call = NULL;
     enum outcome outcome = status ? fail_memory(&call->err) : call->outcome;
-    if (outcome == DONE && !describe(call->call->reply, &call->key, true))
-        outcome = fail_memory(&call->err);
     if (outcome == DONE) {
+        describe(call->call->reply, &call->key);
         log_notice(AREA_SSH, "made the host key %s anew, %s", call->key.file,
                    call->key.fingerprint);
         take_anew(keys, &call->key);
@@ -331,38 +331,24 @@ void hostkeys_free(struct hostkeys *keys)
 
 /* State. */
 
-static bool has_state(const struct lyd_node *state, const char *name)
-{
-    const struct lyd_node *node;
-    LY_LIST_FOR(lyd_child(state), node)
-    {
-        const char *other = leaf_value(node, "name");
-        if (other && !strcmp(other, name))
-            return true;
-    }
-    return false;
-}
-
 /* One of the agent's own may have the name of a configured one that cannot be used. */
-static bool add_state(struct lyd_node *state, const struct hostkey_set *set)
+static void add_state(struct lyd_node *state, const struct hostkey_set *set)
 {
-    bool good = true;
-    for (size_t i = 0; i < set->count && good; i++) {
-        struct lyd_node *node;
+    for (size_t i = 0; i < set->count; i++) {
         const struct hostkey *key = &set->all[i];
-        if (has_state(state, key->name))
+        if (lookup_child(state, "host-key", key->name))
             continue;
-        good = !lyd_new_list(state, NULL, "host-key", 0, &node, key->name) &&
-               (!key->key || describe(node, key, false)) &&
-               (!key->reason || !lyd_new_term(node, NULL, "reason", key->reason, 0, NULL));
+        struct lyd_node *node = state_put_row(state, "host-key", key->name, NULL);
+        if (key->key)
+            describe(node, key);
+        state_put(node, "reason", key->reason);
     }
-    return good;
 }
 
-enum outcome hostkeys_state(struct hostkeys *keys, struct lyd_node *state, struct error *err)
+void hostkeys_state(struct hostkeys *keys, struct lyd_node *state)
 {
     pthread_mutex_lock(&keys->lock);
-    bool good = add_state(state, &keys->set) && add_state(state, &keys->spares);
+    add_state(state, &keys->set);
+    add_state(state, &keys->spares);
     pthread_mutex_unlock(&keys->lock);
-    return good ? DONE : fail_memory(err);
 }
