@@ -25,15 +25,12 @@ enum outcome configuration_schema(const struct agent_options *options, struct sc
 {
     const char *folders[32] = {NULL};
     size_t count = 0;
-    char *copy = strdup(options->yang_dirs), *rest = NULL;
-    if (!copy)
-        return fail_memory(err);
+    AUTO_FREE char *copy = xstrdup(options->yang_dirs);
+    char *rest = NULL;
     for (char *folder = strtok_r(copy, ":", &rest); folder && count < 31;
          folder = strtok_r(NULL, ":", &rest))
         folders[count++] = folder;
-    enum outcome outcome = backends_load_schema(folders, options->null_backend, schema, err);
-    free(copy);
-    return outcome;
+    return backends_load_schema(folders, options->null_backend, schema, err);
 }
 
 static enum outcome read_file(const struct schema *schema, const char *file,
@@ -81,37 +78,30 @@ static enum outcome append(struct journal *journal, const struct snapshot *befor
                            const struct snapshot *after, const struct commit_note *note,
                            bool *differs, struct error *err)
 {
-    struct change_set changes = {0};
+    CLEANUP(change_set_free) struct change_set changes = {0};
     size_t kept = 0;
-    enum outcome outcome = change_set_make(before, after, &changes, err);
+    change_set_make(before, after, &changes, NULL);
     for (size_t i = 0; i < changes.count; i++)
         if (changes.changes[i].unit->config)
             changes.changes[kept++] = changes.changes[i];
     changes.count = kept;
     changes.note = *note;
     *differs = kept > 0;
-    if (outcome == DONE && kept) {
-        journal_number(journal, &changes);
-        outcome = journal_defer(journal, &changes, err);
-    }
-    change_set_free(&changes);
-    return outcome;
+    if (!kept)
+        return DONE;
+    journal_number(journal, &changes);
+    return journal_defer(journal, &changes, err);
 }
 
-/* The entries of a snapshot that are valid. NULL for want of memory. */
+/* The entries of a snapshot that are valid. */
 static struct snapshot *valid_part(const struct snapshot *snapshot)
 {
-    const struct entry **others = malloc((snapshot->count + 1) * sizeof(*others));
+    AUTO_FREE const struct entry **others = xcalloc(snapshot->count, sizeof(*others));
     size_t count = 0;
-    if (!others)
-        return NULL;
     for (size_t i = 0; i < snapshot->count; i++)
         if (!snapshot->entries[i]->valid)
             others[count++] = snapshot->entries[i];
-    struct snapshot *part =
-        count ? snapshot_with(snapshot, NULL, 0, others, count) : snapshot_ref(snapshot);
-    free(others);
-    return part;
+    return count ? snapshot_with(snapshot, NULL, 0, others, count) : snapshot_ref(snapshot);
 }
 
 /* Validate what could not be validated entry by entry while it was read. */
@@ -119,8 +109,6 @@ static enum outcome settle(const struct schema *schema, struct snapshot **snapsh
                            struct error *err)
 {
     struct snapshot *part = valid_part(*snapshot), *valid = NULL;
-    if (!part)
-        return fail_memory(err);
     enum outcome outcome =
         part == *snapshot ? DONE : transaction_validate(schema, part, *snapshot, &valid, err);
     snapshot_unref(part);

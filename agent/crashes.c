@@ -54,12 +54,10 @@ static void write_history(const char *path, const struct history *history)
         close(fd);
 }
 
-enum outcome crashes_start(struct agent *agent, struct error *err)
+void crashes_start(struct agent *agent)
 {
-    struct crashes *crashes = calloc(1, sizeof(*crashes));
+    struct crashes *crashes = xcalloc(1, sizeof(*crashes));
     struct history history = {0};
-    if (!crashes)
-        return fail_memory(err);
     agent->crashes = crashes;
     snprintf(crashes->path, sizeof(crashes->path), "%s/crashes", agent->options.run_dir);
     uv_timer_init(&agent->loop, &crashes->calm);
@@ -72,13 +70,12 @@ enum outcome crashes_start(struct agent *agent, struct error *err)
     const int64_t oldest = history.times[CRASHES_MOST - 1];
     if (!oldest || milliseconds_now() - oldest > WINDOW_MS) {
         on_calm(&crashes->calm);
-        return DONE;
+        return;
     }
     agent_fault_begins(agent, AGENT_CRASHING, AGENT_RESOURCE, NULL,
                        "The agent has crashed or was killed at least %d times within ten minutes.",
                        CRASHES_MOST);
     uv_timer_start(&crashes->calm, on_calm, WINDOW_MS, 0);
-    return DONE;
 }
 
 static void free_crashes(uv_handle_t *calm)

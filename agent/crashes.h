@@ -13,9 +13,8 @@
 /**
  * Report a last run that did not end in order, and raise an alarm if that has happened repeatedly.
  * Sets agent->crashes. Call it after conditions_start().
- * @return FAILED if out of memory.
  */
-enum outcome crashes_start(struct agent *agent, struct error *err);
+void crashes_start(struct agent *agent);
 
 /** Record that this run ends in order, unless agent->failed is set. */
 void crashes_stop(struct agent *agent);

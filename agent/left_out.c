@@ -20,15 +20,14 @@ static bool names_module_of(const char *message, const char *engine)
 void left_out_explain(struct error *err)
 {
     const char *const *engine = left_out_engines;
-    char *message;
     while (*engine && !names_module_of(error_message(err), *engine))
         engine++;
-    if (!*engine ||
-        asprintf(&message,
-                 "The configuration uses the engine '%s', and this noriad was built without it. "
-                 "Use a build with that engine, or remove the engine's configuration first. %s",
-                 *engine, error_message(err)) < 0)
+    if (!*engine)
         return;
+    char *message =
+        xformat("The configuration uses the engine '%s', and this noriad was built without it. "
+                "Use a build with that engine, or remove the engine's configuration first. %s",
+                *engine, error_message(err));
     free(err->message);
     err->message = message;
 }

@@ -231,38 +231,30 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         return outcome;
     agent->candidate = candidate_new(agent);
     agent->locks = locks_new();
-    if (!agent->candidate || !agent->locks)
-        return fail_memory(err);
-    outcome = confirmed_new(agent, &agent->confirmed, err);
-    if (outcome == DONE)
-        outcome = events_start(agent, err);
+    agent->confirmed = confirmed_new(agent);
+    outcome = events_start(agent, err);
     if (outcome == DONE)
         outcome = alarms_start(agent, err);
     if (outcome == DONE)
         outcome = conditions_start(agent, err);
-    if (outcome == DONE)
-        judge_state_folder(agent);
-    if (outcome == DONE)
-        outcome = crashes_start(agent, err);
-    if (outcome == DONE)
-        outcome = readiness_start(agent, err);
-    if (outcome == DONE)
-        outcome = steering_start(agent, err);
-    if (outcome == DONE)
-        outcome = backends_start(agent, err);
+    if (outcome != DONE)
+        return outcome;
+    judge_state_folder(agent);
+    crashes_start(agent);
+    readiness_start(agent, NULL);
+    steering_start(agent, NULL);
+    outcome = backends_start(agent, err);
     if (outcome == DONE)
         rollback_alarms_start(agent);
     if (outcome == DONE)
         outcome = netconf_server_start(agent, err);
     if (outcome == DONE)
         outcome = snmp_agent_start(agent, err);
-    if (outcome == DONE)
-        metrics_start(agent);
-    if (outcome == DONE)
-        restconf_start(agent);
-    if (outcome == DONE)
-        outcome = status_watch_start(agent, err);
-    return outcome;
+    if (outcome != DONE)
+        return outcome;
+    metrics_start(agent);
+    restconf_start(agent);
+    return status_watch_start(agent, err);
 }
 
 void life_run(struct agent *agent)

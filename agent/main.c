@@ -28,16 +28,14 @@ static void print_error(const char *what, const struct error *err)
 static int check(const struct agent_options *options)
 {
     struct error error = {0};
-    char *what = NULL;
-    enum outcome outcome = offline_check(options, &what, &error);
+    enum outcome outcome = offline_check(options, &error);
     if (outcome == DONE) {
-        printf("%s is valid\n", what);
+        printf("%s is valid\n", options->config);
     } else {
         left_out_explain(&error);
-        print_error(what ? what : "noriad", &error);
+        print_error(options->config, &error);
     }
     error_clear(&error);
-    free(what);
     return outcome == DONE ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 

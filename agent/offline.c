@@ -8,7 +8,7 @@
 #include "agent/configuration.h"
 #include "agent/transaction/transaction.h"
 
-enum outcome offline_check(const struct agent_options *options, char **what, struct error *err)
+enum outcome offline_check(const struct agent_options *options, struct error *err)
 {
     struct agent agent = {.options = *options};
     struct snapshot *snapshot = NULL;
@@ -17,7 +17,6 @@ enum outcome offline_check(const struct agent_options *options, char **what, str
         outcome = configuration_read(agent.schema, options->config, &snapshot, err);
     if (outcome == DONE)
         outcome = transactions_new(&agent, snapshot, &agent.transactions, err);
-    *what = strdup(options->config);
     transactions_free(agent.transactions);
     snapshot_unref(snapshot);
     schema_free(agent.schema);

@@ -8,9 +8,8 @@
 
 /**
  * Validate the configuration that the agent would start with.
- * @param[out] what The name of what was validated, for a message. The caller frees it.
  */
-enum outcome offline_check(const struct agent_options *options, char **what, struct error *err);
+enum outcome offline_check(const struct agent_options *options, struct error *err);
 
 /**
  * Print what the engines (such as IPVS) are running to standard output, in the form of an agent

@@ -112,17 +112,15 @@ static bool set_null(const char *which, struct agent_options *options)
 /* What is made stays as long as the process. */
 static bool make_absolute(const char **path)
 {
-    char *folder = **path == '/' ? NULL : getcwd(NULL, 0), *absolute;
     if (**path == '/')
         return true;
-    bool made = folder && asprintf(&absolute, "%s/%s", folder, *path) >= 0;
-    free(folder);
-    if (made)
-        *path = absolute;
+    AUTO_FREE char *folder = getcwd(NULL, 0);
+    if (folder)
+        *path = xformat("%s/%s", folder, *path);
     else
         fprintf(stderr, "noriad: cannot find the working folder: name %s by its whole path\n",
                 *path);
-    return made;
+    return folder;
 }
 
 static enum options_next wrong(void)

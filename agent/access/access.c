@@ -43,50 +43,42 @@ static bool is_in_a_group(const struct access_rules *rules, const char *user)
     return false;
 }
 
-static enum outcome pick_rules(struct access *access, char *const *external, struct error *err)
+static void pick_rules(struct access *access, char *const *external)
 {
     const struct access_rules *rules = access->rules;
-    size_t room = 1;
+    size_t room = 0;
     /* Who is in no group has no rules, also none of those for all groups (3.4.4, step 5). */
     if (!is_in_a_group(rules, access->user) && !(external && *external))
-        return DONE;
-    for (size_t i = 0; i < rules->list_count; i++)
-        room += rules->lists[i].rule_count;
-    access->own = calloc(room, sizeof(*access->own));
-    if (!access->own)
-        return fail_memory(err);
+        return;
     for (size_t i = 0; i < rules->list_count; i++) {
         const struct rule_list *list = &rules->lists[i];
         if (!is_for(list, rules, access->user, external))
             continue;
         for (size_t r = 0; r < list->rule_count; r++)
-            access->own[access->own_count++] = &list->rules[r];
+            ARRAY_APPEND(access->own, access->own_count, room, &list->rules[r]);
     }
-    return DONE;
 }
 
-enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
-                               bool recovery, struct access *access, struct error *err)
+void access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
+                       bool recovery, struct access *access)
 {
     *access = (struct access){.user = user, .rules = access_rules_ref(rules)};
     access->all = recovery || !rules->enabled;
     if (access->all)
-        return DONE;
-    access->known = calloc(unit_count + 1, 1);
-    access->covered = calloc(unit_count + 1, 1);
-    if (!access->known || !access->covered)
-        return fail_memory(err);
-    return pick_rules(access, NULL, err);
+        return;
+    access->known = xcalloc(unit_count + 1, 1);
+    access->covered = xcalloc(unit_count + 1, 1);
+    pick_rules(access, NULL);
 }
 
-enum outcome access_take_groups(struct access *access, char *const *external, struct error *err)
+void access_take_groups(struct access *access, char *const *external)
 {
     if (access->all || !access->rules->external_groups)
-        return DONE;
+        return;
     free(access->own);
     access->own = NULL;
     access->own_count = 0;
-    return pick_rules(access, external, err);
+    pick_rules(access, external);
 }
 
 void access_end(struct access *access)

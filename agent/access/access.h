@@ -98,11 +98,11 @@ void access_denied(const struct access *access, enum access_counter counter, con
  * Like access_begin(), but use the given rules instead of those in force.
  * @param unit_count The number of kinds of configuration entry (struct unit) in the schema.
  */
-enum outcome access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
-                               bool recovery, struct access *access, struct error *err);
+void access_begin_with(struct access_rules *rules, size_t unit_count, const char *user,
+                       bool recovery, struct access *access);
 
 /** Select the user's rules again, this time including the rules for the given external groups. */
-enum outcome access_take_groups(struct access *access, char *const *external, struct error *err);
+void access_take_groups(struct access *access, char *const *external);
 
 /** Free the memory that a struct access owns, and reset the struct. */
 void access_end(struct access *access);

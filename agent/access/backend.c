@@ -44,11 +44,10 @@ enum outcome access_begin(struct agent *agent, const char *user, bool recovery,
     if (!control)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Access control does not work.");
     struct access_rules *rules = rules_in_force(control);
-    enum outcome outcome =
-        access_begin_with(rules, agent->schema->unit_count, user, recovery, access, err);
+    access_begin_with(rules, agent->schema->unit_count, user, recovery, access);
     access->control = control;
     access_rules_unref(rules);
-    return outcome;
+    return DONE;
 }
 
 enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
@@ -62,7 +61,7 @@ enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
     while (groups && groups->session != origin->session)
         groups = groups->next;
     if (groups)
-        outcome = access_take_groups(access, groups->names, err);
+        access_take_groups(access, groups->names);
     uv_mutex_unlock(&access->control->lock);
     return outcome;
 }
@@ -112,18 +111,12 @@ static enum outcome rules_of(const struct backend *backend, const struct snapsho
 static enum outcome access_start(struct backend *backend, const struct snapshot *running,
                                  struct error *err)
 {
-    struct access_control *control = calloc(1, sizeof(*control));
-    if (!control)
-        return fail_memory(err);
+    struct access_control *control = xcalloc(1, sizeof(*control));
     if (rules_of(backend, running, &control->rules, err) != DONE) {
         free(control);
         return FAILED;
     }
-    if (uv_mutex_init(&control->lock)) {
-        access_rules_unref(control->rules);
-        free(control);
-        return fail_memory(err);
-    }
+    uv_mutex_init(&control->lock);
     backend->data = control;
     if (!control->rules->enabled)
         log_warning(AREA_ACCESS, "access control is off: every user may do everything");

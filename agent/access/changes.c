@@ -25,17 +25,14 @@ static char *shown_path(const struct access *access, const struct lyd_node *node
 static enum outcome deny(const struct access *access, const struct lyd_node *node,
                          enum access_right right, struct error *err)
 {
-    char *path = shown_path(access, node), *what = NULL;
-    if (asprintf(&what, "%s %s", right_name(right), path ? path : LYD_NAME(node)) < 0)
-        what = NULL;
-    access_denied(access, DENIED_DATA_WRITES, what ? what : right_name(right));
-    refuse(err, TAG_ACCESS_DENIED, path,
-           "The user %s may not %s this %s: ask for a rule in /ietf-netconf-acm:nacm that permits "
-           "it.",
-           access->user, right_name(right), LYD_NAME(node));
-    free(what);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = shown_path(access, node);
+    AUTO_FREE char *what = xformat("%s %s", right_name(right), path ? path : LYD_NAME(node));
+    access_denied(access, DENIED_DATA_WRITES, what);
+    return refuse(
+        err, TAG_ACCESS_DENIED, path,
+        "The user %s may not %s this %s: ask for a rule in /ietf-netconf-acm:nacm that permits "
+        "it.",
+        access->user, right_name(right), LYD_NAME(node));
 }
 
 static enum outcome check_node(const struct access *access, const struct lyd_node *node,
@@ -158,9 +155,8 @@ enum outcome access_check_changes(struct access *access, const struct snapshot *
     struct change_set changes;
     if (access->all)
         return DONE;
-    enum outcome outcome = change_set_make(before, after, &changes, err);
-    if (outcome != DONE)
-        return outcome;
+    enum outcome outcome = DONE;
+    change_set_make(before, after, &changes, NULL);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++)
         outcome = check_change(access, &changes.changes[i], err);
     change_set_free(&changes);
@@ -172,7 +168,9 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
                                struct error *err)
 {
     struct change_set changes = {0};
-    enum outcome outcome = access->all ? DONE : change_set_make(before, after, &changes, err);
+    enum outcome outcome = DONE;
+    if (!access->all)
+        change_set_make(before, after, &changes, NULL);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
         const struct change *change = &changes.changes[i];
         const struct entry *row = change->after ? change->after : change->before;
@@ -227,10 +225,8 @@ enum outcome access_visible(struct access *access, const struct snapshot *snapsh
 {
     enum outcome outcome = DONE;
     size_t put_count = 0, del_count = 0;
-    struct entry **puts = calloc(snapshot->count + 1, sizeof(*puts));
-    const struct entry **dels = calloc(snapshot->count + 1, sizeof(*dels));
-    if (!puts || !dels)
-        outcome = fail_memory(err);
+    AUTO_FREE struct entry **puts = xcalloc(snapshot->count, sizeof(*puts));
+    AUTO_FREE const struct entry **dels = xcalloc(snapshot->count, sizeof(*dels));
     for (size_t i = 0; i < snapshot->count && outcome == DONE; i++) {
         const struct entry *entry = snapshot->entries[i];
         struct entry *part;
@@ -244,16 +240,12 @@ enum outcome access_visible(struct access *access, const struct snapshot *snapsh
         else if (outcome == DONE)
             puts[put_count++] = part;
     }
-    if (outcome == DONE) {
+    if (outcome == DONE)
         *visible = put_count || del_count
                        ? snapshot_with(snapshot, puts, put_count, dels, del_count)
                        : snapshot_ref(snapshot);
-        outcome = *visible ? DONE : fail_memory(err);
-    }
     for (size_t i = 0; i < put_count; i++)
         entry_unref(puts[i]);
-    free(puts);
-    free(dels);
     return outcome;
 }
 

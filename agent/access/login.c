@@ -52,16 +52,13 @@ bool login_password(struct agent *agent, const char *user, const char *password,
                     struct entry **found)
 {
     struct snapshot *running = agent_running(agent);
-    struct crypt_data *work = calloc(1, sizeof(*work));
+    AUTO_FREE struct crypt_data *work = xcalloc(1, sizeof(*work));
     const struct entry *entry = login_find_user(agent->schema, running, user);
     const char *hash = entry ? leaf_value(entry->node, "password") : NULL;
-    const char *computed =
-        work ? crypt_r(password, hash ? hash : some_hash(agent, running), work) : NULL;
+    const char *computed = crypt_r(password, hash ? hash : some_hash(agent, running), work);
     /* On failure, crypt(3) returns "*0" or "*1", which is not a hash. */
     bool right = computed && computed[0] != '*' && hash && same_secret(computed, hash);
-    if (work)
-        explicit_bzero(work, sizeof(*work));
-    free(work);
+    explicit_bzero(work, sizeof(*work));
     if (found)
         *found = entry ? entry_ref(entry) : NULL;
     snapshot_unref(running);

@@ -41,11 +41,8 @@ static enum outcome read_name(struct reader *reader, char **name)
 {
     size_t length = name_length(reader->at);
     if (length && reader->at[length] == ':') {
-        char *module = strndup(reader->at, length);
-        if (!module)
-            return fail_memory(reader->err);
+        AUTO_FREE char *module = xstrndup(reader->at, length);
         reader->module = ly_ctx_get_module_implemented(reader->ctx, module);
-        free(module);
         if (!reader->module)
             return refuse_path(reader, "the agent has no such module.");
         reader->at += length + 1;
@@ -53,8 +50,8 @@ static enum outcome read_name(struct reader *reader, char **name)
     }
     if (!length || !reader->module)
         return refuse_path(reader, "the name of a node with its module is expected.");
-    *name = strndup(reader->at, length);
-    return *name ? DONE : fail_memory(reader->err);
+    *name = xstrndup(reader->at, length);
+    return DONE;
 }
 
 /* Read the step's name and go to its node. */
@@ -118,10 +115,10 @@ static enum outcome read_value(struct reader *reader, struct rule_predicate *pre
         ly_err_clean((struct ly_ctx *)reader->ctx, NULL);
         return refuse_path(reader, "that is no value of this key.");
     }
-    predicate->value = canonical ? strdup(canonical) : strndup(reader->at + 1, length);
+    predicate->value = canonical ? xstrdup(canonical) : xstrndup(reader->at + 1, length);
     lydict_remove(reader->ctx, canonical);
     reader->at = end + 1;
-    return predicate->value ? DONE : fail_memory(reader->err);
+    return DONE;
 }
 
 static void skip_space(struct reader *reader)
@@ -134,11 +131,9 @@ static void skip_space(struct reader *reader)
 static enum outcome read_predicate(struct reader *reader)
 {
     struct rule *rule = reader->rule;
-    if (!array_grow(&rule->predicates, rule->predicate_count, &rule->predicate_room,
-                    sizeof(*rule->predicates)))
-        return fail_memory(reader->err);
-    struct rule_predicate *predicate = &rule->predicates[rule->predicate_count++];
-    *predicate = (struct rule_predicate){0};
+    ARRAY_APPEND(rule->predicates, rule->predicate_count, rule->predicate_room,
+                 (struct rule_predicate){0});
+    struct rule_predicate *predicate = &rule->predicates[rule->predicate_count - 1];
     reader->at++;
     skip_space(reader);
     enum outcome outcome = read_key(reader, predicate);

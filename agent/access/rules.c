@@ -53,52 +53,22 @@ void access_rules_unref(struct access_rules *rules)
 }
 
 /* The values of a leaf-list. */
-static enum outcome copy_names(const struct lyd_node *node, const char *name, char ***names,
-                               size_t *count, struct error *err)
+static char **copy_names(const struct lyd_node *node, const char *name, size_t *count)
 {
-    const struct lyd_node *child;
-    *names = calloc(lookup_count(node, name) + 1, sizeof(**names));
-    if (!*names)
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (strcmp(LYD_NAME(child), name) != 0)
-            continue;
-        if (!((*names)[*count] = strdup(lyd_get_value(child))))
-            return fail_memory(err);
-        (*count)++;
-    }
-    return DONE;
+    char **names = xcalloc(lookup_count(node, name), sizeof(*names));
+    CHILDREN(node, name, child)
+        names[(*count)++] = xstrdup(lyd_get_value(child));
+    return names;
 }
 
-static enum outcome add_group(struct access_rules *rules, const struct lyd_node *node,
-                              struct error *err)
+static void add_groups(struct access_rules *rules, const struct lyd_node *groups)
 {
-    struct rule_group *group = &rules->groups[rules->group_count++];
-    group->name = strdup(leaf_value(node, "name"));
-    return group->name ? copy_names(node, "user-name", &group->users, &group->user_count, err)
-                       : fail_memory(err);
-}
-
-static enum outcome add_groups(struct access_rules *rules, const struct lyd_node *nacm,
-                               struct error *err)
-{
-    const struct lyd_node *groups, *node;
-    enum outcome outcome = DONE;
-    LY_LIST_FOR(lyd_child(nacm), groups)
-    {
-        if (!strcmp(LYD_NAME(groups), "groups"))
-            break;
+    rules->groups = xcalloc(lookup_count(groups, "group"), sizeof(*rules->groups));
+    CHILDREN(groups, "group", node) {
+        struct rule_group *group = &rules->groups[rules->group_count++];
+        group->name = xstrdup(leaf_value(node, "name"));
+        group->users = copy_names(node, "user-name", &group->user_count);
     }
-    rules->groups = calloc(groups ? lookup_count(groups, "group") + 1 : 1, sizeof(*rules->groups));
-    if (!rules->groups)
-        return fail_memory(err);
-    LY_LIST_FOR(groups ? lyd_child(groups) : NULL, node)
-    {
-        if (outcome == DONE && !strcmp(LYD_NAME(node), "group"))
-            outcome = add_group(rules, node, err);
-    }
-    return outcome;
 }
 
 /* "*", or names of bits with spaces between them. */
@@ -123,16 +93,6 @@ static unsigned int read_rights(const char *text)
     return rights;
 }
 
-static enum outcome set_name(struct rule *rule, enum rule_type type, const char *name,
-                             struct error *err)
-{
-    rule->type = type;
-    if (!strcmp(name, "*"))
-        return DONE;
-    rule->name = strdup(name);
-    return rule->name ? DONE : fail_memory(err);
-}
-
 static enum outcome add_rule(struct rule *rule, const struct lyd_node *node, struct error *err)
 {
     const char *module = leaf_value(node, "module-name");
@@ -141,76 +101,49 @@ static enum outcome add_rule(struct rule *rule, const struct lyd_node *node, str
         rule->module = ly_ctx_get_module_implemented(LYD_CTX(node), module);
     rule->rights = read_rights(leaf_value(node, "access-operations"));
     rule->permit = !strcmp(leaf_value(node, "action"), "permit");
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        const char *name = LYD_NAME(child);
-        /* At most one of them is there: they are cases of one choice. */
-        if (!strcmp(name, "rpc-name"))
-            return set_name(rule, RULE_OPERATION, lyd_get_value(child), err);
-        if (!strcmp(name, "notification-name"))
-            return set_name(rule, RULE_NOTIFICATION, lyd_get_value(child), err);
-        if (!strcmp(name, "path")) {
-            rule->type = RULE_DATA;
-            return rule_compile_path(rule, lyd_get_value(child), child, err);
-        }
+    /* At most one of the three is there: they are cases of one choice. */
+    const char *operation = leaf_value(node, "rpc-name");
+    const char *name = operation ? operation : leaf_value(node, "notification-name");
+    const struct lyd_node *path = child_node(node, "path");
+    if (name) {
+        rule->type = operation ? RULE_OPERATION : RULE_NOTIFICATION;
+        rule->name = strcmp(name, "*") != 0 ? xstrdup(name) : NULL;
+    } else if (path) {
+        rule->type = RULE_DATA;
+        return rule_compile_path(rule, lyd_get_value(path), path, err);
     }
     return DONE;
 }
 
 static enum outcome add_list(struct rule_list *list, const struct lyd_node *node, struct error *err)
 {
-    const struct lyd_node *child;
-    enum outcome outcome = copy_names(node, "group", &list->groups, &list->group_count, err);
+    enum outcome outcome = DONE;
+    list->groups = copy_names(node, "group", &list->group_count);
     for (size_t i = 0; i < list->group_count; i++)
         list->any_group |= !strcmp(list->groups[i], "*");
-    list->rules = calloc(lookup_count(node, "rule") + 1, sizeof(*list->rules));
-    if (!list->rules)
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (outcome == DONE && !strcmp(LYD_NAME(child), "rule"))
+    list->rules = xcalloc(lookup_count(node, "rule"), sizeof(*list->rules));
+    CHILDREN(node, "rule", child)
+        if (outcome == DONE)
             outcome = add_rule(&list->rules[list->rule_count++], child, err);
-    }
     return outcome;
-}
-
-static enum outcome add_lists(struct access_rules *rules, const struct lyd_node *nacm,
-                              struct error *err)
-{
-    const struct lyd_node *node;
-    enum outcome outcome = DONE;
-    rules->lists = calloc(lookup_count(nacm, "rule-list") + 1, sizeof(*rules->lists));
-    if (!rules->lists)
-        return fail_memory(err);
-    LY_LIST_FOR(lyd_child(nacm), node)
-    {
-        if (outcome == DONE && !strcmp(LYD_NAME(node), "rule-list"))
-            outcome = add_list(&rules->lists[rules->list_count++], node, err);
-    }
-    return outcome;
-}
-
-static bool permits(const struct lyd_node *nacm, const char *leaf)
-{
-    return !strcmp(leaf_value(nacm, leaf), "permit");
 }
 
 enum outcome access_rules_new(const struct lyd_node *nacm, struct access_rules **result,
                               struct error *err)
 {
-    struct access_rules *rules = calloc(1, sizeof(*rules));
-    if (!rules)
-        return fail_memory(err);
+    struct access_rules *rules = xcalloc(1, sizeof(*rules));
+    enum outcome outcome = DONE;
     atomic_init(&rules->refs, 1);
     rules->enabled = leaf_flag(nacm, "enable-nacm");
     rules->external_groups = leaf_flag(nacm, "enable-external-groups");
-    rules->read_default = permits(nacm, "read-default");
-    rules->write_default = permits(nacm, "write-default");
-    rules->exec_default = permits(nacm, "exec-default");
-    enum outcome outcome = add_groups(rules, nacm, err);
-    if (outcome == DONE)
-        outcome = add_lists(rules, nacm, err);
+    rules->read_default = leaf_is(nacm, "read-default", "permit");
+    rules->write_default = leaf_is(nacm, "write-default", "permit");
+    rules->exec_default = leaf_is(nacm, "exec-default", "permit");
+    add_groups(rules, child_node(nacm, "groups"));
+    rules->lists = xcalloc(lookup_count(nacm, "rule-list"), sizeof(*rules->lists));
+    CHILDREN(nacm, "rule-list", node)
+        if (outcome == DONE)
+            outcome = add_list(&rules->lists[rules->list_count++], node, err);
     if (outcome == DONE)
         *result = rules;
     else

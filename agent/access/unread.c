@@ -153,10 +153,9 @@ enum outcome access_keep_unread(struct access *access, const struct schema *sche
     size_t count = 0;
     if (access->all)
         return DONE;
-    enum outcome outcome = change_set_make(before, *after, &changes, err);
-    struct entry **kept = calloc(changes.count + 1, sizeof(*kept));
-    if (outcome == DONE && !kept)
-        outcome = fail_memory(err);
+    enum outcome outcome = DONE;
+    change_set_make(before, *after, &changes, NULL);
+    AUTO_FREE struct entry **kept = xcalloc(changes.count, sizeof(*kept));
     for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
         const struct change *change = &changes.changes[i];
         if (!change->before || access_covers(access, change->unit, ACCESS_READ))
@@ -169,10 +168,8 @@ enum outcome access_keep_unread(struct access *access, const struct schema *sche
         struct snapshot *whole = snapshot_with(*after, kept, count, NULL, 0);
         snapshot_unref(*after);
         *after = whole;
-        outcome = whole ? DONE : fail_memory(err);
     }
     for (size_t i = 0; i < count; i++)
         entry_unref(kept[i]);
-    free(kept);
     return outcome;
 }

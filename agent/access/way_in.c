@@ -26,18 +26,15 @@ static bool is_same(const struct schema *schema, const char *path, const struct 
 }
 
 /* Whether a user may change the rules, and so get every other right. */
-static enum outcome rules_change(struct access_rules *rules, const struct schema *schema,
-                                 const struct lyd_node *nacm, const char *user, const char *group,
-                                 bool *may, struct error *err)
+static bool may_change_rules(struct access_rules *rules, const struct schema *schema,
+                             const struct lyd_node *nacm, const char *user, const char *group)
 {
-    struct access access;
-    enum outcome outcome = access_begin_with(rules, schema->unit_count, user, false, &access, err);
-    if (outcome == DONE && group)
-        outcome = access_take_groups(&access, (char *[]){(char *)group, NULL}, err);
-    *may = outcome == DONE && access_allows(&access, nacm, ACCESS_CREATE) &&
+    CLEANUP(access_end) struct access access = {0};
+    access_begin_with(rules, schema->unit_count, user, false, &access);
+    if (group)
+        access_take_groups(&access, (char *[]){(char *)group, NULL});
+    return access_allows(&access, nacm, ACCESS_CREATE) &&
            access_allows(&access, nacm, ACCESS_UPDATE);
-    access_end(&access);
-    return outcome;
 }
 
 /* Whether a user of the configuration, or a group of the system, can log in and change the rules.
@@ -54,11 +51,11 @@ static enum outcome has_way_in(const struct schema *schema, const struct snapsho
         const struct lyd_node *user = entry->node;
         if (outcome == DONE && !*has && listens &&
             (leaf_value(user, "password") || leaf_value(user, "authorized-key")))
-            outcome = rules_change(rules, schema, nacm, leaf_value(user, "name"), NULL, has, err);
+            *has = may_change_rules(rules, schema, nacm, leaf_value(user, "name"), NULL);
     }
     CHILDREN(lookup_container(schema, snapshot, SERVER), "system-group", group) {
         if (outcome == DONE && !*has)
-            outcome = rules_change(rules, schema, nacm, "", lyd_get_value(group), has, err);
+            *has = may_change_rules(rules, schema, nacm, "", lyd_get_value(group));
     }
     access_rules_unref(rules);
     return outcome;

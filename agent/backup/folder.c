@@ -130,7 +130,9 @@ static bool look_at(int state, const char *path, void *arg)
     for (const char *at = path; *at; at++)
         pass->sum = pass->sum * 31 + (unsigned char)*at;
     char *data = pass->backup ? file_read_at(state, path, FILE_MAX, &size) : NULL;
-    return !pass->backup || (data && backup_add(pass->backup, path, data, size));
+    if (data)
+        backup_add(pass->backup, path, data, size);
+    return data || !pass->backup;
 }
 
 /*
@@ -225,8 +227,10 @@ enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup
     for (size_t i = 0; good && i < backup->count; i++) {
         const struct backup_file *file = &backup->files[i];
         if (!strncmp(file->name, "host-keys/", strlen("host-keys/")) &&
-            faccessat(state, file->name, F_OK, AT_SYMLINK_NOFOLLOW) && errno == ENOENT)
-            good = backup_add(lent, file->name, strdup(""), 0) && write_file(state, file);
+            faccessat(state, file->name, F_OK, AT_SYMLINK_NOFOLLOW) && errno == ENOENT) {
+            backup_add(lent, file->name, xstrdup(""), 0);
+            good = write_file(state, file);
+        }
     }
     return closing(state, good) ? DONE : fail_in("write the host keys", state_dir, err);
 }

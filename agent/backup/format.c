@@ -37,17 +37,12 @@ bool backup_holds_folder(const char *name)
     return !strcmp(name, "host-keys") || !strcmp(name, "snmp") || !strcmp(name, "group");
 }
 
-bool backup_add(struct backup *backup, const char *name, char *data, size_t size)
+void backup_add(struct backup *backup, const char *name, char *data, size_t size)
 {
-    if (!data ||
-        !array_grow(&backup->files, backup->count, &backup->room, sizeof(*backup->files))) {
-        free(data);
-        return false;
-    }
+    array_grow(&backup->files, backup->count, &backup->room, sizeof(*backup->files));
     struct backup_file *file = &backup->files[backup->count++];
     *file = (struct backup_file){.data = data, .size = size};
     memccpy(file->name, name, '\0', sizeof(file->name) - 1);
-    return true;
 }
 
 struct backup_file *backup_find(const struct backup *backup, const char *name)
@@ -129,9 +124,9 @@ static enum outcome read_files(const char *at, const char *end, struct backup *b
                           "The backup has a file '%s', which this version does not know.",
                           words[0]);
         char *data = calloc(1, (size_t)number + 1);
-        if (!backup_add(backup, words[0], data ? memcpy(data, at, (size_t)number) : NULL,
-                        (size_t)number))
+        if (!data)
             return fail_memory(err);
+        backup_add(backup, words[0], memcpy(data, at, (size_t)number), (size_t)number);
         at += number;
     }
     return DONE;

@@ -50,10 +50,9 @@ bool backup_holds_folder(const char *name);
 
 /**
  * Add a file to a backup.
- * @param data The function takes ownership, even if it fails.
- * @return false if out of memory.
+ * @param data The function takes ownership.
  */
-bool backup_add(struct backup *backup, const char *name, char *data, size_t size);
+void backup_add(struct backup *backup, const char *name, char *data, size_t size);
 
 /** Return the backup's file with the given name, or NULL if there is none. */
 struct backup_file *backup_find(const struct backup *backup, const char *name);

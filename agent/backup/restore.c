@@ -47,21 +47,20 @@ static atomic_bool busy, decided, wants_start;
  * have already seen (RFC 3414, 3.2), and the node may have booted since the backup. Add 1,000, plus
  * one for each minute since the backup.
  */
-static bool raise_boots(struct backup *backup)
+static void raise_boots(struct backup *backup)
 {
     struct backup_file *file = backup_find(backup, "snmp/boots");
     const int64_t minutes = (time(NULL) - backup->time) / 60;
     const uint64_t boots = (file ? strtoul(file->data, NULL, 10) % BOOTS_MAX : 0) + 1000 +
                            (uint64_t)(minutes > 0 ? minutes : 0);
-    char *text;
-    const int length =
-        asprintf(&text, "%010" PRIu64 "\n", boots < BOOTS_MAX - 2 ? boots : BOOTS_MAX - 2);
-    if (length < 0 || !file)
-        return length >= 0 && backup_add(backup, "snmp/boots", text, (size_t)length);
-    free(file->data);
-    file->data = text;
-    file->size = (size_t)length;
-    return true;
+    char *text = xformat("%010" PRIu64 "\n", boots < BOOTS_MAX - 2 ? boots : BOOTS_MAX - 2);
+    if (file) {
+        free(file->data);
+        file->data = text;
+        file->size = strlen(text);
+    } else {
+        backup_add(backup, "snmp/boots", text, strlen(text));
+    }
 }
 
 static enum outcome read_configuration(struct restore *restore, struct error *err)
@@ -156,8 +155,8 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
         return refuse(err, TAG_RESOURCE_DENIED, NULL, "Another restore is under way.");
     restore->agent = agent;
     enum outcome outcome = backup_read(data, size, &restore->backup, err);
-    if (outcome == DONE && !raise_boots(&restore->backup))
-        outcome = fail_memory(err);
+    if (outcome == DONE)
+        raise_boots(&restore->backup);
     if (outcome == DONE)
         outcome = keep_membership(agent, &restore->backup, err);
     if (outcome == DONE)
@@ -186,7 +185,7 @@ enum outcome restore_check_group(const struct restore *restore, struct error *er
     if (replica_has_company(agent))
         outcome = transaction_validate(agent->schema, running, restore->snapshot, &valid, err);
     if (valid)
-        outcome = change_set_make(running, valid, &changes, err);
+        change_set_make(running, valid, &changes, NULL);
     if (differ_in_shared(transactions_view(agent->transactions)->sharing, &changes))
         outcome =
             refuse(err, TAG_OPERATION_FAILED, NULL,

@@ -14,6 +14,7 @@
 #include "agent/schema/libyang.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 /* A value of state that does not fit is logged again after so many nanoseconds. */
 #define UNFIT_PAUSE (UINT64_C(60) * 1000000000)
@@ -22,9 +23,7 @@
 static bool set_status(struct backend *backend, bool up, char *reason)
 {
     uv_mutex_lock(&backend->lock);
-    bool same_reason =
-        reason && backend->reason ? !strcmp(reason, backend->reason) : reason == backend->reason;
-    bool news = !backend->last_change || backend->up != up || !same_reason;
+    bool news = !backend->last_change || backend->up != up || !same_string(reason, backend->reason);
     if (!backend->last_change || backend->up != up)
         backend->last_change = clock_now();
     free(backend->reason);
@@ -38,8 +37,7 @@ static bool set_status(struct backend *backend, bool up, char *reason)
 static void report(struct backend *backend, bool up, char *reason)
 {
     struct agent *agent = backend->agent;
-    char *copy = reason ? strdup(reason) : NULL;
-    const char *why = up ? NULL : copy ? copy : "The reason is not known.";
+    AUTO_FREE char *why = xstrdup(reason);
     const bool first = !backend->last_change; /* no other thread writes it */
     if (set_status(backend, up, reason)) {
         if (up && first) /* a start that goes well is no news */
@@ -51,7 +49,6 @@ static void report(struct backend *backend, bool up, char *reason)
         if (agent && agent->backend_changed)
             agent->backend_changed(backend, up, why);
     }
-    free(copy);
 }
 
 void backend_report_up(struct backend *backend)
@@ -73,11 +70,9 @@ void backend_step_nothing(struct backend *backend, struct backend_step *step)
 
 void backend_report_down(struct backend *backend, const char *format, ...)
 {
-    char *reason;
     va_list args;
     va_start(args, format);
-    if (vasprintf(&reason, format, args) < 0)
-        reason = NULL;
+    char *reason = xvformat(format, args);
     va_end(args);
     report(backend, false, reason);
 }

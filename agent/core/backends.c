@@ -58,11 +58,9 @@ static bool within(const char *const *paths, const struct unit *unit)
 /* A node that nobody applies, or that two apply, must not be configurable. */
 static enum outcome find_owners(struct agent *agent, struct error *err)
 {
-    agent->owners = calloc(agent->schema->unit_count, sizeof(*agent->owners));
+    agent->owners = xcalloc(agent->schema->unit_count, sizeof(*agent->owners));
     agent->concerned =
-        calloc(agent->schema->unit_count * agent->backend_count, sizeof(*agent->concerned));
-    if (!agent->owners || !agent->concerned)
-        return fail_memory(err);
+        xcalloc(agent->schema->unit_count * agent->backend_count, sizeof(*agent->concerned));
     for (size_t u = 0; u < agent->schema->unit_count; u++) {
         const struct unit *unit = &agent->schema->units[u];
         for (size_t b = 0; b < agent->backend_count; b++) {
@@ -115,9 +113,7 @@ enum outcome backends_make(struct agent *agent, struct error *err)
     size_t count = 0;
     while (backend_known(count))
         count++;
-    agent->backends = calloc(count, sizeof(*agent->backends));
-    if (!agent->backends)
-        return fail_memory(err);
+    agent->backends = xcalloc(count, sizeof(*agent->backends));
     for (size_t i = 0; i < count; i++) {
         const struct backend_ops *ops = at_work(agent, backend_known(i));
         /* A backend whose module was not loaded has nothing to do. */

@@ -10,36 +10,23 @@
 #include "base/log.h"
 #include "base/yang_string.h"
 
-static bool add_label(struct metric_table *table, const char *value)
+static void add_label(struct metric_table *table, const char *value)
 {
     size_t size = strlen(value) + 1;
     if (table->labels_length + size > table->labels_room) {
-        size_t room = 2 * (table->labels_room + size);
-        char *labels = realloc(table->labels, room);
-        if (!labels)
-            return false;
-        table->labels = labels;
-        table->labels_room = room;
+        table->labels_room = 2 * (table->labels_room + size);
+        table->labels = xreallocarray(table->labels, table->labels_room, 1);
     }
     char *label = memcpy(table->labels + table->labels_length, value, size);
     yang_string_mend(label);
     table->labels_length += size;
-    return true;
 }
 
 double *metric_table_add(struct metric_table *table, const char *const *labels)
 {
-    size_t size = table->width * sizeof(*table->values);
-    if (table->failed || !array_grow(&table->values, table->count, &table->room, size)) {
-        table->failed = true;
-        return NULL;
-    }
-    for (size_t i = 0; table->source->labels[i]; i++) {
-        if (!add_label(table, labels[i])) {
-            table->failed = true;
-            return NULL;
-        }
-    }
+    array_grow(&table->values, table->count, &table->room, table->width * sizeof(*table->values));
+    for (size_t i = 0; table->source->labels[i]; i++)
+        add_label(table, labels[i]);
     double *row = table->values + table->width * table->count++;
     for (size_t i = 0; i < table->width; i++)
         row[i] = METRIC_ABSENT;
@@ -82,7 +69,7 @@ enum outcome metric_table_read(struct backend *backend, const struct metric_sour
         table->partial = true;
     }
     error_clear(&cause);
-    return table->failed ? fail_memory(err) : DONE;
+    return DONE;
 }
 
 void metric_table_free(struct metric_table *table)

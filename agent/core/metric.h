@@ -96,7 +96,6 @@ struct metric_table {
     double *values; /**< 'width' values for each resource. Owned. */
     char *labels;   /**< The label values of all rows, each NUL-terminated. Owned. */
     size_t labels_length, labels_room;
-    bool failed; /**< Memory has run out. */
     /**
      * True if the table may lack rows for resources that exist. A source sets this flag if a
      * resource has not been measured yet. The flag is also set if the source could not be read.
@@ -180,7 +179,7 @@ void metric_set_histogram(double *row, const struct histogram *histogram, double
  * @param labels One value for each label of the source. The values are copied and made valid YANG
  *     strings, because names of interfaces and folders can contain any bytes.
  * @return The row's values, in the order of the source's metrics and all METRIC_ABSENT. Set them
- *     before adding the next row. NULL if out of memory, which is also recorded in table->failed.
+ *     before adding the next row.
  */
 double *metric_table_add(struct metric_table *table, const char *const *labels);
 
@@ -188,8 +187,8 @@ double *metric_table_add(struct metric_table *table, const char *const *labels);
  * Read a source into a table. Values that cannot be read are left out with a warning in the log, so
  * that the other values are still shown.
  * @param[in,out] table Must be empty except for its field `since`. Free it with
- *     metric_table_free(), even after a failure.
- * @return FAILED if out of memory.
+ *     metric_table_free().
+ * @return Always DONE.
  */
 enum outcome metric_table_read(struct backend *backend, const struct metric_source *source,
                                const struct snapshot *running, struct metric_table *table,

@@ -35,18 +35,15 @@ static void each_entry(const struct agent *agent, const struct entry_choice *cho
         snapshot_each(running, &agent->schema->units[u], &choices[u], function, arg);
 }
 
-static enum outcome pick_entries(const struct agent *agent, const struct operational_walk *walk,
-                                 struct operational *state, struct error *err)
+static void pick_entries(const struct agent *agent, const struct operational_walk *walk,
+                         struct operational *state)
 {
-    size_t room = 1;
+    size_t room = 0;
     each_entry(agent, walk->choices, walk->running, count_entry, &room);
-    state->entries = calloc(room, sizeof(*state->entries));
-    state->trees = calloc(room, sizeof(*state->trees));
-    state->nodes = calloc(room, sizeof(*state->nodes));
-    if (!state->entries || !state->trees || !state->nodes)
-        return fail_memory(err);
+    state->entries = xcalloc(room, sizeof(*state->entries));
+    state->trees = xcalloc(room, sizeof(*state->trees));
+    state->nodes = xcalloc(room, sizeof(*state->nodes));
     each_entry(agent, walk->choices, walk->running, pick_entry, state);
-    return DONE;
 }
 
 static enum outcome add_backend_status(struct lyd_node *container, struct backend *backend,
@@ -130,14 +127,13 @@ static enum outcome add_agent_state(struct agent *agent, const struct snapshot *
 static enum outcome ask_backend(struct backend *backend, const struct state_request *all,
                                 struct error *err)
 {
-    const struct entry **entries = malloc((all->count + 1) * sizeof(*entries));
-    struct lyd_node **nodes = malloc((all->count + 1) * sizeof(*nodes));
+    AUTO_FREE const struct entry **entries = xcalloc(all->count, sizeof(*entries));
+    AUTO_FREE struct lyd_node **nodes = xcalloc(all->count, sizeof(*nodes));
     struct state_request request = *all;
-    enum outcome outcome = entries && nodes ? DONE : fail_memory(err);
     request.count = 0;
     request.entries = entries;
     request.nodes = nodes;
-    for (size_t i = 0; i < all->count && entries && nodes; i++) {
+    for (size_t i = 0; i < all->count; i++) {
         const struct unit *unit = all->entries[i]->unit;
         const struct entry_choice *choice = &all->choices[unit->rank];
         if ((unit->list && choice->part_count && !choice->state_in_parts) ||
@@ -146,11 +142,7 @@ static enum outcome ask_backend(struct backend *backend, const struct state_requ
         entries[request.count] = all->entries[i];
         nodes[request.count++] = all->nodes[i];
     }
-    if (request.count)
-        outcome = backend->ops->operational(backend, &request, err);
-    free(entries);
-    free(nodes);
-    return outcome;
+    return request.count ? backend->ops->operational(backend, &request, err) : DONE;
 }
 
 /* Make the trees of a request's entries, with their state. */
@@ -192,7 +184,8 @@ static enum outcome read_state(struct agent *agent, const struct operational_wal
 {
     struct state_request request = {
         .running = walk->running, .choices = walk->choices, .begun = uv_hrtime()};
-    enum outcome outcome = pick_entries(agent, walk, state, err);
+    enum outcome outcome = DONE;
+    pick_entries(agent, walk, state);
     for (size_t first = 0; first < state->count && outcome == DONE; first += request.count) {
         struct lyd_node **trees = state->trees + first;
         request.entries = state->entries + first;

@@ -19,9 +19,7 @@ enum outcome sharing_init(struct sharing *sharing, const struct schema *schema, 
 {
     static const struct sharing_rule shared = {0};
     const struct backend_ops *ops;
-    sharing->rules = calloc(schema->unit_count + 1, sizeof(const struct sharing_rule *));
-    if (!sharing->rules)
-        return fail_memory(err);
+    sharing->rules = xcalloc(schema->unit_count, sizeof(const struct sharing_rule *));
     for (size_t i = 0; (ops = backend_known(i)); i++) {
         /* A backend that exists only for tests may not have its module loaded. */
         if (!ops->sharing || !schema_unit_find(schema, ops->claims[0]))

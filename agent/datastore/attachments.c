@@ -22,12 +22,13 @@ static void take_one(void *arg, struct commit_summary *commit)
 
 bool attachments_take(struct attachments *attachments, const char *payload, size_t length)
 {
+    attachments->all.may_fail = true;
     return commit_record_list(payload, length, take_one, attachments) && !attachments->all.failed;
 }
 
 const char *attachments_all(const struct attachments *attachments)
 {
-    return attachments->all.length ? attachments->all.data : "";
+    return text_string(&attachments->all);
 }
 
 const char *attachments_last(const struct attachments *attachments)

@@ -45,7 +45,6 @@ struct cutter {
     const char *kept; /* the text before this point has been cut out or copied to bulk->rest */
     const char *end;
     struct text alone; /* The current list instance as XML, wrapped in its container. */
-    bool failed;
 };
 
 /* Return the next start or end tag, skipping comments and the like, or NULL if there is none. */
@@ -159,19 +158,6 @@ static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, 
     return NULL;
 }
 
-static void take(struct cutter *cutter, struct part *part, struct entry *entry, const char *xml,
-                 const char *behind)
-{
-    if (!array_grow(&part->entries, part->count, &part->room, sizeof(*part->entries))) {
-        entry_unref(entry);
-        cutter->failed = true;
-        return;
-    }
-    part->entries[part->count++] = entry;
-    text_add(&cutter->bulk->rest, cutter->kept, (size_t)(xml - cutter->kept));
-    cutter->kept = behind;
-}
-
 /*
  * Cut the instances that are valid on their own out of one top-level container.
  * @param at The position after the container's start tag.
@@ -180,17 +166,20 @@ static void take(struct cutter *cutter, struct part *part, struct entry *entry, 
 static const char *cut_container(struct cutter *cutter, struct part *part, const char *at)
 {
     size_t misses = 0;
-    while (!cutter->failed && (at = next_tag(at, cutter->end)) && at[1] != '/') {
+    while ((at = next_tag(at, cutter->end)) && at[1] != '/') {
         const char *behind = behind_element(at, cutter->end);
         const struct unit *unit =
             misses < MISSES_MAX + part->count ? list_of(cutter->schema, part->top, at) : NULL;
         struct entry *entry = unit ? read_alone(cutter, unit, at, behind) : NULL;
-        if (entry)
-            take(cutter, part, entry, at, behind);
+        if (entry) {
+            ARRAY_APPEND(part->entries, part->count, part->room, entry);
+            text_add(&cutter->bulk->rest, cutter->kept, (size_t)(at - cutter->kept));
+            cutter->kept = behind;
+        }
         misses += unit && !entry;
         at = behind;
     }
-    return at && !cutter->failed ? xml_behind_other(at, cutter->end) : cutter->end;
+    return at ? xml_behind_other(at, cutter->end) : cutter->end;
 }
 
 /*
@@ -204,11 +193,8 @@ static struct part *add_part(struct cutter *cutter, const char *tag, const char 
         const struct lysc_node *top = cutter->schema->units[i].top;
         if (!has_name(tag, top->name) || !declares(tag, behind, top->module->ns))
             continue;
-        cutter->failed = !array_grow(&bulk->parts, bulk->count, &bulk->room, sizeof(*bulk->parts));
-        if (cutter->failed)
-            return NULL;
-        bulk->parts[bulk->count] = (struct part){.top = top};
-        return &bulk->parts[bulk->count++];
+        ARRAY_APPEND(bulk->parts, bulk->count, bulk->room, (struct part){.top = top});
+        return &bulk->parts[bulk->count - 1];
     }
     return NULL;
 }
@@ -216,7 +202,7 @@ static struct part *add_part(struct cutter *cutter, const char *tag, const char 
 /* Run cut_container() on each top-level container. */
 static void cut_all(struct cutter *cutter, const char *at)
 {
-    while (!cutter->failed && (at = next_tag(at, cutter->end)) && at[1] != '/') {
+    while ((at = next_tag(at, cutter->end)) && at[1] != '/') {
         struct xml_tag tag = {0};
         const char *behind = xml_behind_tag(at, cutter->end, &tag);
         struct part *part = tag.whole && !tag.empty ? add_part(cutter, at, behind) : NULL;
@@ -241,15 +227,16 @@ static const char *find_content(const char *xml, const char *end)
 
 struct bulk *bulk_cut(const struct schema *schema, const char *xml, size_t length)
 {
-    struct bulk *bulk = length < LENGTH_MIN ? NULL : calloc(1, sizeof(*bulk));
-    struct cutter cutter = {.schema = schema, .bulk = bulk, .kept = xml, .end = xml + length};
-    if (!bulk)
+    if (length < LENGTH_MIN)
         return NULL;
+    struct bulk *bulk = xcalloc(1, sizeof(*bulk));
+    struct cutter cutter = {.schema = schema, .bulk = bulk, .kept = xml, .end = xml + length};
+    bulk->rest.may_fail = cutter.alone.may_fail = true;
     cut_all(&cutter, find_content(xml, cutter.end));
     text_free(&cutter.alone);
     if (cutter.kept != xml)
         text_add(&bulk->rest, cutter.kept, (size_t)(cutter.end - cutter.kept));
-    if (cutter.kept != xml && !cutter.failed && !bulk->rest.failed)
+    if (cutter.kept != xml && !bulk->rest.failed)
         return bulk;
     bulk_free(bulk);
     return NULL;

@@ -54,11 +54,9 @@ static struct lyd_node *bearer_of(const struct lyd_node *parent)
     return child;
 }
 
-static bool add_index(struct lyd_node *parent, size_t count)
+static void add_index(struct lyd_node *parent, size_t count)
 {
-    struct child_index *index = calloc(1, sizeof(*index) + count * sizeof(*index->children));
-    if (!index)
-        return false;
+    struct child_index *index = xcalloc(1, sizeof(*index) + count * sizeof(*index->children));
     bearer_of(parent)->priv = index;
     size_t position = 0;
     for (struct lyd_node *node = lyd_child(parent); node; node = node->next, position++) {
@@ -66,23 +64,18 @@ static bool add_index(struct lyd_node *parent, size_t count)
             continue;
         index->children[position].node = node;
         hash_table_add(&index->table, &index->children[position].link, hash_of(node));
-        if (position && node->prev->schema == node->schema)
-            continue;
-        if (!array_grow(&index->firsts, index->first_count, &index->first_room,
-                        sizeof(const struct lyd_node *)))
-            return false;
-        index->firsts[index->first_count++] = node;
+        if (!position || node->prev->schema != node->schema)
+            ARRAY_APPEND(index->firsts, index->first_count, index->first_room, node);
     }
-    return true;
 }
 
-bool child_indexes_make(struct lyd_node *tree)
+void child_indexes_make(struct lyd_node *tree)
 {
     size_t count = 0;
     for (struct lyd_node *child = lyd_child(tree); child; child = child->next, count++)
-        if (!child_indexes_make(child))
-            return false;
-    return count < CHILD_INDEX_FROM || add_index(tree, count);
+        child_indexes_make(child);
+    if (count >= CHILD_INDEX_FROM)
+        add_index(tree, count);
 }
 
 bool child_indexes_exist(const struct lyd_node *tree)

@@ -19,9 +19,8 @@ struct child_index;
 /**
  * Build the child indexes of a tree that has no libyang hash tables (plain.h). The tree must not
  * change afterwards.
- * @return false if out of memory.
  */
-bool child_indexes_make(struct lyd_node *tree);
+void child_indexes_make(struct lyd_node *tree);
 
 /** Whether any node of a tree has an index. */
 bool child_indexes_exist(const struct lyd_node *tree);

@@ -11,6 +11,7 @@
 #include "agent/datastore/references.h"
 #include "agent/schema/libyang.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 /* What a note begins with, as no key does. */
 #define NOTE "by"
@@ -233,10 +234,6 @@ static void read_rows(struct cursor *cursor, struct entry *stand_in)
 {
     size_t room = 0;
     while (take_word(cursor, "row")) {
-        if (!array_grow(&stand_in->rows, stand_in->row_count, &room, sizeof(*stand_in->rows))) {
-            cursor->bad = true;
-            return;
-        }
         uint32_t number = (uint32_t)read_number(cursor);
         char *path = read_text(cursor);
         expect(cursor, "\n");
@@ -244,7 +241,7 @@ static void read_rows(struct cursor *cursor, struct entry *stand_in)
             free(path);
             return;
         }
-        stand_in->rows[stand_in->row_count++] = (struct row_number){path, number};
+        ARRAY_APPEND(stand_in->rows, stand_in->row_count, room, (struct row_number){path, number});
     }
 }
 
@@ -288,15 +285,10 @@ static enum outcome make_entry(struct replay *replay, const struct unit *unit, c
 static enum outcome put_foreign(struct replay *replay, const char *path, uint32_t number,
                                 const char *xml, struct error *cause, struct error *err)
 {
-    char *reason = NULL;
-    if (asprintf(&reason, "%s%s%s", error_message(cause), cause->path ? " at " : "",
-                 cause->path ? cause->path : "") < 0)
-        reason = NULL;
+    AUTO_FREE char *reason = xformat("%s%s%s", error_message(cause), cause->path ? " at " : "",
+                                     cause->path ? cause->path : "");
     error_clear(cause);
-    enum outcome outcome =
-        reason ? foreign_note(replay->foreign, path, number, xml, reason, err) : fail_memory(err);
-    free(reason);
-    return outcome;
+    return foreign_note(replay->foreign, path, number, xml, reason, err);
 }
 
 /* One of a module that is not there. */
@@ -323,11 +315,7 @@ static enum outcome put_known(struct replay *replay, const struct unit *unit, co
         return outcome;
     }
     foreign_replaced(replay->foreign, unit->path, stand_in->number);
-    if (!array_grow(&replay->puts, replay->put_count, &replay->put_room, sizeof(*replay->puts))) {
-        entry_unref(entry);
-        return fail_memory(err);
-    }
-    replay->puts[replay->put_count++] = entry;
+    ARRAY_APPEND(replay->puts, replay->put_count, replay->put_room, entry);
     return DONE;
 }
 
@@ -371,12 +359,9 @@ static enum outcome read_del(struct cursor *cursor, struct replay *replay,
         foreign_deleted(replay->foreign, replay->schema->ctx, path, key);
     free(path);
     free(key);
-    if (cursor->bad ||
-        !array_grow(&replay->dels, replay->del_count, &replay->del_room, sizeof(*replay->dels)))
-        return FAILED;
     if (entry)
-        replay->dels[replay->del_count++] = entry;
-    return DONE;
+        ARRAY_APPEND(replay->dels, replay->del_count, replay->del_room, entry);
+    return cursor->bad ? FAILED : DONE;
 }
 
 /* The highest number of a unit; of one that is not there nobody needs it. */
@@ -460,14 +445,10 @@ static enum outcome replay_commit(struct cursor *cursor, const struct schema *sc
     replay.trusted = read_trust(cursor, schema);
     replay.skip = base->revision && revision <= base->revision;
     enum outcome outcome = read_items(cursor, &replay, base, numbers, err);
-    if (outcome == DONE) {
-        *next = replay.skip ? snapshot_ref(base)
-                            : snapshot_with(base, replay.puts, replay.put_count, replay.dels,
-                                            replay.del_count);
-        if (!*next)
-            outcome = fail_memory(err);
-    }
-    if (outcome == DONE && !replay.skip) {
+    if (outcome == DONE && replay.skip) {
+        *next = snapshot_ref(base);
+    } else if (outcome == DONE) {
+        *next = snapshot_with(base, replay.puts, replay.put_count, replay.dels, replay.del_count);
         (*next)->revision = revision;
         (*next)->committed = committed;
     }
@@ -534,7 +515,6 @@ static void skip_text(struct cursor *cursor)
 /* A line that is no commit's first. */
 static void skip_item(struct cursor *cursor, struct commit_summary *summary)
 {
-    static const char begin[] = NOTE "\t";
     if (take_word(cursor, "schema ")) {
         const char *end = memchr(cursor->at, '\n', cursor->left);
         cursor->bad = !end;
@@ -543,10 +523,8 @@ static void skip_item(struct cursor *cursor, struct commit_summary *summary)
     } else if (take_word(cursor, "del")) {
         skip_text(cursor);
         char *key = read_text(cursor);
-        bool is_note = key && !summary->note && !strncmp(key, begin, sizeof(begin) - 1);
-        if (is_note)
-            summary->note = strdup(key + sizeof(begin) - 1);
-        cursor->bad = cursor->bad || (is_note && !summary->note);
+        if (key && !summary->note && starts_with(key, NOTE "\t"))
+            summary->note = xstrdup(key + strlen(NOTE "\t"));
         if (key && !summary->attachment && !strncmp(key, ATTACHMENT, strlen(ATTACHMENT)))
             summary->attachment =
                 memmove(key, key + strlen(ATTACHMENT), strlen(key + strlen(ATTACHMENT)) + 1);

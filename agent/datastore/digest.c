@@ -18,13 +18,12 @@ static const unsigned char *entry_digest(const struct entry *entry)
     if (digest)
         return digest;
     const char *text = entry_text(entry);
-    digest = text ? malloc(DIGEST_SIZE) : NULL;
-    if (digest && EVP_Digest(text, strlen(text), digest, NULL, EVP_sha256(), NULL) != 1) {
-        free(digest);
-        digest = NULL;
-    }
+    unsigned char sum[DIGEST_SIZE];
+    if (!text || EVP_Digest(text, strlen(text), sum, NULL, EVP_sha256(), NULL) != 1)
+        return NULL;
+    digest = xmemdup(sum, sizeof(sum));
     /* Two readers may come here at once; the first one's stays. */
-    if (digest && !atomic_compare_exchange_strong(&shared->digest, &none, digest)) {
+    if (!atomic_compare_exchange_strong(&shared->digest, &none, digest)) {
         free(digest);
         digest = none;
     }

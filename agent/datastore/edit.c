@@ -30,35 +30,9 @@ struct edit {
     size_t removal_count, removal_room;
 };
 
-static enum outcome put_entry(struct edit *edit, struct entry *entry, struct error *err)
+static void put_entry(struct edit *edit, struct entry *entry)
 {
-    if (!array_grow(&edit->puts, edit->put_count, &edit->put_room, sizeof(*edit->puts))) {
-        entry_unref(entry);
-        return fail_memory(err);
-    }
-    edit->puts[edit->put_count++] = entry;
-    return DONE;
-}
-
-static enum outcome del_entry(struct edit *edit, const struct entry *entry, struct error *err)
-{
-    if (!array_grow(&edit->dels, edit->del_count, &edit->del_room, sizeof(*edit->dels)))
-        return fail_memory(err);
-    edit->dels[edit->del_count++] = entry;
-    return DONE;
-}
-
-/* @param key Taken. */
-static enum outcome note_removal(struct edit *edit, const struct lyd_node *node,
-                                 const struct unit *unit, char *key, struct error *err)
-{
-    if (!array_grow(&edit->removals, edit->removal_count, &edit->removal_room,
-                    sizeof(*edit->removals))) {
-        free(key);
-        return fail_memory(err);
-    }
-    edit->removals[edit->removal_count++] = (struct removal){node, unit, key};
-    return DONE;
+    ARRAY_APPEND(edit->puts, edit->put_count, edit->put_room, entry);
 }
 
 static bool is_unit_instance(const struct lyd_node *child, void *schema)
@@ -66,24 +40,16 @@ static bool is_unit_instance(const struct lyd_node *child, void *schema)
     return child->schema && schema_unit_of_list(schema, child->schema);
 }
 
-/* An entry of the original that stays the same stays shared. */
-static enum outcome put_or_keep(struct edit *edit, struct entry *entry, const struct entry *known,
-                                struct error *err)
-{
-    if (known && known->valid && entry_same(known, entry)) {
-        entry_unref(entry);
-        entry = entry_ref(known);
-    }
-    return put_entry(edit, entry, err);
-}
-
-/* An entry of the original keeps its numbers. */
+/* An entry of the original keeps its numbers. If it stays the same, it stays shared. */
 static enum outcome put_tree(struct edit *edit, const struct unit *unit, struct lyd_node *tree,
                              const struct entry *known, struct error *err)
 {
-    struct entry *entry;
-    enum outcome outcome = entry_new_checked(edit->schema, unit, tree, known, &entry, err);
-    return outcome == DONE ? put_or_keep(edit, entry, known, err) : outcome;
+    AUTO_ENTRY struct entry *entry = NULL;
+    const enum outcome outcome = entry_new_checked(edit->schema, unit, tree, known, &entry, err);
+    if (outcome == DONE)
+        put_entry(edit, known && known->valid && entry_same(known, entry) ? entry_ref(known)
+                                                                          : TAKE(entry));
+    return outcome;
 }
 
 static enum outcome refuse_presence(const struct lyd_node *node, enum edit_operation operation,
@@ -129,21 +95,20 @@ static enum outcome edit_instance(struct edit *edit, const struct lyd_node *node
     if (node->meta && edit_check_order(node, err) != DONE)
         return REFUSED;
     char *key = entry_key_of(node);
-    if (!key)
-        return fail_memory(err);
     const struct entry *known = snapshot_find(edit->original, unit, key);
     const struct entry *present = snapshot_find(edit->base, unit, key);
     const bool removes = operation == EDIT_DELETE || operation == EDIT_REMOVE;
-    if (!removes)
+    if (removes)
+        ARRAY_APPEND(edit->removals, edit->removal_count, edit->removal_room,
+                     (struct removal){node, unit, key});
+    else
         free(key);
-    else if (note_removal(edit, node, unit, key, err) != DONE)
-        return FAILED;
+    if (removes && present)
+        ARRAY_APPEND(edit->dels, edit->del_count, edit->del_room, present);
 
     enum outcome outcome = refuse_presence(node, operation, present, err);
-    if (outcome != DONE)
+    if (outcome != DONE || removes)
         return outcome;
-    if (removes)
-        return present ? del_entry(edit, present, err) : DONE;
 
     struct lyd_node *tree;
     outcome =
@@ -166,8 +131,10 @@ static enum outcome edit_ready(struct edit *edit, struct entry *entry,
 {
     const struct entry *known = snapshot_find(edit->original, entry->unit, entry->key);
     struct lyd_node *tree, *node;
-    if (inherited != EDIT_NONE && (!known || (known->valid && entry_same(known, entry))))
-        return put_entry(edit, entry_ref(known ? known : entry), err);
+    if (inherited != EDIT_NONE && (!known || (known->valid && entry_same(known, entry)))) {
+        put_entry(edit, entry_ref(known ? known : entry));
+        return DONE;
+    }
     if (!entry_copy_as_stored(entry, &tree, &node))
         return fail_memory(err);
     edit_drop_defaults(node);
@@ -176,8 +143,7 @@ static enum outcome edit_ready(struct edit *edit, struct entry *entry,
     return outcome;
 }
 
-static enum outcome delete_instances(struct edit *edit, const struct lysc_node *top,
-                                     struct error *err)
+static void delete_instances(struct edit *edit, const struct lysc_node *top)
 {
     for (size_t i = 0; i < edit->schema->unit_count; i++) {
         const struct unit *unit = &edit->schema->units[i];
@@ -185,10 +151,8 @@ static enum outcome delete_instances(struct edit *edit, const struct lysc_node *
         if (unit->top == top && unit->list)
             first = snapshot_range(edit->base, unit, &count);
         for (size_t e = first; e < first + count; e++)
-            if (del_entry(edit, edit->base->entries[e], err) != DONE)
-                return FAILED;
+            ARRAY_APPEND(edit->dels, edit->del_count, edit->del_room, edit->base->entries[e]);
     }
-    return DONE;
 }
 
 static bool top_exists(const struct edit *edit, const struct unit *unit)
@@ -245,9 +209,8 @@ static enum outcome edit_instances(struct edit *edit, const struct lyd_node *nod
     enum outcome outcome = DONE;
     const struct lyd_node *child;
     if (clear) {
-        outcome = delete_instances(edit, node->schema, err);
-        if (outcome == DONE)
-            outcome = snapshot_new_empty(edit->schema, &nothing, err);
+        delete_instances(edit, node->schema);
+        outcome = snapshot_new_empty(edit->schema, &nothing, err);
         edit->base = nothing;
     }
     LY_LIST_FOR(lyd_child(node), child)
@@ -287,8 +250,8 @@ static enum outcome edit_top(struct edit *edit, const struct lyd_node *node,
     if (outcome != DONE)
         return outcome;
     if (operation == EDIT_DELETE || operation == EDIT_REMOVE) {
-        outcome = delete_instances(edit, node->schema, err);
-        return outcome == DONE ? clear_rest(edit, unit, err) : outcome;
+        delete_instances(edit, node->schema);
+        return clear_rest(edit, unit, err);
     }
     bool clear = operation == EDIT_REPLACE;
     outcome = edit_rest(edit, unit, node, operation, clear, err);
@@ -355,9 +318,7 @@ enum outcome edit_snapshot(const struct schema *schema, const struct snapshot *b
         outcome = refuse_twice(&edit, err);
     if (outcome == DONE) {
         *result = snapshot_with(edit.base, edit.puts, edit.put_count, edit.dels, edit.del_count);
-        if (!*result)
-            outcome = fail_memory(err);
-        else if (operation == EDIT_REPLACE) {
+        if (operation == EDIT_REPLACE) {
             (*result)->revision = base->revision;
             (*result)->committed = base->committed;
         }

@@ -48,16 +48,13 @@ enum edit_operation edit_operation_of(const struct lyd_node *node, enum edit_ope
     return inherited;
 }
 
-/* @return NULL: nothing is known of where it is, or there is no memory. */
+/* @return NULL: nothing is known of where it is. */
 static char *path_of(const struct lyd_node *node)
 {
     if (node->schema)
         return lyd_path(node, LYD_PATH_STD, NULL, 0);
-    char *path = NULL, *parent = node->parent ? path_of(lyd_parent(node)) : NULL;
-    if (parent && asprintf(&path, "%s/%s", parent, LYD_NAME(node)) < 0)
-        path = NULL;
-    free(parent);
-    return path;
+    AUTO_FREE char *parent = node->parent ? path_of(lyd_parent(node)) : NULL;
+    return parent ? xformat("%s/%s", parent, LYD_NAME(node)) : NULL;
 }
 
 enum outcome edit_refuse(const struct lyd_node *node, enum error_tag tag, struct error *err,

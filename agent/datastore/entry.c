@@ -61,9 +61,8 @@ static size_t put_key(char *path, size_t length, const struct lyd_node *node)
 
 char *entry_key_of(const struct lyd_node *node)
 {
-    char *key = calloc(1, put_key(NULL, 0, node) + 1);
-    if (key)
-        put_key(key, 0, node);
+    char *key = xcalloc(1, put_key(NULL, 0, node) + 1);
+    put_key(key, 0, node);
     return key;
 }
 
@@ -91,41 +90,37 @@ struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tre
     return node;
 }
 
-/* Room for rows, with their paths behind them. @return Where the paths begin, or NULL. */
+/* Room for rows, with their paths behind them. @return Where the paths begin. */
 static char *make_rows(struct entry *entry, size_t count, size_t paths_size)
 {
-    entry->rows = malloc(count * sizeof(*entry->rows) + paths_size);
-    return entry->rows ? (char *)(entry->rows + count) : NULL;
+    entry->rows = xmalloc(count * sizeof(*entry->rows) + paths_size);
+    return (char *)(entry->rows + count);
 }
 
-static enum outcome copy_rows(struct entry *entry, const struct entry *previous, struct error *err)
+/* Give an entry without rows the numbers of its predecessor, which may be NULL. */
+static void copy_rows(struct entry *entry, const struct entry *previous)
 {
     size_t size = 0;
+    if (!previous)
+        return;
     entry->number = previous->number;
     entry->last_row = previous->last_row;
     if (!previous->row_count)
-        return DONE;
+        return;
     for (size_t i = 0; i < previous->row_count; i++)
         size += strlen(previous->rows[i].path) + 1;
     char *at = make_rows(entry, previous->row_count, size);
-    if (!at)
-        return fail_memory(err);
     for (size_t i = 0; i < previous->row_count; i++) {
         entry->rows[entry->row_count++] = (struct row_number){at, previous->rows[i].number};
         at = stpcpy(at, previous->rows[i].path) + 1;
     }
-    return DONE;
 }
 
 /* An entry without rows. @param tree Taken, also on failure. */
 static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
                                struct entry **result, struct error *err)
 {
-    struct entry *entry = calloc(1, sizeof(*entry));
-    if (!entry) {
-        lyd_free_all(tree);
-        return fail_memory(err);
-    }
+    struct entry *entry = xcalloc(1, sizeof(*entry));
     atomic_init(&entry->refs, 1);
     entry->unit = unit;
     entry->tree = tree;
@@ -138,22 +133,11 @@ static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
     defaults_leave_out(entry->node);
     settle_values(entry->tree);
     entry->key = entry_key_of(entry->node);
-    if (!entry->key || !plain_tree(tree) || !child_indexes_make(tree)) {
+    if (!plain_tree(tree)) {
         entry_unref(entry);
         return fail_memory(err);
     }
-    *result = entry;
-    return DONE;
-}
-
-/* @param entry Without rows; taken, also on failure. */
-static enum outcome make_unchecked(struct entry *entry, const struct entry *previous,
-                                   struct entry **result, struct error *err)
-{
-    if (previous && copy_rows(entry, previous, err) != DONE) {
-        entry_unref(entry);
-        return FAILED;
-    }
+    child_indexes_make(tree);
     *result = entry;
     return DONE;
 }
@@ -161,9 +145,10 @@ static enum outcome make_unchecked(struct entry *entry, const struct entry *prev
 enum outcome entry_new(const struct unit *unit, struct lyd_node *tree, const struct entry *previous,
                        struct entry **result, struct error *err)
 {
-    struct entry *entry;
-    const enum outcome outcome = make_entry(unit, tree, &entry, err);
-    return outcome == DONE ? make_unchecked(entry, previous, result, err) : outcome;
+    const enum outcome outcome = make_entry(unit, tree, result, err);
+    if (outcome == DONE)
+        copy_rows(*result, previous);
+    return outcome;
 }
 
 bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
@@ -208,11 +193,9 @@ static const struct row_number *find_row(const struct entry *entry, const char *
 
 uint32_t entry_row_number(const struct entry *entry, const struct lyd_node *node)
 {
-    char *path = malloc(put_path(NULL, entry->node, node) + 1);
-    if (path)
-        put_path(path, entry->node, node);
-    const struct row_number *row = path ? find_row(entry, path) : NULL;
-    free(path);
+    AUTO_FREE char *path = xmalloc(put_path(NULL, entry->node, node) + 1);
+    put_path(path, entry->node, node);
+    const struct row_number *row = find_row(entry, path);
     return row ? row->number : 0;
 }
 
@@ -263,42 +246,28 @@ static char *add_rows(struct entry *entry, const struct entry *previous,
     return path;
 }
 
-/* Rows that are gone lose their number for good; new ones get the next. */
-static bool number_rows(struct entry *entry, const struct entry *previous)
+/* Mark an entry without rows valid. Rows that are gone lose their number for good; new ones get the
+ * next. */
+static void make_valid(struct entry *entry, const struct entry *previous)
 {
     size_t size = 0;
     const size_t count = count_rows(entry, entry->node, &size);
+    entry->valid = true;
     entry->number = previous ? previous->number : 0;
     entry->last_row = previous ? previous->last_row : 0;
     if (!count)
-        return true;
-    char *paths = make_rows(entry, count, size);
-    if (!paths)
-        return false;
-    add_rows(entry, previous, entry->node, paths);
+        return;
+    add_rows(entry, previous, entry->node, make_rows(entry, count, size));
     qsort(entry->rows, count, sizeof(*entry->rows), compare_rows);
-    return true;
-}
-
-/* @param entry Without rows; taken, also on failure. */
-static enum outcome make_valid(struct entry *entry, const struct entry *previous,
-                               struct entry **valid, struct error *err)
-{
-    if (!number_rows(entry, previous)) {
-        entry_unref(entry);
-        return fail_memory(err);
-    }
-    entry->valid = true;
-    *valid = entry;
-    return DONE;
 }
 
 enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
                              const struct entry *previous, struct entry **valid, struct error *err)
 {
-    struct entry *entry;
-    const enum outcome outcome = make_entry(unit, tree, &entry, err);
-    return outcome == DONE ? make_valid(entry, previous, valid, err) : outcome;
+    const enum outcome outcome = make_entry(unit, tree, valid, err);
+    if (outcome == DONE)
+        make_valid(*valid, previous);
+    return outcome;
 }
 
 static bool is_checked_alone(const struct schema *schema, const struct unit *unit)
@@ -311,33 +280,31 @@ static enum outcome make_checked(const struct schema *schema, const struct unit 
                                  struct lyd_node *tree, const struct entry *previous,
                                  struct entry **result, struct error *err)
 {
-    struct entry *entry;
     const bool complete = is_checked_alone(schema, unit) && structure_complete(tree);
-    const enum outcome outcome = make_entry(unit, tree, &entry, err);
-    if (outcome != DONE)
-        return outcome;
-    return complete && musts_hold(entry->node) ? make_valid(entry, previous, result, err)
-                                               : make_unchecked(entry, previous, result, err);
+    const enum outcome outcome = make_entry(unit, tree, result, err);
+    if (outcome == DONE && complete && musts_hold((*result)->node))
+        make_valid(*result, previous);
+    else if (outcome == DONE)
+        copy_rows(*result, previous);
+    return outcome;
 }
 
 enum outcome entry_new_checked(const struct schema *schema, const struct unit *unit,
                                struct lyd_node *tree, const struct entry *previous,
                                struct entry **result, struct error *err)
 {
-    struct entry *entry;
-    const enum outcome outcome = make_checked(schema, unit, tree, previous, &entry, err);
-    if (outcome != DONE)
+    const enum outcome outcome = make_checked(schema, unit, tree, previous, result, err);
+    if (outcome != DONE || !previous)
         return outcome;
-    if (!previous ||
-        entry->row_count - (entry->last_row - previous->last_row) == previous->row_count) {
-        *result = entry;
+    struct entry *entry = *result;
+    if (entry->row_count - (entry->last_row - previous->last_row) == previous->row_count)
         return DONE;
-    }
     free(entry->rows);
     entry->rows = NULL;
     entry->row_count = 0;
     entry->valid = false;
-    return make_unchecked(entry, previous, result, err);
+    copy_rows(entry, previous);
+    return DONE;
 }
 
 /*
@@ -463,9 +430,7 @@ enum outcome entry_validate_taken(const struct schema *schema, struct entry *ent
         outcome =
             entry_new_valid(entry->unit, keep_alone(tree, entry->unit, NULL), entry, valid, err);
     } else {
-        char *instance;
-        if (asprintf(&instance, "%s%s", entry->unit->path, entry->key) < 0)
-            instance = NULL;
+        char *instance = xformat("%s%s", entry->unit->path, entry->key);
         outcome = schema_refuse_tree(schema, tree, instance, err, "The data is not valid.");
         free(instance);
         lyd_free_all(tree);
@@ -608,7 +573,6 @@ bool leaf_is(const struct lyd_node *node, const char *path, const char *value)
 
 bool leaf_copy(const struct lyd_node *node, const char *path, char **copy)
 {
-    const char *value = leaf_value(node, path);
-    *copy = value ? strdup(value) : NULL;
-    return *copy || !value;
+    *copy = xstrdup(leaf_value(node, path));
+    return true;
 }

@@ -31,15 +31,12 @@ enum outcome foreign_note(struct foreign *foreign, const char *path, uint32_t nu
                           const char *xml, const char *reason, struct error *err)
 {
     foreign_replaced(foreign, path, number);
-    if (!array_grow(&foreign->entries, foreign->count, &foreign->room, sizeof(*foreign->entries)))
+    char *copy = strdup(xml);
+    if (!copy)
         return fail_memory(err);
-    struct foreign_entry entry = {
-        .path = strdup(path), .number = number, .xml = strdup(xml), .reason = strdup(reason)};
-    if (!entry.path || !entry.xml || !entry.reason) {
-        free_texts(&entry);
-        return fail_memory(err);
-    }
-    foreign->entries[foreign->count++] = entry;
+    const struct foreign_entry entry = {
+        .path = xstrdup(path), .number = number, .xml = copy, .reason = xstrdup(reason)};
+    ARRAY_APPEND(foreign->entries, foreign->count, foreign->room, entry);
     return DONE;
 }
 

@@ -77,13 +77,13 @@ static bool begins(const char *name, const char *prefix, uint64_t *revision)
     return true;
 }
 
-/* Add a file to the list if it is a snapshot or a journal. Return false if out of memory. */
-static bool add_part(struct parts *parts, const char *name)
+/* Add a file to the list if it is a snapshot or a journal. */
+static void add_part(struct parts *parts, const char *name)
 {
     struct part part = {0};
     struct stat st;
     if (strlen(name) >= sizeof(part.name) || fstatat(parts->folder, name, &st, 0))
-        return true;
+        return;
     part.kept = begins(name, KEPT_JOURNAL, &part.revision);
     if (begins(name, KEPT_RUNNING, &part.revision)) {
         part.kept = part.whole = true;
@@ -91,15 +91,12 @@ static bool add_part(struct parts *parts, const char *name)
         part.whole = true;
         part.revision = look_at_whole(parts->folder, name).revision;
     } else if (!part.kept && !begins(name, JOURNAL_PREFIX, &part.revision)) {
-        return true;
+        return;
     }
     snprintf(part.name, sizeof(part.name), "%s", name);
     part.size = st.st_size;
     part.changed = st.st_ctim;
-    if (!array_grow(&parts->parts, parts->count, &parts->room, sizeof(*parts->parts)))
-        return false;
-    parts->parts[parts->count++] = part;
-    return true;
+    ARRAY_APPEND(parts->parts, parts->count, parts->room, part);
 }
 
 /* Order files by revision, with a snapshot before the journal that follows it. */
@@ -130,13 +127,12 @@ static enum outcome parts_find(const char *folder, struct parts *parts, struct e
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read the state folder %s: %s.", folder,
                     strerror(errno));
     const struct dirent *file;
-    bool room = true;
-    while (room && (file = readdir(files)))
-        room = add_part(parts, file->d_name);
+    while ((file = readdir(files)))
+        add_part(parts, file->d_name);
     closedir(files);
     if (parts->count)
         qsort(parts->parts, parts->count, sizeof(*parts->parts), compare_parts);
-    return room ? DONE : fail_memory(err);
+    return DONE;
 }
 
 /*
@@ -385,14 +381,10 @@ static bool list_large(const struct parts *parts, const struct part *part, struc
     for (size_t i = 0; known && i < list->count; i++) {
         const struct revision *one = &list->revisions[i];
         struct commit_summary summary = {.revision = one->number, .committed = one->committed};
-        known = asprintf(&summary.note, "%s\t%s\t%s\t%s", one->user, one->protocol, one->host,
-                         one->comment) >= 0;
-        if (known)
-            on_summary(listing, &summary);
+        summary.note = xformat("%s\t%s\t%s\t%s", one->user, one->protocol, one->host, one->comment);
+        on_summary(listing, &summary);
     }
     pthread_mutex_unlock(&memos_lock);
-    if (!known)
-        list_clear(listing->part);
     return known;
 }
 
@@ -447,11 +439,9 @@ enum outcome history_list(const char *folder, uint64_t newest, struct revision_l
                           struct error *err)
 {
     struct listing listing = {.newest = newest};
-    listing.list = calloc(1, sizeof(*listing.list));
-    listing.part = calloc(1, sizeof(*listing.part));
-    enum outcome outcome = listing.list && listing.part
-                               ? with_parts(folder, list_parts, &listing, err)
-                               : fail_memory(err);
+    listing.list = xcalloc(1, sizeof(*listing.list));
+    listing.part = xcalloc(1, sizeof(*listing.part));
+    const enum outcome outcome = with_parts(folder, list_parts, &listing, err);
     history_free(listing.part);
     if (outcome != DONE) {
         history_free(listing.list);
@@ -535,9 +525,8 @@ enum outcome history_read(const struct schema *schema, const char *folder, uint6
                           struct snapshot **snapshot, struct error *err)
 {
     struct replay replay = {.schema = schema, .number = number};
-    replay.numbers = calloc(schema->unit_count, sizeof(*replay.numbers));
-    enum outcome outcome =
-        replay.numbers ? with_parts(folder, replay_parts, &replay, err) : fail_memory(err);
+    replay.numbers = xcalloc(schema->unit_count, sizeof(*replay.numbers));
+    const enum outcome outcome = with_parts(folder, replay_parts, &replay, err);
     free(replay.numbers);
     foreign_clear(&replay.foreign);
     if (outcome != DONE) {

@@ -72,15 +72,13 @@ static enum outcome open_folder(struct journal *journal, struct error *err)
 enum outcome journal_open(const struct schema *schema, const char *folder, struct journal **result,
                           struct error *err)
 {
-    struct journal *journal = calloc(1, sizeof(*journal));
-    if (!journal)
-        return fail_memory(err);
+    struct journal *journal = xcalloc(1, sizeof(*journal));
+    journal->deferred.remains.may_fail = journal->deferred.commits.may_fail = true;
     journal->folder_fd = journal->lock_fd = journal->acknowledged_fd = journal->fd = -1;
     journal->schema = schema;
-    journal->folder = strdup(folder);
-    journal->numbers = calloc(schema->unit_count, sizeof(*journal->numbers));
-    enum outcome outcome =
-        journal->folder && journal->numbers ? open_folder(journal, err) : fail_memory(err);
+    journal->folder = xstrdup(folder);
+    journal->numbers = xcalloc(schema->unit_count, sizeof(*journal->numbers));
+    const enum outcome outcome = open_folder(journal, err);
     if (outcome == DONE)
         *result = journal;
     else
@@ -112,11 +110,8 @@ void journal_close(struct journal *journal)
 static char *explain(const struct journal *journal, const char *name, const char *payload,
                      size_t length, size_t offset, const char *reason)
 {
-    char *text = NULL;
-    int size = asprintf(&text, "%s/%s: the record at offset %zu cannot be taken over: %s%s",
-                        journal->folder, name, offset, reason,
-                        commit_record_advice(journal->schema, payload, length));
-    return size < 0 ? NULL : text;
+    return xformat("%s/%s: the record at offset %zu cannot be taken over: %s%s", journal->folder,
+                   name, offset, reason, commit_record_advice(journal->schema, payload, length));
 }
 
 /* Say in which record those are that it has brought. */
@@ -125,10 +120,9 @@ static void place_foreign(struct journal *journal, const char *name, const char 
 {
     for (size_t i = 0; i < journal->foreign.count; i++) {
         struct foreign_entry *entry = &journal->foreign.entries[i];
-        char *text =
-            entry->placed ? NULL : explain(journal, name, payload, length, offset, entry->reason);
-        if (!text)
+        if (entry->placed)
             continue;
+        char *text = explain(journal, name, payload, length, offset, entry->reason);
         free(entry->reason);
         entry->reason = text;
         entry->placed = true;
@@ -157,7 +151,7 @@ static enum outcome replay_data(struct journal *journal, const char *name, const
         if (outcome != DONE) {
             char *text = explain(journal, name, data + at, length, at - RECORD_HEADER_SIZE,
                                  error_message(&cause));
-            fail(err, TAG_OPERATION_FAILED, NULL, "%s", text ? text : error_message(&cause));
+            fail(err, TAG_OPERATION_FAILED, NULL, "%s", text);
             free(text);
             error_clear(&cause);
             return FAILED;
@@ -185,7 +179,7 @@ static bool is_torn_tail(const unsigned char *data, size_t size)
 static void note_kept(struct journal *journal, const char *name)
 {
     free(journal->loss);
-    journal->loss = strdup(name);
+    journal->loss = xstrdup(name);
 }
 
 /* Commits that were acknowledged and are gone: keep what is in their place, and say so. */
@@ -205,7 +199,7 @@ static enum outcome note_loss(struct journal *journal, const struct snapshot *ru
               name);
     journal->acknowledged = running->revision;
     note_kept(journal, name);
-    return journal->loss && !journal->deferred.remains.failed ? DONE : fail_memory(err);
+    return journal->deferred.remains.failed ? fail_memory(err) : DONE;
 }
 
 /* Deal with what follows the last whole record of the last journal. */
@@ -389,16 +383,11 @@ bool journal_is_long(const struct journal *journal)
            !journal_has_deferred(journal);
 }
 
-enum outcome journal_fold_begin(struct journal *journal, const struct snapshot *snapshot,
-                                struct journal_fold_job *job, struct error *err)
+void journal_fold_begin(struct journal *journal, const struct snapshot *snapshot,
+                        struct journal_fold_job *job)
 {
-    size_t size = journal->schema->unit_count * sizeof(*journal->numbers);
-    *job = (struct journal_fold_job){.journal = journal, .numbers = malloc(size)};
-    if (!job->numbers)
-        return fail_memory(err);
-    memcpy(job->numbers, journal->numbers, size);
-    job->snapshot = snapshot_ref(snapshot);
-    return DONE;
+    *job = (struct journal_fold_job){.journal = journal, .snapshot = snapshot_ref(snapshot)};
+    job->numbers = xmemdup(journal->numbers, journal->schema->unit_count * sizeof(*job->numbers));
 }
 
 void journal_fold_end(struct journal_fold_job *job)

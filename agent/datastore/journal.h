@@ -129,8 +129,8 @@ struct journal_fold_job {
 };
 
 /** Prepare a compaction of the journal. @param[out] job Free it with journal_fold_end(). */
-enum outcome journal_fold_begin(struct journal *journal, const struct snapshot *snapshot,
-                                struct journal_fold_job *job, struct error *err);
+void journal_fold_begin(struct journal *journal, const struct snapshot *snapshot,
+                        struct journal_fold_job *job);
 
 /**
  * Compact the journal: write the full snapshot, and drop the journal files that it covers. This may

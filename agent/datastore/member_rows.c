@@ -41,7 +41,7 @@ bool entry_place_of(const struct schema *schema, const char *path, struct entry_
         if (!unit->list && (!path[length] || path[length] == '/'))
             place->unit = unit;
     }
-    place->key = place->unit && end ? strndup(key, (size_t)(end - key)) : NULL;
+    place->key = place->unit && end ? xstrndup(key, (size_t)(end - key)) : NULL;
     return place->key;
 }
 
@@ -69,10 +69,8 @@ static struct lyd_node *node_at(const struct lyd_node *tree, const char *path)
 static bool has_list_entry(const struct lyd_node *tree, const char *path)
 {
     const char *end = strrchr(path, ']');
-    char *part = end ? strndup(path, (size_t)(end + 1 - path)) : NULL;
-    const bool has = !end || (part && node_at(tree, part));
-    free(part);
-    return has;
+    AUTO_FREE char *part = end ? xstrndup(path, (size_t)(end + 1 - path)) : NULL;
+    return !part || node_at(tree, part);
 }
 
 /* Finding per-member overrides. */
@@ -135,12 +133,10 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
     for (size_t turn = 0; turn < 4 && outcome == DONE; turn++) {
         size_t count,
             first = range_of(schema, snapshot, turn < 2 ? MEMBER_VALUES : PLACEMENTS, &count);
-        char *begin = NULL;
         if (!count)
             continue;
-        if (asprintf(&begin, "[path=%c%s%s", turn % 2 ? '"' : '\'', entry->unit->path, entry->key) <
-            0)
-            return FAILED;
+        AUTO_FREE char *begin =
+            xformat("[path=%c%s%s", turn % 2 ? '"' : '\'', entry->unit->path, entry->key);
         for (size_t i = lower_bound(snapshot, first, first + count, begin);
              i < first + count && outcome == DONE &&
              !strncmp(snapshot->entries[i]->key, begin, strlen(begin));
@@ -152,7 +148,6 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
                 outcome = function(row, arg);
             free(place.key);
         }
-        free(begin);
     }
     return outcome;
 }
@@ -166,13 +161,9 @@ static const struct entry *find_row(const struct schema *schema, const struct sn
 {
     const struct unit *unit = schema_unit_find(schema, member ? MEMBER_VALUES : PLACEMENTS);
     const char quote = strchr(path, '\'') ? '"' : '\'';
-    char *key = NULL;
-    if (!unit || asprintf(&key, "[path=%c%s%c]%s%s%s", quote, path, quote,
-                          member ? "[member='" : "", member ? member : "", member ? "']" : "") < 0)
-        return NULL;
-    const struct entry *row = snapshot_find(snapshot, unit, key);
-    free(key);
-    return row;
+    AUTO_FREE char *key = member ? xformat("[path=%c%s%c][member='%s']", quote, path, quote, member)
+                                 : xformat("[path=%c%s%c]", quote, path, quote);
+    return unit ? snapshot_find(snapshot, unit, key) : NULL;
 }
 
 bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
@@ -308,11 +299,8 @@ struct orphans {
 static enum outcome note_orphan(const struct entry *row, void *arg)
 {
     struct orphans *orphans = arg;
-    if (has_target(row, orphans->entry))
-        return DONE;
-    if (!array_grow(&orphans->rows, orphans->count, &orphans->room, sizeof(const struct entry *)))
-        return FAILED;
-    orphans->rows[orphans->count++] = row;
+    if (!has_target(row, orphans->entry))
+        ARRAY_APPEND(orphans->rows, orphans->count, orphans->room, row);
     return DONE;
 }
 
@@ -323,13 +311,13 @@ enum outcome member_rows_settle(const struct schema *schema, const struct snapsh
     struct orphans orphans = {0};
     if (!member_rows_exist(schema, *target))
         return DONE;
-    enum outcome outcome = change_set_make(base, *target, &changes, err);
+    enum outcome outcome = DONE;
+    change_set_make(base, *target, &changes, NULL);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
         const struct change *change = &changes.changes[i];
         orphans.entry = change->after;
-        if (!member_row_unit(change->unit) && change->before &&
-            member_rows_each(schema, *target, change->before, note_orphan, &orphans) != DONE)
-            outcome = fail_memory(err);
+        if (!member_row_unit(change->unit) && change->before)
+            member_rows_each(schema, *target, change->before, note_orphan, &orphans);
         else if (member_row_unit(change->unit) && change->after &&
                  !(change->before && entry_same(change->before, change->after)))
             outcome = check_row(schema, *target, change->after, err);
@@ -337,11 +325,8 @@ enum outcome member_rows_settle(const struct schema *schema, const struct snapsh
     change_set_free(&changes);
     if (outcome == DONE && orphans.count) {
         struct snapshot *settled = snapshot_with(*target, NULL, 0, orphans.rows, orphans.count);
-        outcome = settled ? DONE : fail_memory(err);
-        if (settled) {
-            snapshot_unref(*target);
-            *target = settled;
-        }
+        snapshot_unref(*target);
+        *target = settled;
     }
     free((void *)orphans.rows);
     return outcome;

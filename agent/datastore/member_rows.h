@@ -24,7 +24,7 @@ struct entry_place {
 /**
  * Find the kind and the key of the configuration entry that contains the node at a path. The path
  * has the form that lyd_path() writes.
- * @return false if no kind of entry covers the path, or if out of memory.
+ * @return false if no kind of entry covers the path.
  */
 bool entry_place_of(const struct schema *schema, const char *path, struct entry_place *place);
 

@@ -107,7 +107,8 @@ bool merge_node_differs(const struct entry *one, const struct entry *other, cons
 bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other)
 {
     struct change_set set;
-    bool differ = change_set_make(one, other, &set, NULL) != DONE;
+    bool differ = false;
+    change_set_make(one, other, &set, NULL);
     for (size_t i = 0; !differ && i < set.count; i++) {
         const struct change *change = &set.changes[i];
         differ = !change->before || !change->after ||
@@ -452,17 +453,12 @@ enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot 
         *merged = snapshot_ref(ours);
         return DONE;
     }
-    if (change_set_make(base, ours, &changes, err) != DONE)
-        return FAILED;
-    struct edits edits = {.puts = calloc(changes.count + 1, sizeof(struct entry *)),
-                          .dels = calloc(changes.count + 1, sizeof(struct entry *))};
-    enum outcome outcome = edits.puts && edits.dels
-                               ? merge_changes(&changes, theirs, conflict, &edits, err)
-                               : fail_memory(err);
-    if (outcome == DONE) {
+    change_set_make(base, ours, &changes, NULL);
+    struct edits edits = {.puts = xcalloc(changes.count, sizeof(struct entry *)),
+                          .dels = xcalloc(changes.count, sizeof(struct entry *))};
+    const enum outcome outcome = merge_changes(&changes, theirs, conflict, &edits, err);
+    if (outcome == DONE)
         *merged = snapshot_with(theirs, edits.puts, edits.put_count, edits.dels, edits.del_count);
-        outcome = *merged ? DONE : fail_memory(err);
-    }
     for (size_t i = 0; i < edits.put_count; i++)
         entry_unref(edits.puts[i]);
     free(edits.puts);

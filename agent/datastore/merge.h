@@ -78,7 +78,7 @@ enum outcome merge_versions(const struct entry *base, const struct entry *ours,
 void merge_part_each(const struct merge_part *part,
                      void (*function)(void *arg, const struct merge_part *node), void *arg);
 
-/** Whether two snapshots differ in an explicitly set node. Also returns true if out of memory. */
+/** Whether two snapshots differ in an explicitly set node. */
 bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other);
 
 /**

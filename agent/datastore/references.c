@@ -42,11 +42,7 @@ static const struct reference_rule *rule_of(const struct unit_rules *rules,
 static char *key_named_by(const struct lyd_node *leaf, const struct unit *target)
 {
     const char *value = lyd_get_value(leaf), *quote = strchr(value, '\'') ? "\"" : "'";
-    char *key;
-    return asprintf(&key, "[%s=%s%s%s]", lysc_node_child(target->list)->name, quote, value, quote) <
-                   0
-               ? NULL
-               : key;
+    return xformat("[%s=%s%s%s]", lysc_node_child(target->list)->name, quote, value, quote);
 }
 
 bool references_of(const struct schema *schema, const struct entry *entry,
@@ -62,10 +58,8 @@ bool references_of(const struct schema *schema, const struct entry *entry,
     {
         const struct reference_rule *rule = node->schema ? rule_of(rules, node->schema) : NULL;
         if (rule) {
-            char *key = key_named_by(node, rule->target);
-            bool go_on = key && function(node, rule->target, key, arg);
-            free(key);
-            if (!go_on)
+            AUTO_FREE char *key = key_named_by(node, rule->target);
+            if (!function(node, rule->target, key, arg))
                 return false;
         }
         LYD_TREE_DFS_END(entry->node, node);
@@ -87,20 +81,11 @@ static bool add_reference(const struct lyd_node *leaf, const struct unit *target
     struct named **held = tfind(&wanted, &update->index->root, compare_named);
     struct named *named = held ? *held : NULL;
     if (!named) {
-        named = calloc(1, sizeof(*named));
-        if (!named)
-            return false;
-        named->rank = target->rank;
-        named->key = strdup(key);
-        if (!named->key || !tsearch(named, &update->index->root, compare_named)) {
-            free(named->key);
-            free(named);
-            return false;
-        }
+        wanted.key = xstrdup(key);
+        named = xmemdup(&wanted, sizeof(wanted));
+        allocated(tsearch(named, &update->index->root, compare_named));
     }
-    if (!array_grow(&named->by, named->count, &named->room, sizeof(*named->by)))
-        return false;
-    named->by[named->count++] = entry_ref(update->entry);
+    ARRAY_APPEND(named->by, named->count, named->room, entry_ref(update->entry));
     return true;
 }
 
@@ -135,22 +120,20 @@ static bool drop_reference(const struct lyd_node *leaf, const struct unit *targe
     return true;
 }
 
-static void drop_entry(struct reference_index *index, const struct schema *schema,
-                       const struct entry *entry)
+/* Replace the references of the entries before some changes by those after them, or the reverse. */
+static void update_index(struct reference_index *index, const struct schema *schema,
+                         const struct change_set *changes, bool back)
 {
-    struct update update = {index, entry};
-    if (entry)
-        references_of(schema, entry, drop_reference, &update);
-}
-
-static enum outcome add_entry(struct reference_index *index, const struct schema *schema,
-                              const struct entry *entry, struct error *err)
-{
-    struct update update = {index, entry};
-    if (!entry || references_of(schema, entry, add_reference, &update))
-        return DONE;
-    drop_entry(index, schema, entry);
-    return fail_memory(err);
+    for (size_t i = 0; i < changes->count; i++) {
+        struct update gone = {index, back ? changes->changes[i].after : changes->changes[i].before};
+        if (gone.entry)
+            references_of(schema, gone.entry, drop_reference, &gone);
+    }
+    for (size_t i = 0; i < changes->count; i++) {
+        struct update come = {index, back ? changes->changes[i].before : changes->changes[i].after};
+        if (come.entry)
+            references_of(schema, come.entry, add_reference, &come);
+    }
 }
 
 /* The leaf of an entry that names another one: for the path of the error. */
@@ -201,30 +184,17 @@ static enum outcome check_deletions(struct reference_index *index, const struct 
 enum outcome references_apply(struct reference_index *index, const struct schema *schema,
                               const struct change_set *changes, struct error *err)
 {
-    enum outcome outcome = DONE;
-    size_t added = 0;
-    for (size_t i = 0; i < changes->count; i++)
-        drop_entry(index, schema, changes->changes[i].before);
-    for (; added < changes->count && outcome == DONE; added++)
-        outcome = add_entry(index, schema, changes->changes[added].after, err);
-    if (outcome == DONE)
-        outcome = check_deletions(index, schema, changes, err);
-    if (outcome == DONE)
-        return DONE;
-    for (size_t i = 0; i < added; i++)
-        drop_entry(index, schema, changes->changes[i].after);
-    for (size_t i = 0; i < changes->count; i++)
-        add_entry(index, schema, changes->changes[i].before, NULL);
+    update_index(index, schema, changes, false);
+    const enum outcome outcome = check_deletions(index, schema, changes, err);
+    if (outcome != DONE)
+        references_revert(index, schema, changes);
     return outcome;
 }
 
 void references_revert(struct reference_index *index, const struct schema *schema,
                        const struct change_set *changes)
 {
-    for (size_t i = 0; i < changes->count; i++)
-        drop_entry(index, schema, changes->changes[i].after);
-    for (size_t i = 0; i < changes->count; i++)
-        add_entry(index, schema, changes->changes[i].before, NULL);
+    update_index(index, schema, changes, true);
 }
 
 void references_free(struct reference_index *index)

@@ -31,7 +31,7 @@ void references_free(struct reference_index *index);
  * Call a function for each reference (leafref) from a configuration entry to another entry.
  * @param function Gets the referring leaf, and the kind (`target`) and key of the referenced entry.
  *     The key is valid only during the call. Returning false ends the walk.
- * @return false if the function returned false, or if out of memory.
+ * @return false if the function returned false.
  */
 bool references_of(const struct schema *schema, const struct entry *entry,
                    bool (*function)(const struct lyd_node *leaf, const struct unit *target,

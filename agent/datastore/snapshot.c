@@ -27,24 +27,19 @@ static void chunk_unref(struct snapshot_chunk *chunk)
 
 /* A snapshot that is being put together, in its order. */
 struct builder {
-    struct snapshot *next;       /* NULL after a failure for want of memory */
+    struct snapshot *next;
     struct snapshot_chunk *open; /* takes the next entries; not yet among next's */
 };
 
 /* Room for the chunks of a base and for more entries beside them. */
 static struct builder build(size_t base_chunks, size_t room)
 {
-    struct snapshot *next = malloc(sizeof(*next) + room * sizeof(*next->entries));
-    if (!next)
-        return (struct builder){0};
+    struct snapshot *next = xmalloc(sizeof(*next) + room * sizeof(*next->entries));
     *next = (struct snapshot){.refs = 1};
     /* A chunk is full, or of the base, or cut short by one of the base, or the last. */
     next->chunks =
-        malloc((room / CHUNK_MAX + 2 * base_chunks + 2) * sizeof(struct snapshot_chunk *));
-    if (next->chunks)
-        return (struct builder){.next = next};
-    free(next);
-    return (struct builder){0};
+        xmalloc((room / CHUNK_MAX + 2 * base_chunks + 2) * sizeof(struct snapshot_chunk *));
+    return (struct builder){.next = next};
 }
 
 static void close_chunk(struct builder *builder)
@@ -54,30 +49,15 @@ static void close_chunk(struct builder *builder)
     builder->open = NULL;
 }
 
-static void build_failed(struct builder *builder)
-{
-    snapshot_unref(builder->next);
-    chunk_unref(builder->open);
-    *builder = (struct builder){0};
-}
-
 /* Add an entry; its reference is taken. */
 static void add_entry(struct builder *builder, struct entry *entry)
 {
     if (builder->open && builder->open->count == CHUNK_MAX)
         close_chunk(builder);
-    if (builder->next && !builder->open) {
-        builder->open = malloc(sizeof(*builder->open));
-        if (!builder->open)
-            build_failed(builder);
-        else {
-            atomic_init(&builder->open->refs, 1);
-            builder->open->count = 0;
-        }
-    }
-    if (!builder->next) {
-        entry_unref(entry);
-        return;
+    if (!builder->open) {
+        builder->open = xmalloc(sizeof(*builder->open));
+        atomic_init(&builder->open->refs, 1);
+        builder->open->count = 0;
     }
     builder->open->entries[builder->open->count++] = entry;
     builder->next->entries[builder->next->count++] = entry;
@@ -92,8 +72,6 @@ static void add_chunk(struct builder *builder, struct snapshot_chunk *chunk)
         return;
     }
     struct snapshot *next = builder->next;
-    if (!next)
-        return;
     close_chunk(builder);
     atomic_fetch_add_explicit(&chunk->refs, 1, memory_order_relaxed);
     next->chunks[next->chunk_count++] = chunk;
@@ -101,7 +79,7 @@ static void add_chunk(struct builder *builder, struct snapshot_chunk *chunk)
     next->count += chunk->count;
 }
 
-/* The end. Returns NULL if memory was wanting. */
+/* The end. */
 static struct snapshot *built(struct builder *builder)
 {
     close_chunk(builder);
@@ -163,15 +141,15 @@ enum outcome snapshot_new_empty(const struct schema *schema, struct snapshot **r
                                 struct error *err)
 {
     struct builder builder = build(0, schema->unit_count);
-    for (size_t i = 0; i < schema->unit_count && builder.next; i++) {
+    for (size_t i = 0; i < schema->unit_count; i++) {
         const struct unit *unit = &schema->units[i];
         if (!unit->list && add_container(schema, unit, &builder, err) != DONE) {
-            build_failed(&builder);
+            snapshot_unref(built(&builder));
             return FAILED;
         }
     }
     *result = built(&builder);
-    return *result ? DONE : fail_memory(err);
+    return DONE;
 }
 
 /* The first index whose entry does not come before the place. */
@@ -289,25 +267,15 @@ struct snapshot *snapshot_with(const struct snapshot *base, struct entry *const 
                                size_t put_count, const struct entry *const *dels, size_t del_count)
 {
     struct builder builder = build(base->chunk_count, base->count + put_count);
-    /* One more, so that malloc(0) is no special case. */
-    struct changes changes = {.puts = malloc((put_count + 1) * sizeof(*puts)),
-                              .dels = malloc((del_count + 1) * sizeof(*dels)),
+    struct changes changes = {.puts = xmemdup(puts, put_count * sizeof(*puts)),
+                              .dels = xmemdup(dels, del_count * sizeof(*dels)),
                               .put_count = put_count,
                               .del_count = del_count};
-    if (!builder.next || !changes.puts || !changes.dels) {
-        build_failed(&builder);
-        goto out;
-    }
-    if (put_count)
-        memcpy(changes.puts, puts, put_count * sizeof(*puts));
-    if (del_count)
-        memcpy(changes.dels, dels, del_count * sizeof(*dels));
     qsort(changes.puts, put_count, sizeof(*puts), entry_compare_pointed);
     qsort(changes.dels, del_count, sizeof(*dels), entry_compare_pointed);
     builder.next->revision = base->revision;
     builder.next->committed = base->committed;
     merge(&builder, base, &changes);
-out:
     free(changes.puts);
     free(changes.dels);
     return built(&builder);
@@ -317,16 +285,6 @@ struct snapshot *snapshot_own(struct snapshot *snapshot)
 {
     return atomic_load(&snapshot->refs) == 1 ? snapshot_ref(snapshot)
                                              : snapshot_with(snapshot, NULL, 0, NULL, 0);
-}
-
-static enum outcome add_change(struct change_set *set, size_t *room, const struct entry *before,
-                               const struct entry *after, struct error *err)
-{
-    if (!array_grow(&set->changes, set->count, room, sizeof(*set->changes)))
-        return fail_memory(err);
-    set->changes[set->count++] =
-        (struct change){.unit = before ? before->unit : after->unit, before, after};
-    return DONE;
 }
 
 /* A place among the entries of a snapshot. */
@@ -383,12 +341,9 @@ enum outcome change_set_make(const struct snapshot *before, const struct snapsho
             continue;
         }
         int order = !old ? 1 : !new ? -1 : entry_compare(old, new);
-        enum outcome outcome =
-            add_change(set, &room, order <= 0 ? old : NULL, order >= 0 ? new : NULL, err);
-        if (outcome != DONE) {
-            change_set_free(set);
-            return outcome;
-        }
+        const struct change change = {(order <= 0 ? old : new)->unit, order <= 0 ? old : NULL,
+                                      order >= 0 ? new : NULL};
+        ARRAY_APPEND(set->changes, set->count, room, change);
         advance(&b, order <= 0);
         advance(&a, order >= 0);
     }

@@ -162,7 +162,7 @@ int entry_compare_pointed(const void *a, const void *b);
 /**
  * Return a snapshot whose revision the caller may set: the given snapshot if the caller has its
  * only reference, and otherwise a copy.
- * @return A new reference, or NULL if out of memory.
+ * @return A new reference.
  */
 struct snapshot *snapshot_own(struct snapshot *snapshot);
 
@@ -172,14 +172,14 @@ struct snapshot *snapshot_own(struct snapshot *snapshot);
  * @param puts Each of these entries replaces the entry with the same kind and key, or else is
  *     added. Borrowed.
  * @param dels The entries of `base` to leave out. Borrowed.
- * @return The snapshot, with one reference, or NULL if out of memory.
+ * @return The snapshot, with one reference.
  */
 struct snapshot *snapshot_with(const struct snapshot *base, struct entry *const *puts,
                                size_t put_count, const struct entry *const *dels, size_t del_count);
 
 /**
  * Find the entries that differ between two snapshots, by comparing pointers. Free the result with
- * change_set_free(). @return DONE or FAILED.
+ * change_set_free(). @return Always DONE.
  */
 enum outcome change_set_make(const struct snapshot *before, const struct snapshot *after,
                              struct change_set *set, struct error *err);

@@ -43,9 +43,8 @@ enum outcome stored_write(const struct schema *schema, const char *folder, const
     char *data = NULL;
     size_t size;
     /* The highest numbers are the journal's to know. */
-    struct whole whole = {schema, snapshot, calloc(schema->unit_count, sizeof(*whole.numbers))};
-    enum outcome outcome =
-        whole.numbers ? record_frame(&data, &size, write_whole, &whole, err) : fail_memory(err);
+    struct whole whole = {schema, snapshot, xcalloc(schema->unit_count, sizeof(*whole.numbers))};
+    enum outcome outcome = record_frame(&data, &size, write_whole, &whole, err);
     free(whole.numbers);
     if (outcome != DONE)
         return outcome;
@@ -61,8 +60,8 @@ static enum outcome read_record(const struct schema *schema, const char *data, s
 {
     struct snapshot *nothing = NULL;
     struct foreign foreign = {0};
-    record_numbers *numbers = calloc(schema->unit_count, sizeof(*numbers));
-    enum outcome outcome = numbers ? snapshot_new_empty(schema, &nothing, err) : fail_memory(err);
+    AUTO_FREE record_numbers *numbers = xcalloc(schema->unit_count, sizeof(*numbers));
+    enum outcome outcome = snapshot_new_empty(schema, &nothing, err);
     if (outcome == DONE)
         outcome = commit_record_replay(schema, nothing, data + RECORD_HEADER_SIZE,
                                        size - RECORD_HEADER_SIZE, numbers, &foreign, snapshot, err);
@@ -73,7 +72,6 @@ static enum outcome read_record(const struct schema *schema, const char *data, s
     }
     foreign_clear(&foreign);
     snapshot_unref(nothing);
-    free(numbers);
     return outcome;
 }
 

@@ -52,9 +52,7 @@ static struct unique_tuple *make_tuple(const struct entry *entry, size_t stateme
             return NULL;
         size += 1 + strlen(value);
     }
-    struct unique_tuple *tuple = malloc(sizeof(*tuple) + size);
-    if (!tuple)
-        return NULL;
+    struct unique_tuple *tuple = xmalloc(sizeof(*tuple) + size);
     tuple->owner = entry;
     char *at = stpcpy(tuple->text, name);
     LY_ARRAY_FOR(leaves, i)
@@ -123,16 +121,14 @@ static enum outcome add_entry(struct unique_index *index, const struct entry *en
         struct unique_tuple *tuple = make_tuple(entry, i), **held;
         if (!tuple)
             continue;
-        held = tsearch(tuple, &index->root, compare_tuples);
-        if (held && *held == tuple) {
+        held = allocated(tsearch(tuple, &index->root, compare_tuples));
+        if (*held == tuple) {
             entry_ref(entry);
             continue;
         }
-        const struct entry *holder = held ? (*held)->owner : NULL;
+        const struct entry *holder = (*held)->owner;
         free(tuple);
         remove_entry(index, entry);
-        if (!holder)
-            return fail_memory(err);
         /* As libyang does, the later one in the order of the configuration is the one at fault. */
         bool later = entry_compare(entry, holder) > 0;
         return refuse_tuple(later ? entry : holder, later ? holder : entry, i, err);

@@ -110,8 +110,6 @@ static enum outcome add_alarms(struct agent *agent, struct lyd_node *top, struct
     size_t count;
     int64_t last;
     struct alarm **taken = alarms_take(agent->alarms, &count, &last);
-    if (!taken)
-        return fail_memory(err);
     enum outcome outcome = alarm_tree_add(top, taken, count, last, err);
     alarms_give_back(taken, count);
     return outcome;

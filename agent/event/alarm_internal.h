@@ -109,8 +109,7 @@ enum outcome alarm_tree_add_list(struct lyd_node *top, struct alarm *const *alar
                                  int64_t last_changed, struct error *err);
 
 /**
- * Build an alarm from its node in alarm-list. Return NULL if the node is incomplete, or if out of
- * memory.
+ * Build an alarm from its node in alarm-list. Return NULL if the node is incomplete.
  */
 struct alarm *alarm_tree_read(const struct lyd_node *node);
 

@@ -39,58 +39,34 @@ void alarm_unref(struct alarm *alarm)
 
 struct alarm *alarm_new(const struct alarm_id *id, int64_t now)
 {
-    struct alarm *alarm = calloc(1, sizeof(*alarm));
-    if (!alarm)
-        return NULL;
+    struct alarm *alarm = xcalloc(1, sizeof(*alarm));
     atomic_init(&alarm->refs, 1);
     alarm->created = alarm->raised = alarm_time(NULL, now);
     alarm->severity = ALARM_INDETERMINATE;
-    alarm->resource = strdup(id->resource);
-    alarm->type = strdup(id->type);
-    alarm->qualifier = strdup(id->qualifier ? id->qualifier : "");
-    if (alarm->resource && alarm->type && alarm->qualifier)
-        return alarm;
-    alarm_unref(alarm);
-    return NULL;
+    alarm->resource = xstrdup(id->resource);
+    alarm->type = xstrdup(id->type);
+    alarm->qualifier = xstrdup(id->qualifier ? id->qualifier : "");
+    return alarm;
 }
 
-bool alarm_add_change(struct alarm *alarm, int64_t time, int severity, const char *text)
+void alarm_add_change(struct alarm *alarm, int64_t time, int severity, const char *text)
 {
-    struct alarm_change *more =
-        realloc(alarm->changes, (alarm->change_count + 1) * sizeof(*alarm->changes));
-    if (!more)
-        return false;
-    alarm->changes = more;
-    more[alarm->change_count] = (struct alarm_change){time, severity, strdup(text)};
-    if (!more[alarm->change_count].text)
-        return false;
-    alarm->change_count++;
-    return true;
+    alarm->changes =
+        xreallocarray(alarm->changes, alarm->change_count + 1, sizeof(*alarm->changes));
+    alarm->changes[alarm->change_count++] = (struct alarm_change){time, severity, xstrdup(text)};
 }
 
-bool alarm_add_action(struct alarm *alarm, const struct alarm_action *action)
+void alarm_add_action(struct alarm *alarm, const struct alarm_action *action)
 {
-    struct alarm_action *more =
-        realloc(alarm->actions, (alarm->action_count + 1) * sizeof(*alarm->actions));
-    if (!more)
-        return false;
-    alarm->actions = more;
-    struct alarm_action *own = &more[alarm->action_count++];
-    *own = *action;
-    own->who = strdup(action->who);
-    own->text = action->text ? strdup(action->text) : NULL;
-    return own->who && (own->text || !action->text);
+    alarm->actions = xreallocarray(alarm->actions, alarm->action_count + 1, sizeof(*action));
+    alarm->actions[alarm->action_count++] = (struct alarm_action){
+        action->time, action->state, xstrdup(action->who), xstrdup(action->text)};
 }
 
-bool alarm_set_impact(struct alarm *alarm, const struct alarm_impact *impact)
+void alarm_set_impact(struct alarm *alarm, const struct alarm_impact *impact)
 {
-    char *names = malloc(impact->length + 1);
-    if (!names)
-        return false;
-    memcpy(names, impact->length ? impact->names : "", impact->length);
     free((char *)alarm->impact.names);
-    alarm->impact = (struct alarm_impact){names, impact->length};
-    return true;
+    alarm->impact = (struct alarm_impact){xmemdup(impact->names, impact->length), impact->length};
 }
 
 struct alarm *alarm_copy(const struct alarm *from, size_t limit)
@@ -99,22 +75,17 @@ struct alarm *alarm_copy(const struct alarm *from, size_t limit)
     struct alarm *copy = alarm_new(&id, from->created);
     size_t change = from->change_count > limit ? from->change_count - limit : 0;
     size_t action = from->action_count > limit ? from->action_count - limit : 0;
-    if (!copy)
-        return NULL;
     copy->number = from->number;
     copy->raised = from->raised;
     copy->cleared = from->cleared;
     copy->severity = from->severity;
-    bool whole = alarm_set_impact(copy, &from->impact);
-    for (; change < from->change_count && whole; change++)
-        whole = alarm_add_change(copy, from->changes[change].time, from->changes[change].severity,
-                                 from->changes[change].text);
-    for (; action < from->action_count && whole; action++)
-        whole = alarm_add_action(copy, &from->actions[action]);
-    if (whole)
-        return copy;
-    alarm_unref(copy);
-    return NULL;
+    alarm_set_impact(copy, &from->impact);
+    for (; change < from->change_count; change++)
+        alarm_add_change(copy, from->changes[change].time, from->changes[change].severity,
+                         from->changes[change].text);
+    for (; action < from->action_count; action++)
+        alarm_add_action(copy, &from->actions[action]);
+    return copy;
 }
 
 const struct alarm_change *alarm_last(const struct alarm *alarm)
@@ -169,7 +140,7 @@ static void put_at(struct alarm_list *list, struct alarm *alarm, size_t place)
     hash_table_add(&list->table, &alarm->link, alarm_id_hash(&id));
 }
 
-bool alarm_list_put(struct alarm_list *list, struct alarm *alarm)
+void alarm_list_put(struct alarm_list *list, struct alarm *alarm)
 {
     struct alarm_id id = {alarm->resource, alarm->type, alarm->qualifier};
     struct alarm **before = alarm_list_find(list, &id);
@@ -177,18 +148,14 @@ bool alarm_list_put(struct alarm_list *list, struct alarm *alarm)
         size_t place = (*before)->place;
         drop(list, *before);
         put_at(list, alarm, place);
-        return true;
+        return;
     }
-    if (!array_grow(&list->alarms, list->count, &list->room, sizeof(*list->alarms))) {
-        alarm_unref(alarm);
-        return false;
-    }
+    array_grow(&list->alarms, list->count, &list->room, sizeof(*list->alarms));
     if (!alarm->number)
         alarm->number = list->last_number + 1;
     if (list->last_number < alarm->number)
         list->last_number = alarm->number;
     put_at(list, alarm, list->count++);
-    return true;
 }
 
 size_t alarm_list_remove(struct alarm_list *list,

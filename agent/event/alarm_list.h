@@ -80,7 +80,7 @@ struct alarm_list {
  * Begin a new version of an alarm. alarm_copy() copies an existing version, and alarm_new() makes a
  * new alarm with an empty history.
  * @param limit Keep at most this many of the latest changes, and of the latest actions.
- * @return The version, with one reference, or NULL if out of memory.
+ * @return The version, with one reference.
  */
 struct alarm *alarm_copy(const struct alarm *from, size_t limit);
 struct alarm *alarm_new(const struct alarm_id *id, int64_t now);
@@ -88,17 +88,15 @@ struct alarm *alarm_new(const struct alarm_id *id, int64_t now);
 /**
  * Append a status change or an operator action to an alarm that alarm_copy() or alarm_new() has
  * just made, and that is not yet in the list.
- * @return false if out of memory.
  */
-bool alarm_add_change(struct alarm *alarm, int64_t time, int severity, const char *text);
-bool alarm_add_action(struct alarm *alarm, const struct alarm_action *action);
+void alarm_add_change(struct alarm *alarm, int64_t time, int severity, const char *text);
+void alarm_add_action(struct alarm *alarm, const struct alarm_action *action);
 
 /**
  * Set the impacted resources of an alarm that alarm_copy() or alarm_new() has just made, and that
  * is not yet in the list.
- * @return false if out of memory.
  */
-bool alarm_set_impact(struct alarm *alarm, const struct alarm_impact *impact);
+void alarm_set_impact(struct alarm *alarm, const struct alarm_impact *impact);
 
 /** Return an alarm's latest status change. */
 const struct alarm_change *alarm_last(const struct alarm *alarm);
@@ -123,9 +121,9 @@ struct alarm **alarm_list_find(const struct alarm_list *list, const struct alarm
 
 /**
  * Put a version of an alarm into the list, replacing the previous version. The list takes over the
- * reference. @return false if out of memory.
+ * reference.
  */
-bool alarm_list_put(struct alarm_list *list, struct alarm *alarm);
+void alarm_list_put(struct alarm_list *list, struct alarm *alarm);
 
 /** Remove each alarm for which unwanted() returns true, and return how many were removed. */
 size_t alarm_list_remove(struct alarm_list *list,

@@ -21,7 +21,8 @@ static bool take_over_one(struct alarms *alarms, const struct lyd_node *node)
     if (alarm_last(alarm)->time > alarms->last_changed)
         alarms->last_changed = alarm_last(alarm)->time;
     alarm->recalled = true;
-    return alarm_list_put(&alarms->list, alarm);
+    alarm_list_put(&alarms->list, alarm);
+    return true;
 }
 
 /* @return Whether all of them were. */
@@ -68,13 +69,11 @@ static bool write_alarms(FILE *stream, const void *arg)
     int64_t last;
     struct alarm **taken = alarms_take(alarms, &count, &last);
     bool written =
-        taken &&
         !lyd_new_path(NULL, alarms->agent->schema->ctx, "/ietf-alarms:alarms", NULL, 0, &top) &&
         alarm_tree_add_list(top, taken, count, last, NULL) == DONE &&
         !lyd_print_file(stream, top, LYD_XML, LYD_PRINT_SHRINK);
     lyd_free_all(top);
-    if (taken)
-        alarms_give_back(taken, count);
+    alarms_give_back(taken, count);
     return written;
 }
 

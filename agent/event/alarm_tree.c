@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarm_internal.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -314,22 +315,23 @@ static int state_of(const char *name)
 /* The file has the latest first, as the module wants it. */
 static bool read_item(struct alarm *alarm, const struct lyd_node *item)
 {
-    const char *text = leaf_value(item, "alarm-text");
     int64_t time = time_of(item, "time");
     if (!strcmp(item->schema->name, "status-change")) {
         int severity = alarm_severity_of(leaf_value(item, "perceived-severity"));
-        return severity && alarm_add_change(alarm, time, severity, text ? text : "");
+        if (severity)
+            alarm_add_change(alarm, time, severity, leaf_value_or(item, "alarm-text", ""));
+        return severity;
     }
     if (strcmp(item->schema->name, "operator-state-change") != 0)
         return true;
-    const char *who = leaf_value(item, "operator");
     struct alarm_action action = {
         .time = time,
         .state = (enum alarm_operator_state)state_of(leaf_value(item, "state")),
-        .who = (char *)(who ? who : ""),
+        .who = (char *)leaf_value_or(item, "operator", ""),
         .text = (char *)leaf_value(item, "text"),
     };
-    return alarm_add_action(alarm, &action);
+    alarm_add_action(alarm, &action);
+    return true;
 }
 
 static bool read_history(struct alarm *alarm, const struct lyd_node *node)
@@ -341,20 +343,13 @@ static bool read_history(struct alarm *alarm, const struct lyd_node *node)
     return whole && alarm->change_count;
 }
 
-static bool read_impact(struct alarm *alarm, const struct lyd_node *node)
+static void read_impact(struct alarm *alarm, const struct lyd_node *node)
 {
     struct text names = {0};
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        const char *name = lyd_get_value(child);
-        if (!strcmp(child->schema->name, "impacted-resource"))
-            text_add(&names, name, strlen(name) + 1);
-    }
-    bool good =
-        !names.failed && alarm_set_impact(alarm, &(struct alarm_impact){names.data, names.length});
+    CHILDREN(node, "impacted-resource", child)
+        text_add(&names, lyd_get_value(child), strlen(lyd_get_value(child)) + 1);
+    alarm_set_impact(alarm, &(struct alarm_impact){names.data, names.length});
     text_free(&names);
-    return good;
 }
 
 struct alarm *alarm_tree_read(const struct lyd_node *node)
@@ -366,14 +361,12 @@ struct alarm *alarm_tree_read(const struct lyd_node *node)
         return NULL;
     struct alarm_id id = {resource, alarm_type_of(type), leaf_value(node, "alarm-type-qualifier")};
     struct alarm *alarm = alarm_new(&id, time_of(node, "time-created"));
-    if (!alarm)
-        return NULL;
-    const char *number = leaf_value(node, TYPES ":number");
-    alarm->number = number ? (uint32_t)strtoul(number, NULL, 10) : 0;
+    alarm->number = (uint32_t)leaf_number(node, TYPES ":number");
     alarm->raised = time_of(node, "last-raised");
     alarm->cleared = !strcmp(cleared, "true");
     alarm->severity = (enum alarm_severity)severity;
-    if (read_history(alarm, node) && read_impact(alarm, node))
+    read_impact(alarm, node);
+    if (read_history(alarm, node))
         return alarm;
     alarm_unref(alarm);
     return NULL;

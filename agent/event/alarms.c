@@ -71,10 +71,8 @@ static bool is_old(const struct alarm *alarm, void *arg)
 /* Many at a time, so that it is seldom done. */
 static void drop_oldest_cleared(struct alarm_list *list)
 {
-    int64_t *times = malloc((list->cleared + 1) * sizeof(*times));
+    int64_t *times = xcalloc(list->cleared, sizeof(*times));
     size_t count = 0;
-    if (!times)
-        return;
     for (size_t i = 0; i < list->count; i++)
         if (list->alarms[i]->cleared)
             times[count++] = alarm_last(list->alarms[i])->time;
@@ -152,12 +150,9 @@ static bool change(struct alarms *alarms, const struct alarm_id *id, int severit
     struct alarm *after =
         former ? alarm_copy(former, alarms->control.history - 1) : alarm_new(id, clock_now());
     int64_t time = alarm_time(former, clock_now());
-    if (!after || !alarm_add_change(after, time, severity, text) ||
-        (severity != ALARM_CLEARED && !alarm_set_impact(after, impact))) {
-        log_error(AREA_EVENT, "alarm %s on %s is lost: out of memory", id->type, id->resource);
-        alarm_unref(after);
-        return false;
-    }
+    alarm_add_change(after, time, severity, text);
+    if (severity != ALARM_CLEARED)
+        alarm_set_impact(after, impact);
     after->number = before ? before->number : 0;
     if (severity != ALARM_CLEARED && (!former || former->cleared))
         after->raised = time;
@@ -231,20 +226,13 @@ bool alarm_is_active(struct agent *agent, const struct alarm_id *id, const char 
     return active;
 }
 
-/* Without memory, the alarm ends and begins as that of any entry that goes or comes. */
 static void prepare_rename(struct alarms *alarms, const struct alarm *alarm, const char *to,
                            const char *rest, const char *text)
 {
     struct alarm *new = alarm_copy(alarm, alarms->control.history), *old = alarm_copy(alarm, 0);
-    char *resource;
-    if (!new || !old || !alarm_add_change(old, 0, ALARM_CLEARED, text) ||
-        asprintf(&resource, "%s%s", to, rest) < 0) {
-        alarm_unref(new);
-        alarm_unref(old);
-        return;
-    }
+    alarm_add_change(old, 0, ALARM_CLEARED, text);
     free(new->resource);
-    new->resource = resource;
+    new->resource = xformat("%s%s", to, rest);
     new->recalled = old->recalled = old->cleared = true;
     alarm_list_put(&alarms->renamed, new);
     alarm_list_put(&alarms->renamed, old);
@@ -276,8 +264,8 @@ struct alarm **alarms_take(struct alarms *alarms, size_t *count, int64_t *last_c
     uv_mutex_lock(&alarms->lock);
     *count = alarms->list.count;
     *last_changed = alarms->last_changed;
-    struct alarm **taken = malloc((*count + 1) * sizeof(struct alarm *));
-    for (size_t i = 0; taken && i < *count; i++)
+    struct alarm **taken = xcalloc(*count, sizeof(struct alarm *));
+    for (size_t i = 0; i < *count; i++)
         taken[i] = alarm_ref(alarms->list.alarms[i]);
     uv_mutex_unlock(&alarms->lock);
     return taken;
@@ -285,7 +273,7 @@ struct alarm **alarms_take(struct alarms *alarms, size_t *count, int64_t *last_c
 
 void alarms_give_back(struct alarm **taken, size_t count)
 {
-    for (size_t i = 0; taken && i < count; i++)
+    for (size_t i = 0; i < count; i++)
         alarm_unref(taken[i]);
     free(taken);
 }
@@ -303,29 +291,24 @@ void alarms_clear_those(struct alarms *alarms,
 {
     size_t count;
     struct alarm **taken = alarms_take(alarms, &count, &(int64_t){0});
-    for (size_t i = 0; taken && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         struct alarm_id id = {taken[i]->resource, taken[i]->type, taken[i]->qualifier};
         if (!taken[i]->cleared && over(taken[i], arg))
             change_and_store(alarms, &id, ALARM_CLEARED, NULL, text);
     }
-    if (taken)
-        alarms_give_back(taken, count);
+    alarms_give_back(taken, count);
 }
 
-/* A version of an alarm with what an operator said; NULL for want of memory. */
+/* A version of an alarm with what an operator said. */
 static struct alarm *with_action(const struct alarms *alarms, const struct alarm *before,
                                  const struct alarm_action *action)
 {
     struct alarm *after = alarm_copy(before, alarms->control.history);
     struct alarm_action own = *action;
-    if (!after)
-        return NULL;
     if (after->action_count && own.time <= after->actions[after->action_count - 1].time)
         own.time = after->actions[after->action_count - 1].time + 1000000;
-    if (alarm_add_action(after, &own))
-        return after;
-    alarm_unref(after);
-    return NULL;
+    alarm_add_action(after, &own);
+    return after;
 }
 
 enum outcome alarms_act(struct alarms *alarms, const struct alarm_id *id,
@@ -334,13 +317,11 @@ enum outcome alarms_act(struct alarms *alarms, const struct alarm_id *id,
     enum outcome outcome = DONE;
     uv_mutex_lock(&alarms->lock);
     struct alarm **place = alarm_list_find(&alarms->list, id);
-    struct alarm *after = place ? with_action(alarms, *place, action) : NULL;
     if (!place) {
         outcome = refuse(err, TAG_DATA_MISSING, NULL,
                          "There is no such alarm: it was purged, or never raised.");
-    } else if (!after) {
-        outcome = fail_memory(err);
     } else {
+        struct alarm *after = with_action(alarms, *place, action);
         alarms->last_changed = after->actions[after->action_count - 1].time;
         event_emit(alarms->agent, alarm_tree_action(alarms->agent->schema->ctx, after));
         alarm_list_put(&alarms->list, after);
@@ -369,10 +350,10 @@ size_t alarms_compress(struct alarms *alarms, bool (*wanted)(const struct alarm 
     size_t compressed = 0;
     uv_mutex_lock(&alarms->lock);
     for (size_t i = 0; i < alarms->list.count; i++) {
-        struct alarm *before = alarms->list.alarms[i], *after;
-        if (before->change_count < 2 || !wanted(before, arg) || !(after = alarm_copy(before, 1)))
+        struct alarm *before = alarms->list.alarms[i];
+        if (before->change_count < 2 || !wanted(before, arg))
             continue;
-        alarms->list.alarms[i] = after;
+        alarms->list.alarms[i] = alarm_copy(before, 1);
         alarm_unref(before);
         compressed++;
     }
@@ -394,9 +375,7 @@ static void alarms_free(struct alarms *alarms)
 
 enum outcome alarms_start(struct agent *agent, struct error *err)
 {
-    struct alarms *alarms = calloc(1, sizeof(*alarms));
-    if (!alarms)
-        return fail_memory(err);
+    struct alarms *alarms = xcalloc(1, sizeof(*alarms));
     alarms->agent = agent;
     alarms->control = (struct alarm_control){.history = 32};
     uv_mutex_init(&alarms->lock);

@@ -73,11 +73,11 @@ bool alarm_is_active(struct agent *agent, const struct alarm_id *id, const char 
  * Take a reference to every alarm (alarm_list.h), as the list is at this moment.
  * @param[out] count The number of alarms.
  * @param[out] last_changed When the list last changed, in nanoseconds since 1970 UTC.
- * @return An array to be freed with alarms_give_back(), or NULL if out of memory.
+ * @return An array to be freed with alarms_give_back().
  */
 struct alarm **alarms_take(struct alarms *alarms, size_t *count, int64_t *last_changed);
 
-/** Release the array that alarms_take() has returned. It may be NULL. */
+/** Release the array that alarms_take() has returned. */
 void alarms_give_back(struct alarm **taken, size_t count);
 
 /** Start the alarm service with the stored list of alarms, and set agent->alarms. Core thread. */

@@ -123,18 +123,16 @@ static int compare_left(const void *a, const void *b)
                   ((const struct left_alarm *)b)->alarm->resource);
 }
 
-static bool find_left(struct conditions *conditions)
+static void find_left(struct conditions *conditions)
 {
     size_t count;
     struct alarm **alarms = alarms_take(conditions->agent->alarms, &count, &(int64_t){0});
-    conditions->left = alarms ? calloc(count + 1, sizeof(*conditions->left)) : NULL;
-    for (size_t i = 0; conditions->left && i < count; i++)
+    conditions->left = xcalloc(count, sizeof(*conditions->left));
+    for (size_t i = 0; i < count; i++)
         if (!alarms[i]->cleared)
             conditions->left[conditions->left_count++].alarm = alarm_ref(alarms[i]);
     alarms_give_back(alarms, count);
-    if (conditions->left)
-        qsort(conditions->left, conditions->left_count, sizeof(*conditions->left), compare_left);
-    return conditions->left;
+    qsort(conditions->left, conditions->left_count, sizeof(*conditions->left), compare_left);
 }
 
 /* Return the index of the first left-over alarm whose resource does not sort before 'path'. */
@@ -268,13 +266,10 @@ static void publish(struct agent *agent, const struct scope *scope, struct judge
     const int64_t now = milliseconds_now();
     struct published *before = hash_table_find(&conditions->published, hash, has_scope, scope);
     struct published *after = published_new(scope, judgement, before, now);
-    if (after)
-        update_alarms(conditions, before, after, over, now);
-    else /* Nothing is published for this path now, so its objects get the status "unknown". */
-        log_error(AREA_EVENT, "the conditions of %s are lost: out of memory", scope->path);
+    update_alarms(conditions, before, after, over, now);
     if (before)
         drop(conditions, before);
-    if (after && (after->sorted_count || after->object_count || after->judgement.fresh_until))
+    if (after->sorted_count || after->object_count || after->judgement.fresh_until)
         hash_table_add(&conditions->published, &after->link, hash);
     else
         published_unref(after);
@@ -343,10 +338,10 @@ struct published **conditions_take(struct agent *agent, size_t *count)
 {
     struct conditions *conditions = agent->conditions;
     uv_mutex_lock(&conditions->lock);
-    struct published **taken = calloc(conditions->published.count + 1, sizeof(struct published *));
+    struct published **taken = xcalloc(conditions->published.count, sizeof(struct published *));
     *count = 0;
     for (struct published *published = NULL;
-         taken && (published = hash_table_next(&conditions->published, published));) {
+         (published = hash_table_next(&conditions->published, published));) {
         atomic_fetch_add(&published->refs, 1);
         taken[(*count)++] = published;
     }
@@ -358,16 +353,14 @@ struct published **conditions_take(struct agent *agent, size_t *count)
 
 enum outcome conditions_start(struct agent *agent, struct error *err)
 {
-    struct conditions *conditions = calloc(1, sizeof(*conditions));
-    if (!conditions)
-        return fail_memory(err);
+    struct conditions *conditions = xcalloc(1, sizeof(*conditions));
     conditions->agent = agent;
     conditions->next = NEVER;
-    if (!find_left(conditions) || uv_async_init(&agent->loop, &conditions->wake, on_wake)) {
-        free(conditions->left);
+    if (uv_async_init(&agent->loop, &conditions->wake, on_wake)) {
         free(conditions);
         return fail_memory(err);
     }
+    find_left(conditions);
     uv_mutex_init(&conditions->lock);
     uv_timer_init(&agent->loop, &conditions->timer);
     conditions->timer.data = conditions->wake.data = conditions;

@@ -125,11 +125,7 @@ static const struct lyd_node *find_notification(const struct lyd_node *tree)
 /* Takes the tree. */
 static struct event *make_event(struct lyd_node *tree)
 {
-    struct event *event = calloc(1, sizeof(*event));
-    if (!event) {
-        lyd_free_all(tree);
-        return NULL;
-    }
+    struct event *event = xcalloc(1, sizeof(*event));
     atomic_init(&event->refs, 1);
     event->tree = tree;
     event->node = find_notification(tree);
@@ -195,15 +191,9 @@ bool event_take(struct event_subscriber *subscriber, struct event **event, uint6
 struct event_subscriber *event_subscribe(struct agent *agent, const char *name, int wake)
 {
     struct events *events = agent->events;
-    struct event_subscriber *subscriber = calloc(1, sizeof(*subscriber));
-    char *copy = strdup(name);
-    if (!subscriber || !copy) {
-        free(subscriber);
-        free(copy);
-        return NULL;
-    }
+    struct event_subscriber *subscriber = xcalloc(1, sizeof(*subscriber));
     subscriber->events = events;
-    subscriber->name = copy;
+    subscriber->name = xstrdup(name);
     subscriber->wake = wake;
     pthread_mutex_lock(&events->lock);
     subscriber->first = events->last + 1;
@@ -414,13 +404,9 @@ static enum outcome start_writer(struct events *events, struct error *err)
 
 enum outcome events_start(struct agent *agent, struct error *err)
 {
-    struct events *events = calloc(1, sizeof(*events));
+    struct events *events = xcalloc(1, sizeof(*events));
     pthread_condattr_t clock;
-    char *folder;
-    if (!events || asprintf(&folder, "%s/events", agent->options.state_dir) < 0) {
-        free(events);
-        return fail_memory(err);
-    }
+    AUTO_FREE char *folder = xformat("%s/events", agent->options.state_dir);
     events->agent = agent;
     events->pending_end = &events->pending;
     pthread_mutex_init(&events->lock, NULL);
@@ -431,7 +417,6 @@ enum outcome events_start(struct agent *agent, struct error *err)
     pthread_condattr_destroy(&clock);
     agent->events = events;
     enum outcome outcome = replay_open(folder, &limits, &events->replay, err);
-    free(folder);
     if (outcome != DONE)
         return outcome;
     events->last = events->last_written = replay_last(events->replay);
@@ -465,11 +450,8 @@ void events_stop(struct agent *agent)
 struct event_replay *event_replay_new(const struct event_subscriber *subscriber)
 {
     struct events *events = subscriber->events;
-    struct event_replay *replay = calloc(1, sizeof(*replay));
     struct timespec deadline = seconds_from_now(WRITTEN_TIME);
     int late = 0;
-    if (!replay)
-        return NULL;
     pthread_mutex_lock(&events->lock);
     while (events->last_written + 1 < subscriber->first && !late)
         late = pthread_cond_timedwait(&events->written, &events->lock, &deadline);
@@ -477,13 +459,9 @@ struct event_replay *event_replay_new(const struct event_subscriber *subscriber)
     if (late)
         log_warning(AREA_EVENT, "writing is slow: %s may miss the newest of the past events",
                     subscriber->name);
-    replay->events = events;
-    replay->end = subscriber->first;
-    replay->reader = replay_reader_new(events->replay);
-    if (replay->reader)
-        return replay;
-    free(replay);
-    return NULL;
+    const struct event_replay replay = {events, replay_reader_new(events->replay),
+                                        .end = subscriber->first};
+    return replay.reader ? xmemdup(&replay, sizeof(replay)) : NULL;
 }
 
 /*

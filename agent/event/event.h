@@ -82,7 +82,7 @@ void event_unref(struct event *event);
  * Subscribe to all future events.
  * @param name The subscriber's name, for the log. It is copied.
  * @param wake An eventfd(2) that is written to when event_take() has something to return.
- * @return The subscription, to be ended with event_unsubscribe(), or NULL if out of memory.
+ * @return The subscription, to be ended with event_unsubscribe().
  */
 struct event_subscriber *event_subscribe(struct agent *agent, const char *name, int wake);
 
@@ -101,7 +101,7 @@ bool event_take(struct event_subscriber *subscriber, struct event **event, uint6
 /**
  * Start replaying the events that were emitted before a subscription began. The subscription itself
  * delivers all later events. This may wait briefly for the thread that writes the replay log.
- * @return The replay, to be freed with event_replay_free(), or NULL if out of memory.
+ * @return The replay, to be freed with event_replay_free(), or NULL if the log cannot be opened.
  */
 struct event_replay *event_replay_new(const struct event_subscriber *subscriber);
 

@@ -82,10 +82,7 @@ static void add(struct findings *findings, struct finding finding, const char *q
     finding.kind = colon ? colon + 1 : finding.kind;
     finding.area = find_area(findings, path_of_area(findings->agent, &finding, qualifier));
     finding.place = findings->count;
-    if (array_grow(&findings->list, findings->count, &findings->room, sizeof(finding)))
-        findings->list[findings->count++] = finding;
-    else
-        findings->failed = true;
+    ARRAY_APPEND(findings->list, findings->count, findings->room, finding);
 }
 
 /* Alarms. */
@@ -106,7 +103,7 @@ static bool is_alarm_of(const void *thing, const void *key)
 static void add_alarms(struct collector *collector, struct alarm_finding *index)
 {
     struct findings *findings = collector->findings;
-    for (size_t i = 0; i < findings->alarm_count && !findings->failed; i++) {
+    for (size_t i = 0; i < findings->alarm_count; i++) {
         const struct alarm *alarm = findings->alarms[i];
         if (alarm->cleared)
             continue;
@@ -137,7 +134,7 @@ static bool join_alarm(struct collector *collector, const struct condition *cond
     const struct condition_kind *kind = condition->kind;
     const struct alarm_id id = {condition->resource, kind->name, condition->qualifier};
     const struct alarm_finding *found =
-        kind->alarm && !collector->findings->failed
+        kind->alarm
             ? hash_table_find(&collector->alarms, alarm_id_hash(&id), is_alarm_of, condition)
             : NULL;
     if (!found)
@@ -202,7 +199,6 @@ static void add_published(struct collector *collector, const struct published *p
 
 static void add_judgement(struct collector *collector, const struct judgement *judgement)
 {
-    collector->findings->failed |= judgement->failed;
     collector->findings->unchecked += judgement->unchecked;
     for (size_t i = 0; i < judgement->count; i++)
         add_condition(collector, &judgement->conditions[i], false);
@@ -235,11 +231,10 @@ static void sum_up(struct findings *findings)
  * Fetch the inputs of the status report. The backends' on-demand checks run first, so that the
  * alarms that are read afterwards are at least as recent as the results of these checks.
  */
-static bool gather(struct findings *findings, const struct snapshot *running)
+static void gather(struct findings *findings, const struct snapshot *running)
 {
     struct agent *agent = findings->agent;
-    if (!(findings->asked = calloc(agent->backend_count, sizeof(*findings->asked))))
-        return false;
+    findings->asked = xcalloc(agent->backend_count, sizeof(*findings->asked));
     for (size_t i = 0; i < agent->backend_count; i++) {
         struct backend *backend = &agent->backends[i];
         findings->asked[i].table = backend->ops->conditions;
@@ -249,20 +244,15 @@ static bool gather(struct findings *findings, const struct snapshot *running)
     findings->published = conditions_take(agent, &findings->published_count);
     findings->alarms = alarms_take(agent->alarms, &findings->alarm_count, &(int64_t){0});
     findings->now = milliseconds_now();
-    if (!findings->published || !findings->alarms)
-        return false;
     qsort(findings->published, findings->published_count, sizeof(struct published *),
           compare_scopes);
     unobserved_find(findings, running);
-    return true;
 }
 
-static bool list_all(struct findings *findings)
+static void list_all(struct findings *findings)
 {
     struct collector collector = {.findings = findings};
-    struct alarm_finding *index = calloc(findings->alarm_count + 1, sizeof(*index));
-    if (!index)
-        return false;
+    struct alarm_finding *index = xcalloc(findings->alarm_count, sizeof(*index));
     add_alarms(&collector, index);
     for (size_t i = 0; i < findings->published_count; i++)
         add_published(&collector, findings->published[i]);
@@ -272,27 +262,21 @@ static bool list_all(struct findings *findings)
     hash_table_clear(&collector.alarms);
     free(index);
     sum_up(findings);
-    return !findings->failed;
 }
 
 struct findings *findings_collect(struct agent *agent, const struct snapshot *running)
 {
-    struct findings *findings = calloc(1, sizeof(*findings));
-    if (!findings)
-        return NULL;
+    struct findings *findings = xcalloc(1, sizeof(*findings));
     findings->agent = agent;
     findings->own.table = &agent_conditions;
-    if (gather(findings, running) && list_all(findings))
-        return findings;
-    findings_free(findings);
-    return NULL;
+    gather(findings, running);
+    list_all(findings);
+    return findings;
 }
 
 void findings_free(struct findings *findings)
 {
-    if (!findings)
-        return;
-    for (size_t i = 0; findings->asked && i < findings->agent->backend_count; i++)
+    for (size_t i = 0; i < findings->agent->backend_count; i++)
         judgement_free(&findings->asked[i]);
     for (size_t i = 0; i < findings->published_count; i++)
         published_unref(findings->published[i]);

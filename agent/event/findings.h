@@ -85,16 +85,15 @@ struct findings {
      * (unobserved.h).
      */
     struct judgement own;
-    bool failed; /**< Memory has run out. */
 };
 
 /**
  * Collect the current findings. Any thread that may read the operational state.
- * @return The findings, to be freed with findings_free(), or NULL if out of memory.
+ * @return The findings, to be freed with findings_free().
  */
 struct findings *findings_collect(struct agent *agent, const struct snapshot *running);
 
-/** Free the result of findings_collect(). The argument may be NULL. */
+/** Free the result of findings_collect(). */
 void findings_free(struct findings *findings);
 
 /** Return the node's status, which is the status of the most serious finding. */

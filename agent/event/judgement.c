@@ -17,11 +17,7 @@ bool resource_is_within(const char *resource, const char *above)
 
 void judgement_saw(struct judgement *judgement, const struct lyd_node *object)
 {
-    if (array_grow(&judgement->objects, judgement->object_count, &judgement->object_room,
-                   sizeof(const struct lyd_node *)))
-        judgement->objects[judgement->object_count++] = object;
-    else
-        judgement->failed = true;
+    ARRAY_APPEND(judgement->objects, judgement->object_count, judgement->object_room, object);
 }
 
 /* Conditions. */
@@ -34,33 +30,11 @@ static void condition_free(struct condition *condition)
     free((char *)condition->impact.names);
 }
 
-/*
- * Append a condition, and take ownership of its strings. A NULL resource or text means that an
- * allocation has failed.
- */
+/* Append a condition, and take ownership of its strings. */
 static struct condition *append(struct judgement *judgement, struct condition condition)
 {
-    if (condition.resource && condition.text &&
-        array_grow(&judgement->conditions, judgement->count, &judgement->room, sizeof(condition))) {
-        judgement->conditions[judgement->count] = condition;
-        return &judgement->conditions[judgement->count++];
-    }
-    condition_free(&condition);
-    judgement->failed = true;
-    return &judgement->spare;
-}
-
-static char *format_text(const char *advice, const char *format, va_list arguments)
-{
-    char *cause, *whole;
-    if (vasprintf(&cause, format, arguments) < 0)
-        return NULL;
-    if (!advice)
-        return cause;
-    if (asprintf(&whole, "%s %s", cause, advice) < 0)
-        whole = NULL;
-    free(cause);
-    return whole;
+    ARRAY_APPEND(judgement->conditions, judgement->count, judgement->room, condition);
+    return &judgement->conditions[judgement->count - 1];
 }
 
 /* Add a condition, and take ownership of the string 'resource'. */
@@ -71,7 +45,8 @@ static struct condition *add(struct judgement *judgement, int number, char *reso
     struct condition condition = {.kind = kind, .severity = kind->severity, .delay = kind->delay};
     condition.readiness = kind->readiness;
     condition.resource = resource;
-    condition.text = format_text(kind->advice, format, arguments);
+    AUTO_FREE char *cause = xvformat(format, arguments);
+    condition.text = kind->advice ? xformat("%s %s", cause, kind->advice) : TAKE(cause);
     return append(judgement, condition);
 }
 
@@ -80,7 +55,7 @@ struct condition *judgement_add(struct judgement *judgement, int kind, const cha
 {
     va_list arguments;
     va_start(arguments, format);
-    struct condition *condition = add(judgement, kind, strdup(resource), format, arguments);
+    struct condition *condition = add(judgement, kind, xstrdup(resource), format, arguments);
     va_end(arguments);
     return condition;
 }
@@ -91,35 +66,29 @@ struct condition *judgement_add_for(struct judgement *judgement, int kind,
     va_list arguments;
     va_start(arguments, format);
     struct condition *condition =
-        add(judgement, kind, lyd_path(object, LYD_PATH_STD, NULL, 0), format, arguments);
+        add(judgement, kind, allocated(lyd_path(object, LYD_PATH_STD, NULL, 0)), format, arguments);
     va_end(arguments);
     return condition;
 }
 
 void judgement_qualify(struct judgement *judgement, const char *qualifier)
 {
-    if (!judgement->failed && qualifier && *qualifier)
-        judgement->failed =
-            !(judgement->conditions[judgement->count - 1].qualifier = strdup(qualifier));
+    if (qualifier && *qualifier)
+        judgement->conditions[judgement->count - 1].qualifier = xstrdup(qualifier);
 }
 
 void judgement_set_impact(struct judgement *judgement, const struct alarm_impact *impact)
 {
-    if (judgement->failed || !impact || !impact->length)
-        return;
-    char *names = malloc(impact->length);
-    if (names)
+    if (impact && impact->length)
         judgement->conditions[judgement->count - 1].impact =
-            (struct alarm_impact){memcpy(names, impact->names, impact->length), impact->length};
-    else
-        judgement->failed = true;
+            (struct alarm_impact){xmemdup(impact->names, impact->length), impact->length};
 }
 
 struct condition *judgement_add_copy(struct judgement *judgement, const struct condition *other)
 {
     struct condition copy = *other;
-    copy.resource = strdup(other->resource);
-    copy.text = strdup(other->text);
+    copy.resource = xstrdup(other->resource);
+    copy.text = xstrdup(other->text);
     copy.qualifier = NULL;
     copy.impact = (struct alarm_impact){0};
     struct condition *added = append(judgement, copy);
@@ -133,14 +102,8 @@ struct condition *judgement_add_copy(struct judgement *judgement, const struct c
 void judgement_hold(struct judgement *judgement, int kind, const char *resource)
 {
     const struct judgement_hold hold = {kind == EVERY_KIND ? NULL : &judgement->table->kinds[kind],
-                                        strdup(resource)};
-    if (hold.resource &&
-        array_grow(&judgement->holds, judgement->hold_count, &judgement->hold_room, sizeof(hold))) {
-        judgement->holds[judgement->hold_count++] = hold;
-        return;
-    }
-    free(hold.resource);
-    judgement->failed = true;
+                                        xstrdup(resource)};
+    ARRAY_APPEND(judgement->holds, judgement->hold_count, judgement->hold_room, hold);
 }
 
 bool judgement_holds(const struct judgement *judgement, const struct condition_kind *kind,

@@ -215,8 +215,7 @@ struct judgement {
     size_t object_count, object_room;
     struct judgement_hold *holds;
     size_t hold_count, hold_room;
-    bool failed;            /**< Memory has run out. */
-    struct condition spare; /**< The dummy that judgement_add() returns if out of memory. */
+    bool failed; /**< Unused. */
 };
 
 /** Pass this as `kind` to judgement_hold() to select all kinds of conditions. */

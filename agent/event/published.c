@@ -42,12 +42,11 @@ const struct condition *published_find(const struct published *published,
     return found ? *found : NULL;
 }
 
-static bool sort_conditions(struct published *published)
+static void sort_conditions(struct published *published)
 {
     const struct judgement *judgement = &published->judgement;
-    const struct condition **sorted = calloc(judgement->count + 1, sizeof(struct condition *));
-    if (!(published->sorted = sorted))
-        return false;
+    const struct condition **sorted = xcalloc(judgement->count, sizeof(struct condition *));
+    published->sorted = sorted;
     for (size_t i = 0; i < judgement->count; i++)
         sorted[i] = &judgement->conditions[i];
     qsort(sorted, judgement->count, sizeof(const struct condition *), compare_sorted);
@@ -56,25 +55,20 @@ static bool sort_conditions(struct published *published)
         if (!kept || compare_identities(sorted[kept - 1], sorted[i]))
             sorted[kept++] = sorted[i];
     published->sorted_count = kept;
-    return true;
 }
 
 /*
  * Replace the pointers to the observed objects by their paths. The pointers lead into a snapshot of
  * the configuration, which may be freed while the published list still exists.
  */
-static bool keep_objects(struct published *published)
+static void keep_objects(struct published *published)
 {
     struct judgement *judgement = &published->judgement;
-    const size_t count = judgement->object_count;
-    published->objects = count ? calloc(count, sizeof(char *)) : NULL;
-    for (size_t i = 0; published->objects && i < count; i++) {
-        if (!(published->objects[i] = lyd_path(judgement->objects[i], LYD_PATH_STD, NULL, 0)))
-            break;
-        published->object_count++;
-    }
+    published->object_count = judgement->object_count;
+    published->objects = xcalloc(judgement->object_count, sizeof(char *));
+    for (size_t i = 0; i < judgement->object_count; i++)
+        published->objects[i] = allocated(lyd_path(judgement->objects[i], LYD_PATH_STD, NULL, 0));
     judgement->object_count = 0;
-    return published->object_count == count;
 }
 
 static void take_over(struct judgement *judgement, const struct published *previous, int64_t now)
@@ -93,23 +87,17 @@ static void take_over(struct judgement *judgement, const struct published *previ
 struct published *published_new(const struct scope *scope, struct judgement *judgement,
                                 const struct published *previous, int64_t now)
 {
-    struct published *published = calloc(1, sizeof(*published));
-    if (!published) {
-        judgement_free(judgement);
-        return NULL;
-    }
+    struct published *published = xcalloc(1, sizeof(*published));
     atomic_init(&published->refs, 1);
     published->scope = *scope;
-    published->scope.path = strdup(scope->path);
-    published->scope.qualifier = strdup(scope->qualifier);
+    published->scope.path = xstrdup(scope->path);
+    published->scope.qualifier = xstrdup(scope->qualifier);
     published->judgement = *judgement;
     *judgement = (struct judgement){.table = judgement->table, .topic = judgement->topic};
     take_over(&published->judgement, previous, now);
-    if (published->scope.path && published->scope.qualifier && !published->judgement.failed &&
-        sort_conditions(published) && keep_objects(published))
-        return published;
-    published_unref(published);
-    return NULL;
+    sort_conditions(published);
+    keep_objects(published);
+    return published;
 }
 
 void published_unref(struct published *published)

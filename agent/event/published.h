@@ -52,7 +52,7 @@ struct published {
  * also has keeps its start time; the others begin at `now`.
  * @param judgement Its contents are taken over, and it is left empty.
  * @param previous The published list that the new list replaces. May be NULL.
- * @return The result, with one reference, or NULL if out of memory.
+ * @return The result, with one reference.
  */
 struct published *published_new(const struct scope *scope, struct judgement *judgement,
                                 const struct published *previous, int64_t now);
@@ -76,7 +76,7 @@ int64_t condition_due(const struct condition *condition);
 /**
  * Take a reference to every list of conditions that is published at this moment, in no particular
  * order. Defined in conditions.c.
- * @return An array, or NULL if out of memory. The caller releases each element and frees the array.
+ * @return An array. The caller releases each element and frees the array.
  */
 struct published **conditions_take(struct agent *agent, size_t *count);
 

@@ -130,13 +130,12 @@ static bool list_segments(int folder_fd, uint64_t **numbers, size_t *count)
     int fd = openat(folder_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     DIR *dir = fd < 0 ? NULL : fdopendir(fd);
     const struct dirent *file;
-    bool whole = dir;
     *numbers = NULL;
     *count = 0;
-    while (whole && (errno = 0, file = readdir(dir))) {
+    while (dir && (errno = 0, file = readdir(dir))) {
         uint64_t number = segment_number(file->d_name);
-        if (number && (whole = array_grow(numbers, *count, &room, sizeof(**numbers))))
-            (*numbers)[(*count)++] = number;
+        if (number)
+            ARRAY_APPEND(*numbers, *count, room, number);
     }
     int reason = errno;
     if (dir)
@@ -315,13 +314,11 @@ static enum outcome load(struct replay *replay, struct error *err)
 enum outcome replay_open(const char *folder, const struct replay_limits *limits,
                          struct replay **result, struct error *err)
 {
-    struct replay *replay = calloc(1, sizeof(*replay));
-    if (!replay)
-        return fail_memory(err);
+    struct replay *replay = xcalloc(1, sizeof(*replay));
     replay->limits = *limits;
     replay->fd = replay->folder_fd = -1;
-    replay->folder = strdup(folder);
-    enum outcome outcome = replay->folder ? load(replay, err) : fail_memory(err);
+    replay->folder = xstrdup(folder);
+    enum outcome outcome = load(replay, err);
     if (outcome == DONE && state_folder_answers())
         prepare(replay); /* the first write tries again, and tells a failure */
     if (outcome == DONE)
@@ -456,14 +453,8 @@ enum outcome replay_sync(struct replay *replay, struct error *err)
 
 struct replay_reader *replay_reader_new(const struct replay *replay)
 {
-    struct replay_reader *reader = calloc(1, sizeof(*reader));
-    if (!reader)
-        return NULL;
-    reader->folder_fd = open_folder(replay);
-    if (reader->folder_fd >= 0)
-        return reader;
-    free(reader);
-    return NULL;
+    const struct replay_reader reader = {.folder_fd = open_folder(replay)};
+    return reader.folder_fd >= 0 ? xmemdup(&reader, sizeof(reader)) : NULL;
 }
 
 /* Go to the next segment that is there. */

@@ -72,7 +72,7 @@ enum outcome replay_sync(struct replay *replay, struct error *err);
 
 /**
  * Start reading at the oldest event.
- * @return A reader, to be freed with replay_reader_free(), or NULL if out of memory.
+ * @return A reader, to be freed with replay_reader_free(), or NULL if the folder cannot be opened.
  */
 struct replay_reader *replay_reader_new(const struct replay *replay);
 

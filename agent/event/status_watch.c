@@ -37,7 +37,6 @@ struct status_watch {
     uv_mutex_t sampling;   /* Held during a sample; guards `stopped`. */
     bool stopped;
     /* The helper thread's results. */
-    bool sampled;
     struct verdict sample;
     int64_t cost_ms;
 };
@@ -91,7 +90,8 @@ static void take_sample(uv_work_t *work)
     struct status_watch *watch = work->data;
     const int64_t began = processor_ms();
     uv_mutex_lock(&watch->sampling);
-    watch->sampled = !watch->stopped && verdict_read(watch->agent, &watch->sample);
+    if (!watch->stopped)
+        verdict_read(watch->agent, &watch->sample);
     uv_mutex_unlock(&watch->sampling);
     watch->cost_ms = processor_ms() - began;
 }
@@ -106,7 +106,7 @@ static void on_sampled(uv_work_t *work, int result)
         uv_close((uv_handle_t *)&watch->timer, free_watch);
         return;
     }
-    if (watch->sampled && !watch->agent->ending) {
+    if (!watch->agent->ending) {
         if (watch->sample.status != watch->last)
             watch->last_since = milliseconds_now();
         else if (is_news(watch))
@@ -132,10 +132,9 @@ enum outcome status_watch_start(struct agent *agent, struct error *err)
                                                 .delay_ms = 1,
                                                 .write = write_told,
                                                 .read = read_told};
-    struct status_watch *watch = calloc(1, sizeof(*watch));
-    if (watch)
-        watch->file = state_file_open(&type, &agent->loop, agent->options.state_dir, watch);
-    if (!watch || !watch->file) {
+    struct status_watch *watch = xcalloc(1, sizeof(*watch));
+    watch->file = state_file_open(&type, &agent->loop, agent->options.state_dir, watch);
+    if (!watch->file) {
         free(watch);
         return fail_memory(err);
     }

@@ -15,12 +15,6 @@
  */
 #define START_MS 30000
 
-/* A set of paths, which are borrowed. */
-struct paths {
-    struct hash_table table;
-    bool failed;
-};
-
 /*
  * An open-addressing hash set of node pointers. It can be large enough to hold every virtual
  * server.
@@ -34,9 +28,10 @@ struct nodes {
 struct walk {
     struct findings *findings;
     const struct snapshot *running;
-    struct paths covered; /* objects that a backend has published an observation of */
+    /* The next two tables are sets of borrowed paths. */
+    struct hash_table covered; /* objects that a backend has published an observation of */
     /* resources whose state is unknown; this extends to everything below them */
-    struct paths unknown;
+    struct hash_table unknown;
     bool stalled; /* the core thread is stalled, so all observations are out of date */
     /* The fields below concern the backend whose objects are being walked. */
     /*
@@ -49,32 +44,27 @@ struct walk {
     char text[600]; /* the message that says why an object has not been observed */
 };
 
-static void paths_add(struct paths *paths, const char *path)
+static void paths_add(struct hash_table *paths, const char *path)
 {
-    if (!path || hash_table_find_text(&paths->table, path))
-        return;
-    struct hash_link *link = malloc(sizeof(*link));
-    if (link)
-        hash_table_add_text(&paths->table, link, path);
-    else
-        paths->failed = true;
+    if (!hash_table_find_text(paths, path))
+        hash_table_add_text(paths, xmalloc(sizeof(struct hash_link)), path);
 }
 
-static void paths_free(struct paths *paths)
+static void paths_free(struct hash_table *paths)
 {
-    for (struct hash_link *next, *link = hash_table_next(&paths->table, NULL); link; link = next) {
-        next = hash_table_next(&paths->table, link);
-        hash_table_remove(&paths->table, link);
+    for (struct hash_link *next, *link = hash_table_next(paths, NULL); link; link = next) {
+        next = hash_table_next(paths, link);
+        hash_table_remove(paths, link);
         free(link);
     }
-    hash_table_clear(&paths->table);
+    hash_table_clear(paths);
 }
 
-static bool nodes_open(struct nodes *nodes, size_t most)
+static void nodes_open(struct nodes *nodes, size_t most)
 {
     for (nodes->mask = 63; nodes->mask < 2 * most;)
         nodes->mask = 2 * nodes->mask + 1;
-    return (nodes->slots = calloc(nodes->mask + 1, sizeof(const void *)));
+    nodes->slots = xcalloc(nodes->mask + 1, sizeof(const void *));
 }
 
 /* The slot that holds a node, or the empty one where it belongs (Fibonacci hashing). */
@@ -100,7 +90,7 @@ static void note_published(struct walk *walk, const struct published *published)
         paths_add(&walk->covered, published->objects[i]);
     note_unknown(walk, &published->judgement);
     if (!published_is_stale(published, findings->now) ||
-        hash_table_find_text(&walk->unknown.table, published->scope.path))
+        hash_table_find_text(&walk->unknown, published->scope.path))
         return;
     judgement_add(&findings->own, AGENT_STATE_STALE, published->scope.path, AGENT_STALE_TEXT);
     paths_add(&walk->unknown, published->scope.path);
@@ -117,7 +107,7 @@ static bool is_unknown(const struct walk *walk, char *path)
         end += 1 + strcspn(end + 1, "/");
         const char next = *end;
         *end = '\0';
-        found = hash_table_find_text(&walk->unknown.table, path);
+        found = hash_table_find_text(&walk->unknown, path);
         *end = next;
     }
     return found;
@@ -126,15 +116,12 @@ static bool is_unknown(const struct walk *walk, char *path)
 static void check_object(struct walk *walk, const struct lyd_node *object)
 {
     struct judgement *own = &walk->findings->own;
-    char *path = lyd_path(object, LYD_PATH_STD, NULL, 0);
-    if (!path)
-        own->failed = true;
-    else if (!hash_table_find_text(&walk->covered.table, path) && !is_unknown(walk, path))
+    AUTO_FREE char *path = allocated(lyd_path(object, LYD_PATH_STD, NULL, 0));
+    if (!hash_table_find_text(&walk->covered, path) && !is_unknown(walk, path))
         paths_add(&walk->unknown,
                   judgement_add(own, walk->starting ? AGENT_STARTING : AGENT_NOT_OBSERVED, path,
                                 "%s", walk->text)
                       ->resource);
-    free(path);
 }
 
 /*
@@ -193,7 +180,6 @@ static void check_entries(struct walk *walk, const struct schema *schema)
 
 /*
  * Return the schema nodes of backend_ops.objects, as a NULL-terminated array that the caller frees.
- * Return NULL if out of memory.
  */
 static const struct lysc_node **find_lists(const struct backend *backend)
 {
@@ -201,8 +187,8 @@ static const struct lysc_node **find_lists(const struct backend *backend)
     size_t count = 0, found = 0;
     while (paths[count])
         count++;
-    const struct lysc_node **lists = calloc(count + 1, sizeof(const struct lysc_node *));
-    for (size_t i = 0; lists && i < count; i++)
+    const struct lysc_node **lists = xcalloc(count + 1, sizeof(const struct lysc_node *));
+    for (size_t i = 0; i < count; i++)
         if ((lists[found] = lys_find_path(backend->schema->ctx, NULL, paths[i], 0)))
             found++;
     return lists;
@@ -211,14 +197,12 @@ static const struct lysc_node **find_lists(const struct backend *backend)
 static void check_objects(struct walk *walk, const struct backend *backend,
                           const struct judgement *asked)
 {
-    if ((walk->lists = find_lists(backend)) && nodes_open(&walk->seen, asked->object_count)) {
-        for (size_t i = 0; !walk->stalled && i < asked->object_count; i++)
-            *nodes_slot(&walk->seen, asked->objects[i]) = asked->objects[i];
-        check_entries(walk, backend->schema);
-        free(walk->seen.slots);
-    } else {
-        walk->findings->own.failed = true;
-    }
+    walk->lists = find_lists(backend);
+    nodes_open(&walk->seen, asked->object_count);
+    for (size_t i = 0; !walk->stalled && i < asked->object_count; i++)
+        *nodes_slot(&walk->seen, asked->objects[i]) = asked->objects[i];
+    check_entries(walk, backend->schema);
+    free(walk->seen.slots);
     free(walk->lists);
 }
 
@@ -260,7 +244,6 @@ void unobserved_find(struct findings *findings, const struct snapshot *running)
         note_unknown(&walk, &findings->asked[i]);
     for (size_t i = 0; i < agent->backend_count; i++)
         check_backend(&walk, &agent->backends[i], &findings->asked[i]);
-    findings->own.failed |= walk.covered.failed || walk.unknown.failed;
     paths_free(&walk.covered);
     paths_free(&walk.unknown);
 }

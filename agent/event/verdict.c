@@ -156,14 +156,11 @@ bool verdict_read(struct agent *agent, struct verdict *verdict)
 {
     struct snapshot *running = agent_running(agent);
     struct findings *findings = findings_collect(agent, running);
-    const bool collected = findings;
-    if (collected) {
-        verdict->status = findings_status(findings);
-        memcpy(verdict->summary, write_summary(findings).line, sizeof(verdict->summary));
-    }
+    verdict->status = findings_status(findings);
+    memcpy(verdict->summary, write_summary(findings).line, sizeof(verdict->summary));
     findings_free(findings);
     snapshot_unref(running);
-    return collected;
+    return true;
 }
 
 /* The YANG lists of conditions and alarms. */
@@ -219,8 +216,6 @@ enum outcome verdict_add_state(struct agent *agent, const struct snapshot *runni
 {
     struct state_writer writer = {.err = err};
     struct findings *findings = findings_collect(agent, running);
-    if (!findings)
-        return fail_memory(err);
     if (node_status)
         add_status(&writer, node_status, findings);
     if (conditions) {
@@ -237,13 +232,9 @@ static enum outcome read_verdict(struct backend *backend, const struct snapshot 
                                  struct metric_table *table, struct error *err)
 {
     struct findings *findings = findings_collect(backend->agent, running);
-    if (!findings)
-        return fail_memory(err);
     double *row = metric_table_add(table, NULL);
-    if (row) {
-        row[0] = metric_whole(findings_status(findings));
-        row[1] = metric_whole(findings->reason_count);
-    }
+    row[0] = metric_whole(findings_status(findings));
+    row[1] = metric_whole(findings->reason_count);
     findings_free(findings);
     return DONE;
 }

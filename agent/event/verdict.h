@@ -31,7 +31,7 @@ struct verdict {
     char summary[VERDICT_SUMMARY_SIZE];
 };
 
-/** Find the node's status now. @return false if out of memory. */
+/** Find the node's status now. @return Always true. */
 bool verdict_read(struct agent *agent, struct verdict *verdict);
 
 /** Return the name that a status has in the YANG module, as a static string. */

@@ -47,12 +47,11 @@ char *library_content_id(void *agent)
     const struct lys_module *module;
     uint64_t hash = hash_string(UINT64_C(0xcbf29ce484222325), schema->fingerprint);
     uint32_t index = 0;
-    char *text;
     while ((module = ly_ctx_get_module_iter(schema->ctx, &index)))
         hash = hash_module(hash, module);
     for (size_t i = 0; i < DATASTORES; i++)
         hash = hash_string(hash, datastores[i]);
-    return asprintf(&text, "%016" PRIx64, hash) < 0 ? NULL : text;
+    return xformat("%016" PRIx64, hash);
 }
 
 /* libyang knows of the modules alone. */
@@ -72,12 +71,8 @@ static bool add_datastores(struct lyd_node *tree)
 enum outcome library_read(struct rpc *rpc, struct lyd_node **tree)
 {
     struct ly_ctx *ctx = rpc->agent->schema->ctx;
-    char *id = library_content_id(rpc->agent);
-    if (!id)
-        return fail_memory(&rpc->error);
-    LY_ERR result = ly_ctx_get_yanglib_data(ctx, tree, "%s", id);
-    free(id);
-    if (result) {
+    AUTO_FREE char *id = library_content_id(rpc->agent);
+    if (ly_ctx_get_yanglib_data(ctx, tree, "%s", id)) {
         *tree = NULL;
         ly_err_clean(ctx, NULL);
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The YANG library cannot be made.");

@@ -160,6 +160,7 @@ static struct output begin_output(struct rpc *rpc, const struct reading *reading
                             .filter = &reading->filter,
                             .view = &reading->view,
                             .access = &rpc->access,
+                            .text = {.may_fail = true},
                             .err = &rpc->error};
     output.bare = only_prints(&output);
     return output;

@@ -78,7 +78,7 @@ enum outcome streams_read(struct rpc *rpc, struct lyd_node **tree);
 enum outcome library_read(struct rpc *rpc, struct lyd_node **tree);
 
 /**
- * Return the content-id of the YANG library, or NULL if out of memory. The caller frees it.
+ * Return the content-id of the YANG library. The caller frees it.
  * @param agent A struct agent.
  */
 char *library_content_id(void *agent);

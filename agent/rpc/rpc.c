@@ -37,23 +37,20 @@ enum outcome rpc_check_access(struct rpc *rpc)
 {
     const struct lysc_node *operation = rpc->request->schema;
     const char *module = operation->module->name;
-    char *what;
     if (access_begin_for(rpc->agent, &rpc->origin, &rpc->access, &rpc->error) != DONE)
         return FAILED;
     if (access_executes(&rpc->access, rpc->request))
         return DONE;
-    if (asprintf(&what, "execute %s:%s", module, operation->name) < 0)
-        return fail_memory(&rpc->error);
+    AUTO_FREE char *what = xformat("execute %s:%s", module, operation->name);
     access_denied(&rpc->access, DENIED_OPERATIONS, what);
-    free(what);
     rpc_refuse(rpc, TAG_ACCESS_DENIED, NULL,
                "The user %s may not execute %s: ask for a rule in /ietf-netconf-acm:nacm that "
                "permits it.",
                rpc->origin.user, operation->name);
     if (lyd_parent(rpc->request))
         rpc->error.path = lyd_path(rpc->request, LYD_PATH_STD, NULL, 0);
-    else if (asprintf(&rpc->error.path, "/ietf-netconf:rpc/%s:%s", module, operation->name) < 0)
-        rpc->error.path = NULL;
+    else
+        rpc->error.path = xformat("/ietf-netconf:rpc/%s:%s", module, operation->name);
     return REFUSED;
 }
 

@@ -62,25 +62,18 @@ static void backend_done(struct backend_call *call, enum outcome outcome)
     pending_unref(pending);
 }
 
-static bool copy_origin(const struct origin *origin, struct origin *copy)
-{
-    *copy = *origin;
-    copy->user = strdup(origin->user);
-    copy->host = origin->host ? strdup(origin->host) : NULL;
-    return copy->user && (copy->host || !origin->host);
-}
-
 static struct pending *pending_new(const struct rpc *rpc, struct backend *backend,
                                    const struct backend_operation *operation)
 {
-    struct pending *pending = calloc(1, sizeof(*pending));
-    if (!pending)
-        return NULL;
+    struct pending *pending = xcalloc(1, sizeof(*pending));
     atomic_init(&pending->refs, 1);
     pending->operation = operation;
     pending->running = agent_running(rpc->agent);
     pending->bell = eventfd(0, EFD_CLOEXEC);
-    if (!copy_origin(&rpc->origin, &pending->origin) || pending->bell < 0 ||
+    pending->origin = rpc->origin;
+    pending->origin.user = xstrdup(rpc->origin.user);
+    pending->origin.host = xstrdup(rpc->origin.host);
+    if (pending->bell < 0 ||
         lyd_dup_single(rpc->request, NULL,
                        LYD_DUP_RECURSIVE | LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS,
                        &pending->request) ||

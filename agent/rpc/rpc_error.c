@@ -19,11 +19,7 @@
 
 void rpc_add_escaped(struct text *xml, const char *string, size_t limit)
 {
-    char *mended = strndup(string, limit);
-    if (!mended) {
-        xml->failed = true;
-        return;
-    }
+    AUTO_FREE char *mended = xstrndup(string, limit);
     yang_string_mend(mended);
     for (const char *at = mended; *at; at++) {
         size_t plain = strcspn(at, "&<>");
@@ -33,7 +29,6 @@ void rpc_add_escaped(struct text *xml, const char *string, size_t limit)
             break;
         text_add_string(xml, *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : "&gt;");
     }
-    free(mended);
 }
 
 static void add_element(struct text *text, const char *name, const char *value)
@@ -133,7 +128,7 @@ static void add_path(struct text *text, const struct ly_ctx *ctx, const char *na
 /*
  * Convert a path to an instance-identifier, in which every name has a prefix (RFC 7950, 9.13.2).
  * libyang omits a prefix that equals the parent's.
- * @return The new path, which the caller frees, or NULL if out of memory.
+ * @return The new path, which the caller frees.
  */
 static char *with_all_prefixes(const char *path)
 {
@@ -217,11 +212,9 @@ static void add_broken_rule(struct text *info, const struct ly_ctx *ctx, const s
     }
     for (const char *at = err->non_unique; at && *at;) {
         size_t length = strcspn(at, ERROR_PATH_END);
-        char *path = strndup(at, length), *whole = path ? with_all_prefixes(path) : NULL;
-        if (whole)
-            add_path(info, ctx, "non-unique", YANG, whole);
-        free(whole);
-        free(path);
+        AUTO_FREE char *path = xstrndup(at, length);
+        AUTO_FREE char *whole = with_all_prefixes(path);
+        add_path(info, ctx, "non-unique", YANG, whole);
         at += length + 1;
     }
 }
@@ -242,7 +235,7 @@ const char *rpc_error_type(const struct error *err, bool protocol)
 
 char *rpc_error_path(const struct error *err)
 {
-    char *path = err->path ? strdup(err->path) : NULL;
+    char *path = xstrdup(err->path);
     secret_keys_remove(path);
     if (path)
         path[reported_length(path)] = '\0';
@@ -286,7 +279,6 @@ void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool pro
         text_add(text, info.data, info.length);
         text_add_string(text, "</error-info>");
     }
-    text->failed |= info.failed;
     text_add_string(text, netconf ? "</rpc-error>" : "</error>");
     text_free(&info);
 }

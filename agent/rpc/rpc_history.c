@@ -74,20 +74,19 @@ static enum outcome print_side(struct rpc *rpc, const struct change_set *changes
                                const char *name)
 {
     struct snapshot *empty = NULL, *side = NULL;
-    struct entry **puts = malloc((changes->count + 1) * sizeof(struct entry *));
+    struct entry **puts = xcalloc(changes->count, sizeof(struct entry *));
     size_t count = 0;
-    enum outcome outcome = puts ? snapshot_new_empty(rpc->agent->schema, &empty, &rpc->error)
-                                : fail_memory(&rpc->error);
-    for (size_t i = 0; puts && i < changes->count && outcome == DONE; i++) {
+    enum outcome outcome = snapshot_new_empty(rpc->agent->schema, &empty, &rpc->error);
+    for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         const struct entry *entry = after ? change->after : change->before;
         if (entry && differs(change))
             puts[count++] = (struct entry *)entry;
     }
-    if (outcome == DONE && !(side = snapshot_with(empty, puts, count, NULL, 0)))
-        outcome = fail_memory(&rpc->error);
-    if (outcome == DONE)
+    if (outcome == DONE) {
+        side = snapshot_with(empty, puts, count, NULL, 0);
         outcome = print(rpc, side);
+    }
     if (outcome == DONE && libyang_add_any(rpc->output, name, rpc->data, LYD_ANYDATA_XML))
         outcome = fail_memory(&rpc->error);
     else if (outcome == DONE)
@@ -104,7 +103,7 @@ enum outcome rpc_compare_revision(struct rpc *rpc)
     struct change_set changes = {0};
     enum outcome outcome = fetch(rpc, &snapshot);
     if (outcome == DONE)
-        outcome = change_set_make(snapshot, running, &changes, &rpc->error);
+        change_set_make(snapshot, running, &changes, NULL);
     if (outcome == DONE && lyd_dup_single(rpc->request, NULL, 0, &rpc->output))
         outcome = fail_memory(&rpc->error);
     if (outcome == DONE)

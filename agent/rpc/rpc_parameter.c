@@ -29,14 +29,11 @@ const char *rpc_value(const struct rpc *rpc, const char *name, const char *fallb
 enum outcome rpc_refuse(struct rpc *rpc, enum error_tag tag, const char *element,
                         const char *format, ...)
 {
-    char *message = NULL;
     va_list args;
     va_start(args, format);
-    if (vasprintf(&message, format, args) < 0)
-        message = NULL;
+    AUTO_FREE char *message = xvformat(format, args);
     va_end(args);
-    refuse(&rpc->error, tag, NULL, "%s", message ? message : "");
-    free(message);
+    refuse(&rpc->error, tag, NULL, "%s", message);
     if (element && !rpc->error.element)
         rpc->error.element = strdup(element);
     rpc->protocol = true;

@@ -81,7 +81,7 @@ static bool is_separated(const struct lyd_node *node)
     return earlier != node;
 }
 
-/* Return false if out of memory, or if the instances of a list are not adjacent. */
+/* Return false if the instances of a list are not adjacent. */
 static bool find_late_nodes(const struct lyd_node *parent, struct late_nodes *late)
 {
     const struct lysc_node *reached = NULL;
@@ -93,10 +93,8 @@ static bool find_late_nodes(const struct lyd_node *parent, struct late_nodes *la
             return false;
         if (ahead)
             reached = ahead;
-        else if (array_grow(&late->nodes, late->count, &late->room, sizeof(struct lyd_node *)))
-            late->nodes[late->count++] = child;
         else
-            return false;
+            ARRAY_APPEND(late->nodes, late->count, late->room, child);
     }
     return true;
 }

@@ -13,6 +13,7 @@
 
 #include "base/array.h"
 #include "base/file.h"
+#include "base/string_match.h"
 
 #define ENDING ".yang"
 #define REVISION_SIZE 10 /* of "2013-07-15" */
@@ -31,46 +32,30 @@ struct modules {
     size_t count, room;
 };
 
-static bool add(struct modules *modules, const char *folder, const char *name)
+static void add(struct modules *modules, const char *folder, const char *name)
 {
     size_t length = strlen(name), ending = strlen(ENDING);
-    char *path;
-    if (length <= ending || strcmp(name + length - ending, ENDING) != 0)
-        return true;
-    if (!array_grow(&modules->files, modules->count, &modules->room, sizeof(*modules->files)) ||
-        asprintf(&path, "%s/%s", folder, name) < 0)
-        return false;
+    if (length <= ending || !ends_with(name, ENDING))
+        return;
+    char *path = xformat("%s/%s", folder, name);
+    array_grow(&modules->files, modules->count, &modules->room, sizeof(*modules->files));
     struct module_file *file = &modules->files[modules->count++];
     *file = (struct module_file){.path = path, .name = path + strlen(folder) + 1};
     file->length = strcspn(file->name, "@");
     file->dated = file->length + 1 + REVISION_SIZE + ending == length;
     if (file->length == length)
         file->length = length - ending;
-    return true;
-}
-
-static bool list(struct modules *modules, const char *folder)
-{
-    DIR *dir = opendir(folder);
-    const struct dirent *item;
-    bool complete = true;
-    while (dir && complete && (item = readdir(dir)))
-        complete = add(modules, folder, item->d_name);
-    if (dir)
-        closedir(dir);
-    return complete;
 }
 
 struct modules *modules_new(const char *const *search)
 {
-    struct modules *modules = calloc(1, sizeof(*modules));
-    bool complete = modules;
-    for (; *search && complete; search++)
-        complete = list(modules, *search);
-    if (complete)
-        return modules;
-    modules_free(modules);
-    return NULL;
+    struct modules *modules = xcalloc(1, sizeof(*modules));
+    for (; *search; search++) {
+        AUTO_CLOSEDIR DIR *dir = opendir(*search);
+        for (const struct dirent *item; dir && (item = readdir(dir));)
+            add(modules, *search, item->d_name);
+    }
+    return modules;
 }
 
 void modules_free(struct modules *modules)

@@ -16,7 +16,7 @@ struct modules;
 /**
  * List the module files in the given folders.
  * @param search A NULL-terminated array of folders. A folder that cannot be listed is skipped.
- * @return The list, or NULL if out of memory. Free it with modules_free().
+ * @return The list. Free it with modules_free().
  */
 struct modules *modules_new(const char *const *search);
 

@@ -15,7 +15,6 @@ struct search {
     const struct schema *schema;
     struct unit_rules *rules;
     bool anywhere; /* A rule may look at any node. */
-    bool failed;
 };
 
 /* The unit whose entries hold a schema node; NULL for what is not stored. */
@@ -113,13 +112,9 @@ static void examine_leafref(struct search *search, const struct unit *unit,
     } else if (!pointed || strchr(lyxp_get_expr(type->path), '[')) {
         bind_whole(search, unit, atoms);
     } else {
-        struct reference_rule *more =
-            realloc(rules->references, (rules->reference_count + 1) * sizeof(*more));
-        search->failed = search->failed || !more;
-        if (more) {
-            rules->references = more;
-            more[rules->reference_count++] = (struct reference_rule){node, pointed};
-        }
+        rules->references = xreallocarray(rules->references, rules->reference_count + 1,
+                                          sizeof(*rules->references));
+        rules->references[rules->reference_count++] = (struct reference_rule){node, pointed};
     }
     ly_set_free(atoms, NULL);
 }
@@ -207,12 +202,10 @@ static void gather(struct search *search)
     }
 }
 
-enum outcome rules_find(const struct schema *schema, struct unit_rules **result, struct error *err)
+struct unit_rules *rules_find(const struct schema *schema)
 {
     struct search search = {.schema = schema};
-    search.rules = calloc(schema->unit_count + 1, sizeof(*search.rules));
-    if (!search.rules)
-        return fail_memory(err);
+    search.rules = xcalloc(schema->unit_count, sizeof(*search.rules));
     const struct lys_module *done = NULL;
     for (size_t i = 0; i < schema->unit_count; i++) {
         const struct lys_module *module = schema->units[i].top->module;
@@ -228,12 +221,7 @@ enum outcome rules_find(const struct schema *schema, struct unit_rules **result,
                      "changes of %s are validated with all entries that their rules may look at, "
                      "because a rule reaches beyond one entry",
                      schema->units[i].path);
-    if (search.failed) {
-        rules_free(search.rules, schema->unit_count);
-        return fail_memory(err);
-    }
-    *result = search.rules;
-    return DONE;
+    return search.rules;
 }
 
 void rules_free(struct unit_rules *rules, size_t count)

@@ -48,9 +48,9 @@ struct unit_rules {
 
 /**
  * Find the YANG constraints that span several configuration entries.
- * @param[out] rules An array with one element for each of schema->units. Free it with rules_free().
+ * @return An array with one element for each of schema->units. Free it with rules_free().
  */
-enum outcome rules_find(const struct schema *schema, struct unit_rules **rules, struct error *err);
+struct unit_rules *rules_find(const struct schema *schema);
 
 /** Free an array of `count` unit_rules. The array may be NULL. */
 void rules_free(struct unit_rules *rules, size_t count);

@@ -12,6 +12,7 @@
 #include "agent/schema/sample.h"
 #include "base/array.h"
 #include "base/log.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 /* Those that the core itself needs. */
@@ -37,21 +38,14 @@ static const struct yang_module core_modules[] = {
     {.name = NULL},
 };
 
-static enum outcome add_unit(struct schema *schema, const struct lysc_node *top,
-                             const struct lysc_node *list, struct error *err)
+static void add_unit(struct schema *schema, const struct lysc_node *top,
+                     const struct lysc_node *list)
 {
-    struct unit *units = realloc(schema->units, (schema->unit_count + 1) * sizeof(*units));
-    if (!units)
-        return fail_memory(err);
-    schema->units = units;
-    struct unit *unit = &units[schema->unit_count];
-    *unit = (struct unit){.top = top, .list = list, .rank = schema->unit_count};
+    schema->units = xreallocarray(schema->units, schema->unit_count + 1, sizeof(*schema->units));
+    struct unit *unit = &schema->units[schema->unit_count];
+    *unit = (struct unit){.top = top, .list = list, .rank = schema->unit_count++};
     unit->config = (list ? list : top)->flags & LYS_CONFIG_W;
-    unit->path = lysc_path(list ? list : top, LYSC_PATH_LOG, NULL, 0);
-    if (!unit->path)
-        return fail_memory(err);
-    schema->unit_count++;
-    return DONE;
+    unit->path = allocated(lysc_path(list ? list : top, LYSC_PATH_LOG, NULL, 0));
 }
 
 /*
@@ -59,22 +53,13 @@ static enum outcome add_unit(struct schema *schema, const struct lysc_node *top,
  * Snapshots order entries by their keys: a list whose order is the user's stays in the container's
  * own unit, which keeps it.
  */
-static enum outcome add_units_of(struct schema *schema, const struct lysc_node *top,
-                                 struct error *err)
+static void add_units_of(struct schema *schema, const struct lysc_node *top)
 {
-    if (add_unit(schema, top, NULL, err) != DONE)
-        return FAILED;
-    if (!(top->flags & LYS_CONFIG_W))
-        return DONE;
-    const struct lysc_node *child;
-    LY_LIST_FOR(lysc_node_child(top), child)
-    {
+    add_unit(schema, top, NULL);
+    for (const struct lysc_node *child = lysc_node_child(top); child; child = child->next)
         if (child->nodetype == LYS_LIST && (child->flags & LYS_CONFIG_W) &&
-            !(child->flags & LYS_KEYLESS) && !lysc_is_userordered(child) &&
-            add_unit(schema, top, child, err) != DONE)
-            return FAILED;
-    }
-    return DONE;
+            !(child->flags & LYS_KEYLESS) && !lysc_is_userordered(child))
+            add_unit(schema, top, child);
 }
 
 /*
@@ -104,8 +89,7 @@ static enum outcome make_units(struct schema *schema, struct error *err)
                 return fail(err, TAG_OPERATION_FAILED, NULL,
                             "Module %s has the top-level node %s, which is no container.",
                             module->name, node->name);
-            if (add_units_of(schema, node, err) != DONE)
-                return FAILED;
+            add_units_of(schema, node);
         }
     }
     return DONE;
@@ -164,13 +148,8 @@ enum outcome schema_load(const char *const *search, const struct yang_module *co
 {
     ly_log_options(LY_LOLOG | LY_LOSTORE);
     libyang_begin_log();
-    struct schema *schema = calloc(1, sizeof(*schema));
+    struct schema *schema = xcalloc(1, sizeof(*schema));
     struct modules *files = modules_new(search);
-    if (!schema || !files) {
-        free(schema);
-        modules_free(files);
-        return fail_memory(err);
-    }
     if (ly_ctx_new(NULL, LY_CTX_DISABLE_SEARCHDIR_CWD | LY_CTX_EXPLICIT_COMPILE, &schema->ctx)) {
         fail_memory(err);
         goto out;
@@ -182,9 +161,10 @@ enum outcome schema_load(const char *const *search, const struct yang_module *co
     }
     ly_ctx_set_module_imp_clb(schema->ctx, modules_give, files);
     if (load_all(schema, others, err) != DONE || mend_types(schema, search, files, err) != DONE ||
-        make_units(schema, err) != DONE || rules_find(schema, &schema->rules, err) != DONE ||
+        make_units(schema, err) != DONE ||
         fingerprint_take(schema->ctx, files, schema->fingerprint, err) != DONE)
         goto out;
+    schema->rules = rules_find(schema);
     if (!defaults_share(schema->ctx)) {
         fail_memory(err);
         goto out;
@@ -220,18 +200,14 @@ void schema_free(struct schema *schema)
  */
 static char *location_of(const struct ly_err_item *item, const char *instance)
 {
-    char *path = libyang_data_path(item);
-    if (path)
-        return path;
-    path = libyang_schema_path(item);
-    if (!path || !instance)
-        return path || !instance ? path : strdup(instance);
-    const char *name = strrchr(path, '/');
-    char *joined;
-    if (asprintf(&joined, "%s%s", instance, name ? name : "") < 0)
-        joined = NULL;
-    free(path);
-    return joined;
+    char *data_path = libyang_data_path(item);
+    if (data_path)
+        return data_path;
+    AUTO_FREE char *path = libyang_schema_path(item);
+    if (!instance)
+        return TAKE(path);
+    const char *name = path ? strrchr(path, '/') : NULL;
+    return xformat("%s%s", instance, name ? name : "");
 }
 
 /* A node is there whose "when" is false. */
@@ -295,16 +271,13 @@ static bool is_secret(const struct lysc_node *node)
 /* Values are in quotes, behind what is wrong: 'Unsatisfied length - string "x" length is ...'. */
 static char *told_of_secret(const struct lysc_node *node, const char *message)
 {
-    char *told;
     size_t length = strcspn(message, "\"");
     const char *dash = memmem(message, length, " - ", 3);
     length = dash ? (size_t)(dash - message) : length;
     while (length && message[length - 1] == ' ')
         length--;
-    if (asprintf(&told, "The value of %s, which is not shown, is not valid: %.*s.", node->name,
-                 (int)length, message) < 0)
-        return NULL;
-    return told;
+    return xformat("The value of %s, which is not shown, is not valid: %.*s.", node->name,
+                   (int)length, message);
 }
 
 /* Without what libyang 3 adds of a union: lines on why each of its types refuses the value. */
@@ -317,26 +290,19 @@ static int length_of_message(const char *message)
 
 char *schema_told_of_value(const struct lysc_node *node, const char *message)
 {
-    static const char prefix[] = "Failed to resolve prefix ";
-    char *told, *allowed;
-    if (!strncmp(message, prefix, strlen(prefix)))
-        return asprintf(&told,
-                        "No xmlns declares the prefix %.*s: add xmlns:PREFIX with the namespace of "
-                        "its module.",
-                        (int)strcspn(message + strlen(prefix), "."), message + strlen(prefix)) < 0
-                   ? NULL
-                   : told;
+    const char *prefix = after_prefix(message, "Failed to resolve prefix ");
+    if (prefix)
+        return xformat(
+            "No xmlns declares the prefix %.*s: add xmlns:PREFIX with the namespace of its module.",
+            (int)strcspn(prefix, "."), prefix);
     if (!strchr(message, '"') || !node)
-        return strdup(message);
+        return xstrdup(message);
     if (is_secret(node))
         return told_of_secret(node, message);
-    allowed = schema_allowed(node, message);
-    int length = length_of_message(message);
-    if (asprintf(&told, allowed ? "%.*s%s It may be %s." : "%.*s%s", length, message,
-                 message[length] ? "." : "", allowed) < 0)
-        told = NULL;
-    free(allowed);
-    return told;
+    AUTO_FREE char *allowed = schema_allowed(node, message);
+    const int length = length_of_message(message);
+    return xformat(allowed ? "%.*s%s It may be %s." : "%.*s%s", length, message,
+                   message[length] ? "." : "", allowed);
 }
 
 /* A module folds its error-message into lines, which a sentence does not have. */
@@ -369,14 +335,12 @@ static bool is_about_structure(const char *message)
 static char *told_of(const struct schema *schema, const struct ly_err_item *item, const char *path)
 {
     const struct lysc_node *node = NULL;
-    char *message = strdup(item->msg), *told;
-    if (path && message && strchr(message, '"') && !is_about_structure(message) &&
+    AUTO_FREE char *message = xstrdup(item->msg);
+    if (path && strchr(message, '"') && !is_about_structure(message) &&
         (!item->apptag || strcmp(item->apptag, "instance-required") != 0))
         node = lys_find_path(schema->ctx, NULL, path, 0); /* the item is gone if that fails */
-    told = message ? schema_told_of_value(node, message) : NULL;
-    if (told)
-        unfold(told);
-    free(message);
+    char *told = schema_told_of_value(node, message);
+    unfold(told);
     return told;
 }
 
@@ -392,11 +356,8 @@ static void add_non_unique(const struct ly_err_item *item, struct error *err)
         return;
     last += 7;
     for (char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
-        char *path;
-        if (asprintf(&path, "%.*s/%s", (int)(end - last), last, name) < 0)
-            break;
+        AUTO_FREE char *path = xformat("%.*s/%s", (int)(end - last), last, name);
         error_add_non_unique(err, path);
-        free(path);
     }
     free(names);
 }
@@ -434,7 +395,7 @@ enum outcome schema_refuse_tree(const struct schema *schema, const struct lyd_no
     char *app_tag = item->apptag && tag != TAG_TOO_BIG ? strdup(item->apptag) : NULL;
     char *told = missing ? schema_told_of_missing(missing) : told_of(schema, item, path);
     bool first = !err || err->outcome == DONE;
-    refuse(err, tag, path, "%s", told ? told : fallback);
+    refuse(err, tag, path, "%s", told);
     error_set_app_tag(err, app_tag);
     if (first)
         explain_rule(item, missing, err);

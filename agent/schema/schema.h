@@ -138,7 +138,7 @@ bool schema_is_marked(const struct lysc_node *node, const char *extension);
  * Return libyang's message about a value, with the value removed if it is secret. The result is
  * also safe to log.
  * @param node The schema node of the value, or NULL if it is unknown.
- * @return The text, which the caller frees, or NULL if out of memory.
+ * @return The text, which the caller frees.
  */
 char *schema_told_of_value(const struct lysc_node *node, const char *message);
 
@@ -146,8 +146,7 @@ char *schema_told_of_value(const struct lysc_node *node, const char *message);
  * Describe the allowed values of a leaf, in a text to append to libyang's message about an invalid
  * value. Defined in schema_words.c.
  * @param message libyang's message.
- * @return The text, which the caller frees. NULL if there is no short description, or if out of
- *     memory.
+ * @return The text, which the caller frees. NULL if there is no short description.
  */
 char *schema_allowed(const struct lysc_node *node, const char *message);
 
@@ -159,15 +158,14 @@ const struct lysc_node *schema_node_at(const struct ly_ctx *ctx, const char *pat
 
 /**
  * Return an error message which says that a node is missing, or that no case of a choice is
- * present. The caller frees it. Return NULL if out of memory.
+ * present. The caller frees it.
  */
 char *schema_told_of_missing(const struct lysc_node *missing);
 
 /**
  * Find where a mandatory node is missing in a tree, and return the path that it would have there.
  * For a choice, return the path of the node that lacks it (RFC 7950, 15.6).
- * @return The path, which the caller frees. NULL if the node is not missing anywhere, or if out of
- *     memory.
+ * @return The path, which the caller frees. NULL if the node is not missing anywhere.
  */
 char *schema_path_of_missing(const struct lyd_node *tree, const struct lysc_node *missing);
 

@@ -12,12 +12,10 @@
 /* Names of a list that are told at most. */
 #define NAMES_MAX 24
 
-/* Put more behind a text. Takes it; NULL for want of memory. */
+/* Put more behind a text. Takes it. */
 static char *join(char *text, const char *between, const char *more)
 {
-    char *joined;
-    if (!text || asprintf(&joined, "%s%s%s", text, *text ? between : "", more) < 0)
-        joined = NULL;
+    char *joined = xformat("%s%s%s", text, *text ? between : "", more);
     free(text);
     return joined;
 }
@@ -29,7 +27,7 @@ static char *name_enums(const struct lysc_type_bitenum_item *items)
     LY_ARRAY_COUNT_TYPE count = LY_ARRAY_COUNT(items), i;
     if (count > NAMES_MAX)
         return NULL;
-    char *names = strdup("");
+    char *names = xstrdup("");
     for (i = 0; i < count; i++)
         names = join(names, i + 1 < count ? ", " : " or ", items[i].name);
     return names;
@@ -53,7 +51,7 @@ static void write_bound(const struct lysc_type *type, const struct lysc_range_pa
 
 static char *write_range(const struct lysc_type *type, const struct lysc_range *range)
 {
-    char *ranges = range ? strdup("") : NULL;
+    char *ranges = range ? xstrdup("") : NULL;
     const struct lysc_range_part *parts = range ? range->parts : NULL;
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(parts, i)
@@ -82,7 +80,7 @@ static char *write_bounds(const struct lysc_type *type)
     const struct lysc_range *range = ((const struct lysc_type_num *)type)->range;
     if (range)
         return write_range(type, range);
-    return bounds[type->basetype] ? strdup(bounds[type->basetype]) : NULL;
+    return xstrdup(bounds[type->basetype]);
 }
 
 /* Unions of nothing but addresses. */
@@ -95,10 +93,10 @@ static char *write_union(const struct lysc_type_union *type)
         const char *id = libyang_plugin(type->types[i])->id;
         addresses = addresses && strstr(id, "-address") && !strstr(id, "-prefix");
     }
-    return addresses ? strdup("an address of IPv4 or IPv6") : NULL;
+    return addresses ? xstrdup("an address of IPv4 or IPv6") : NULL;
 }
 
-/* @return What a value may be; NULL: that takes more words, or there is no memory. */
+/* @return What a value may be; NULL: that takes more words. */
 static char *write_type(const struct lysc_type *type)
 {
     switch (type->basetype) {
@@ -116,7 +114,7 @@ static char *write_type(const struct lysc_type *type)
     case LY_TYPE_ENUM:
         return name_enums(((const struct lysc_type_enum *)type)->enums);
     case LY_TYPE_BOOL:
-        return strdup("true or false");
+        return xstrdup("true or false");
     case LY_TYPE_UNION:
         return write_union((const struct lysc_type_union *)type);
     default:
@@ -183,17 +181,13 @@ static const struct lysc_node *first_of(const struct lysc_node *node)
 char *schema_told_of_missing(const struct lysc_node *missing)
 {
     const struct lysc_node *parent = lysc_data_parent(missing), *one;
-    char *told = NULL, *names = strdup("");
+    AUTO_FREE char *names = xstrdup("");
     size_t count = 0;
     for (one = missing->nodetype == LYS_CHOICE ? lysc_node_child(missing) : NULL; one;
          one = one->next, count++)
         names = join(names, ", ", first_of(one)->name);
-    if (!names ||
-        asprintf(&told, count > 1 ? "The %s lacks one of %s%s." : "The %s lacks %s%s.",
-                 parent ? parent->name : "configuration", names, count ? "" : missing->name) < 0)
-        told = NULL;
-    free(names);
-    return told;
+    return xformat(count > 1 ? "The %s lacks one of %s%s." : "The %s lacks %s%s.",
+                   parent ? parent->name : "configuration", names, count ? "" : missing->name);
 }
 
 /* Whether a node is missing's own, or of one of its cases. */

@@ -64,12 +64,10 @@ static void on_transaction(void *arg, const struct change_set *changes)
 
 struct candidate *candidate_new_private(struct agent *agent)
 {
-    struct candidate *candidate = calloc(1, sizeof(*candidate));
-    if (!candidate || uv_mutex_init(&candidate->committing) || uv_mutex_init(&candidate->editing) ||
-        uv_mutex_init(&candidate->lock)) {
-        free(candidate);
-        return NULL;
-    }
+    struct candidate *candidate = xcalloc(1, sizeof(*candidate));
+    uv_mutex_init(&candidate->committing);
+    uv_mutex_init(&candidate->editing);
+    uv_mutex_init(&candidate->lock);
     candidate->agent = agent;
     return candidate;
 }
@@ -77,10 +75,7 @@ struct candidate *candidate_new_private(struct agent *agent)
 struct candidate *candidate_new(struct agent *agent)
 {
     struct candidate *candidate = candidate_new_private(agent);
-    if (!candidate || !(candidate->privates = private_candidates_new())) {
-        candidate_free(candidate);
-        return NULL;
-    }
+    candidate->privates = private_candidates_new();
     candidate->follower = (struct transactions_follower){
         .ended = on_transaction, .arg = candidate, .of_running = true};
     transactions_follow(agent->transactions, &candidate->follower);
@@ -251,13 +246,10 @@ bool candidate_differs(struct candidate *candidate)
 size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors)
 {
     uv_mutex_lock(&candidate->lock);
-    size_t count = 0;
-    *editors = calloc(candidate->editor_count + 1, sizeof(**editors));
-    for (size_t i = 0; *editors && i < candidate->editor_count; i++) {
-        (*editors)[count] = candidate->editors[i];
-        (*editors)[count].user = strdup(candidate->editors[i].user);
-        count += (*editors)[count].user != NULL;
-    }
+    const size_t count = candidate->editor_count;
+    *editors = xmemdup(candidate->editors, count * sizeof(**editors));
+    for (size_t i = 0; i < count; i++)
+        (*editors)[i].user = xstrdup(candidate->editors[i].user);
     uv_mutex_unlock(&candidate->lock);
     return count;
 }
@@ -284,25 +276,16 @@ bool candidate_has_other_editor(struct candidate *candidate, const char *user)
 
 /* Edits. */
 
-/*
- * Record a user as an editor. Running out of memory is ignored, because it is no reason to refuse
- * the edit.
- */
+/* Record a user as an editor. */
 static void note_editor(struct candidate *candidate, const char *user)
 {
     struct candidate_editor *editors = candidate->editors;
     size_t i = 0;
     while (i < candidate->editor_count && strcmp(editors[i].user, user) != 0)
         i++;
-    if (i == candidate->editor_count) {
-        char *name = strdup(user);
-        if (!name || !array_grow(&candidate->editors, i, &candidate->editor_room,
-                                 sizeof(*candidate->editors))) {
-            free(name);
-            return;
-        }
-        candidate->editors[candidate->editor_count++].user = name;
-    }
+    if (i == candidate->editor_count)
+        ARRAY_APPEND(candidate->editors, candidate->editor_count, candidate->editor_room,
+                     (struct candidate_editor){.user = xstrdup(user)});
     candidate->editors[i].last = clock_now();
 }
 

@@ -40,10 +40,10 @@ struct snapshot *candidate_edits_on_running(struct agent *agent,
 /** Merge the `later` edits into `edits`. Where they conflict, the later ones win. */
 void candidate_edits_append(struct candidate_edits *edits, const struct candidate_edits *later);
 
-/** Create the shared candidate, without edits. Core thread. @return NULL if out of memory. */
+/** Create the shared candidate, without edits. Core thread. */
 struct candidate *candidate_new(struct agent *agent);
 
-/** Create a private candidate (private_candidates.h). Return NULL if out of memory. */
+/** Create a private candidate (private_candidates.h). */
 struct candidate *candidate_new_private(struct agent *agent);
 
 /**

@@ -408,9 +408,8 @@ static void tell(const struct confirmed *confirmed, const struct transaction_req
 
 static void note_lapsed(struct confirmed *confirmed)
 {
-    const char *user = confirmed->shown.user;
     confirmed->lapsed = confirmed->session;
-    confirmed->lapsed_user = confirmed->persist && user ? strdup(user) : NULL;
+    confirmed->lapsed_user = confirmed->persist ? xstrdup(confirmed->shown.user) : NULL;
 }
 
 static void began(struct confirmed *confirmed, struct transaction_request *request)
@@ -471,17 +470,14 @@ static const struct transaction_hooks hooks = {.alone = alone,
 
 /* What others call. */
 
-enum outcome confirmed_new(struct agent *agent, struct confirmed **result, struct error *err)
+struct confirmed *confirmed_new(struct agent *agent)
 {
-    struct confirmed *confirmed = calloc(1, sizeof(*confirmed));
-    if (!confirmed)
-        return fail_memory(err);
+    struct confirmed *confirmed = xcalloc(1, sizeof(*confirmed));
     confirmed->agent = agent;
     uv_timer_init(&agent->loop, &confirmed->timer);
     confirmed->timer.data = confirmed;
     unconfirmed_init(&confirmed->shown);
-    *result = confirmed;
-    return DONE;
+    return confirmed;
 }
 
 void confirmed_close(struct confirmed *confirmed)
@@ -513,10 +509,9 @@ enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_re
     const struct commit_terms *terms = part->terms;
     request->hooks = &hooks;
     request->hook = part;
-    if (!terms || !terms->confirmed || !terms->persist || part->persist)
-        return DONE;
-    part->persist = strdup(terms->persist);
-    return part->persist ? DONE : fail_memory(err);
+    if (terms && terms->confirmed && !part->persist)
+        part->persist = xstrdup(terms->persist);
+    return DONE;
 }
 
 void confirmed_part_clear(struct confirmed_part *part)

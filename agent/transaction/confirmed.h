@@ -60,7 +60,7 @@ struct confirmed_part {
 };
 
 /** Create the state for confirmed commits, with none pending. Core thread. */
-enum outcome confirmed_new(struct agent *agent, struct confirmed **confirmed, struct error *err);
+struct confirmed *confirmed_new(struct agent *agent);
 
 /**
  * Close the timer. The event loop must run to its end before confirmed_free(). `confirmed` may be
@@ -76,6 +76,7 @@ void confirmed_free(struct confirmed *confirmed);
  * thread.
  * @param part The caller fills in the fields up to `locks`. The struct must live as long as the
  *     request. Release it with confirmed_part_clear().
+ * @return Always DONE.
  */
 enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_request *request,
                               struct error *err);

@@ -14,14 +14,13 @@ static void forget(struct conflict_change *change)
 
 static char *name_author(const struct commit_note *note)
 {
-    char *author = NULL;
     if (!note->user || !note->protocol)
         return NULL;
     if (!strcmp(note->protocol, "rollback"))
-        return strdup("the rollback of a confirmed commit");
+        return xstrdup("the rollback of a confirmed commit");
     if (!strcmp(note->protocol, "group") && !strcmp(note->user, "-"))
-        return strdup("another member of the device group");
-    return asprintf(&author, "%s over %s", note->user, note->protocol) < 0 ? NULL : author;
+        return xstrdup("another member of the device group");
+    return xformat("%s over %s", note->user, note->protocol);
 }
 
 void conflict_log_add(struct conflict_log *log, const struct change_set *changes,

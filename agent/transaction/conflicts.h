@@ -24,7 +24,7 @@ struct conflict_log {
          * two may be NULL.
          */
         struct entry *before, *after;
-        char *author; /**< For example "olga over snmp". Owned. NULL if memory ran out. */
+        char *author; /**< For example "olga over snmp". Owned. NULL if it is unknown. */
     } changes[CONFLICT_LOG_SIZE]; /**< A ring buffer. */
     size_t count; /**< The total number of changes added, including overwritten ones. */
 };

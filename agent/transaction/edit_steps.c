@@ -32,11 +32,8 @@ static enum outcome look_for_target(const struct schema *schema, const struct sn
 {
     const struct unit *unit;
     const struct lyd_node *own = schema_own_node(schema, step->target, &unit);
-    char *key = entry_key_of(own);
-    if (!key)
-        return fail_memory(err);
+    AUTO_FREE char *key = entry_key_of(own);
     const struct entry *entry = unit ? snapshot_find(base, unit, key) : NULL;
-    free(key);
     step->existed = entry && edit_exists(find_twin(entry, own, step->target));
     if (step->existed || !step->must_exist)
         return DONE;

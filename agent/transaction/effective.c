@@ -14,17 +14,12 @@
 struct touched {
     const struct entry **entries;
     size_t count, room;
-    bool failed;
 };
 
 static void touch(struct touched *touched, const struct entry *entry)
 {
-    if (!entry)
-        return;
-    if (array_grow(&touched->entries, touched->count, &touched->room, sizeof(const struct entry *)))
-        touched->entries[touched->count++] = entry;
-    else
-        touched->failed = true;
+    if (entry)
+        ARRAY_APPEND(touched->entries, touched->count, touched->room, entry);
 }
 
 /*
@@ -89,13 +84,8 @@ static enum outcome lay_over(const struct effective_view *view, const struct cha
 {
     struct touched touched = {0};
     find_touched(view, changes, all, &touched);
-    overlay->puts = calloc(touched.count + 1, sizeof(struct entry *));
-    overlay->dels = calloc(touched.count + changes->count + 1, sizeof(struct entry *));
-    if (touched.failed || !overlay->puts || !overlay->dels) {
-        free((void *)touched.entries);
-        fail_memory(err);
-        return FAILED;
-    }
+    overlay->puts = xcalloc(touched.count, sizeof(struct entry *));
+    overlay->dels = xcalloc(touched.count + changes->count, sizeof(struct entry *));
     enum outcome outcome = DONE;
     const bool rows = member_rows_exist(view->schema, changes->after);
     for (size_t i = 0; i < touched.count && outcome == DONE; i++) {
@@ -128,12 +118,9 @@ static enum outcome make_valid(const struct effective_view *view, const struct s
                                const struct overlay *overlay, struct snapshot **valid,
                                struct error *err)
 {
-    struct snapshot *target =
+    AUTO_SNAPSHOT struct snapshot *target =
         snapshot_with(base, overlay->puts, overlay->put_count, overlay->dels, overlay->del_count);
-    const enum outcome outcome =
-        target ? transaction_validate(view->schema, base, target, valid, err) : fail_memory(err);
-    snapshot_unref(target);
-    return outcome;
+    return transaction_validate(view->schema, base, target, valid, err);
 }
 
 static void overlay_clear(struct overlay *overlay)

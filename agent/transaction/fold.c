@@ -40,15 +40,10 @@ void fold_prepare(struct transactions *queue, uint64_t revision)
 void fold_if_long(struct transactions *queue)
 {
     struct agent *agent = queue->agent;
-    struct error error = {0};
     if (!queue->rotated)
         return;
     queue->rotated = false;
-    if (journal_fold_begin(agent->journal, agent->configured, &queue->fold, &error) != DONE) {
-        log_error(AREA_DATASTORE, "cannot fold the journal: %s", error_message(&error));
-        error_clear(&error);
-        return;
-    }
+    journal_fold_begin(agent->journal, agent->configured, &queue->fold);
     if (queue->view.grouped && !(queue->fold.attachment = queue->whole(queue->whole_arg))) {
         journal_fold_end(&queue->fold);
         return;

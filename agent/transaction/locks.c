@@ -17,14 +17,11 @@ struct datastore_locks {
 
 struct datastore_locks *locks_new(void)
 {
-    struct datastore_locks *locks = calloc(1, sizeof(*locks));
-    bool made = locks && !uv_mutex_init(&locks->lock);
+    struct datastore_locks *locks = xcalloc(1, sizeof(*locks));
+    uv_mutex_init(&locks->lock);
     for (size_t i = 0; i < DATASTORE_COUNT; i++)
-        made = made && !uv_mutex_init(&locks->changing[i]);
-    if (made)
-        return locks;
-    free(locks);
-    return NULL;
+        uv_mutex_init(&locks->changing[i]);
+    return locks;
 }
 
 void locks_free(struct datastore_locks *locks)

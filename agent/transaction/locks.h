@@ -8,7 +8,7 @@
 
 struct datastore_locks;
 
-/** Create the locks, all unlocked. Return NULL if out of memory. */
+/** Create the locks, all unlocked. */
 struct datastore_locks *locks_new(void);
 
 /** Free the locks. `locks` may be NULL. */

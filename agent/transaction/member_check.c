@@ -27,8 +27,8 @@ void member_check_free(struct member_check *check)
 static struct member_check *check_new(const struct effective_view *view,
                                       const struct snapshot *running)
 {
-    struct member_check *check = calloc(1, sizeof(*check));
-    if (!check || indexes_build(&check->indexes, view->schema, running, NULL) != DONE) {
+    struct member_check *check = xcalloc(1, sizeof(*check));
+    if (indexes_build(&check->indexes, view->schema, running, NULL) != DONE) {
         member_check_free(check);
         return NULL;
     }
@@ -47,14 +47,13 @@ static enum outcome follow(struct member_check *check, const struct effective_vi
 {
     struct change_set changes = {0}, effects = {0};
     struct snapshot *effective = NULL;
-    enum outcome outcome = change_set_make(check->running, running, &changes, err);
-    if (outcome == DONE)
-        outcome =
-            effective_follow(view, &changes, check->effective, !check->has_rows, &effective, err);
-    if (outcome == DONE)
-        outcome = change_set_make(check->effective, effective, &effects, err);
-    if (outcome == DONE)
+    change_set_make(check->running, running, &changes, NULL);
+    enum outcome outcome =
+        effective_follow(view, &changes, check->effective, !check->has_rows, &effective, err);
+    if (outcome == DONE) {
+        change_set_make(check->effective, effective, &effects, NULL);
         outcome = indexes_change(&check->indexes, view->schema, &effects, err);
+    }
     if (outcome == DONE) {
         snapshot_unref(check->running);
         snapshot_unref(check->effective);

@@ -120,24 +120,20 @@ static enum outcome check_leaf(const struct change *change, const struct lyd_nod
                                enum named_kind kind, bool *good, struct error *err)
 {
     const bool split = kind == NAMED_COMMAND || kind == NAMED_HOOK;
-    char **words = split ? command_line_split(lyd_get_value(leaf), NULL) : NULL;
-    if (split && !words)
-        return fail_memory(err);
+    AUTO_FREE char **words =
+        split ? allocated(command_line_split(lyd_get_value(leaf), NULL)) : NULL;
     const char *file = words ? words[0] : lyd_get_value(leaf);
     /*
      * Do not check a path with a backslash, because keepalived has its own rules for that
      * character.
      */
     const char *fault = split && strchr(file, '\\') ? NULL : find_fault(kind, file);
-    char *path = fault ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
-    enum outcome outcome = DONE;
-    if (fault && is_enabled(leaf) && !has_same(change->before, leaf, path))
-        outcome = refuse(err, TAG_INVALID_VALUE, path, "The %s %s %s.",
-                         kind == NAMED_OWN_FILE ? "file" : "program", file, fault);
+    AUTO_FREE char *path = fault ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
     *good = !fault;
-    free(path);
-    free(words);
-    return outcome;
+    if (fault && is_enabled(leaf) && !has_same(change->before, leaf, path))
+        return refuse(err, TAG_INVALID_VALUE, path, "The %s %s %s.",
+                      kind == NAMED_OWN_FILE ? "file" : "program", file, fault);
+    return DONE;
 }
 
 /* A cache of the leaves whose files have passed the check. */

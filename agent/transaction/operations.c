@@ -231,11 +231,10 @@ static void session_ended_on_core(void *arg)
 
 void datastore_session_ended(struct agent *agent, uint32_t session)
 {
-    struct ended_session *ended = malloc(sizeof(*ended));
-    if (ended)
-        *ended = (struct ended_session){agent->confirmed, session};
+    struct ended_session *ended = xmalloc(sizeof(*ended));
+    *ended = (struct ended_session){agent->confirmed, session};
     /* If the agent is stopping, the next start takes an unconfirmed commit back. */
-    if (ended && !agent_post(agent, session_ended_on_core, ended))
+    if (!agent_post(agent, session_ended_on_core, ended))
         free(ended);
     private_candidate_close(agent, session);
     discard_locked(agent, session);

@@ -16,8 +16,7 @@ struct private_candidates;
 struct transaction_request;
 
 /**
- * Create the empty set of private candidates, which the shared candidate owns. Return NULL if out
- * of memory.
+ * Create the empty set of private candidates, which the shared candidate owns.
  */
 struct private_candidates *private_candidates_new(void);
 
@@ -25,8 +24,7 @@ struct private_candidates *private_candidates_new(void);
 void private_candidates_free(struct private_candidates *all);
 
 /**
- * Give a session a private candidate, until private_candidate_close(). Return false if out of
- * memory.
+ * Give a session a private candidate, until private_candidate_close(). It always returns true.
  */
 bool private_candidate_open(struct agent *agent, uint32_t session, const char *user);
 

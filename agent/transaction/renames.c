@@ -65,7 +65,7 @@ static int compare_texts(const void *a, const void *b)
 /*
  * Build the string that identifies a configured object regardless of its name, such as by address,
  * port and protocol. The values are sorted, because the sequence of `member` nodes is irrelevant.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees.
  */
 static char *identity_of(const struct rename_identity *identity, const struct entry *entry,
                          const struct change_set *joined)
@@ -78,12 +78,7 @@ static char *identity_of(const struct rename_identity *identity, const struct en
             struct text part = {0};
             text_add_string(&part, *name);
             add_values(&part, child, joined);
-            if (array_grow(&parts, count, &room, sizeof(*parts)) &&
-                (parts[count] = text_take(&part)))
-                count++;
-            else
-                whole.failed = true;
-            text_free(&part);
+            ARRAY_APPEND(parts, count, room, text_take(&part));
         }
     if (count)
         qsort(parts, count, sizeof(*parts), compare_texts);
@@ -99,29 +94,25 @@ static char *identity_of(const struct rename_identity *identity, const struct en
  * Pair each deleted list entry with a created entry that describes the same object (identity_of()).
  * The change that creates the entry becomes the rename, and the change that deletes it is left
  * empty.
- * @return false if out of memory.
  */
-static bool pair(const struct rename_identity *identity, struct change_set *joined,
+static void pair(const struct rename_identity *identity, struct change_set *joined,
                  struct change *changes, size_t count)
 {
     struct hash_table table = {0};
-    struct deleted *deleted = calloc(count, sizeof(*deleted));
-    bool whole = deleted;
-    for (size_t i = 0; i < count && whole; i++) {
+    struct deleted *deleted = xcalloc(count, sizeof(*deleted));
+    for (size_t i = 0; i < count; i++) {
         if (changes[i].after || !changes[i].before)
             continue;
         deleted[i].change = &changes[i];
-        whole = (deleted[i].identity = identity_of(identity, changes[i].before, joined)) != NULL;
-        if (whole && !hash_table_find_text(&table, deleted[i].identity))
+        deleted[i].identity = identity_of(identity, changes[i].before, joined);
+        if (!hash_table_find_text(&table, deleted[i].identity))
             hash_table_add_text(&table, &deleted[i].link, deleted[i].identity);
     }
-    for (size_t i = 0; i < count && whole && table.count; i++) {
+    for (size_t i = 0; i < count && table.count; i++) {
         if (changes[i].before || !changes[i].after)
             continue;
-        char *text = identity_of(identity, changes[i].after, joined);
-        struct deleted *former = text ? hash_table_find_text(&table, text) : NULL;
-        whole = text;
-        free(text);
+        AUTO_FREE char *text = identity_of(identity, changes[i].after, joined);
+        struct deleted *former = hash_table_find_text(&table, text);
         if (!former)
             continue;
         changes[i].before = former->change->before;
@@ -129,15 +120,14 @@ static bool pair(const struct rename_identity *identity, struct change_set *join
         hash_table_remove(&table, &former->link);
     }
     hash_table_clear(&table);
-    for (size_t i = 0; deleted && i < count; i++)
+    for (size_t i = 0; i < count; i++)
         free(deleted[i].identity);
     free(deleted);
-    return whole;
 }
 
 /*
  * Detect the renames among the changes of one YANG list, which begin at index `first`.
- * @return The number of that list's changes, or 0 if out of memory.
+ * @return The number of that list's changes.
  */
 static size_t join_unit(struct change_set *joined, size_t first)
 {
@@ -149,9 +139,8 @@ static size_t join_unit(struct change_set *joined, size_t first)
         creates |= !changes[count].before;
     }
     for (size_t i = 0; deletes && creates && i < COUNT(identities); i++)
-        if (!strcmp(identities[i].unit, changes->unit->path) &&
-            !pair(&identities[i], joined, changes, count))
-            return 0;
+        if (!strcmp(identities[i].unit, changes->unit->path))
+            pair(&identities[i], joined, changes, count);
     return count;
 }
 
@@ -159,18 +148,10 @@ enum outcome renames_join(const struct change_set *changes, struct change_set *j
                           struct error *err)
 {
     *joined = (struct change_set){.before = changes->before, .after = changes->after};
-    if (!changes->count)
-        return DONE;
-    if (!(joined->changes = calloc(changes->count, sizeof(*joined->changes))))
-        return fail_memory(err);
-    memcpy(joined->changes, changes->changes, changes->count * sizeof(*joined->changes));
+    joined->changes = xmemdup(changes->changes, changes->count * sizeof(*joined->changes));
     joined->count = changes->count;
-    for (size_t first = 0, count; first < joined->count; first += count) {
-        if (!(count = join_unit(joined, first))) {
-            change_set_free(joined);
-            return fail_memory(err);
-        }
-    }
+    for (size_t first = 0; first < joined->count;)
+        first += join_unit(joined, first);
     size_t kept = 0;
     for (size_t i = 0; i < joined->count; i++)
         if (joined->changes[i].before || joined->changes[i].after)
@@ -198,12 +179,9 @@ void renames_unfollow(struct transactions *queue, struct rename_follower *follow
 
 static void rename_alarms(struct agent *agent, const struct entry *from, const struct entry *to)
 {
-    char *old_path = lyd_path(from->node, LYD_PATH_STD, NULL, 0);
-    char *new_path = lyd_path(to->node, LYD_PATH_STD, NULL, 0);
-    if (old_path && new_path)
-        alarms_rename(agent, old_path, new_path, name_of(to));
-    free(old_path);
-    free(new_path);
+    AUTO_FREE char *old_path = allocated(lyd_path(from->node, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *new_path = allocated(lyd_path(to->node, LYD_PATH_STD, NULL, 0));
+    alarms_rename(agent, old_path, new_path, name_of(to));
 }
 
 void renames_tell(struct transactions *queue, const struct change_set *joined,

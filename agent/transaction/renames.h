@@ -18,7 +18,8 @@ struct transactions;
 /**
  * Copy a change set, replacing the deletion and the creation of each rename by a single change.
  * Pure function. Any thread.
- * @param[out] joined The copy. Free it with change_set_free(), even on failure.
+ * @param[out] joined The copy. Free it with change_set_free().
+ * @return Always DONE.
  */
 enum outcome renames_join(const struct change_set *changes, struct change_set *joined,
                           struct error *err);

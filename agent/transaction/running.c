@@ -66,10 +66,8 @@ static bool begin_transaction(struct waiter *waiter, const struct origin *origin
     waiter->request.applied = applied;
     waiter->request.finished = finished;
     waiter->request.arg = waiter;
-    if (part && confirmed_govern(part, &waiter->request, waiter->error) != DONE) {
-        waiter->outcome = FAILED;
-        return false;
-    }
+    if (part)
+        confirmed_govern(part, &waiter->request, NULL);
     if (!agent_post(waiter->agent, submit, waiter)) {
         waiter->outcome = fail(waiter->error, TAG_RESOURCE_DENIED, NULL,
                                "The agent is stopping: try again later.");

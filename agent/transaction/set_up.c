@@ -40,10 +40,10 @@ enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *s
     struct snapshot *nothing = NULL;
     struct change_set all = {0};
     enum outcome outcome = snapshot_new_empty(schema, &nothing, err);
-    if (outcome == DONE)
-        outcome = change_set_make(nothing, snapshot, &all, err);
-    if (outcome == DONE)
+    if (outcome == DONE) {
+        change_set_make(nothing, snapshot, &all, NULL);
         outcome = indexes_change(indexes, schema, &all, err);
+    }
     indexes->built = outcome == DONE;
     change_set_free(&all);
     snapshot_unref(nothing);
@@ -129,14 +129,12 @@ bool transactions_rename(struct transactions *queue, const char *member)
 
 /* One transaction. */
 
-static enum outcome share_out(struct transaction *transaction, struct error *err)
+static void share_out(struct transaction *transaction)
 {
     struct agent *agent = transaction->queue->agent;
     const struct transaction_request *request = transaction->request;
     const struct change_set *all = &transaction->effects;
-    transaction->parts = calloc(agent->backend_count, sizeof(*transaction->parts));
-    if (!transaction->parts)
-        return fail_memory(err);
+    transaction->parts = xcalloc(agent->backend_count, sizeof(*transaction->parts));
     for (size_t b = 0; b < agent->backend_count; b++) {
         struct transaction_part *part = &transaction->parts[b];
         struct change_set *own = &part->changes;
@@ -153,9 +151,7 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
             count += agent_concerns(agent, &agent->backends[b], all->changes[i].unit);
         *own = (struct change_set){.before = all->before,
                                    .after = all->after,
-                                   .changes = calloc(count + 1, sizeof(*own->changes))};
-        if (!own->changes)
-            return fail_memory(err);
+                                   .changes = xcalloc(count, sizeof(*own->changes))};
         for (size_t i = 0; i < all->count && count; i++) {
             if (!agent_concerns(agent, &agent->backends[b], all->changes[i].unit))
                 continue;
@@ -163,7 +159,6 @@ static enum outcome share_out(struct transaction *transaction, struct error *err
             part->common |= transaction->queue->sharing.rules[all->changes[i].unit->rank]->common;
         }
     }
-    return DONE;
 }
 
 /*
@@ -201,38 +196,36 @@ static enum outcome find_effects(struct transaction *transaction, struct error *
     const enum outcome outcome =
         effective_follow(&view, &transaction->changes, transaction->replaced,
                          membership != MEMBERSHIP_STAYS, &transaction->effective, err);
-    return outcome == DONE ? change_set_make(transaction->replaced, transaction->effective,
-                                             &transaction->effects, err)
-                           : outcome;
+    if (outcome == DONE)
+        change_set_make(transaction->replaced, transaction->effective, &transaction->effects, NULL);
+    return outcome;
 }
 
 enum outcome transaction_set_up(struct transaction *transaction, struct error *err)
 {
     struct transaction_request *request = transaction->request;
     transaction->after = snapshot_own(request->target);
-    if (!transaction->after)
-        return fail_memory(err);
     transaction->after->revision = request->base->revision + 1;
     transaction->after->committed = clock_now();
-    enum outcome outcome =
-        change_set_make(request->base, transaction->after, &transaction->changes, err);
+    change_set_make(request->base, transaction->after, &transaction->changes, NULL);
     transaction->changes.note = (struct commit_note){.user = request->user,
                                                      .protocol = request->protocol,
                                                      .host = request->host,
                                                      .comment = request->comment};
-    if (outcome != DONE || (!transaction->changes.count && !request->gate))
-        return outcome;
-    outcome = find_effects(transaction, err);
+    if (!transaction->changes.count && !request->gate)
+        return DONE;
+    enum outcome outcome = find_effects(transaction, err);
     if (outcome == DONE && request->rollback < ROLLBACK_REVISION)
         outcome = named_files_check(&transaction->effects, err);
     if (outcome == DONE && request->gate && request->gate->late)
         outcome = refuse_late_loss(transaction, err);
     if (outcome == DONE)
         outcome = index_both(transaction, err);
-    if (outcome == DONE)
-        outcome = share_out(transaction, err);
-    return outcome == DONE ? renames_join(&transaction->effects, &transaction->joined, err)
-                           : outcome;
+    if (outcome != DONE)
+        return outcome;
+    share_out(transaction);
+    renames_join(&transaction->effects, &transaction->joined, NULL);
+    return DONE;
 }
 
 void transaction_number(struct transaction *transaction)

@@ -14,24 +14,15 @@
 
 static enum outcome append(struct transactions *queue, struct error *err)
 {
-    size_t count = 0;
-    enum outcome outcome = DONE;
-    for (struct transaction *t = queue->writing.first; t; t = t->next)
-        count++;
-    const struct change_set **sets = malloc(count * sizeof(*sets));
-    if (!sets)
-        return fail_memory(err);
-    count = 0;
+    AUTO_FREE const struct change_set **sets = NULL;
+    size_t count = 0, room = 0;
     for (struct transaction *t = queue->writing.first; t; t = t->next)
         if (transaction_writes(t))
-            sets[count++] = &t->changes;
+            ARRAY_APPEND(sets, count, room, &t->changes);
     /* The end of a trial needs no write: the rollback point makes the next start go back, too. */
     if (count && queue->writing.first->request->rollback == ROLLBACK_TRIAL)
-        outcome = journal_defer(queue->agent->journal, sets[0], err);
-    else if (count)
-        outcome = journal_append(queue->agent->journal, sets, count, err);
-    free(sets);
-    return outcome;
+        return journal_defer(queue->agent->journal, sets[0], err);
+    return count ? journal_append(queue->agent->journal, sets, count, err) : DONE;
 }
 
 static void note(struct transactions *queue, enum outcome outcome, const struct error *err)

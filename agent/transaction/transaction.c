@@ -18,9 +18,7 @@
 enum outcome transactions_new(struct agent *agent, const struct snapshot *running,
                               struct transactions **result, struct error *err)
 {
-    struct transactions *transactions = calloc(1, sizeof(*transactions));
-    if (!transactions)
-        return fail_memory(err);
+    struct transactions *transactions = xcalloc(1, sizeof(*transactions));
     uv_sem_init(&transactions->turn, 1);
     uv_mutex_init(&transactions->newest_lock);
     transactions->agent = agent;
@@ -88,7 +86,7 @@ struct snapshot *transactions_newest(struct transactions *transactions)
 char *transactions_notes(struct transactions *transactions)
 {
     uv_mutex_lock(&transactions->newest_lock);
-    char *notes = transactions->notes ? strdup(transactions->notes) : NULL;
+    char *notes = xstrdup(transactions->notes);
     uv_mutex_unlock(&transactions->newest_lock);
     return notes;
 }
@@ -143,21 +141,16 @@ struct transaction *transaction_list_take(struct transaction_list *list)
 static void publish_notes(struct transaction *transaction)
 {
     struct transactions *queue = transaction->queue;
-    char *notes = NULL;
-    for (size_t i = 0; i < queue->agent->backend_count; i++) {
-        const char *more = transaction->parts[i].step.notes;
-        char *all;
-        if (!more || !*more || asprintf(&all, "%s%s", notes ? notes : "", more) < 0)
-            continue;
-        free(notes);
-        notes = all;
-    }
-    for (const char *line = notes; line && *(line += strspn(line, "\n"));
+    struct text notes = {0};
+    for (size_t i = 0; i < queue->agent->backend_count; i++)
+        if (transaction->parts[i].step.notes)
+            text_add_string(&notes, transaction->parts[i].step.notes);
+    for (const char *line = text_string(&notes); *(line += strspn(line, "\n"));
          line += strcspn(line, "\n"))
         log_notice(AREA_COMMIT, "note: %.*s", (int)strcspn(line, "\n"), line);
     uv_mutex_lock(&queue->newest_lock);
     free(queue->notes);
-    queue->notes = notes;
+    queue->notes = notes.data;
     uv_mutex_unlock(&queue->newest_lock);
 }
 
@@ -184,10 +177,10 @@ static void publish(struct transaction *transaction)
                             .session = transaction->request->session,
                             .host = transaction->request->host};
     struct change_set joined;
-    const bool is_joined = renames_join(&transaction->changes, &joined, NULL) == DONE;
+    renames_join(&transaction->changes, &joined, NULL);
     joined.note = transaction->changes.note;
     if (transaction->changes.count)
-        event_config_change(agent, &origin, "running", is_joined ? &joined : &transaction->changes);
+        event_config_change(agent, &origin, "running", &joined);
     change_set_free(&joined);
 }
 
@@ -547,13 +540,7 @@ void transactions_submit(struct transactions *queue, struct transaction_request 
 
 void transactions_enqueue(struct transactions *queue, struct transaction_request *request)
 {
-    struct transaction *transaction = calloc(1, sizeof(*transaction));
-    if (!transaction) {
-        struct error error = {0};
-        request->finished(request, fail_memory(&error), false, &error);
-        error_clear(&error);
-        return;
-    }
+    struct transaction *transaction = xcalloc(1, sizeof(*transaction));
     transaction->queue = queue;
     transaction->request = request;
     transaction_list_add(&queue->waiting, transaction);

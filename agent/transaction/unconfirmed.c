@@ -33,8 +33,8 @@ void unconfirmed_show(struct unconfirmed *unconfirmed, const char *user, const c
     uv_mutex_lock(&unconfirmed->lock);
     forget(unconfirmed);
     unconfirmed->pending = true;
-    unconfirmed->user = user ? strdup(user) : NULL;
-    unconfirmed->host = host && *host ? strdup(host) : NULL;
+    unconfirmed->user = xstrdup(user);
+    unconfirmed->host = host && *host ? xstrdup(host) : NULL;
     unconfirmed->session = session;
     unconfirmed->end = uv_hrtime() + (uint64_t)seconds * 1000000000;
     uv_mutex_unlock(&unconfirmed->lock);

@@ -32,8 +32,7 @@ void unconfirmed_init(struct unconfirmed *unconfirmed);
 void unconfirmed_clear(struct unconfirmed *unconfirmed);
 
 /**
- * Show an unconfirmed commit in the state data. A string that cannot be copied because memory has
- * run out is omitted.
+ * Show an unconfirmed commit in the state data.
  * @param host NULL for a client on this node.
  * @param session The only session that can confirm the commit, or 0 if any session with the
  *     <persist> token can.

@@ -213,15 +213,10 @@ static enum outcome split(const struct schema *schema, const struct snapshot *ba
 }
 
 /* Validation of many in one tree may touch any of them. */
-static enum outcome make_room(struct verdict *verdict, size_t room, struct error *err)
+static void make_room(struct verdict *verdict, size_t room)
 {
-    struct entry **puts = realloc(verdict->puts, (room + 1) * sizeof(*puts));
-    if (puts)
-        verdict->puts = puts;
-    const struct entry **dels = realloc(verdict->dels, (room + 1) * sizeof(*dels));
-    if (dels)
-        verdict->dels = dels;
-    return puts && dels ? DONE : fail_memory(err);
+    verdict->puts = xreallocarray(verdict->puts, room, sizeof(*verdict->puts));
+    verdict->dels = xreallocarray(verdict->dels, room, sizeof(*verdict->dels));
 }
 
 /* Of modules without a gathered unit there is nothing in the tree, which is not to be judged. */
@@ -254,10 +249,8 @@ static enum outcome validate_gathered(const struct schema *schema, const struct 
     for (size_t i = 0; i < changes->count; i++)
         if (!changes->changes[i].after && is_gathered(schema, changes->changes[i].unit, all))
             verdict->dels[verdict->del_count++] = changes->changes[i].before;
-    enum outcome outcome = make_room(verdict, changes->count + base->count + target->count, err);
-    if (outcome != DONE)
-        return outcome;
-    outcome = assemble(schema, target, all, &whole, err);
+    make_room(verdict, changes->count + base->count + target->count);
+    enum outcome outcome = assemble(schema, target, all, &whole, err);
     if (outcome == DONE && validate_tree(schema, all, &whole))
         outcome = schema_refuse_tree(schema, whole, NULL, err, "The configuration is not valid.");
     if (outcome == DONE)
@@ -445,7 +438,7 @@ static enum outcome validate_changes(const struct schema *schema, const struct s
 
 static void verdict_free(struct verdict *verdict)
 {
-    for (size_t i = 0; verdict->puts && i < verdict->put_count; i++)
+    for (size_t i = 0; i < verdict->put_count; i++)
         entry_unref(verdict->puts[i]);
     free(verdict->puts);
     free(verdict->dels);
@@ -456,19 +449,13 @@ enum outcome transaction_validate(const struct schema *schema, const struct snap
                                   struct error *err)
 {
     struct change_set changes;
-    enum outcome outcome = change_set_make(base, target, &changes, err);
-    if (outcome != DONE)
-        return outcome;
     struct verdict verdict = {0};
-    outcome = make_room(&verdict, changes.count, err);
+    change_set_make(base, target, &changes, NULL);
+    make_room(&verdict, changes.count);
+    const enum outcome outcome = validate_changes(schema, base, &changes, &verdict, err);
     if (outcome == DONE)
-        outcome = validate_changes(schema, base, &changes, &verdict, err);
-    if (outcome == DONE) {
         *valid =
             snapshot_with(base, verdict.puts, verdict.put_count, verdict.dels, verdict.del_count);
-        if (!*valid)
-            outcome = fail_memory(err);
-    }
     verdict_free(&verdict);
     memory_freed(changes.count);
     change_set_free(&changes);

@@ -124,8 +124,8 @@ static void tell_startup(struct agent *agent, const struct origin *origin,
                          const struct snapshot *before, const struct snapshot *after)
 {
     struct change_set changes = {0};
-    if (before && change_set_make(before, after, &changes, NULL) != DONE)
-        before = NULL;
+    if (before)
+        change_set_make(before, after, &changes, NULL);
     leave_differences(&changes);
     if (!before || changes.count)
         event_config_change(agent, origin, "startup", &changes);
@@ -182,7 +182,7 @@ static enum outcome make_earlier(const struct schema *schema, const struct snaps
 {
     const struct earlier *earlier = arg;
     *target = snapshot_ref(earlier->snapshot);
-    for (size_t i = 0; i < earlier->agent->backend_count && *target; i++) {
+    for (size_t i = 0; i < earlier->agent->backend_count; i++) {
         const char *list = earlier->agent->backends[i].ops->outlives_rollback;
         if (!list)
             continue;
@@ -193,7 +193,7 @@ static enum outcome make_earlier(const struct schema *schema, const struct snaps
                                 (const struct entry *const *)then.entries, then.count);
         snapshot_unref(former);
     }
-    return *target ? DONE : fail_memory(err);
+    return DONE;
 }
 
 /* Where the content of a whole datastore comes from. */

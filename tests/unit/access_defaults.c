@@ -118,8 +118,7 @@ static void walk_operations(const char *nacm, const char *const *also_open)
     struct access_rules *rules;
     struct walk walk = {.also_open = also_open};
     assert_int_equal(compile(snapshot, &rules, NULL), DONE);
-    assert_int_equal(
-        access_begin_with(rules, schema->unit_count, "olga", false, &walk.access, NULL), DONE);
+    access_begin_with(rules, schema->unit_count, "olga", false, &walk.access);
     walk_modules(&walk, try_operation);
     access_end(&walk.access);
     access_rules_unref(rules);

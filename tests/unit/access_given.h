@@ -79,8 +79,7 @@ static inline void begin(const struct snapshot *snapshot, const char *user, bool
     struct access_rules *rules = NULL;
     if (compile(snapshot, &rules, &error) != DONE)
         fail_msg("%s: %s", error.path, error_message(&error));
-    assert_int_equal(access_begin_with(rules, schema->unit_count, user, recovery, access, NULL),
-                     DONE);
+    access_begin_with(rules, schema->unit_count, user, recovery, access);
     access_rules_unref(rules);
 }
 

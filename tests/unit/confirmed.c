@@ -77,8 +77,7 @@ static int begin(void **state)
     agent.locks = locks_new();
     return snapshot_new_empty(schema, &agent.running, &error) ||
            transactions_new(&agent, agent.running, &agent.transactions, &error) ||
-           !(agent.candidate = candidate_new(&agent)) ||
-           confirmed_new(&agent, &agent.confirmed, &error);
+           !(agent.candidate = candidate_new(&agent)) || !(agent.confirmed = confirmed_new(&agent));
 }
 
 static int end(void **state)

@@ -70,8 +70,7 @@ static struct snapshot *with_instances(const struct snapshot *base, const char *
 static void check_access(const struct snapshot *before, const struct snapshot *after)
 {
     struct access access;
-    assert_int_equal(access_begin_with(rules, schema->unit_count, "ann", false, &access, NULL),
-                     DONE);
+    access_begin_with(rules, schema->unit_count, "ann", false, &access);
     /* As if rules named single nodes of each unit. */
     memset(access.known, 0xff, schema->unit_count);
     assert_int_equal(access_check_changes(&access, before, after, NULL), DONE);

@@ -276,7 +276,7 @@ static void fold_at(struct journal *journal, const struct snapshot *snapshot, bo
     struct error error = {0};
     struct journal_fold_job job;
     assert_int_equal(journal_rotate(journal, snapshot->revision, &error), DONE);
-    assert_int_equal(journal_fold_begin(journal, snapshot, &job, &error), DONE);
+    journal_fold_begin(journal, snapshot, &job);
     if (really)
         assert_int_equal(journal_fold(&job, &error), DONE);
     journal_fold_end(&job);

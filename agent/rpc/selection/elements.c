@@ -15,7 +15,7 @@ static LY_ERR parse(const struct ly_ctx *bare, const char *message, struct lyd_n
 bool elements_read(const struct ly_ctx *bare, const char *message, struct lyd_node **tree)
 {
     static const char declaration[] = " xmlns=\"\"";
-    struct text declared = {0};
+    struct text declared = {.may_fail = true};
     size_t place = xml_undeclared(message, strlen(message));
     LY_ERR result;
     *tree = NULL;

@@ -15,6 +15,7 @@
 
 #include "agent/rpc/selection/elements.h"
 #include "base/array.h"
+#include "base/text.h"
 
 static const struct lyd_node_opaq *as_element(const struct lyd_node *node)
 {
@@ -139,12 +140,9 @@ static bool meets_contents(const struct filter *filter, const struct lyd_node_op
     return true;
 }
 
-static bool set_add(struct filter_set *set, const struct lyd_node_opaq *element)
+static void set_add(struct filter_set *set, const struct lyd_node_opaq *element)
 {
-    if (!array_grow(&set->all, set->count, &set->room, sizeof(*set->all)))
-        return false;
-    set->all[set->count++] = element;
-    return true;
+    ARRAY_APPEND(set->all, set->count, set->room, element);
 }
 
 void filter_set_free(struct filter_set *set)
@@ -289,19 +287,15 @@ static char *asked_key(const struct lyd_node_opaq *element, const struct lysc_no
 /* The key predicates that an element for a list asks for, or NULL if it lacks any. To be freed. */
 static char *asked_keys(const struct lyd_node_opaq *element, const struct lysc_node *list)
 {
-    const struct lysc_node *key;
-    char *keys = strdup("");
-    for (key = lysc_node_child(list); key && keys && lysc_is_key(key); key = key->next) {
-        char *value = asked_key(element, key), *longer;
+    CLEANUP(text_free) struct text keys = {.may_fail = true};
+    for (const struct lysc_node *key = lysc_node_child(list); lysc_is_key(key); key = key->next) {
+        AUTO_FREE char *value = asked_key(element, key);
         const char *quote = value && strchr(value, '\'') ? "\"" : "'";
-        if (!value || strchr(value, *quote) ||
-            asprintf(&longer, "%s[%s=%s%s%s]", keys, key->name, quote, value, quote) < 0)
-            longer = NULL;
-        free(value);
-        free(keys);
-        keys = longer;
+        if (!value || strchr(value, *quote))
+            return NULL;
+        text_printf(&keys, "[%s=%s%s%s]", key->name, quote, value, quote);
     }
-    return keys;
+    return text_take(&keys);
 }
 
 /* The first of a unit's keys that does not come before one. */
@@ -328,11 +322,11 @@ static void want_asked(struct entry_choice *unit, const struct lyd_node_opaq *el
         free(key);
         return;
     }
-    if (!key || !array_grow(&unit->keys, unit->key_count, &unit->key_room, sizeof(*unit->keys))) {
-        free(key);
+    if (!key) {
         unit->all = true;
         return;
     }
+    array_grow(&unit->keys, unit->key_count, &unit->key_room, sizeof(*unit->keys));
     char **slot = unit->keys + place;
     memmove(slot + 1, slot, (unit->key_count++ - place) * sizeof(*slot));
     *slot = key;
@@ -341,19 +335,15 @@ static void want_asked(struct entry_choice *unit, const struct lyd_node_opaq *el
 /* The only list instance in a container that an element asks for, or NULL: others, too. */
 static char *asked_within(const struct lysc_node *container, const struct lyd_node_opaq *top)
 {
-    const struct lysc_node *list;
-    char *keys = NULL, *within = NULL;
     if (!top->child || top->child->next || is_content_match(as_element(top->child)))
         return NULL;
-    LY_LIST_FOR(lysc_node_child(container), list)
-    {
-        if (!keys && list->nodetype == LYS_LIST && same_name(as_element(top->child), list) &&
-            (keys = asked_keys(as_element(top->child), list)) &&
-            asprintf(&within, "%s%s", list->name, keys) < 0)
-            within = NULL;
+    for (const struct lysc_node *list = lysc_node_child(container); list; list = list->next) {
+        const bool named = list->nodetype == LYS_LIST && same_name(as_element(top->child), list);
+        AUTO_FREE char *keys = named ? asked_keys(as_element(top->child), list) : NULL;
+        if (keys)
+            return xformat("%s%s", list->name, keys);
     }
-    free(keys);
-    return within;
+    return NULL;
 }
 
 /* Note the nodes that an element can select or compare, of a node that it names. */
@@ -432,11 +422,10 @@ static const struct lyd_node *find_element(const struct lyd_node *node, const ch
     return node;
 }
 
-static enum outcome begin(const struct schema *schema, struct filter *filter, struct error *err)
+static void begin(const struct schema *schema, struct filter *filter)
 {
     *filter = (struct filter){.schema = schema};
-    filter->units = calloc(schema->unit_count, sizeof(*filter->units));
-    return filter->units ? DONE : fail_memory(err);
+    filter->units = xcalloc(schema->unit_count, sizeof(*filter->units));
 }
 
 /* Read the request once more, as elements that have no schema. */
@@ -444,8 +433,7 @@ enum outcome filter_read_subtree(const struct schema *schema, const char *name, 
                                  const struct ly_ctx *bare, struct filter *filter,
                                  struct error *err)
 {
-    if (begin(schema, filter, err) != DONE)
-        return FAILED;
+    begin(schema, filter);
     filter->kind = FILTER_SUBTREE;
     if (!elements_read(bare, message, &filter->message))
         return schema_refuse(schema, NULL, err, "The filter cannot be read.");
@@ -459,8 +447,7 @@ enum outcome filter_read_subtree(const struct schema *schema, const char *name, 
 enum outcome filter_read_xpath(const struct schema *schema, const char *expression,
                                struct filter *filter, struct error *err)
 {
-    if (begin(schema, filter, err) != DONE)
-        return FAILED;
+    begin(schema, filter);
     filter->message = filter_xpath_as_subtree(schema, expression);
     if (filter->message) {
         filter->kind = FILTER_SUBTREE;
@@ -469,8 +456,8 @@ enum outcome filter_read_xpath(const struct schema *schema, const char *expressi
         return DONE;
     }
     filter->kind = FILTER_XPATH;
-    filter->xpath = strdup(expression);
-    return filter->xpath ? filter_xpath_units(filter, err) : fail_memory(err);
+    filter->xpath = xstrdup(expression);
+    return filter_xpath_units(filter, err);
 }
 
 static const char *attribute(const struct lyd_node *node, const char *name)
@@ -494,8 +481,7 @@ enum outcome filter_read(const struct schema *schema, const struct lyd_node *nod
         return filter_read_subtree(schema, "filter", message, bare, filter, err);
     if (node && select)
         return filter_read_xpath(schema, select, filter, err);
-    if (begin(schema, filter, err) != DONE)
-        return FAILED;
+    begin(schema, filter);
     if (node) {
         refuse(err, TAG_MISSING_ATTRIBUTE, NULL, "An XPath filter needs the attribute select.");
         err->element = strdup("filter");

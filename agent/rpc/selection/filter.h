@@ -63,6 +63,7 @@ enum outcome filter_read_xpath(const struct schema *schema, const char *expressi
  * @param node The schema node. NULL selects all data.
  * @param tree The data nodes of the path from the top down: the node's ancestors, and perhaps the
  *     node itself. May be NULL.
+ * @return Always DONE.
  */
 enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
                               const struct lyd_node *tree, struct filter *filter,

@@ -22,21 +22,18 @@ static const struct lysc_node *child_towards(const struct lysc_node *parent,
 
 /*
  * Narrow `choice`, the set of configuration entries to read, to one instance of a list directly
- * below the top-level container. Return false if out of memory.
+ * below the top-level container.
  */
-static bool want_instance(const struct unit *unit, const struct lyd_node *instance,
+static void want_instance(const struct unit *unit, const struct lyd_node *instance,
                           struct entry_choice *choice)
 {
-    char *key = entry_key_of(instance);
-    if (key && unit->list && (choice->keys = malloc(sizeof(*choice->keys)))) {
-        choice->keys[choice->key_count++] = key;
+    AUTO_FREE char *key = entry_key_of(instance);
+    if (unit->list) {
+        ARRAY_APPEND(choice->keys, choice->key_count, choice->key_room, TAKE(key));
         choice->all = false;
-        return true;
+    } else {
+        choice->within = xformat("%s%s", LYD_NAME(instance), key);
     }
-    if (key && !unit->list && asprintf(&choice->within, "%s%s", LYD_NAME(instance), key) < 0)
-        choice->within = NULL;
-    free(key);
-    return choice->within;
 }
 
 enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
@@ -46,17 +43,16 @@ enum outcome filter_read_path(const struct schema *schema, const struct lysc_nod
     const struct lysc_node *child = top ? child_towards(top, node) : NULL;
     const struct lyd_node *instance = child && child->nodetype == LYS_LIST ? lyd_child(tree) : NULL;
     *filter = (struct filter){.schema = schema, .kind = FILTER_PATH};
-    filter->units = calloc(schema->unit_count, sizeof(*filter->units));
-    if (!filter->units || (top && !(filter->xpath_top = strdup(top->name))))
-        return fail_memory(err);
+    filter->units = xcalloc(schema->unit_count, sizeof(*filter->units));
+    filter->xpath_top = top ? xstrdup(top->name) : NULL;
     for (size_t i = 0; i < schema->unit_count; i++) {
         const struct unit *unit = &schema->units[i];
         struct entry_choice *choice = &filter->units[i];
         if ((top && unit->top != top) || (child && unit->list && unit->list != child))
             continue;
         *choice = (struct entry_choice){.wanted = true, .all = true, .named = top != NULL};
-        if (instance && !want_instance(unit, instance, choice))
-            return fail_memory(err);
+        if (instance)
+            want_instance(unit, instance, choice);
     }
     return DONE;
 }

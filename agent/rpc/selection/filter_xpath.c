@@ -41,10 +41,8 @@ static const char *read_predicate(const char *at, struct step *step)
         return NULL;
     int size = (int)(end - value - 1);
     const char *quote = memchr(value + 1, '\'', (size_t)size) ? "\"" : "'";
-    char *keys;
-    if (asprintf(&keys, "%s[%.*s=%s%.*s%s]", step->keys, (int)length, name, quote, size, value + 1,
-                 quote) < 0)
-        return NULL;
+    char *keys =
+        xformat("%s[%.*s=%s%.*s%s]", step->keys, (int)length, name, quote, size, value + 1, quote);
     free(step->keys);
     step->keys = keys;
     return end + 2;
@@ -61,11 +59,11 @@ static const char *read_step(const char *at, struct step *step)
         step->name += step->length + 1;
         step->length = name_length(step->name);
     }
-    step->keys = strdup("");
+    step->keys = xstrdup("");
     at = step->name + step->length;
-    while (at && step->keys && *at == '[')
+    while (at && *at == '[')
         at = read_predicate(at, step);
-    return step->keys ? at : NULL;
+    return at;
 }
 
 /* Read a step without predicates. Return its node below `parent` and go on, or return NULL. */
@@ -132,13 +130,8 @@ static void want_steps(struct filter *filter, const struct step *top, const stru
             continue;
         wanted->wanted = !list || !unit->list || is_step(list, unit->list);
         wanted->all = wanted->wanted && (!list || !unit->list || !*list->keys);
-        if (wanted->wanted && !wanted->all) {
-            wanted->keys = calloc(1, sizeof(*wanted->keys));
-            if (wanted->keys && (wanted->keys[0] = strdup(list->keys)))
-                wanted->key_count = 1;
-            else
-                wanted->all = true;
-        }
+        if (wanted->wanted && !wanted->all)
+            ARRAY_APPEND(wanted->keys, wanted->key_count, wanted->key_room, xstrdup(list->keys));
     }
 }
 
@@ -179,9 +172,8 @@ static void want_within(struct filter *filter, const struct step *top, const str
         {
             char **within = &filter->units[i].within;
             if (!*within && child->nodetype == LYS_LIST && is_step(list, child) && *list->keys &&
-                names_keys_of(child, list->keys) &&
-                asprintf(within, "%s%s", child->name, list->keys) < 0)
-                *within = NULL;
+                names_keys_of(child, list->keys))
+                *within = xformat("%s%s", child->name, list->keys);
         }
     }
 }
@@ -191,12 +183,8 @@ static enum outcome prepare(struct filter *filter, struct error *err)
 {
     struct text plain = {0};
     const struct xpath_facts facts = xpath_scan(filter->xpath, &plain);
-    char *expression = text_take(&plain);
-    text_free(&plain);
-    if (!expression)
-        return fail_memory(err);
     free(filter->xpath);
-    filter->xpath = expression;
+    filter->xpath = text_take(&plain);
     return facts.refusal ? refuse(err, TAG_INVALID_VALUE, NULL, "%s", facts.refusal) : DONE;
 }
 
@@ -285,17 +273,14 @@ static LY_ERR find_selected(const struct filter *filter, const struct lyd_node *
                             struct ly_set **set)
 {
     struct ly_set *tops = NULL;
-    char *of_root;
     LY_ERR result = lyd_find_xpath(tree, filter->xpath, set);
     if (result || !xpath_scan(filter->xpath, NULL).may_give_root)
         return result;
-    if (asprintf(&of_root, "(%s)[not(..)]/*", filter->xpath) < 0)
-        return LY_EMEM;
+    AUTO_FREE char *of_root = xformat("(%s)[not(..)]/*", filter->xpath);
     result = lyd_find_xpath(tree, of_root, &tops);
     if (!result)
         result = ly_set_merge(*set, tops, 1, NULL);
     ly_set_free(tops, NULL);
-    free(of_root);
     return result;
 }
 
