@@ -353,8 +353,7 @@ size_t alarms_compress(struct alarms *alarms, bool (*wanted)(const struct alarm 
         struct alarm *before = alarms->list.alarms[i];
         if (before->change_count < 2 || !wanted(before, arg))
             continue;
-        alarms->list.alarms[i] = alarm_copy(before, 1);
-        alarm_unref(before);
+        alarm_list_put(&alarms->list, alarm_copy(before, 1));
         compressed++;
     }
     uv_mutex_unlock(&alarms->lock);
