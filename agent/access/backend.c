@@ -8,6 +8,7 @@
 #include "agent/access/access.h"
 #include "agent/core/agent.h"
 #include "agent/core/origin.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "base/log.h"
 
@@ -158,12 +159,10 @@ static enum outcome access_operational(struct backend *backend, const struct sta
                                          [DENIED_DATA_WRITES] = "denied-data-writes",
                                          [DENIED_NOTIFICATIONS] = "denied-notifications"};
     struct access_control *control = backend->data;
-    enum outcome outcome = DONE;
     for (size_t i = 0; i < request->count; i++)
-        for (size_t c = 0; c < DENIED_COUNT && outcome == DONE; c++)
-            outcome = state_add_number(request->nodes[i], leaves[c],
-                                       atomic_load(&control->denied[c]), err);
-    return outcome;
+        for (size_t c = 0; c < DENIED_COUNT; c++)
+            state_put_number(request->nodes[i], leaves[c], atomic_load(&control->denied[c]));
+    return DONE;
 }
 
 static void access_stop(struct backend *backend)

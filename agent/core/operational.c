@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/datastore/digest.h"
 #include "agent/datastore/journal.h"
 #include "base/memory.h"
@@ -46,54 +47,37 @@ static void pick_entries(const struct agent *agent, const struct operational_wal
     each_entry(agent, walk->choices, walk->running, pick_entry, state);
 }
 
-static enum outcome add_backend_status(struct lyd_node *container, struct backend *backend,
-                                       struct error *err)
+static void add_backend_status(struct lyd_node *container, struct backend *backend)
 {
-    struct lyd_node *node;
-    if (lyd_new_list(container, NULL, "backend", 0, &node, backend->ops->name))
-        return fail_memory(err);
+    struct lyd_node *node = state_put_row(container, "backend", backend->ops->name, NULL);
     uv_mutex_lock(&backend->lock);
-    enum outcome outcome = state_add(node, "oper-status", backend->up ? "up" : "down", err);
-    if (outcome == DONE && (backend->reason || !backend->last_change))
-        outcome =
-            state_add(node, "reason", backend->reason ? backend->reason : "It is starting.", err);
-    if (outcome == DONE && backend->last_change)
-        outcome = state_add_time(node, "last-change", backend->last_change, err);
+    state_put(node, "oper-status", backend->up ? "up" : "down");
+    state_put(node, "reason", backend->last_change ? backend->reason : "It is starting.");
+    state_put_time(node, "last-change", backend->last_change);
     uv_mutex_unlock(&backend->lock);
-    return outcome;
 }
 
-static enum outcome add_journal_state(const struct agent *agent, struct lyd_node *node,
-                                      struct error *err)
+static void add_journal_state(const struct agent *agent, struct lyd_node *node)
 {
     struct journal_sizes sizes;
     journal_sizes(agent->journal, &sizes);
-    enum outcome outcome = state_add_number(node, "journal/size", sizes.journal, err);
-    if (outcome == DONE)
-        outcome = state_add_number(node, "journal/running-size", sizes.running, err);
-    if (outcome == DONE && journal_loss(agent->journal))
-        outcome = state_add(node, "journal/lost-file", journal_loss(agent->journal), err);
-    return outcome;
+    state_put_number(node, "journal/size", sizes.journal);
+    state_put_number(node, "journal/running-size", sizes.running);
+    state_put(node, "journal/lost-file", journal_loss(agent->journal));
 }
 
 /* How long the lists are that have an entry for each instance. */
-static enum outcome add_list_lengths(const struct agent *agent, const struct snapshot *running,
-                                     struct lyd_node *container, struct error *err)
+static void add_list_lengths(const struct agent *agent, const struct snapshot *running,
+                             struct lyd_node *container)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < agent->schema->unit_count && outcome == DONE; i++) {
+    for (size_t i = 0; i < agent->schema->unit_count; i++) {
         const struct unit *unit = &agent->schema->units[i];
-        struct lyd_node *node;
-        size_t count = 0;
-        if (unit->list)
-            snapshot_range(running, unit, &count);
-        if (!count)
-            continue;
-        if (lyd_new_list(container, NULL, "configured-list", 0, &node, unit->path))
-            return fail_memory(err);
-        outcome = state_add_number(node, "entries", count, err);
+        size_t count;
+        snapshot_range(running, unit, &count);
+        if (unit->list && count)
+            state_put_number(state_put_row(container, "configured-list", unit->path, NULL),
+                             "entries", count);
     }
-    return outcome;
 }
 
 /* /noria-agent:agent, which no backend claims. */
@@ -101,26 +85,19 @@ static enum outcome add_agent_state(struct agent *agent, const struct snapshot *
                                     struct lyd_node *node, struct error *err)
 {
     char digest[DIGEST_TEXT_SIZE];
-    enum outcome outcome = snapshot_digest(running, digest, err);
-    if (outcome == DONE)
-        outcome = state_add(node, "version", NORIA_VERSION, err);
-    if (outcome == DONE)
-        outcome = state_add_time(node, "start-time", agent->started, err);
-    if (outcome == DONE)
-        outcome = state_add(node, "has-verdict", "true", err);
-    if (outcome == DONE)
-        outcome = state_add_number(node, "revision", running->revision, err);
-    if (outcome == DONE && running->committed)
-        outcome = state_add_time(node, "last-commit-time", running->committed, err);
-    if (outcome == DONE)
-        outcome = state_add(node, "configuration-hash", digest, err);
-    if (outcome == DONE)
-        outcome = add_journal_state(agent, node, err);
-    if (outcome == DONE)
-        outcome = add_list_lengths(agent, running, node, err);
-    for (size_t i = 0; i < agent->backend_count && outcome == DONE; i++)
-        outcome = add_backend_status(node, &agent->backends[i], err);
-    return outcome;
+    if (snapshot_digest(running, digest, err) != DONE)
+        return FAILED;
+    state_put(node, "version", NORIA_VERSION);
+    state_put_time(node, "start-time", agent->started);
+    state_put_flag(node, "has-verdict", true);
+    state_put_number(node, "revision", running->revision);
+    state_put_time(node, "last-commit-time", running->committed);
+    state_put(node, "configuration-hash", digest);
+    add_journal_state(agent, node);
+    add_list_lengths(agent, running, node);
+    for (size_t i = 0; i < agent->backend_count; i++)
+        add_backend_status(node, &agent->backends[i]);
+    return DONE;
 }
 
 /* Ask a backend for those entries of a request that concern it, and whose state is wanted. */

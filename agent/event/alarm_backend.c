@@ -127,9 +127,9 @@ static enum outcome operational(struct backend *backend, const struct state_requ
         else if (request->choices[unit->rank].named) /* it asks the engines once more */
             *(strcmp(unit->path, VERDICT_TOP) ? &conditions : &verdict) = request->nodes[i];
     }
-    if (outcome != DONE || (!verdict && !conditions))
-        return outcome;
-    return verdict_add_state(backend->agent, request->running, verdict, conditions, err);
+    if (outcome == DONE && (verdict || conditions))
+        verdict_add_state(backend->agent, request->running, verdict, conditions);
+    return outcome;
 }
 
 static const char *const claims[] = {UNIT, VERDICT_TOP, CONDITIONS_TOP, NULL};

@@ -9,18 +9,15 @@
 #include <string.h>
 
 #include "agent/core/origin.h"
+#include "agent/core/state.h"
 #include "agent/event/alarm_internal.h"
 #include "base/clock.h"
 #include "base/log.h"
 
 static void answer_count(struct backend_call *call, const char *leaf, size_t count)
 {
-    char text[24];
-    snprintf(text, sizeof(text), "%zu", count);
-    if (lyd_new_term(call->reply, NULL, leaf, text, 1, NULL))
-        call_done(call, fail_memory(&call->error));
-    else
-        call_done(call, DONE);
+    state_put_number(call->reply, leaf, count);
+    call_done(call, DONE);
 }
 
 /* set-operator-state */

@@ -6,8 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/alarm_internal.h"
+#include "agent/event/builder.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 #include "base/text.h"
 
@@ -54,78 +57,53 @@ const char *alarm_type_of(const char *name)
     return name && !strncmp(name, TYPES ":", length) ? name + length : name;
 }
 
-/* Writing. A row of leaves; the first that fails ends it. */
+/* Writing. */
 
-static bool add(struct lyd_node *node, const char *name, const char *value)
-{
-    return !lyd_new_term(node, NULL, name, value, 0, NULL);
-}
-
-static bool add_time(struct lyd_node *node, const char *name, int64_t time)
+/* Show a time as it was noted, even if the clock has been set since. */
+static void add_time(struct lyd_node *node, const char *name, int64_t time)
 {
     char text[CLOCK_TEXT_SIZE];
-    return add(node, name, clock_text(time, text));
-}
-
-static bool add_number(struct lyd_node *node, const char *name, uint64_t number)
-{
-    char text[24];
-    snprintf(text, sizeof(text), "%" PRIu64, number);
-    return add(node, name, text);
+    state_put(node, name, clock_text(time, text));
 }
 
 /* The leaf that noria-alarms adds to ietf-alarms. */
-static bool add_own_number(struct lyd_node *node, uint32_t number)
+static void add_own_number(struct lyd_node *node, uint32_t number)
 {
-    const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(node), TYPES);
     char text[16];
     snprintf(text, sizeof(text), "%" PRIu32, number);
-    return module && !lyd_new_term(node, module, "number", text, 0, NULL);
+    lyd_new_term(node, ly_ctx_get_module_implemented(LYD_CTX(node), TYPES), "number", text, 0,
+                 NULL);
 }
 
-static bool add_change(struct lyd_node *node, const struct alarm_change *change)
+/* Add the leaves of a status change, except for its time. */
+static void add_change(struct lyd_node *node, const struct alarm_change *change)
 {
-    return add_time(node, "time", change->time) &&
-           add(node, "perceived-severity", severities[change->severity]) &&
-           add(node, "alarm-text", change->text);
+    state_put(node, "perceived-severity", severities[change->severity]);
+    state_put(node, "alarm-text", change->text);
 }
 
-static bool add_action(struct lyd_node *node, const struct alarm_action *action)
+/* Add the leaves of an operator's action, except for its time. */
+static void add_action(struct lyd_node *node, const struct alarm_action *action)
 {
-    return add_time(node, "time", action->time) && add(node, "operator", action->who) &&
-           add(node, "state", states[action->state]) &&
-           (!action->text || add(node, "text", action->text));
+    state_put(node, "operator", action->who);
+    state_put(node, "state", states[action->state]);
+    state_put(node, "text", action->text);
 }
 
-/* With a list's key given to lyd_new_inner() one cannot do; what follows the key is added. */
-static struct lyd_node *new_item(struct lyd_node *node, const char *name, int64_t time)
+static void add_history(struct lyd_node *node, const struct alarm *alarm)
 {
-    char text[CLOCK_TEXT_SIZE];
-    struct lyd_node *item;
-    return lyd_new_list(node, NULL, name, 0, &item, clock_text(time, text)) ? NULL : item;
-}
-
-static bool add_history(struct lyd_node *node, const struct alarm *alarm)
-{
-    struct lyd_node *item;
+    char time[CLOCK_TEXT_SIZE];
     for (size_t i = alarm->change_count; i-- > 0;) {
-        const struct alarm_change *change = &alarm->changes[i];
-        if (!(item = new_item(node, "status-change", change->time)) ||
-            !add(item, "perceived-severity", severities[change->severity]) ||
-            !add(item, "alarm-text", change->text))
-            return false;
+        clock_text(alarm->changes[i].time, time);
+        add_change(state_put_row(node, "status-change", time, NULL), &alarm->changes[i]);
     }
     for (size_t i = alarm->action_count; i-- > 0;) {
-        const struct alarm_action *action = &alarm->actions[i];
-        if (!(item = new_item(node, "operator-state-change", action->time)) ||
-            !add(item, "operator", action->who) || !add(item, "state", states[action->state]) ||
-            (action->text && !add(item, "text", action->text)))
-            return false;
+        clock_text(alarm->actions[i].time, time);
+        add_action(state_put_row(node, "operator-state-change", time, NULL), &alarm->actions[i]);
     }
-    return true;
 }
 
-/* The list instance with its keys; NULL for want of memory. */
+/* The list instance with its keys; NULL if it cannot be made. */
 static struct lyd_node *new_alarm(struct lyd_node *list, const struct alarm *alarm)
 {
     char type[ALARM_TYPE_SIZE];
@@ -136,36 +114,38 @@ static struct lyd_node *new_alarm(struct lyd_node *list, const struct alarm *ala
                : node;
 }
 
-static bool add_impact(struct lyd_node *node, const struct alarm *alarm)
+static void add_impact(struct lyd_node *node, const struct alarm *alarm)
 {
     const char *name = alarm->impact.names, *end = name + alarm->impact.length;
-    bool good = true;
-    for (; name < end && good; name += strlen(name) + 1)
-        good = add(node, "impacted-resource", name);
-    return good;
+    for (; name < end; name += strlen(name) + 1)
+        state_put(node, "impacted-resource", name);
 }
 
 static bool add_alarm(struct lyd_node *list, const struct alarm *alarm)
 {
     const struct alarm_change *last = alarm_last(alarm);
     struct lyd_node *node = new_alarm(list, alarm);
-    return node && add_impact(node, alarm) && add_own_number(node, alarm->number) &&
-           add_time(node, "time-created", alarm->created) &&
-           add(node, "is-cleared", alarm->cleared ? "true" : "false") &&
-           add_time(node, "last-raised", alarm->raised) &&
-           add_time(node, "last-changed", last->time) &&
-           add(node, "perceived-severity", severities[alarm->severity]) &&
-           add(node, "alarm-text", last->text) && add_history(node, alarm);
+    if (!node)
+        return false;
+    add_impact(node, alarm);
+    add_own_number(node, alarm->number);
+    add_time(node, "time-created", alarm->created);
+    state_put_flag(node, "is-cleared", alarm->cleared);
+    add_time(node, "last-raised", alarm->raised);
+    add_time(node, "last-changed", last->time);
+    state_put(node, "perceived-severity", severities[alarm->severity]);
+    state_put(node, "alarm-text", last->text);
+    add_history(node, alarm);
+    return true;
 }
 
 enum outcome alarm_tree_add_list(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                                  int64_t last_changed, struct error *err)
 {
-    struct lyd_node *list;
-    if (lyd_new_inner(top, NULL, "alarm-list", 0, &list) ||
-        !add_number(list, "number-of-alarms", count) ||
-        (last_changed && !add_time(list, "last-changed", last_changed)))
-        return fail_memory(err);
+    struct lyd_node *list = state_put_container(top, "alarm-list");
+    state_put_number(list, "number-of-alarms", count);
+    if (last_changed)
+        add_time(list, "last-changed", last_changed);
     for (size_t i = 0; i < count; i++)
         if (!add_alarm(list, alarms[i]))
             return fail(err, TAG_OPERATION_FAILED, NULL, "The alarm %s of %s cannot be shown.",
@@ -173,45 +153,26 @@ enum outcome alarm_tree_add_list(struct lyd_node *top, struct alarm *const *alar
     return DONE;
 }
 
-static bool add_type(struct lyd_node *inventory, const struct lysc_ident *identity)
-{
-    struct lyd_node *node;
-    char name[ALARM_TYPE_SIZE];
-    snprintf(name, sizeof(name), "%s:%s", identity->module->name, identity->name);
-    return !lyd_new_list(inventory, NULL, "alarm-type", 0, &node, name, "") &&
-           add(node, "will-clear", "true") &&
-           add(node, "description", identity->dsc ? identity->dsc : "");
-}
-
 /* Add the types below an identity; one that others are derived from is abstract. */
-static bool add_types(struct lyd_node *inventory, const struct lysc_ident *identity)
+static void add_types(struct lyd_node *inventory, const struct lysc_ident *identity)
 {
-    LY_ARRAY_COUNT_TYPE i;
-    if (!identity->derived)
-        return add_type(inventory, identity);
-    LY_ARRAY_FOR(identity->derived, i)
-    {
-        if (!add_types(inventory, identity->derived[i]))
-            return false;
-    }
-    return true;
+    for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(identity->derived); i++)
+        add_types(inventory, identity->derived[i]);
+    if (identity->derived)
+        return;
+    AUTO_FREE char *name = xformat("%s:%s", identity->module->name, identity->name);
+    struct lyd_node *row = state_put_row(inventory, "alarm-type", name, "");
+    state_put_flag(row, "will-clear", true);
+    state_put(row, "description", identity->dsc ? identity->dsc : "");
 }
 
 /* The inventory: the identities of all modules, whose descriptions say what is to be done. */
-static enum outcome add_inventory(struct lyd_node *top, struct error *err)
+static void add_inventory(struct lyd_node *inventory)
 {
-    const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(top), TYPES);
-    struct lyd_node *inventory;
-    if (!module || lyd_new_inner(top, NULL, "alarm-inventory", 0, &inventory))
-        return fail_memory(err);
-    LY_ARRAY_COUNT_TYPE i;
-    LY_ARRAY_FOR(module->identities, i)
-    {
-        if (!strcmp(module->identities[i].name, BASE_TYPE) &&
-            !add_types(inventory, &module->identities[i]))
-            return fail_memory(err);
-    }
-    return DONE;
+    const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(inventory), TYPES);
+    for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(module->identities); i++)
+        if (!strcmp(module->identities[i].name, BASE_TYPE))
+            add_types(inventory, &module->identities[i]);
 }
 
 /* Counts of a severity: by whether it is cleared, and by whether an operator has closed it. */
@@ -224,75 +185,64 @@ static bool is_closed(const struct alarm *alarm)
     return alarm->action_count && alarm->actions[alarm->action_count - 1].state == ALARM_CLOSED;
 }
 
-static bool add_tally(struct lyd_node *summary, int severity, const struct tally *tally)
+static void add_tally(struct lyd_node *row, const struct tally *tally)
 {
-    struct lyd_node *node;
     uint64_t active = tally->alarms[0][0] + tally->alarms[0][1];
     uint64_t cleared = tally->alarms[1][0] + tally->alarms[1][1];
-    return !lyd_new_list(summary, NULL, "alarm-summary", 0, &node, severities[severity]) &&
-           add_number(node, "total", active + cleared) && add_number(node, "not-cleared", active) &&
-           add_number(node, "cleared", cleared) &&
-           add_number(node, "cleared-not-closed", tally->alarms[1][0]) &&
-           add_number(node, "cleared-closed", tally->alarms[1][1]) &&
-           add_number(node, "not-cleared-closed", tally->alarms[0][1]) &&
-           add_number(node, "not-cleared-not-closed", tally->alarms[0][0]);
+    state_put_number(row, "total", active + cleared);
+    state_put_number(row, "not-cleared", active);
+    state_put_number(row, "cleared", cleared);
+    state_put_number(row, "cleared-not-closed", tally->alarms[1][0]);
+    state_put_number(row, "cleared-closed", tally->alarms[1][1]);
+    state_put_number(row, "not-cleared-closed", tally->alarms[0][1]);
+    state_put_number(row, "not-cleared-not-closed", tally->alarms[0][0]);
 }
 
-static enum outcome add_summary(struct lyd_node *top, struct alarm *const *alarms, size_t count,
-                                struct error *err)
+static void add_summary(struct lyd_node *summary, struct alarm *const *alarms, size_t count)
 {
     struct tally tallies[ALARM_CRITICAL + 1] = {0};
-    struct lyd_node *summary;
     for (size_t i = 0; i < count; i++)
         tallies[alarms[i]->severity].alarms[alarms[i]->cleared][is_closed(alarms[i])]++;
-    if (lyd_new_inner(top, NULL, "summary", 0, &summary))
-        return fail_memory(err);
     for (int severity = ALARM_CRITICAL; severity >= ALARM_INDETERMINATE; severity--)
-        if (!add_tally(summary, severity, &tallies[severity]))
-            return fail_memory(err);
-    return DONE;
+        add_tally(state_put_row(summary, "alarm-summary", severities[severity], NULL),
+                  &tallies[severity]);
 }
 
 enum outcome alarm_tree_add(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                             int64_t last_changed, struct error *err)
 {
-    enum outcome outcome = add_inventory(top, err);
-    if (outcome == DONE)
-        outcome = add_summary(top, alarms, count, err);
-    if (outcome == DONE)
-        outcome = alarm_tree_add_list(top, alarms, count, last_changed, err);
-    return outcome;
+    add_inventory(state_put_container(top, "alarm-inventory"));
+    add_summary(state_put_container(top, "summary"), alarms, count);
+    return alarm_tree_add_list(top, alarms, count, last_changed, err);
 }
 
 /* For subscribers. */
 
 struct lyd_node *alarm_tree_notification(const struct ly_ctx *ctx, const struct alarm *alarm)
 {
-    const struct lys_module *module = ly_ctx_get_module_implemented(ctx, "ietf-alarms");
-    struct lyd_node *node;
+    struct lyd_node *node = notice_new_in(ctx, "ietf-alarms", "alarm-notification");
     char type[ALARM_TYPE_SIZE];
     alarm_type_name(alarm->type, type);
-    if (!module || lyd_new_inner(NULL, module, "alarm-notification", 0, &node))
-        return NULL;
-    if (add(node, "resource", alarm->resource) && add(node, "alarm-type-id", type) &&
-        (!*alarm->qualifier || add(node, "alarm-type-qualifier", alarm->qualifier)) &&
-        add_impact(node, alarm) && add_change(node, alarm_last(alarm)))
-        return node;
-    lyd_free_all(node);
-    return NULL;
+    notice_add(node, "resource", alarm->resource);
+    notice_add(node, "alarm-type-id", type);
+    notice_add_nonempty(node, "alarm-type-qualifier", alarm->qualifier);
+    add_impact(node, alarm);
+    add_time(node, "time", alarm_last(alarm)->time);
+    add_change(node, alarm_last(alarm));
+    return node;
 }
 
 struct lyd_node *alarm_tree_action(const struct ly_ctx *ctx, const struct alarm *alarm)
 {
-    struct lyd_node *top = NULL, *list, *node, *notification;
+    const struct alarm_action *action = &alarm->actions[alarm->action_count - 1];
+    AUTO_TREE struct lyd_node *top = NULL;
     if (lyd_new_path(NULL, ctx, "/ietf-alarms:alarms", NULL, 0, &top))
         return NULL;
-    if (!lyd_new_inner(top, NULL, "alarm-list", 0, &list) && (node = new_alarm(list, alarm)) &&
-        !lyd_new_inner(node, NULL, "operator-action", 0, &notification) &&
-        add_action(notification, &alarm->actions[alarm->action_count - 1]))
-        return top;
-    lyd_free_all(top);
-    return NULL;
+    struct lyd_node *row = new_alarm(state_put_container(top, "alarm-list"), alarm);
+    struct lyd_node *notification = state_put_container(row, "operator-action");
+    add_time(notification, "time", action->time);
+    add_action(notification, action);
+    return notification ? TAKE(top) : NULL;
 }
 
 /* Reading what was stored. */

@@ -4,9 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/edit_order.h"
 #include "agent/datastore/plain.h"
+#include "agent/event/builder.h"
 #include "agent/event/notices.h"
 
 /* Leaves whose values an edit tells at most, and the bytes of a value that is told. */
@@ -19,17 +21,13 @@ struct edits {
     size_t count;
     const struct lysc_node *last_top; /* the last container that was named as a whole */
     enum { TAKES_ALL, TAKES_DELETIONS, TAKES_OTHERS } takes; /* which edits add_node() adds */
-    bool failed;
 };
 
-/* @return The edit; NULL for want of memory. */
 static struct lyd_node *add_edit(struct edits *edits, const char *path, const char *operation)
 {
-    struct lyd_node *edit = NULL;
-    if (!path || lyd_new_list(edits->notification, NULL, "edit", 0, &edit) ||
-        lyd_new_term(edit, NULL, "target", path, 0, NULL) ||
-        lyd_new_term(edit, NULL, "operation", operation, 0, NULL))
-        edits->failed = true;
+    struct lyd_node *edit = state_put_row(edits->notification, "edit", NULL, NULL);
+    notice_add(edit, "target", path);
+    notice_add(edit, "operation", operation);
     edits->count++;
     return edit;
 }
@@ -93,11 +91,9 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node,
     char *path = is_told(old) && is_told(now) ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
     struct lyd_node *change;
     if (path && module && !lyd_new_list(edit, module, "change", 0, &change)) {
-        lyd_new_term(change, NULL, "path", path, 0, NULL);
-        if (old)
-            lyd_new_term(change, NULL, "old-value", old, 0, NULL);
-        if (now)
-            lyd_new_term(change, NULL, "new-value", now, 0, NULL);
+        notice_add(change, "path", path);
+        notice_add(change, "old-value", old);
+        notice_add(change, "new-value", now);
         ++*count;
     }
     free(path);
@@ -220,7 +216,7 @@ static void add_rename(struct edits *edits, const struct change *change)
     edits->takes = TAKES_ALL;
 }
 
-bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes)
+void notice_add_edits(struct lyd_node *notification, const struct change_set *changes)
 {
     struct edits edits = {.notification = notification};
     for (size_t i = 0; i < changes->count; i++) {
@@ -238,7 +234,6 @@ bool notice_add_edits(struct lyd_node *notification, const struct change_set *ch
         else
             add_changed(&edits, change);
     }
-    return !edits.failed;
 }
 
 static bool is_added(const struct lyd_node *node, const char *name)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/event/builder.h"
 
 /* Who it was. A host that YANG has no type for is left out. */
@@ -35,11 +36,9 @@ void event_config_change(struct agent *agent, const struct origin *origin, const
 {
     struct lyd_node *notice =
         notice_new(agent, "ietf-netconf-notifications", "netconf-config-change");
-    struct lyd_node *by = NULL;
-    if (!notice || lyd_new_inner(notice, NULL, "changed-by", 0, &by)) {
-        lyd_free_all(notice);
+    if (!notice)
         return;
-    }
+    struct lyd_node *by = state_put_container(notice, "changed-by");
     if (origin)
         add_origin(by, origin);
     else
@@ -56,11 +55,9 @@ void event_capability_change(struct agent *agent, const struct capability_change
 {
     struct lyd_node *notice =
         notice_new(agent, "ietf-netconf-notifications", "netconf-capability-change");
-    struct lyd_node *by = NULL;
-    if (!notice || lyd_new_inner(notice, NULL, "changed-by", 0, &by)) {
-        lyd_free_all(notice);
+    if (!notice)
         return;
-    }
+    struct lyd_node *by = state_put_container(notice, "changed-by");
     notice_add(by, "server", "");
     for (size_t i = 0; i < count; i++)
         notice_add(notice, changes[i].kind, changes[i].capability);

@@ -97,10 +97,8 @@ struct lyd_node *notice_complete(const struct ly_ctx *ctx, const char *name);
 
 /* The following functions are defined in change.c. */
 
-/**
- * Add the list of edits to a netconf-config-change notification. @return false if out of memory.
- */
-bool notice_add_edits(struct lyd_node *notification, const struct change_set *changes);
+/** Add the list of edits to a netconf-config-change notification. */
+void notice_add_edits(struct lyd_node *notification, const struct change_set *changes);
 
 /**
  * Copy a netconf-config-change without its values and its comment, for a user who cannot read the

@@ -8,7 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/metric.h"
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_text.h"
 #include "base/path_name.h"
@@ -166,24 +166,24 @@ bool verdict_read(struct agent *agent, struct verdict *verdict)
 /* The YANG lists of conditions and alarms. */
 
 /* Add `count` elements of findings->list, starting at index `first`, as entries of a YANG list. */
-static void add_rows(struct state_writer *writer, struct lyd_node *top, const char *list,
-                     const struct findings *findings, size_t first, size_t count)
+static void add_rows(struct lyd_node *top, const char *list, const struct findings *findings,
+                     size_t first, size_t count)
 {
-    for (size_t i = 0; i < count && writer->outcome == DONE; i++) {
+    for (size_t i = 0; i < count; i++) {
         const struct finding *finding = &findings->list[first + i];
         char rank[24], text[ALARM_TEXT_MAX * 2];
         snprintf(rank, sizeof(rank), "%zu", i + 1);
         snprintf(text, sizeof(text), "%s", finding->text);
         alarm_text_clean(text);
-        struct lyd_node *row = state_write_row(writer, top, list, rank, NULL);
-        state_write(writer, row, "status", status_names[finding->status]);
-        state_write(writer, row, "area", findings->areas[finding->area].name);
-        state_write(writer, row, "resource", finding->resource);
-        state_write(writer, row, "kind", finding->kind);
-        state_write(writer, row, "text", text);
-        state_write_flag(writer, row, "is-alarm", finding->alarm);
-        state_write(writer, row, "nature", nature_names[finding->nature]);
-        state_write(writer, row, "state", finding->state);
+        struct lyd_node *row = state_put_row(top, list, rank, NULL);
+        state_put(row, "status", status_names[finding->status]);
+        state_put(row, "area", findings->areas[finding->area].name);
+        state_put(row, "resource", finding->resource);
+        state_put(row, "kind", finding->kind);
+        state_put(row, "text", text);
+        state_put_flag(row, "is-alarm", finding->alarm);
+        state_put(row, "nature", nature_names[finding->nature]);
+        state_put(row, "state", finding->state);
     }
 }
 
@@ -192,38 +192,34 @@ static size_t listed(size_t count)
     return count < LISTED_MOST ? count : LISTED_MOST;
 }
 
-static void add_status(struct state_writer *writer, struct lyd_node *top,
-                       const struct findings *findings)
+static void add_status(struct lyd_node *top, const struct findings *findings)
 {
     const size_t notes = findings->count - findings->reason_count;
-    state_write(writer, top, "status", status_names[findings_status(findings)]);
-    state_write(writer, top, "summary", write_summary(findings).line);
-    state_write_number(writer, top, "number-of-reasons", findings->reason_count);
-    state_write_number(writer, top, "number-of-notes", notes);
+    state_put(top, "status", status_names[findings_status(findings)]);
+    state_put(top, "summary", write_summary(findings).line);
+    state_put_number(top, "number-of-reasons", findings->reason_count);
+    state_put_number(top, "number-of-notes", notes);
     for (size_t i = 0; i < findings->area_count; i++) {
         const struct finding_area *area = &findings->areas[i];
         if (area->status != NODE_WELL)
-            state_write(writer, state_write_row(writer, top, "area", area->name, NULL), "status",
-                        status_names[area->status]);
+            state_put(state_put_row(top, "area", area->name, NULL), "status",
+                      status_names[area->status]);
     }
-    add_rows(writer, top, "reason", findings, 0, listed(findings->reason_count));
-    add_rows(writer, top, "note", findings, findings->reason_count, listed(notes));
+    add_rows(top, "reason", findings, 0, listed(findings->reason_count));
+    add_rows(top, "note", findings, findings->reason_count, listed(notes));
 }
 
-enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,
-                               struct lyd_node *node_status, struct lyd_node *conditions,
-                               struct error *err)
+void verdict_add_state(struct agent *agent, const struct snapshot *running,
+                       struct lyd_node *node_status, struct lyd_node *conditions)
 {
-    struct state_writer writer = {.err = err};
     struct findings *findings = findings_collect(agent, running);
     if (node_status)
-        add_status(&writer, node_status, findings);
+        add_status(node_status, findings);
     if (conditions) {
-        state_write_number(&writer, conditions, "number-of-conditions", findings->count);
-        add_rows(&writer, conditions, "condition", findings, 0, findings->count);
+        state_put_number(conditions, "number-of-conditions", findings->count);
+        add_rows(conditions, "condition", findings, 0, findings->count);
     }
     findings_free(findings);
-    return writer.outcome;
 }
 
 /* The metric. */

@@ -16,11 +16,9 @@
  * Fill the containers VERDICT_TOP and CONDITIONS_TOP. Both are based on the same sample of the
  * current conditions and alarms.
  * @param verdict,conditions The two containers. Each may be NULL.
- * @return FAILED if out of memory.
  */
-enum outcome verdict_add_state(struct agent *agent, const struct snapshot *running,
-                               struct lyd_node *verdict, struct lyd_node *conditions,
-                               struct error *err);
+void verdict_add_state(struct agent *agent, const struct snapshot *running,
+                       struct lyd_node *verdict, struct lyd_node *conditions);
 
 /** The buffer size for a summary, which has to fit into an SnmpAdminString. */
 #define VERDICT_SUMMARY_SIZE 256

@@ -497,10 +497,9 @@ void confirmed_free(struct confirmed *confirmed)
     free(confirmed);
 }
 
-enum outcome confirmed_add_state(struct confirmed *confirmed, struct lyd_node *agent,
-                                 struct error *err)
+void confirmed_add_state(struct confirmed *confirmed, struct lyd_node *agent)
 {
-    return unconfirmed_add(&confirmed->shown, agent, err);
+    unconfirmed_add(&confirmed->shown, agent);
 }
 
 enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_request *request,

@@ -121,8 +121,7 @@ bool confirmed_was_taken_back(const struct confirmed *confirmed);
 void confirmed_session_ended(struct confirmed *confirmed, uint32_t session);
 
 /** Add the state of the pending confirmed commit to the node /noria-agent:agent. Any thread. */
-enum outcome confirmed_add_state(struct confirmed *confirmed, struct lyd_node *agent,
-                                 struct error *err);
+void confirmed_add_state(struct confirmed *confirmed, struct lyd_node *agent);
 
 /** A <cancel-commit> request that waits for its result. */
 struct confirmed_cancel {

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/datastore/history.h"
 #include "agent/transaction/confirmed.h"
 #include "base/clock.h"
@@ -18,69 +19,51 @@
 #define AGENT_STATE "/noria-agent:agent"
 #define ROLLBACK_STATE "/noria-history:last-rollback"
 
-static enum outcome add_revision(struct lyd_node *history, const struct revision *revision,
-                                 struct error *err)
+static void add_revision(struct lyd_node *history, const struct revision *revision)
 {
-    const struct {
-        const char *name, *value;
-    } texts[] = {{"user", revision->user},
-                 {"protocol", revision->protocol},
-                 {"host", revision->host},
-                 {"comment", revision->comment}};
-    struct lyd_node *node;
     char number[24];
     snprintf(number, sizeof(number), "%" PRIu64, revision->number);
-    if (lyd_new_list(history, NULL, "revision", 0, &node, number))
-        return fail_memory(err);
+    struct lyd_node *node = state_put_row(history, "revision", number, NULL);
     char time[CLOCK_TEXT_SIZE]; /* Show the time as stored, even if the clock has been set since. */
-    enum outcome outcome = state_add(node, "committed", clock_text(revision->committed, time), err);
-    for (size_t i = 0; i < COUNT(texts) && outcome == DONE; i++)
-        if (*texts[i].value)
-            outcome = state_add(node, texts[i].name, texts[i].value, err);
-    return outcome;
+    state_put(node, "committed", clock_text(revision->committed, time));
+    state_put(node, "user", *revision->user ? revision->user : NULL);
+    state_put(node, "protocol", *revision->protocol ? revision->protocol : NULL);
+    state_put(node, "host", *revision->host ? revision->host : NULL);
+    state_put(node, "comment", *revision->comment ? revision->comment : NULL);
 }
 
-static enum outcome add_history(const struct backend *backend, const struct state_request *request,
-                                struct lyd_node *history, struct error *err)
+static void add_history(const struct backend *backend, const struct state_request *request,
+                        struct lyd_node *history)
 {
     struct revision_list *list = NULL;
-    struct error cause = {0};
-    enum outcome outcome = DONE;
+    CLEANUP(error_clear) struct error cause = {0};
     /* Only log a failure, so that a client that reads all state still gets the rest. */
     if (history_list(backend->agent->options.state_dir, request->running->revision, &list, &cause))
         log_warning(AREA_AGENT, "the history is left out: %s", error_message(&cause));
-    error_clear(&cause);
-    for (size_t i = 0; outcome == DONE && list && i < list->count; i++)
-        outcome = add_revision(history, &list->revisions[i], err);
+    for (size_t i = 0; list && i < list->count; i++)
+        add_revision(history, &list->revisions[i]);
     history_free(list);
-    return outcome;
 }
 
-static enum outcome add_notes(const struct backend *backend, struct lyd_node *top,
-                              struct error *err)
+static void add_notes(const struct backend *backend, struct lyd_node *top)
 {
-    char *rest = NULL, *notes = transactions_notes(backend->agent->transactions);
-    enum outcome outcome = DONE;
-    for (char *line = notes ? strtok_r(notes, "\n", &rest) : NULL; line && outcome == DONE;
-         line = strtok_r(NULL, "\n", &rest))
-        outcome = state_add(top, "note", line, err);
-    free(notes);
-    return outcome;
+    AUTO_FREE char *notes = transactions_notes(backend->agent->transactions);
+    for (char *line, *rest = notes; (line = strsep(&rest, "\n"));)
+        state_put(top, "note", *line ? line : NULL);
 }
 
 static enum outcome history_operational(struct backend *backend,
                                         const struct state_request *request, struct error *err)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         if (!strcmp(request->entries[i]->unit->path, AGENT_STATE))
-            outcome = confirmed_add_state(backend->agent->confirmed, request->nodes[i], err);
+            confirmed_add_state(backend->agent->confirmed, request->nodes[i]);
         else if (!strcmp(request->entries[i]->unit->path, ROLLBACK_STATE))
-            outcome = add_notes(backend, request->nodes[i], err);
+            add_notes(backend, request->nodes[i]);
         else
-            outcome = add_history(backend, request, request->nodes[i], err);
+            add_history(backend, request, request->nodes[i]);
     }
-    return outcome;
+    return DONE;
 }
 
 static const char *const claims[] = {"/noria-history:history", ROLLBACK_STATE, NULL};

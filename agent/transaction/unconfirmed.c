@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/core/backend.h"
+#include "agent/core/state.h"
 #include "base/clock.h"
 
 void unconfirmed_init(struct unconfirmed *unconfirmed)
@@ -47,10 +48,8 @@ void unconfirmed_hide(struct unconfirmed *unconfirmed)
     uv_mutex_unlock(&unconfirmed->lock);
 }
 
-enum outcome unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent,
-                             struct error *err)
+void unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent)
 {
-    enum outcome outcome = DONE;
     uv_mutex_lock(&unconfirmed->lock);
     /*
      * Compute the expiry from the remaining time, because the system clock may have been set since
@@ -58,14 +57,10 @@ enum outcome unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *a
      */
     int64_t expires = clock_in((int64_t)(unconfirmed->end - uv_hrtime()));
     if (unconfirmed->pending)
-        outcome = state_add_time(agent, "unconfirmed-commit/expires", expires, err);
-    if (unconfirmed->user && outcome == DONE)
-        outcome = state_add(agent, "unconfirmed-commit/user", unconfirmed->user, err);
-    if (unconfirmed->host && outcome == DONE)
-        outcome = state_add(agent, "unconfirmed-commit/host", unconfirmed->host, err);
-    if (unconfirmed->pending && unconfirmed->session && outcome == DONE)
-        outcome =
-            state_add_number(agent, "unconfirmed-commit/session-id", unconfirmed->session, err);
+        state_put_time(agent, "unconfirmed-commit/expires", expires);
+    state_put(agent, "unconfirmed-commit/user", unconfirmed->user);
+    state_put(agent, "unconfirmed-commit/host", unconfirmed->host);
+    if (unconfirmed->pending && unconfirmed->session)
+        state_put_number(agent, "unconfirmed-commit/session-id", unconfirmed->session);
     uv_mutex_unlock(&unconfirmed->lock);
-    return outcome;
 }

@@ -44,7 +44,6 @@ void unconfirmed_show(struct unconfirmed *unconfirmed, const char *user, const c
 void unconfirmed_hide(struct unconfirmed *unconfirmed);
 
 /** Add the unconfirmed commit, if there is one, to the node /noria-agent:agent. */
-enum outcome unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent,
-                             struct error *err);
+void unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent);
 
 #endif

@@ -84,7 +84,7 @@ static void make_notice(const struct snapshot *before, const struct snapshot *af
     assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
     assert_false(lyd_new_path(
         NULL, schema->ctx, "/ietf-netconf-notifications:netconf-config-change", NULL, 0, &notice));
-    assert_true(notice_add_edits(notice, &changes));
+    notice_add_edits(notice, &changes);
     assert_non_null(lyd_child(notice));
     lyd_free_all(notice);
     change_set_free(&changes);

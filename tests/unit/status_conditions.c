@@ -134,7 +134,7 @@ static void expect_verdict(const char *status, unsigned reasons, const char *sum
     struct error error = {0};
     struct lyd_node *node_status = NULL;
     assert_int_equal(lyd_new_path(NULL, schema->ctx, VERDICT_TOP, NULL, 0, &node_status), 0);
-    assert_int_equal(verdict_add_state(&agent, running, node_status, NULL, &error), DONE);
+    verdict_add_state(&agent, running, node_status, NULL);
     assert_string_equal(leaf_value(node_status, "summary"), summary);
     assert_string_equal(leaf_value(node_status, "status"), status);
     assert_int_equal(leaf_number(node_status, "number-of-reasons"), reasons);
