@@ -138,9 +138,7 @@ static void on_transaction(void *arg, const struct change_set *changes)
 static enum outcome cluster_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
 {
-    struct cluster *cluster = calloc(1, sizeof(*cluster));
-    if (!cluster)
-        return fail_memory(err);
+    struct cluster *cluster = xcalloc(1, sizeof(*cluster));
     cluster->backend = backend;
     cluster_restoring_open(cluster, running);
     cluster_engines_init(cluster);
@@ -150,8 +148,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster_drift_open(cluster);
     cluster_waiting_open(cluster);
     backend->data = cluster;
-    if (!cluster_orders_open(cluster))
-        return fail_memory(err);
+    cluster_orders_open(cluster);
     backend_report_up(backend);
     cluster_founding_open(cluster, running);
     cluster->follower = (struct transactions_follower){.ended = on_transaction, .arg = cluster};

@@ -126,7 +126,7 @@ void cluster_free(struct cluster *cluster);
  * watch.c.
  */
 void cluster_engines_init(struct cluster *cluster);
-bool cluster_engines_open(struct cluster *cluster); /**< @return false if out of memory. */
+bool cluster_engines_open(struct cluster *cluster); /**< @return false if out of descriptors. */
 void cluster_engines_close(struct cluster *cluster);
 enum outcome cluster_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err);
 

@@ -104,14 +104,14 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
         cluster_restoring_plan(cluster, RESTORE_RESOURCES);
     }
     if (changes->defers_resources && !changes->peers.catches_up)
-        step->notes = strdup("A new cluster gets its resources when all its nodes are online.\n");
+        step->notes = xstrdup("A new cluster gets its resources when all its nodes are online.\n");
     if (cluster_ends_watching(step))
-        step->notes = strdup("The cluster is not watched any more, and keeps what the commit has "
-                             "configured there.\n");
+        step->notes = xstrdup("The cluster is not watched any more, and keeps what the commit has "
+                              "configured there.\n");
     else if (step->ends_unconfirmed && cluster_has_nodes(cluster, step->changes->before) &&
              !cluster_has_nodes(cluster, step->changes->after))
-        step->notes = strdup("Noria does not stop a cluster that the commit has started, and "
-                             "leaves its files.\n");
+        step->notes = xstrdup("Noria does not stop a cluster that the commit has started, and "
+                              "leaves its files.\n");
     /*
      * Keep an undo record only on the member that patches the cluster's shared configuration. After
      * a crash, that member alone rolls the patch back.

@@ -199,13 +199,7 @@ static void on_started(void *arg, enum outcome outcome, struct error *err)
 void cluster_founding_run(struct backend_step *step, bool back,
                           void (*done)(void *step, enum outcome outcome, struct error *err))
 {
-    struct founding *founding = malloc(sizeof(*founding));
-    struct error err = {0};
-    if (!founding) {
-        done(step, fail_memory(&err), &err);
-        error_clear(&err);
-        return;
-    }
+    struct founding *founding = xmalloc(sizeof(*founding));
     *founding = (struct founding){.step = step, .done = done};
     configure(founding, back ? RESOURCES : NODES, back, back ? end_cluster : on_started);
 }

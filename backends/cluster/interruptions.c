@@ -244,7 +244,8 @@ enum outcome cluster_interruptions_add(struct backend_call *call, const struct c
     if (!survey.member_count)
         snprintf(survey.members[survey.member_count++].name, GROUP_NAME_SIZE, "%s",
                  transactions_view(agent->transactions)->member);
-    bool done = renames_join(changes, &survey.joined, err) == DONE;
+    renames_join(changes, &survey.joined, NULL);
+    bool done = true;
     EACH_ENTRY(agent->schema, changes->before, CLUSTER_VOLUME, entry)
         done = done && survey_entry(&survey, entry, add_volume) == DONE;
     EACH_ENTRY(agent->schema, changes->before, CLUSTER_STORAGE "/volume-group", entry)

@@ -578,16 +578,8 @@ static void judge_all(struct look *look)
 
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement)
 {
-    const size_t room = facts->state->resource_count + 1;
-    struct look look = {.facts = facts,
-                        .state = facts->state,
-                        .judgement = judgement,
-                        .subjects = calloc(room, sizeof(struct subject)),
-                        .sorted = (struct subject **)calloc(room, sizeof(struct subject *))};
-    if (look.subjects && look.sorted)
-        judge_all(&look);
-    else
-        judgement->failed = true;
-    free(look.subjects);
-    free((void *)look.sorted);
+    const size_t count = facts->state->resource_count;
+    AUTO_FREE struct subject *subjects = xcalloc(count, sizeof(struct subject));
+    AUTO_FREE struct subject **sorted = (struct subject **)xcalloc(count, sizeof(struct subject *));
+    judge_all(&(struct look){facts, facts->state, judgement, subjects, sorted});
 }

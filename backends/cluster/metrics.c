@@ -9,8 +9,6 @@ static void add_summary(struct metric_table *table, const struct cluster_state *
 {
     uint64_t online = 0, failed = 0;
     double *row = metric_table_add(table, NULL);
-    if (!row)
-        return;
     for (size_t i = 0; i < state->node_count; i++)
         online += state->nodes[i].state == CLUSTER_NODE_ONLINE;
     for (size_t i = 0; i < state->resource_count; i++)
@@ -40,9 +38,9 @@ static enum outcome read_nodes(struct backend *backend, const struct snapshot *r
     for (size_t i = 0; state && state->engine && i < state->node_count; i++) {
         const struct cluster_node *node = &state->nodes[i];
         double *row = metric_table_add(table, (const char *[]){node->name});
-        if (row && node->state != CLUSTER_NODE_UNKNOWN)
+        if (node->state != CLUSTER_NODE_UNKNOWN)
             row[0] = metric_whole(node->state == CLUSTER_NODE_ONLINE);
-        if (row && node->managed)
+        if (node->managed)
             row[1] = metric_whole(node->resources);
     }
     cluster_state_unref(state);

@@ -201,9 +201,7 @@ static void begin_ending(void *arg)
 
 static void end_order(void *arg, const char *target)
 {
-    struct ending *ending = malloc(sizeof(*ending));
-    if (!ending)
-        return;
+    struct ending *ending = xmalloc(sizeof(*ending));
     *ending = (struct ending){
         .book = arg, .waiter = {.passes = can_end, .proceed = begin_ending, .arg = ending}};
     snprintf(ending->target, sizeof(ending->target), "%s", target);
@@ -240,16 +238,13 @@ static const struct orders_type types[CLUSTER_BOOKS] = {
     [CLUSTER_BOOK_BAN] = BOOK("cluster-ban-orders", "cluster-resource", resource_kinds, RESOURCE),
 };
 
-bool cluster_orders_open(struct cluster *cluster)
+void cluster_orders_open(struct cluster *cluster)
 {
     for (size_t i = 0; i < CLUSTER_BOOKS; i++) {
         struct cluster_order_book *book = &cluster->orders.books[i];
         book->cluster = cluster;
         book->orders = orders_open(&types[i], cluster->backend->agent, book);
-        if (!book->orders)
-            return false;
     }
-    return true;
 }
 
 void cluster_orders_close(struct cluster *cluster)
@@ -595,11 +590,7 @@ static void run(struct backend *backend, struct backend_call *call)
     const struct verb *verb = verbs;
     while (strcmp(verb->name, call->request->schema->name) != 0)
         verb++;
-    struct action *action = malloc(sizeof(*action));
-    if (!action) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct action *action = xmalloc(sizeof(*action));
     *action = (struct action){.cluster = backend->data, .call = call, .verb = verb};
     action->command = (struct cluster_command){
         .verb = leaf_is(call->request, "reboot", "true") ? CLUSTER_RESTART : verb->command,

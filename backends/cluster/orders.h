@@ -44,11 +44,8 @@ struct cluster_orders {
 /** The backend's YANG actions and rpcs. The array ends with an element whose path is NULL. */
 extern const struct backend_operation cluster_operations[];
 
-/**
- * Load the stored operators' overrides, such as standby or stop.
- * @return false if out of memory.
- */
-bool cluster_orders_open(struct cluster *cluster);
+/** Load the stored operators' overrides, such as standby or stop. */
+void cluster_orders_open(struct cluster *cluster);
 
 /** Store any unsaved operators' overrides, such as standby or stop, and close their files. */
 void cluster_orders_close(struct cluster *cluster);

@@ -133,8 +133,10 @@ static enum outcome check_storage(struct backend_step *step, struct cluster_chan
     const char *running = find_removed(step, &changes->set);
     if (!running)
         return DONE;
-    if (step->rollback)
-        return cluster_changes_keep_storage(step->changes->before, running, changes, &step->error);
+    if (step->rollback) {
+        cluster_changes_keep_storage(step->changes->before, running, changes);
+        return DONE;
+    }
     return refuse(&step->error, TAG_IN_USE, CLUSTER_STORAGE "/cluster-resources",
                   "The cluster's resource %s runs, and this removes it. Stop it first: "
                   "'noria call cluster resource %s stop'. With storage-dlm, all "
@@ -261,11 +263,10 @@ static void review(struct backend_step *step, const struct cluster_changes *plan
  */
 static enum outcome find_changes(struct backend_step *step)
 {
-    struct cluster_changes *changes = calloc(1, sizeof(*changes));
+    struct cluster_changes *changes = xcalloc(1, sizeof(*changes));
     step->plan = changes;
-    return changes ? cluster_changes_begin(step->backend->schema, step->changes->before,
-                                           step->changes->after, changes, &step->error)
-                   : fail_memory(&step->error);
+    return cluster_changes_begin(step->backend->schema, step->changes->before, step->changes->after,
+                                 changes, &step->error);
 }
 
 static void check_plan(struct backend_step *step, enum outcome outcome)
@@ -283,8 +284,7 @@ static void check_plan(struct backend_step *step, enum outcome outcome)
         outcome = check_storage(step, changes);
     bool matters = outcome == DONE && changes->set.count && !cluster_ends_watching(step) &&
                    !cluster_leaves_engine(step);
-    if (changes)
-        cluster_drift_hold(cluster);
+    cluster_drift_hold(cluster);
     if (matters) {
         changes->peers = cluster_peers_find(step);
         outcome = cluster_founding_plan(step);

@@ -221,10 +221,10 @@ static enum outcome compare(struct asked *asked, struct error *err)
     if (outcome == DONE)
         outcome = transaction_validate(agent->schema, validation->base, candidate,
                                        &validation->target, err);
-    if (outcome == DONE)
-        outcome = change_set_make(validation->base, validation->target, &all, err);
-    if (outcome == DONE)
+    if (outcome == DONE) {
+        change_set_make(validation->base, validation->target, &all, NULL);
         outcome = find_changes(asked, &all, err);
+    }
     if (outcome == DONE)
         outcome = check_volumes(asked, &all, err);
     if (outcome == DONE)
@@ -240,15 +240,13 @@ static enum outcome compare(struct asked *asked, struct error *err)
  * or corosync's settings starts the cluster on every node to which the commit is replicated. If a
  * new node will not receive the commit, add a warning to the reply.
  */
-static enum outcome find_joining(struct asked *asked, struct error *err)
+static void find_joining(struct asked *asked)
 {
     const struct backend *backend = asked->call->backend;
     const struct cluster *cluster = backend->data;
     const struct entry_list nodes =
         lookup_list(backend->schema, asked->changes.after, CLUSTER_TOP "/node");
-    const char **next = asked->joining = (const char **)calloc(nodes.count + 1, sizeof(*next));
-    if (!next)
-        return fail_memory(err);
+    const char **next = asked->joining = (const char **)xcalloc(nodes.count + 1, sizeof(*next));
     for (size_t i = 0; i < nodes.count && cluster_is_for_nodes(&asked->changes.set); i++) {
         const char *name = leaf_value(nodes.entries[i]->node, "name");
         const struct cluster_node *node = cluster_node_find(cluster->state, name);
@@ -257,7 +255,6 @@ static enum outcome find_joining(struct asked *asked, struct error *err)
         else if (!node)
             state_put(asked->call->reply, "fenced-unless-started", name);
     }
-    return DONE;
 }
 
 static bool passes(void *arg)
@@ -277,8 +274,7 @@ static enum outcome check(struct asked *asked, const char *without, struct error
                     "The resource manager of the cluster does not answer on this node.");
     if (without && !cluster_node_find(cluster->state, without))
         return refuse(err, TAG_INVALID_VALUE, NULL, "The cluster has no node %s.", without);
-    const enum outcome outcome = cluster_check_change(cluster, &asked->changes, err);
-    return outcome == DONE ? find_joining(asked, err) : outcome;
+    return cluster_check_change(cluster, &asked->changes, err);
 }
 
 /* Return whether the commit certainly does not affect a running cluster. */
@@ -349,6 +345,7 @@ static void ask(void *arg)
         on_answer(asked, outcome, NULL, 0, &err);
         return;
     }
+    find_joining(asked);
     const struct cluster_question question = {
         .changes = &asked->changes.set,
         .without = without,
@@ -399,12 +396,8 @@ static void validate(struct asked *asked)
 
 void cluster_preview(struct backend *backend, struct backend_call *call)
 {
-    struct asked *asked = malloc(sizeof(*asked));
+    struct asked *asked = xmalloc(sizeof(*asked));
     struct error err = {0};
-    if (!asked) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
     *asked = (struct asked){
         .call = call,
         .for_commit = leaf_is(call->request, "for-commit", "true"),

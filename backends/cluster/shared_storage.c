@@ -45,13 +45,10 @@ static void take(struct making *making, struct entry *entry)
                    "The cluster has a %s %s already, which is the name of one for storage. Give it "
                    "another name.",
                    entry->unit->list->name, leaf_value(entry->node, "name"));
-    } else if (array_grow(&making->entries, making->count, &making->room, sizeof(struct entry *))) {
-        making->entries[making->count++] = entry;
-        return;
+        entry_unref(entry);
     } else {
-        making->outcome = fail_memory(making->err);
+        ARRAY_APPEND(making->entries, making->count, making->room, entry);
     }
-    entry_unref(entry);
 }
 
 /*
@@ -60,19 +57,13 @@ static void take(struct making *making, struct entry *entry)
  */
 static void make(struct making *making, const char *list, char *content)
 {
-    char path[64], *text = NULL;
-    size_t size;
+    char path[64];
     struct lyd_node *tree = NULL;
     struct entry *entry = NULL;
     snprintf(path, sizeof(path), CLUSTER_TOP "/%s", list);
-    FILE *out = making->outcome == DONE && content ? open_memstream(&text, &size) : NULL;
-    if (out) {
-        fprintf(out, "<cluster xmlns=\"urn:noria:yang:noria-cluster\"><%s>%s</%s></cluster>", list,
+    AUTO_FREE char *text =
+        xformat("<cluster xmlns=\"urn:noria:yang:noria-cluster\"><%s>%s</%s></cluster>", list,
                 content, list);
-        fclose(out);
-    } else if (making->outcome == DONE) {
-        making->outcome = fail_memory(making->err);
-    }
     free(content);
     if (making->outcome == DONE && lyd_parse_data_mem(making->schema->ctx, text, LYD_XML,
                                                       LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &tree))
@@ -81,7 +72,6 @@ static void make(struct making *making, const char *list, char *content)
                    "A volume cannot have a resource of the cluster, as its name is too long for "
                    "one, or has a '+': %s",
                    ly_errmsg(making->schema->ctx));
-    free(text);
     if (making->outcome == DONE)
         making->outcome =
             entry_new(schema_unit_find(making->schema, path), tree, NULL, &entry, making->err);
@@ -91,18 +81,6 @@ static void make(struct making *making, const char *list, char *content)
         take(making, entry);
 }
 
-static char *format(const char *format, ...) __attribute__((format(printf, 1, 2)));
-
-static char *format(const char *format, ...)
-{
-    char *text = NULL;
-    va_list values;
-    va_start(values, format);
-    int length = vasprintf(&text, format, values);
-    va_end(values);
-    return length < 0 ? NULL : text;
-}
-
 /*
  * Generate the clone for the lock manager. If the cluster manager does not fence, the resource
  * agent controld must be given allow_stonith_disabled=true to run without fencing.
@@ -110,16 +88,16 @@ static char *format(const char *format, ...)
 static void make_locks(struct making *making, bool fences)
 {
     make(making, "clone",
-         format("<name>" LOCKS "</name>" OPTION(
-                    "interleave", "true") "<member><name>" CLUSTER_STORAGE_DLM
-                                          "</name><provider>pacemaker</provider><type>controld</"
-                                          "type>%s%s</member><member>"
-                                          "<name>storage-lvmlockd</name><provider>heartbeat</"
-                                          "provider><type>lvmlockd</type>"
-                                          "%s</member>",
-                fences ? "" : PARAMETER("allow_stonith_disabled", "true"),
-                fences ? OPERATIONS("<on-fail>fence</on-fail>") : OPERATIONS(""),
-                fences ? OPERATIONS("<on-fail>fence</on-fail>") : OPERATIONS("")));
+         xformat("<name>" LOCKS "</name>" OPTION(
+                     "interleave", "true") "<member><name>" CLUSTER_STORAGE_DLM
+                                           "</name><provider>pacemaker</provider><type>controld</"
+                                           "type>%s%s</member><member>"
+                                           "<name>storage-lvmlockd</name><provider>heartbeat</"
+                                           "provider><type>lvmlockd</type>"
+                                           "%s</member>",
+                 fences ? "" : PARAMETER("allow_stonith_disabled", "true"),
+                 fences ? OPERATIONS("<on-fail>fence</on-fail>") : OPERATIONS(""),
+                 fences ? OPERATIONS("<on-fail>fence</on-fail>") : OPERATIONS("")));
 }
 
 /*
@@ -142,14 +120,14 @@ static char *make_mount(const char *name, const char *group, const struct lyd_no
     const char *point = leaf_value(volume, "file-system/mount-point");
     const char *options = leaf_value(volume, "file-system/options");
     if (!point)
-        return strdup("");
-    return format("<member><name>%s-mounted</name><provider>heartbeat</provider><type>Filesystem"
-                  "</type>" PARAMETER("device", "/dev/%s/%s") PARAMETER("directory", "%s")
-                      PARAMETER("fstype", "%s") "%s%s%s" OPERATIONS("") "</member>",
-                  name, group, leaf_value(volume, "name"), point,
-                  leaf_value(volume, "file-system/type"),
-                  options ? "<parameter><name>options</name><value>" : "", options ? options : "",
-                  options ? "</value></parameter>" : "");
+        return xstrdup("");
+    return xformat("<member><name>%s-mounted</name><provider>heartbeat</provider><type>Filesystem"
+                   "</type>" PARAMETER("device", "/dev/%s/%s") PARAMETER("directory", "%s")
+                       PARAMETER("fstype", "%s") "%s%s%s" OPERATIONS("") "</member>",
+                   name, group, leaf_value(volume, "name"), point,
+                   leaf_value(volume, "file-system/type"),
+                   options ? "<parameter><name>options</name><value>" : "", options ? options : "",
+                   options ? "</value></parameter>" : "");
 }
 
 /* Generate location constraints that keep a volume off the nodes that do not use it. */
@@ -161,9 +139,9 @@ static void make_locations(struct making *making, const char *name, const struct
     {
         if (!strcmp(LYD_NAME(child), "node") && !strcmp(leaf_value(child, "activation"), "none"))
             make(making, "location",
-                 format("<name>%s-not-%u</name><resource>%s</resource><node>%s</node>"
-                        "<score>-INFINITY</score>",
-                        name, ++number, name, leaf_value(child, "name")));
+                 xformat("<name>%s-not-%u</name><resource>%s</resource><node>%s</node>"
+                         "<score>-INFINITY</score>",
+                         name, ++number, name, leaf_value(child, "name")));
     }
 }
 
@@ -177,26 +155,21 @@ static void make_volume(struct making *making, const char *group, const struct l
     add_name(name, group);
     strcat(name, "-");
     add_name(name, leaf_value(volume, "name"));
-    char *mount = make_mount(name, group, volume);
-    if (!mount) {
-        make(making, "group", NULL); /* make() treats NULL content as "out of memory". */
-        return;
-    }
+    AUTO_FREE char *mount = make_mount(name, group, volume);
     make(making, shared ? "clone" : "group",
-         format("<name>%s</name>%s" OPTION(
-                    "failure-timeout",
-                    "60") "<member><name>%s-active</name>"
-                          "<provider>heartbeat</provider><type>LVM-activate</type>" PARAMETER(
-                              "vgname", "%s") PARAMETER("lvname", "%s")
-                              PARAMETER("vg_access_mode", "lvmlockd")
-                                  PARAMETER("activation_mode", "%s") OPERATIONS("") "</member>%s",
-                name, shared ? OPTION("interleave", "true") : "", name, group,
-                leaf_value(volume, "name"), activation, mount));
-    free(mount);
+         xformat("<name>%s</name>%s" OPTION(
+                     "failure-timeout",
+                     "60") "<member><name>%s-active</name>"
+                           "<provider>heartbeat</provider><type>LVM-activate</type>" PARAMETER(
+                               "vgname", "%s") PARAMETER("lvname", "%s")
+                               PARAMETER("vg_access_mode", "lvmlockd")
+                                   PARAMETER("activation_mode", "%s") OPERATIONS("") "</member>%s",
+                 name, shared ? OPTION("interleave", "true") : "", name, group,
+                 leaf_value(volume, "name"), activation, mount));
     make(making, "order",
-         format("<name>%s-order</name><first>" LOCKS "</first><then>%s</then>", name, name));
+         xformat("<name>%s-order</name><first>" LOCKS "</first><then>%s</then>", name, name));
     make(making, "colocation",
-         format("<name>%s-place</name><resource>%s</resource><with>" LOCKS "</with>", name, name));
+         xformat("<name>%s-place</name><resource>%s</resource><with>" LOCKS "</with>", name, name));
     make_locations(making, name, volume);
 }
 
@@ -238,7 +211,7 @@ enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *
     for (size_t i = 0; i < making.count; i++)
         entry_unref(making.entries[i]);
     free(making.entries);
-    return making.outcome == DONE && !*wanted ? fail_memory(err) : making.outcome;
+    return making.outcome;
 }
 
 /*
@@ -263,7 +236,7 @@ enum outcome cluster_changes_begin(const struct schema *schema, const struct sna
     if (outcome == DONE)
         outcome = cluster_wanted(schema, after, &changes->after, err);
     if (outcome == DONE)
-        outcome = change_set_make(changes->before, changes->after, set, err);
+        change_set_make(changes->before, changes->after, set, NULL);
     for (size_t i = 0; outcome == DONE && i < set->count; i++)
         if (is_change(&set->changes[i]))
             set->changes[count++] = set->changes[i];
@@ -271,14 +244,12 @@ enum outcome cluster_changes_begin(const struct schema *schema, const struct sna
     return outcome;
 }
 
-enum outcome cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
-                                          struct cluster_changes *changes, struct error *err)
+void cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
+                                  struct cluster_changes *changes)
 {
     struct change_set *set = &changes->set;
-    struct entry **entries = calloc(set->count + 1, sizeof(struct entry *));
+    AUTO_FREE struct entry **entries = xcalloc(set->count, sizeof(struct entry *));
     size_t kept = 0, count = 0;
-    if (!entries)
-        return fail_memory(err);
     for (size_t i = 0; i < set->count; i++) {
         const struct change *change = &set->changes[i];
         if (!change->after && !snapshot_find(configured, change->unit, change->before->key))
@@ -288,13 +259,9 @@ enum outcome cluster_changes_keep_storage(const struct snapshot *configured, con
     }
     set->count = count;
     struct snapshot *after = snapshot_with(changes->after, entries, kept, NULL, 0);
-    free(entries);
-    changes->kept = strdup(running);
-    if (after) {
-        snapshot_unref(changes->after);
-        set->after = changes->after = after;
-    }
-    return after && changes->kept ? DONE : fail_memory(err);
+    changes->kept = xstrdup(running);
+    snapshot_unref(changes->after);
+    set->after = changes->after = after;
 }
 
 void cluster_changes_end(struct cluster_changes *changes)

@@ -54,8 +54,8 @@ enum outcome cluster_changes_begin(const struct schema *schema, const struct sna
  * @param configured The configuration before the change.
  * @param running The name of the running resource that prevents the removal.
  */
-enum outcome cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
-                                          struct cluster_changes *changes, struct error *err);
+void cluster_changes_keep_storage(const struct snapshot *configured, const char *running,
+                                  struct cluster_changes *changes);
 
 /** Free the contents of a struct cluster_changes. */
 void cluster_changes_end(struct cluster_changes *changes);

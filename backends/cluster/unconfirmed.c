@@ -35,18 +35,17 @@ static size_t find(const struct cluster_unconfirmed *tried, size_t count, const 
  * Add an entry to the set, or replace its earlier version.
  * @param known Only the first 'known' entries are searched for an earlier version.
  */
-static bool put(struct cluster_unconfirmed *tried, size_t known, const struct entry *entry,
+static void put(struct cluster_unconfirmed *tried, size_t known, const struct entry *entry,
                 bool deleted)
 {
-    size_t i = find(tried, known, entry);
-    if (i < known)
+    const struct tried_entry one = {entry_ref(entry), deleted};
+    const size_t i = find(tried, known, entry);
+    if (i < known) {
         entry_unref(tried->entries[i].entry);
-    else if (array_grow(&tried->entries, tried->count, &tried->room, sizeof(*tried->entries)))
-        i = tried->count++;
-    else
-        return false;
-    tried->entries[i] = (struct tried_entry){entry_ref(entry), deleted};
-    return true;
+        tried->entries[i] = one;
+    } else {
+        ARRAY_APPEND(tried->entries, tried->count, tried->room, one);
+    }
 }
 
 bool cluster_unconfirmed_add(struct cluster_unconfirmed *tried, const struct change_set *changes,
@@ -57,8 +56,7 @@ bool cluster_unconfirmed_add(struct cluster_unconfirmed *tried, const struct cha
     for (size_t i = 0; well && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         if (change->unit->config)
-            well =
-                put(tried, known, change->after ? change->after : change->before, !change->after);
+            put(tried, known, change->after ? change->after : change->before, !change->after);
     }
     return well;
 }
@@ -78,10 +76,10 @@ void cluster_unconfirmed_forget(struct cluster_unconfirmed *tried, const struct 
 struct snapshot *cluster_unconfirmed_on(const struct cluster_unconfirmed *tried,
                                         const struct snapshot *configuration)
 {
-    struct entry **made = calloc(tried->count + 1, sizeof(struct entry *));
-    const struct entry **deleted = calloc(tried->count + 1, sizeof(struct entry *));
+    AUTO_FREE struct entry **made = xcalloc(tried->count, sizeof(struct entry *));
+    AUTO_FREE const struct entry **deleted = xcalloc(tried->count, sizeof(struct entry *));
     size_t made_count = 0, deleted_count = 0;
-    for (size_t i = 0; made && deleted && i < tried->count; i++) {
+    for (size_t i = 0; i < tried->count; i++) {
         struct entry *entry = tried->entries[i].entry;
         const struct entry *present = snapshot_find(configuration, entry->unit, entry->key);
         if (tried->entries[i].deleted && present)
@@ -89,12 +87,7 @@ struct snapshot *cluster_unconfirmed_on(const struct cluster_unconfirmed *tried,
         else if (!tried->entries[i].deleted && !(present && entry_same(present, entry)))
             made[made_count++] = entry;
     }
-    struct snapshot *snapshot =
-        made && deleted ? snapshot_with(configuration, made, made_count, deleted, deleted_count)
-                        : NULL;
-    free(made);
-    free(deleted);
-    return snapshot;
+    return snapshot_with(configuration, made, made_count, deleted, deleted_count);
 }
 
 void cluster_unconfirmed_clear(struct cluster_unconfirmed *tried)
@@ -182,15 +175,15 @@ static bool read_entry(struct cluster_unconfirmed *tried, const struct schema *s
 {
     const struct unit *unit = *head ? schema_unit_find(schema, head + 1) : NULL;
     struct lyd_node *tree = NULL;
-    struct entry *entry = NULL;
+    AUTO_ENTRY struct entry *entry = NULL;
     if (!unit || (*text ? lyd_parse_data_mem(schema->ctx, text, LYD_XML,
                                              LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &tree)
                         : lyd_new_path(NULL, schema->ctx, unit->path, NULL, 0, &tree)))
         return false;
-    bool well = tree && entry_restore(unit, tree, NULL, &entry, NULL) == DONE &&
-                put(tried, 0, entry, *head == '-');
-    entry_unref(entry);
-    return well;
+    if (!tree || entry_restore(unit, tree, NULL, &entry, NULL) != DONE)
+        return false;
+    put(tried, 0, entry, *head == '-');
+    return true;
 }
 
 static bool read_record(struct cluster_unconfirmed *tried, const struct schema *schema,
@@ -214,18 +207,14 @@ enum outcome cluster_unconfirmed_load(struct cluster_unconfirmed *tried,
                                       const struct schema *schema, const char *folder,
                                       struct error *err)
 {
-    char *path = NULL;
+    AUTO_FREE char *path = xformat("%s/" CLUSTER_UNCONFIRMED_FILE, folder);
     size_t size = 0;
-    if (asprintf(&path, "%s/" CLUSTER_UNCONFIRMED_FILE, folder) < 0)
-        return fail_memory(err);
-    char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
+    AUTO_FREE char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
     bool well = data ? read_record(tried, schema, data, size) : errno == ENOENT;
     if (!well) {
         fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path,
              data ? "it is damaged, or of a newer version" : strerror(errno));
         cluster_unconfirmed_clear(tried);
     }
-    free(data);
-    free(path);
     return well ? DONE : FAILED;
 }

@@ -32,7 +32,7 @@ struct cluster_unconfirmed {
  * entries.
  * @param base The engine's rollback data, or NULL. It is ignored if the set already has rollback
  *     data.
- * @return false if out of memory.
+ * @return false if there is no memory for the rollback data, which may be large.
  */
 bool cluster_unconfirmed_add(struct cluster_unconfirmed *tried, const struct change_set *changes,
                              const char *base);
@@ -43,7 +43,7 @@ void cluster_unconfirmed_forget(struct cluster_unconfirmed *tried,
 
 /**
  * Apply the set's entries on top of a configuration.
- * @return A new reference to the resulting snapshot, or NULL if out of memory.
+ * @return A new reference to the resulting snapshot.
  */
 struct snapshot *cluster_unconfirmed_on(const struct cluster_unconfirmed *tried,
                                         const struct snapshot *configuration);

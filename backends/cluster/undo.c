@@ -55,13 +55,12 @@ static void drop_changes(struct cluster_undo *undo)
     undo->before = undo->after = NULL;
 }
 
-static enum outcome find_changes(struct cluster *cluster, struct error *err)
+static void find_changes(struct cluster *cluster)
 {
     struct cluster_undo *undo = &cluster->undo;
     undo->after = agent_running(cluster->backend->agent);
     undo->before = cluster_unconfirmed_on(&undo->left, undo->after);
-    return undo->before ? change_set_make(undo->before, undo->after, &undo->changes, err)
-                        : fail_memory(err);
+    change_set_make(undo->before, undo->after, &undo->changes, NULL);
 }
 
 static void forget_left(struct cluster *cluster)
@@ -80,8 +79,8 @@ static bool survey(struct cluster *cluster)
 {
     struct cluster_undo *undo = &cluster->undo;
     struct cluster_changes changes = {0};
-    bool known = find_changes(cluster, NULL) == DONE &&
-                 cluster_changes_begin(cluster->backend->schema, undo->before, undo->after,
+    find_changes(cluster);
+    bool known = cluster_changes_begin(cluster->backend->schema, undo->before, undo->after,
                                        &changes, NULL) == DONE;
     bool matters = !known || changes.set.count;
     undo->needs_manager = known && cluster_is_for_manager(&changes.set) &&
@@ -101,23 +100,20 @@ static void on_due(uv_timer_t *timer);
 static void finish(struct cluster *cluster, const char *remains)
 {
     struct cluster_undo *undo = &cluster->undo;
-    char *text = NULL;
+    AUTO_FREE char *text = xformat("%s The agent tries again every %d seconds.",
+                                   error_message(&undo->step.error), AGAIN_MS / 1000);
     undo->failed = !remains && undo->step.error.outcome != DONE;
     backend_report_restored(cluster->backend);
     if (remains)
         backend_report_not_restored(cluster->backend, remains);
     else if (!undo->failed)
         log_notice(AREA_CLUSTER, "took back what the cluster had of an unfinished commit");
-    else if (asprintf(&text, "%s The agent tries again every %d seconds.",
-                      error_message(&undo->step.error), AGAIN_MS / 1000) >= 0)
-        backend_report_not_restored(cluster->backend, text);
     else
-        text = NULL;
+        backend_report_not_restored(cluster->backend, text);
     if (undo->failed)
         uv_timer_start(&undo->due, on_due, AGAIN_MS, LOOK_MS);
     else
         forget_left(cluster);
-    free(text);
     free(undo->step.notes);
     error_clear(&undo->step.error);
     drop_changes(undo);
@@ -157,10 +153,8 @@ static void attempt(struct cluster *cluster)
                                        .ends_unconfirmed = true,
                                        .keeps_data = true,
                                        .done = on_prepared};
-    if (find_changes(cluster, &undo->step.error) == DONE)
-        cluster_plan(&undo->step);
-    else
-        finish(cluster, NULL);
+    find_changes(cluster);
+    cluster_plan(&undo->step);
 }
 
 /*

@@ -198,7 +198,8 @@ static void read_cib(char *text, size_t size)
                                               CLUSTER_START, CLUSTER_CLEAR};
     xmlDoc *document = cib_parse(text, size, false);
     struct cib cib;
-    if (document && cib_open(&cib, document)) {
+    if (document) {
+        cib_open(&cib, document);
         cib_fencing_of(&cib);
         for (size_t i = 0; i < sizeof(verbs) / sizeof(*verbs); i++)
             cib_order(&cib, &(struct cluster_command){.verb = verbs[i], .target = "a", .node = "n"},
@@ -222,13 +223,12 @@ static void read_heartbeat(char *text, size_t size)
 {
     struct cluster_state *state = cluster_state_new();
     char held[16] = "", *file = strdup(text);
-    char ha_cf[] = "node a b\nucast eth0 10.0.0.2\n", *moved = NULL;
+    char ha_cf[] = "node a b\nucast eth0 10.0.0.2\n";
     heartbeat_disagreement(text, text, &(struct heartbeat_files){.ha_cf = ha_cf, .authkeys = text});
     if (heartbeat_disagreement(text, text,
                                &(struct heartbeat_files){.ha_cf = text, .authkeys = text}))
         abort();
-    heartbeat_find_moved(text, "a web\n", &moved);
-    free(moved);
+    free(heartbeat_find_moved(text, "a web\n"));
     heartbeat_status_add(text, file, held, state);
     cluster_state_unref(state);
     free(file);

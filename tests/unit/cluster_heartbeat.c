@@ -111,10 +111,8 @@ static void nodes_must_agree_on_some_settings(void **unused)
 
 static void a_resource_that_changes_its_node_is_found(void **unused)
 {
-    char *name;
-    assert_true(heartbeat_find_moved("a disk web\nb mail\n", "A web\nb mail news\n", &name));
-    assert_null(name);
-    assert_true(heartbeat_find_moved("a disk web\nb mail\n", "a disk\nb mail web\n", &name));
+    assert_null(heartbeat_find_moved("a disk web\nb mail\n", "A web\nb mail news\n"));
+    char *name = heartbeat_find_moved("a disk web\nb mail\n", "a disk\nb mail web\n");
     assert_string_equal(name, "web");
     free(name);
 }

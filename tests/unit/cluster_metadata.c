@@ -53,7 +53,7 @@ static const char *go_to(struct snapshot *after, const xmlDoc *base)
     struct error error = {0};
     struct cib cib;
     assert_int_equal(change_set_make(running, after, &changes, &error), DONE);
-    assert_true(cib_open(&cib, live));
+    cib_open(&cib, live);
     const struct cib_change change = {
         .schema = schema, .changes = &changes, .base = base, .exact = true};
     const struct cib_advice advice = {.metadata = &cache, .before = live, .checks = !base};
@@ -71,7 +71,7 @@ static const char *operations(void)
 {
     static char text[512];
     struct cib cib;
-    assert_true(cib_open(&cib, live));
+    cib_open(&cib, live);
     *text = '\0';
     CIB_EACH(op, xml_find(cib_find(&cib, "web"), "operations"))
     snprintf(text + strlen(text), sizeof(text) - strlen(text), "%s/%s/%s%s ", xml_value(op, "name"),
@@ -87,8 +87,8 @@ static const char *gaps(void)
     static char text[8];
     struct cluster_gaps found = {0};
     struct cib cib;
-    assert_true(cib_open(&cib, live));
-    assert_int_equal(cib_find_gaps(&cib, schema, running, &cache, 0, &found, NULL), DONE);
+    cib_open(&cib, live);
+    cib_find_gaps(&cib, schema, running, &cache, 0, &found);
     memset(text, 0, sizeof(text));
     for (size_t i = 0; i < found.count && i < sizeof(text) - 1; i++)
         text[i] = "pmt"[found.list[i].kind];

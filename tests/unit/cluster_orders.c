@@ -147,7 +147,7 @@ static void any_agent_ends_overdue_orders(void **unused)
                 ORDER(STOP, "b", .until = 3000 * SECOND) && ORDER(STOP, "c"));
     assert_true(ORDER(STANDBY, "one", .until = 1500 * SECOND) &&
                 ORDER(MAINTENANCE, "one", .until = 2500 * SECOND));
-    assert_true(cib_open(&cib, live));
+    cib_open(&cib, live);
     assert_int_equal(cib_end_expired_orders(&cib, 0), 1500);
     assert_false(cib_is_touched(cib.configuration));
     assert_int_equal(cib_end_expired_orders(&cib, 2000), 2500);

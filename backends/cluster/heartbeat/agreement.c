@@ -140,27 +140,21 @@ struct search {
     const char *before;
     const struct haresource *wanted; /* The resource of the new file to look up in the old one. */
     char *moved;
-    bool failed;
 };
 
 static void compare(void *arg, const struct haresource *resource)
 {
     struct search *search = arg;
-    if (search->moved || strcmp(resource->name, search->wanted->name) != 0 ||
-        !strcasecmp(resource->node, search->wanted->node))
-        return;
-    search->moved = strdup(resource->name);
-    search->failed = !search->moved;
+    if (!search->moved && !strcmp(resource->name, search->wanted->name) &&
+        strcasecmp(resource->node, search->wanted->node) != 0)
+        search->moved = xstrdup(resource->name);
 }
 
 static void search_in(const char *file, struct search *search,
                       void (*found)(void *arg, const struct haresource *resource))
 {
-    char *copy = strdup(file ? file : "");
-    search->failed = search->failed || !copy;
-    if (copy)
-        haresources_each(copy, found, search);
-    free(copy);
+    AUTO_FREE char *copy = xstrdup(file ? file : "");
+    haresources_each(copy, found, search);
 }
 
 static void look_up(void *arg, const struct haresource *resource)
@@ -170,10 +164,9 @@ static void look_up(void *arg, const struct haresource *resource)
     search_in(search->before, search, compare);
 }
 
-bool heartbeat_find_moved(const char *before, const char *after, char **name)
+char *heartbeat_find_moved(const char *before, const char *after)
 {
     struct search search = {.before = before};
     search_in(after, &search, look_up);
-    *name = search.moved;
-    return search.moved || !search.failed;
+    return search.moved;
 }

@@ -28,9 +28,8 @@ const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
 /**
  * Find a resource whose preferred node differs between two versions of haresources.
  * @param before, after The text of the two versions. NULL counts as an empty file.
- * @param[out] name The resource's name, which the caller frees, or NULL if there is none.
- * @return false if out of memory.
+ * @return The resource's name, which the caller frees, or NULL if there is none.
  */
-bool heartbeat_find_moved(const char *before, const char *after, char **name);
+char *heartbeat_find_moved(const char *before, const char *after);
 
 #endif

@@ -63,20 +63,18 @@ static bool matches(const char *pattern, const char *name)
  */
 static enum outcome check_keys(const struct heartbeat_files *files, struct error *err)
 {
-    struct heartbeat_groups groups;
-    enum outcome outcome =
-        heartbeat_groups_read(files->haresources, files, &groups) ? DONE : fail_memory(err);
-    for (size_t i = 0; i < groups.count && outcome == DONE; i++)
-        for (size_t j = 0; j < files->script_count && outcome == DONE; j++) {
+    CLEANUP(heartbeat_groups_free)
+    struct heartbeat_groups groups = heartbeat_groups_read(files->haresources, files);
+    for (size_t i = 0; i < groups.count; i++)
+        for (size_t j = 0; j < files->script_count; j++) {
             const char *key = groups.groups[i].key, *name = files->scripts[j].name;
             if (strcmp(key, name) != 0 && matches(key, name))
-                outcome = refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/resource",
-                                 "Heartbeat cannot tell the resource %s from %s, as it takes a dot "
-                                 "for any character: rename one of them.",
-                                 key, name);
+                return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/resource",
+                              "Heartbeat cannot tell the resource %s from %s, as it takes a dot "
+                              "for any character: rename one of them.",
+                              key, name);
         }
-    heartbeat_groups_free(&groups);
-    return outcome;
+    return DONE;
 }
 
 enum outcome heartbeat_check(const struct schema *schema, const struct change_set *changes,

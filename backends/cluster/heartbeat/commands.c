@@ -215,11 +215,10 @@ void heartbeat_commands_begin(struct heartbeat_commands *commands,
                               const struct cluster_command *order)
 {
     struct error err = {0};
-    struct heartbeat_command *command = calloc(1, sizeof(*command));
-    if (command)
-        command->commands = commands;
-    enum outcome outcome = command ? plan(command, order, &err) : fail_memory(&err);
-    if (!command || outcome != DONE) {
+    struct heartbeat_command *command = xcalloc(1, sizeof(*command));
+    command->commands = commands;
+    enum outcome outcome = plan(command, order, &err);
+    if (outcome != DONE) {
         free(command);
         order->done(order->arg, outcome, false, &err);
         error_clear(&err);

@@ -236,14 +236,13 @@ static void put_back(const struct configuration *configuration)
 static void run(struct configuration *configuration);
 static void plan(struct configuration *configuration);
 
-static bool compare(struct configuration *configuration)
+static void read_present(struct configuration *configuration)
 {
     for (size_t i = 0; i < HEARTBEAT_FILES; i++)
         configuration->former[i] = heartbeat_read(HEARTBEAT_FOLDER, heartbeat_file_names[i]);
-    return heartbeat_groups_read(configuration->former[HEARTBEAT_HARESOURCES], NULL,
-                                 &configuration->old) &&
-           heartbeat_groups_read(configuration->files.haresources, &configuration->files,
-                                 &configuration->new);
+    configuration->old = heartbeat_groups_read(configuration->former[HEARTBEAT_HARESOURCES], NULL);
+    configuration->new =
+        heartbeat_groups_read(configuration->files.haresources, &configuration->files);
 }
 
 /*
@@ -281,21 +280,15 @@ static void restore(struct configuration *configuration, struct error *err)
     }
     clear(configuration);
     configuration->files = files;
-    if (!compare(configuration)) {
-        finish(configuration, FAILED, &ignored);
-        return;
-    }
+    read_present(configuration);
     plan(configuration);
     run(configuration);
 }
 
 static char *explain(const char *name, const struct program_result *result)
 {
-    char ending[PROGRAM_ENDING_SIZE], *text;
-    return asprintf(&text, "%s %s: %s", name, program_ending(result, ending), result->output.text) <
-                   0
-               ? NULL
-               : text;
+    char ending[PROGRAM_ENDING_SIZE];
+    return xformat("%s %s: %s", name, program_ending(result, ending), result->output.text);
 }
 
 /*
@@ -337,11 +330,10 @@ static void write_in_new_second(void *arg)
 {
     struct configuration *configuration = arg;
     struct error err = {0};
-    if ((is_of_this_second(HEARTBEAT_FOLDER "/authkeys") ||
-         is_of_this_second(HEARTBEAT_FOLDER "/ha.cf")) &&
-        call_later(configuration->runner.loop, SECOND_POLL_MS, write_in_new_second, configuration))
-        return;
-    if (write_files(configuration, &err) == DONE)
+    if (is_of_this_second(HEARTBEAT_FOLDER "/authkeys") ||
+        is_of_this_second(HEARTBEAT_FOLDER "/ha.cf"))
+        call_later(configuration->runner.loop, SECOND_POLL_MS, write_in_new_second, configuration);
+    else if (write_files(configuration, &err) == DONE)
         run_next_stage(configuration);
     else
         restore(configuration, &err);
@@ -447,10 +439,7 @@ static void plan_start(struct configuration *configuration)
     command_queue_add(queue, "Heartbeat", (const char *const *)start);
 }
 
-/*
- * Fill the queues with the change's commands. Running out of memory is not checked here, because a
- * queue that has run out of memory fails when it is run.
- */
+/* Fill the queues with the change's commands. */
 static void plan(struct configuration *configuration)
 {
     const struct heartbeat_files *files = &configuration->files;
@@ -493,9 +482,10 @@ static void on_undone(void *arg, const struct program_result *result)
     struct configuration *configuration = arg;
     struct error err = {0};
     char ending[PROGRAM_ENDING_SIZE];
-    if (strstr(result->output.text, "already stopped") && configuration->tries++ < NOTED_TRIES &&
-        call_later(configuration->runner.loop, NOTED_MS, run_undo, configuration))
+    if (strstr(result->output.text, "already stopped") && configuration->tries++ < NOTED_TRIES) {
+        call_later(configuration->runner.loop, NOTED_MS, run_undo, configuration);
         return;
+    }
     end_undo(configuration,
              command_succeeded(result)
                  ? DONE
@@ -553,9 +543,10 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
     struct configuration configuration = {.watch = watch};
     enum outcome outcome =
         heartbeat_files_make(watch->host->schema, changes->after, &configuration.files, err);
-    if (outcome == DONE && configuration.files.ha_cf)
-        outcome = compare(&configuration) ? check_both_nodes(&configuration, changes, peers, err)
-                                          : fail_memory(err);
+    if (outcome == DONE && configuration.files.ha_cf) {
+        read_present(&configuration);
+        outcome = check_both_nodes(&configuration, changes, peers, err);
+    }
     if (outcome == DONE && unconfirmed && configuration.files.ha_cf &&
         disagreement_of(&configuration) && is_configured(&configuration, changes->before))
         outcome = refuse(err, TAG_IN_USE, CLUSTER_TOP,
@@ -568,20 +559,20 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
     return outcome;
 }
 
-static bool read_tried(struct configuration *configuration)
+static void read_tried(struct configuration *configuration)
 {
     struct heartbeat_files files;
     heartbeat_files_make(configuration->watch->host->schema, configuration->before, &files, NULL);
-    bool well = heartbeat_groups_read(files.haresources, &files, &configuration->tried);
+    configuration->tried = heartbeat_groups_read(files.haresources, &files);
     heartbeat_files_free(&files);
-    return well;
 }
 
 static enum outcome prepare(struct configuration *configuration, const struct change_set *changes,
                             struct cluster_peers peers, struct error *err)
 {
-    if (!compare(configuration) || (configuration->interrupted && !read_tried(configuration)))
-        return fail_memory(err);
+    read_present(configuration);
+    if (configuration->interrupted)
+        read_tried(configuration);
     if (is_early(configuration))
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "Heartbeat is moving resources: commit again when it has settled.");
@@ -599,12 +590,7 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
                          void *arg)
 {
     struct error err = {0};
-    struct configuration *configuration = calloc(1, sizeof(*configuration));
-    if (!configuration) {
-        done(arg, fail_memory(&err), &err);
-        error_clear(&err);
-        return;
-    }
+    struct configuration *configuration = xcalloc(1, sizeof(*configuration));
     configuration->watch = watch;
     configuration->runner = (struct command_runner){
         .loop = watch->host->loop, .area = AREA_CLUSTER, .limit_ms = LIMIT_MS, .explain = explain};

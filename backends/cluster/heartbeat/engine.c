@@ -67,9 +67,7 @@ static void on_heard(void *arg)
 
 static void *heartbeat_open(struct cluster_host *host)
 {
-    struct heartbeat *heartbeat = calloc(1, sizeof(*heartbeat));
-    if (!heartbeat)
-        return NULL;
+    struct heartbeat *heartbeat = xcalloc(1, sizeof(*heartbeat));
     heartbeat->host = host;
     heartbeat->handles = 2;
     heartbeat->watch = (struct heartbeat_watch){.host = host, .heard = on_heard, .arg = heartbeat};

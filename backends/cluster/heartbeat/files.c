@@ -9,6 +9,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
+#include "base/text.h"
 
 /*
  * Longer lines are continued with a backslash. Heartbeat reads lines in pieces of 5 kB, and treats
@@ -21,9 +22,9 @@ struct making {
     const struct schema *schema;
     const struct snapshot *snapshot;
     struct heartbeat_files *files;
-    FILE *stream; /**< The stream that writes haresources. */
+    struct text haresources;
     size_t lines;
-    long line_start; /**< The offset in the stream at which the last line starts. */
+    size_t line_start; /**< The offset in haresources at which the last line starts. */
     struct error *err;
 };
 
@@ -63,19 +64,19 @@ static enum outcome put_location(struct making *making, const char *resource)
                       "Heartbeat has to know which node %s prefers: add a location with one of the "
                       "nodes.",
                       resource);
-    making->line_start = ftell(making->stream);
-    fputs(preferred, making->stream);
+    making->line_start = making->haresources.length;
+    text_add_string(&making->haresources, preferred);
     making->lines++;
     return DONE;
 }
 
 static enum outcome put_resource(struct making *making, const struct lyd_node *resource)
 {
-    if (ftell(making->stream) - making->line_start > LINE_MOST) {
-        fputs(" \\\n", making->stream);
-        making->line_start = ftell(making->stream);
+    if (making->haresources.length - making->line_start > LINE_MOST) {
+        text_add_string(&making->haresources, " \\\n");
+        making->line_start = making->haresources.length;
     }
-    fprintf(making->stream, " %s", leaf_value(resource, "name"));
+    text_printf(&making->haresources, " %s", leaf_value(resource, "name"));
     return heartbeat_add_script(resource, making->files, making->err);
 }
 
@@ -98,25 +99,22 @@ static enum outcome put_lines(struct making *making, const char *list,
             outcome = put(making, node);
         if (outcome != DONE)
             return outcome;
-        fputc('\n', making->stream);
+        text_add_string(&making->haresources, "\n");
     }
     return DONE;
 }
 
 static enum outcome make_haresources(struct making *making)
 {
-    size_t size;
-    making->stream = open_memstream(&making->files->haresources, &size);
-    if (!making->stream)
-        return fail_memory(making->err);
-    fputs(HEARTBEAT_MARK, making->stream);
+    text_add_string(&making->haresources, HEARTBEAT_MARK);
     enum outcome outcome = put_lines(making, CLUSTER_TOP "/resource", put_resource);
     if (outcome == DONE)
         outcome = put_lines(making, CLUSTER_TOP "/group", put_group);
     if (outcome == DONE && count_of(making, CLUSTER_TOP "/location") != making->lines)
         outcome = refuse(making->err, TAG_INVALID_VALUE, CLUSTER_TOP "/location",
                          "A location is of no resource or group that is configured.");
-    return !fclose(making->stream) || outcome != DONE ? outcome : fail_memory(making->err);
+    making->files->haresources = text_take(&making->haresources);
+    return outcome;
 }
 
 enum outcome heartbeat_files_make(const struct schema *schema, const struct snapshot *snapshot,

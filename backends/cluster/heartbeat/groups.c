@@ -35,7 +35,7 @@ static char *read_script(const struct heartbeat_files *files, const char *name)
 {
     for (size_t i = 0; files && i < files->script_count; i++)
         if (!strcmp(files->scripts[i].name, name))
-            return strdup(files->scripts[i].text);
+            return xstrdup(files->scripts[i].text);
     return files || strpbrk(name, "/:") ? NULL : heartbeat_read(HEARTBEAT_SCRIPTS, name);
 }
 
@@ -44,37 +44,22 @@ static void add(void *arg, const struct haresource *resource)
     struct reading *reading = arg;
     struct heartbeat_groups *groups = reading->groups;
     if (resource->name == resource->group) {
-        if (!array_grow(&groups->groups, groups->count, &groups->room, sizeof(*groups->groups))) {
-            groups->failed = true;
-            return;
-        }
-        groups->groups[groups->count++] =
-            (struct heartbeat_group){strdup(resource->node), strdup(resource->name), strdup("")};
+        const struct heartbeat_group first = {xstrdup(resource->node), xstrdup(resource->name),
+                                              NULL};
+        ARRAY_APPEND(groups->groups, groups->count, groups->room, first);
     }
-    if (groups->failed || !groups->count)
-        return;
     struct heartbeat_group *group = &groups->groups[groups->count - 1];
-    char *script = read_script(reading->files, resource->name), *text = NULL;
-    if (!group->node || !group->key || !group->text ||
-        asprintf(&text, "%s %s\n%s", group->text, resource->name, script ? script : "") < 0)
-        groups->failed = true;
-    free(script);
-    if (groups->failed)
-        return;
-    free(group->text);
-    group->text = text;
+    AUTO_FREE char *script = read_script(reading->files, resource->name), *former = group->text;
+    group->text = xformat("%s %s\n%s", former ? former : "", resource->name, script ? script : "");
 }
 
-bool heartbeat_groups_read(const char *haresources, const struct heartbeat_files *files,
-                           struct heartbeat_groups *groups)
+struct heartbeat_groups heartbeat_groups_read(const char *haresources,
+                                              const struct heartbeat_files *files)
 {
-    struct reading reading = {.groups = groups, .files = files};
-    char *copy = strdup(haresources ? haresources : "");
-    *groups = (struct heartbeat_groups){.failed = !copy};
-    if (copy)
-        haresources_each(copy, add, &reading);
-    free(copy);
-    return !groups->failed;
+    struct heartbeat_groups groups = {0};
+    AUTO_FREE char *copy = xstrdup(haresources ? haresources : "");
+    haresources_each(copy, add, &(struct reading){&groups, files});
+    return groups;
 }
 
 bool heartbeat_groups_have(const struct heartbeat_groups *groups,

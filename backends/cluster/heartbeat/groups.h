@@ -27,18 +27,16 @@ struct heartbeat_group {
 struct heartbeat_groups {
     struct heartbeat_group *groups;
     size_t count, room;
-    bool failed; /**< Memory ran out. */
 };
 
 /**
  * Parse the groups of haresources.
  * @param haresources The text of the file, which is not modified. May be NULL.
  * @param files Supplies the scripts. If NULL, they are read from disk.
- * @param[out] groups Free it with heartbeat_groups_free(), also after a failure.
- * @return false if out of memory.
+ * @return A list to free with heartbeat_groups_free().
  */
-bool heartbeat_groups_read(const char *haresources, const struct heartbeat_files *files,
-                           struct heartbeat_groups *groups);
+struct heartbeat_groups heartbeat_groups_read(const char *haresources,
+                                              const struct heartbeat_files *files);
 
 /** Return whether `groups` contains a group that is equal to `group`. */
 bool heartbeat_groups_have(const struct heartbeat_groups *groups,

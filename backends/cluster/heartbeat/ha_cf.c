@@ -14,6 +14,7 @@
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/files.h"
 #include "backends/cluster/model/paths.h"
+#include "base/text.h"
 
 /*
  * Check only that an option is known, and that its value is a single word. settings.c checks the
@@ -45,7 +46,7 @@ static const struct entry *option_find(const struct schema *schema, const struct
  * links after it.
  */
 static enum outcome put_settings(const struct schema *schema, const struct snapshot *snapshot,
-                                 const struct lyd_node *top, FILE *stream, struct error *err)
+                                 const struct lyd_node *top, struct text *out, struct error *err)
 {
     const struct entry_list list = lookup_list(schema, snapshot, CLUSTER_TOP "/option");
     unsigned long dead = leaf_number(top, "totem/token");
@@ -60,21 +61,21 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
         enum outcome outcome = check_option(option, err);
         if (outcome != DONE)
             return outcome;
-        fprintf(stream, "%s %s\n", leaf_value(option, "name"), leaf_value(option, "value"));
+        text_printf(out, "%s %s\n", leaf_value(option, "name"), leaf_value(option, "value"));
     }
-    fprintf(stream, "cluster %s\ndeadtime %lums\n", leaf_value(top, "name"), dead);
+    text_printf(out, "cluster %s\ndeadtime %lums\n", leaf_value(top, "name"), dead);
     for (size_t i = 0; i < COUNT(times); i++)
         if (!option_find(schema, snapshot, times[i].name))
-            fprintf(stream, "%s %lums\n", times[i].name, times[i].value);
+            text_printf(out, "%s %lums\n", times[i].name, times[i].value);
     /*
      * This line allows noria-heartbeat to send Heartbeat messages, by which the nodes exchange
      * checksums of their files.
      */
-    fputs("apiauth noria uid=root\n", stream);
+    text_add_string(out, "apiauth noria uid=root\n");
     if (!option_find(schema, snapshot, "logfacility"))
-        fputs("logfacility daemon\n", stream);
+        text_add_string(out, "logfacility daemon\n");
     if (!option_find(schema, snapshot, "auto_failback"))
-        fputs("auto_failback on\n", stream);
+        text_add_string(out, "auto_failback on\n");
     return DONE;
 }
 
@@ -119,7 +120,7 @@ static const char *address_of(const struct lyd_node *node, const char *number)
  * address.
  */
 static enum outcome put_links(const struct lyd_node *here, const struct lyd_node *other,
-                              FILE *stream, struct error *err)
+                              struct text *out, struct error *err)
 {
     const struct lyd_node *link;
     char interface[64];
@@ -135,13 +136,13 @@ static enum outcome put_links(const struct lyd_node *here, const struct lyd_node
         if (!find_interface(from, interface))
             return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                           "No interface of this node has the address %s of link %s.", from, number);
-        fprintf(stream, "ucast%s %s %s\n", strchr(to, ':') ? "6" : "", interface, to);
+        text_printf(out, "ucast%s %s %s\n", strchr(to, ':') ? "6" : "", interface, to);
     }
     return DONE;
 }
 
 static enum outcome put_nodes(const struct schema *schema, const struct snapshot *snapshot,
-                              FILE *stream, struct error *err)
+                              struct text *out, struct error *err)
 {
     const struct entry_list list = lookup_list(schema, snapshot, CLUSTER_TOP "/node");
     const struct lyd_node *here = NULL, *other = NULL;
@@ -160,28 +161,26 @@ static enum outcome put_nodes(const struct schema *schema, const struct snapshot
         if (strcmp(leaf_value(node, "votes"), "1") != 0)
             return refuse(err, TAG_OPERATION_NOT_SUPPORTED, CLUSTER_TOP "/node/votes",
                           "Heartbeat counts no votes: leave them out.");
-        fprintf(stream, "node %s\n", leaf_value(node, "name"));
+        text_printf(out, "node %s\n", leaf_value(node, "name"));
     }
     if (!here || !other)
         return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                       "This node, %s, is none of them: give the nodes their host names.",
                       own.nodename);
-    return put_links(here, other, stream, err);
+    return put_links(here, other, out, err);
 }
 
 enum outcome heartbeat_make_ha_cf(const struct schema *schema, const struct snapshot *snapshot,
                                   char **text, struct error *err)
 {
     const struct lyd_node *top = lookup_container(schema, snapshot, CLUSTER_TOP);
-    size_t size;
-    FILE *stream = top ? open_memstream(text, &size) : NULL;
-    if (!stream)
-        return fail_memory(err);
-    fputs(HEARTBEAT_MARK, stream);
-    enum outcome outcome = put_settings(schema, snapshot, top, stream, err);
+    struct text out = {0};
+    text_add_string(&out, HEARTBEAT_MARK);
+    enum outcome outcome = put_settings(schema, snapshot, top, &out, err);
     if (outcome == DONE)
-        outcome = put_nodes(schema, snapshot, stream, err);
-    return !fclose(stream) || outcome != DONE ? outcome : fail_memory(err);
+        outcome = put_nodes(schema, snapshot, &out, err);
+    *text = text_take(&out);
+    return outcome;
 }
 
 /*
@@ -194,7 +193,6 @@ enum outcome heartbeat_make_authkeys(const struct lyd_node *top, char **text, st
     char secret[2 * EVP_MAX_MD_SIZE + 1] = "";
     struct lyd_value_binary *value;
     unsigned length = 0;
-    int written;
     if (key && strcmp(leaf_value(top, "totem/cipher"), "none") != 0)
         return refuse(err, TAG_OPERATION_NOT_SUPPORTED, CLUSTER_TOP "/totem/cipher",
                       "Heartbeat signs packets with the key, and does not encrypt them: set cipher "
@@ -206,11 +204,8 @@ enum outcome heartbeat_make_authkeys(const struct lyd_node *top, char **text, st
     }
     for (unsigned i = 0; i < length; i++)
         snprintf(secret + 2 * (size_t)i, 3, "%02x", digest[i]);
-    written = asprintf(text, "%sauth 1\n1 %s%s\n", HEARTBEAT_MARK, key ? "sha1 " : "crc", secret);
+    *text = xformat("%sauth 1\n1 %s%s\n", HEARTBEAT_MARK, key ? "sha1 " : "crc", secret);
     explicit_bzero(secret, sizeof(secret));
     explicit_bzero(digest, sizeof(digest));
-    if (written >= 0)
-        return DONE;
-    *text = NULL;
-    return fail_memory(err);
+    return DONE;
 }

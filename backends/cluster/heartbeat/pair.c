@@ -26,15 +26,12 @@ static const char *find_peer(const struct cluster_state *state)
 
 static bool changes_only_key(const struct heartbeat_pair_change *change)
 {
-    struct change_set all = {0};
-    const bool alone =
-        !heartbeat_text_differs(change->former[HEARTBEAT_HA_CF], change->files->ha_cf) &&
-        !heartbeat_text_differs(change->former[HEARTBEAT_HARESOURCES],
-                                change->files->haresources) &&
-        change_set_make(change->changes->before, change->changes->after, &all, NULL) == DONE &&
-        all.count == 1;
-    change_set_free(&all);
-    return alone;
+    CLEANUP(change_set_free) struct change_set all = {0};
+    change_set_make(change->changes->before, change->changes->after, &all, NULL);
+    return all.count == 1 &&
+           !heartbeat_text_differs(change->former[HEARTBEAT_HA_CF], change->files->ha_cf) &&
+           !heartbeat_text_differs(change->former[HEARTBEAT_HARESOURCES],
+                                   change->files->haresources);
 }
 
 /*
@@ -97,21 +94,17 @@ static enum outcome check_moves(const struct heartbeat_pair_change *change, stru
 {
     const struct heartbeat_watch *watch = change->watch;
     const char *peer = heartbeat_runs(watch) ? find_peer(watch->state) : NULL;
-    char *moved = NULL;
     if (!peer || !strcmp(watch->held, "all") || !strcmp(watch->held, "none"))
         return DONE;
-    if (!heartbeat_find_moved(change->former[HEARTBEAT_HARESOURCES], change->files->haresources,
-                              &moved))
-        return fail_memory(err);
-    enum outcome outcome =
-        !moved ? DONE
-               : fail(err, TAG_IN_USE, CLUSTER_TOP "/location",
-                      "This gives the resource %s to another node, and it could run on both until "
-                      "both have the commit. Run 'noria call cluster node %s standby', commit on "
-                      "both nodes, then run 'noria call cluster node %s online'.",
-                      moved, peer, peer);
-    free(moved);
-    return outcome;
+    AUTO_FREE char *moved =
+        heartbeat_find_moved(change->former[HEARTBEAT_HARESOURCES], change->files->haresources);
+    if (!moved)
+        return DONE;
+    return fail(err, TAG_IN_USE, CLUSTER_TOP "/location",
+                "This gives the resource %s to another node, and it could run on both until "
+                "both have the commit. Run 'noria call cluster node %s standby', commit on "
+                "both nodes, then run 'noria call cluster node %s online'.",
+                moved, peer, peer);
 }
 
 enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err)

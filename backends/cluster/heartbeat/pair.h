@@ -20,7 +20,6 @@ struct heartbeat_pair_change {
 /**
  * Check that a change cannot make both nodes run the same resources.
  * @return FAILED with TAG_IN_USE if the change is unsafe; the message then gives the steps to take.
- *     FAILED is also returned if out of memory.
  */
 enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err);
 

@@ -17,7 +17,6 @@ struct preview {
      */
     struct cluster_move *moves;
     size_t count, room;
-    bool failed;
 };
 
 /*
@@ -42,10 +41,7 @@ static const char *find_node(const struct preview *preview, const struct haresou
 
 static void add(struct preview *preview, struct cluster_move move)
 {
-    if (array_grow(&preview->moves, preview->count, &preview->room, sizeof(move)))
-        preview->moves[preview->count++] = move;
-    else
-        preview->failed = true;
+    ARRAY_APPEND(preview->moves, preview->count, preview->room, move);
 }
 
 static void add_stop(void *arg, const struct haresource *resource)
@@ -79,15 +75,13 @@ static void add_start(void *arg, const struct haresource *resource)
  * in place.
  * @param present The text of the current haresources, or NULL.
  */
-static bool find_moves(struct preview *preview, char *present, struct heartbeat_files *files)
+static void find_moves(struct preview *preview, char *present, struct heartbeat_files *files)
 {
-    if (!heartbeat_groups_read(present, NULL, &preview->old) ||
-        !heartbeat_groups_read(files->haresources, files, &preview->new))
-        return false;
+    preview->old = heartbeat_groups_read(present, NULL);
+    preview->new = heartbeat_groups_read(files->haresources, files);
     if (present)
         haresources_each(present, add_stop, preview);
     haresources_each(files->haresources, add_start, preview);
-    return !preview->failed;
 }
 
 void heartbeat_preview(const struct heartbeat_watch *watch, const struct cluster_question *question)
@@ -103,8 +97,8 @@ void heartbeat_preview(const struct heartbeat_watch *watch, const struct cluster
             "Heartbeat has no preview for the loss of a node: the other node takes all groups.");
     else if (question->changes->count)
         outcome = heartbeat_files_make(watch->host->schema, question->changes->after, &files, &err);
-    if (outcome == DONE && files.haresources && !find_moves(&preview, present, &files))
-        outcome = fail_memory(&err);
+    if (outcome == DONE && files.haresources)
+        find_moves(&preview, present, &files);
     question->done(question->arg, outcome, preview.moves, preview.count, &err);
     error_clear(&err);
     free(preview.moves);

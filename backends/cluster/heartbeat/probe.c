@@ -44,12 +44,10 @@ bool heartbeat_is_running(const struct heartbeat_probe *probe)
     return found;
 }
 
-/* Add a name to a list, which may be NULL. If out of memory, the list stays unchanged. */
+/* Add a name to a list, which may be NULL. */
 static void append(char **list, const char *name)
 {
-    char *longer;
-    if (asprintf(&longer, "%s%s ", *list ? *list : " ", name) < 0)
-        return;
+    char *longer = xformat("%s%s ", *list ? *list : " ", name);
     free(*list);
     *list = longer;
 }

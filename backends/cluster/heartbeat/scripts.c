@@ -9,6 +9,7 @@
 
 #include "backends/cluster/heartbeat/files.h"
 #include "base/array.h"
+#include "base/text.h"
 #include "distribution.h"
 
 #define OCF NORIA_OCF_ROOT "/resource.d"
@@ -31,15 +32,15 @@ static const struct {
  * Write a user's text as a shell word in single quotes, followed by a newline. Inside single
  * quotes, only the quote character needs escaping.
  */
-static void put_quoted(FILE *stream, const char *text)
+static void put_quoted(struct text *out, const char *text)
 {
-    fputc('\'', stream);
+    text_add_string(out, "'");
     for (; *text; text++)
         if (*text == '\'')
-            fputs("'\\''", stream);
+            text_add_string(out, "'\\''");
         else
-            fputc(*text, stream);
-    fputs("'\n", stream);
+            text_add(out, text, 1);
+    text_add_string(out, "'\n");
 }
 
 static enum outcome refuse_at(const struct lyd_node *node, struct error *err, const char *message)
@@ -50,7 +51,8 @@ static enum outcome refuse_at(const struct lyd_node *node, struct error *err, co
     return outcome;
 }
 
-static enum outcome put_parameters(const struct lyd_node *resource, FILE *stream, struct error *err)
+static enum outcome put_parameters(const struct lyd_node *resource, struct text *out,
+                                   struct error *err)
 {
     const struct lyd_node *child;
     LY_LIST_FOR(lyd_child(resource), child)
@@ -61,13 +63,13 @@ static enum outcome put_parameters(const struct lyd_node *resource, FILE *stream
         const char *name = leaf_value(child, "name");
         if (name[strspn(name, WORD)])
             return refuse_at(child, err, "An agent gets no parameter of such a name.");
-        fprintf(stream, "export OCF_RESKEY_%s=", name);
-        put_quoted(stream, leaf_value(child, "value"));
+        text_printf(out, "export OCF_RESKEY_%s=", name);
+        put_quoted(out, leaf_value(child, "value"));
     }
     return DONE;
 }
 
-static enum outcome put_script(const struct lyd_node *resource, FILE *stream, struct error *err)
+static enum outcome put_script(const struct lyd_node *resource, struct text *out, struct error *err)
 {
     const char *class = leaf_value(resource, "class"), *type = leaf_value(resource, "type");
     const char *provider = leaf_value(resource, "provider");
@@ -89,19 +91,18 @@ static enum outcome put_script(const struct lyd_node *resource, FILE *stream, st
     snprintf(agent, sizeof(agent), classes[i].agent, name);
     if (*agent == '/' && access(agent, X_OK))
         return refuse_at(resource, err, "This node does not have the agent of the resource.");
-    fputs("#!/bin/sh\n" HEARTBEAT_MARK "export OCF_ROOT=" NORIA_OCF_ROOT
-          " OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=0\n"
-          "export OCF_RESOURCE_INSTANCE=",
-          stream);
-    put_quoted(stream, leaf_value(resource, "name"));
-    enum outcome outcome = put_parameters(resource, stream, err);
-    fputs("agent=", stream);
-    put_quoted(stream, agent);
-    fprintf(stream,
-            "if [ \"$1\" = status ]; then\n"
-            "    %s >/dev/null 2>&1 && echo running || echo stopped\n"
-            "else\n    %s\nfi\n",
-            classes[i].status, classes[i].other);
+    text_add_string(out, "#!/bin/sh\n" HEARTBEAT_MARK "export OCF_ROOT=" NORIA_OCF_ROOT
+                         " OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=0\n"
+                         "export OCF_RESOURCE_INSTANCE=");
+    put_quoted(out, leaf_value(resource, "name"));
+    enum outcome outcome = put_parameters(resource, out, err);
+    text_add_string(out, "agent=");
+    put_quoted(out, agent);
+    text_printf(out,
+                "if [ \"$1\" = status ]; then\n"
+                "    %s >/dev/null 2>&1 && echo running || echo stopped\n"
+                "else\n    %s\nfi\n",
+                classes[i].status, classes[i].other);
     return outcome;
 }
 
@@ -109,18 +110,12 @@ enum outcome heartbeat_add_script(const struct lyd_node *resource, struct heartb
                                   struct error *err)
 {
     const char *name = leaf_value(resource, "name");
-    size_t size;
     for (size_t i = 0; i < files->script_count; i++)
         if (!strcmp(files->scripts[i].name, name))
             return refuse_at(resource, err, "Another resource has the same name.");
-    if (!array_grow(&files->scripts, files->script_count, &files->script_room,
-                    sizeof(*files->scripts)))
-        return fail_memory(err);
-    struct heartbeat_script *script = &files->scripts[files->script_count++];
-    *script = (struct heartbeat_script){.name = strdup(name)};
-    FILE *stream = open_memstream(&script->text, &size);
-    if (!stream)
-        return fail_memory(err);
-    enum outcome outcome = put_script(resource, stream, err);
-    return (!fclose(stream) && script->name) || outcome != DONE ? outcome : fail_memory(err);
+    struct text out = {0};
+    const enum outcome outcome = put_script(resource, &out, err);
+    const struct heartbeat_script script = {xstrdup(name), text_take(&out)};
+    ARRAY_APPEND(files->scripts, files->script_count, files->script_room, script);
+    return outcome;
 }

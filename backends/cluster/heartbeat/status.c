@@ -25,8 +25,6 @@ struct reading {
 static void read_node(struct reading *reading, const char *name, const char *status, bool planned)
 {
     struct cluster_node *node = cluster_node(reading->state, name);
-    if (!node)
-        return;
     bool dead = !strcmp(status, "dead"), heard = !dead && strcmp(status, "init") != 0;
     node->local = reading->local && !strcmp(name, reading->local);
     node->managed = true;
@@ -42,9 +40,7 @@ static void read_link(struct reading *reading, const char *name, const char *int
                       const char *status)
 {
     struct cluster_node *node = cluster_node(reading->state, name);
-    struct cluster_link *link = node ? cluster_link(node, (unsigned)node->link_count) : NULL;
-    if (!link)
-        return;
+    struct cluster_link *link = cluster_link(node, (unsigned)node->link_count);
     link->address = cluster_text(reading->state, interface);
     link->connected = !strcmp(status, "up");
 }
@@ -121,8 +117,6 @@ static void add_resource(void *arg, const struct haresource *found)
     struct cluster_state *state = reading->state;
     struct cluster_resource *resource = cluster_resource(state, found->name);
     char agent[256];
-    if (!resource)
-        return;
     bool address = strspn(found->name, "0123456789./") >= 7;
     snprintf(agent, sizeof(agent), "heartbeat:%.*s",
              address ? 6 : (int)(strcspn(found->name, ":") % 200),

@@ -46,11 +46,9 @@
 
 static void on_due(uv_timer_t *timer);
 
-/* Publish a state, taking over the reference. A NULL state is ignored. */
+/* Publish a state, taking over the reference. */
 static void publish_state(struct heartbeat_watch *watch, struct cluster_state *state)
 {
-    if (!state)
-        return;
     state->last_change = clock_now();
     cluster_state_unref(watch->state);
     watch->state = cluster_state_ref(state);
@@ -68,12 +66,10 @@ static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
     if (known && known->membership != CLUSTER_SERVICE_RUNNING && known->reason == reason)
         return;
     struct cluster_state *state = cluster_state_new();
-    if (state) {
-        state->engine = reason ? heartbeat_engine.name : NULL;
-        state->membership = reason ? CLUSTER_SERVICE_UNKNOWN : CLUSTER_SERVICE_STOPPED;
-        state->manager = state->membership;
-        state->reason = reason;
-    }
+    state->engine = reason ? heartbeat_engine.name : NULL;
+    state->membership = reason ? CLUSTER_SERVICE_UNKNOWN : CLUSTER_SERVICE_STOPPED;
+    state->manager = state->membership;
+    state->reason = reason;
     publish_state(watch, state);
 }
 
@@ -102,17 +98,14 @@ bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred)
 static void add_failure(struct cluster_state *state, const struct cluster_resource *resource,
                         const char *node)
 {
-    struct cluster_failure *failure = cluster_failure_add(state);
     char text[384];
-    if (!failure)
-        return;
     snprintf(text, sizeof(text), "%.255s_status", resource->name);
-    *failure = (struct cluster_failure){
+    struct cluster_failure failure = {
         .code = 7, .operation = cluster_text(state, text), .node = node, .result = "not running"};
     snprintf(text, sizeof(text), "start it by '" HEARTBEAT_MANAGER " takegroup %.255s'",
              resource->member_of ? resource->member_of : resource->name);
-    failure->reason = cluster_text(state, text);
-    state->failure_count -= !failure->operation;
+    failure.reason = cluster_text(state, text);
+    ARRAY_APPEND(state->failures, state->failure_count, state->failure_room, failure);
 }
 
 static void note_stopped(const struct heartbeat_watch *watch, struct cluster_state *state)
@@ -135,21 +128,17 @@ static void note_stopped(const struct heartbeat_watch *watch, struct cluster_sta
 
 static void take_report(struct heartbeat_watch *watch)
 {
+    if (!watch->last)
+        return;
     struct cluster_state *state = cluster_state_new();
-    char *haresources = haresources_read(), *report = watch->last ? strdup(watch->last) : NULL;
-    if (state && report) {
-        state->engine = heartbeat_engine.name;
-        watch->moves = strstr(report, "\nresources transition\n");
-        heartbeat_status_add(report, haresources, watch->held, state);
-        note_stopped(watch, state);
-        if (has_other(state))
-            state->differ = cluster_text(state, watch->differ);
-        publish_state(watch, state);
-    } else {
-        cluster_state_unref(state);
-    }
-    free(haresources);
-    free(report);
+    AUTO_FREE char *haresources = haresources_read(), *report = xstrdup(watch->last);
+    state->engine = heartbeat_engine.name;
+    watch->moves = strstr(report, "\nresources transition\n");
+    heartbeat_status_add(report, haresources, watch->held, state);
+    note_stopped(watch, state);
+    if (has_other(state))
+        state->differ = cluster_text(state, watch->differ);
+    publish_state(watch, state);
 }
 
 void heartbeat_watch_refresh(struct heartbeat_watch *watch)
@@ -163,7 +152,7 @@ void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *name
     if (!strcmp(watch->stopped ? watch->stopped : "", names ? names : ""))
         return;
     free(watch->stopped);
-    watch->stopped = names ? strdup(names) : NULL;
+    watch->stopped = xstrdup(names);
     heartbeat_watch_refresh(watch);
 }
 
@@ -206,20 +195,15 @@ static void compare_files(struct heartbeat_watch *watch)
 static void on_line(void *arg, const char *line)
 {
     struct heartbeat_watch *watch = arg;
-    size_t length = strlen(line);
     uv_timer_start(&watch->due, on_due, SILENT_MS, 0);
     if (!strcmp(line, "end") || !strcmp(line, "same"))
         watch->host->answered = milliseconds_now();
     if (!strcmp(line, "end")) {
         free(watch->last);
-        watch->last = watch->size ? strdup(watch->report) : NULL;
+        watch->last = watch->report.length ? text_take(&watch->report) : NULL;
         take_report(watch);
-        watch->size = 0;
     } else if (strcmp(line, "same") != 0) {
-        while (watch->size + length + 2 > watch->room)
-            if (!array_grow(&watch->report, watch->room, &watch->room, 1))
-                return;
-        watch->size += (size_t)sprintf(watch->report + watch->size, "%s\n", line);
+        text_printf(&watch->report, "%s\n", line);
         return;
     }
     watch->heard(watch->arg);
@@ -229,7 +213,7 @@ static void on_end(void *arg, const struct program_result *result)
 {
     struct heartbeat_watch *watch = arg;
     watch->program = NULL;
-    watch->size = 0;
+    text_free(&watch->report);
     if (result->fault)
         publish_unknown(watch, "The program " NAME " is not installed, so that nothing is known of "
                                "Heartbeat.");
@@ -255,7 +239,7 @@ static void on_due(uv_timer_t *timer)
     if (watch->program) {
         program_cancel(watch->program);
         watch->program = NULL;
-        watch->size = 0;
+        text_free(&watch->report);
         publish_unknown(watch, "Heartbeat does not answer.");
         uv_timer_start(&watch->due, on_due, AGAIN_MS, 0);
     } else if (!access(HEARTBEAT_SOCKET, F_OK)) {
@@ -278,11 +262,11 @@ void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed)
     program_cancel(watch->program);
     program_cancel(watch->files);
     watch->program = watch->files = NULL;
-    free(watch->report);
+    text_free(&watch->report);
     free(watch->last);
     free(watch->stopped);
     cluster_state_unref(watch->state);
-    watch->report = watch->last = watch->stopped = NULL;
+    watch->last = watch->stopped = NULL;
     watch->state = NULL;
     uv_close((uv_handle_t *)&watch->due, closed);
 }

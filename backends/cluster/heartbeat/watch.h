@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "backends/cluster/model/engine.h"
+#include "base/text.h"
 
 struct program;
 
@@ -26,9 +27,8 @@ struct heartbeat_watch {
      * printing reports.
      */
     uv_timer_t due;
-    char *report; /**< The output of noria-heartbeat since its last line "end". Owned. */
-    size_t size, room;
-    char *last; /**< The last complete report. Owned. */
+    struct text report; /**< The output of noria-heartbeat since its last line "end". */
+    char *last;         /**< The last complete report. Owned. */
     /**
      * Which groups this node last owned, such as "all" or "local". heartbeat_status_add() sets it.
      */

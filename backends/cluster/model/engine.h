@@ -199,7 +199,7 @@ struct cluster_engine {
     enum outcome (*adopt)(const struct schema *schema, struct lyd_node **tree, struct error *err);
     /**
      * Start monitoring the cluster. host->changed() is called later, and again after each change.
-     * @return The engine's instance, or NULL if out of memory.
+     * @return The engine's instance, or NULL if the process has no file descriptor left.
      */
     void *(*open)(struct cluster_host *host);
     /**

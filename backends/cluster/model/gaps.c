@@ -5,18 +5,11 @@
 
 #include "base/array.h"
 
-bool cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
+void cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
                       const char *text)
 {
-    const struct cluster_gap gap = {kind, strdup(resource), strdup(text)};
-    if (gap.resource && gap.text &&
-        array_grow(&gaps->list, gaps->count, &gaps->room, sizeof(gap))) {
-        gaps->list[gaps->count++] = gap;
-        return true;
-    }
-    free(gap.resource);
-    free(gap.text);
-    return false;
+    const struct cluster_gap gap = {kind, xstrdup(resource), xstrdup(text)};
+    ARRAY_APPEND(gaps->list, gaps->count, gaps->room, gap);
 }
 
 void cluster_gaps_clear(struct cluster_gaps *gaps)

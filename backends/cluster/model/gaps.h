@@ -35,9 +35,8 @@ struct cluster_gaps {
 /**
  * Add a shortcoming of a resource, such as a missing monitor operation, to the list. The strings
  * are copied.
- * @return false if out of memory.
  */
-bool cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
+void cluster_gaps_add(struct cluster_gaps *gaps, enum cluster_gap_kind kind, const char *resource,
                       const char *text);
 
 /** Free all gaps, and empty the list. */

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "base/alloc.h"
+
 struct later {
     uv_timer_t timer; /* Must be first, as the timer is cast to this struct. */
     void (*run)(void *arg);
@@ -20,14 +22,11 @@ static void on_due(uv_timer_t *timer)
     later->run(later->arg);
 }
 
-bool call_later(uv_loop_t *loop, uint64_t milliseconds, void (*run)(void *arg), void *arg)
+void call_later(uv_loop_t *loop, uint64_t milliseconds, void (*run)(void *arg), void *arg)
 {
-    struct later *later = malloc(sizeof(*later));
-    if (!later)
-        return false;
+    struct later *later = xmalloc(sizeof(*later));
     later->run = run;
     later->arg = arg;
     uv_timer_init(loop, &later->timer);
     uv_timer_start(&later->timer, on_due, milliseconds, 0);
-    return true;
 }

@@ -12,8 +12,7 @@
 /**
  * Call run(arg) from the event loop after a delay. The call cannot be cancelled. Core thread.
  * @param arg Must stay valid until the call.
- * @return false if out of memory, in which case run is never called.
  */
-bool call_later(uv_loop_t *loop, uint64_t milliseconds, void (*run)(void *arg), void *arg);
+void call_later(uv_loop_t *loop, uint64_t milliseconds, void (*run)(void *arg), void *arg);
 
 #endif

@@ -19,9 +19,8 @@ struct cluster_texts {
 
 struct cluster_state *cluster_state_new(void)
 {
-    struct cluster_state *state = calloc(1, sizeof(*state));
-    if (state)
-        atomic_init(&state->refs, 1);
+    struct cluster_state *state = xcalloc(1, sizeof(*state));
+    atomic_init(&state->refs, 1);
     return state;
 }
 
@@ -60,9 +59,7 @@ const char *cluster_text(struct cluster_state *state, const char *text)
     struct cluster_texts *block = state->texts;
     if (!block || block->size - block->used < length) {
         size_t size = length > BLOCK_SIZE ? length : BLOCK_SIZE;
-        block = malloc(sizeof(*block) + size);
-        if (!block)
-            return NULL;
+        block = xmalloc(sizeof(*block) + size);
         *block = (struct cluster_texts){.next = state->texts, .size = size};
         state->texts = block;
     }
@@ -71,52 +68,36 @@ const char *cluster_text(struct cluster_state *state, const char *text)
     return copy;
 }
 
-/*
- * Append a zeroed element to one of the state's arrays. The macro evaluates to a pointer to the
- * element, or to NULL if out of memory.
- */
-#define ADD(array, count, room)                                                                    \
-    (array_grow(&(array), count, &(room), sizeof(*(array)))                                        \
-         ? memset(&(array)[(count)++], 0, sizeof(*(array)))                                        \
-         : NULL)
-
 struct cluster_node *cluster_node(struct cluster_state *state, const char *name)
 {
     const struct cluster_node *found = cluster_node_find(state, name);
-    const char *copy = found ? found->name : cluster_text(state, name);
-    if (found || !copy)
+    if (found || !name || !*name)
         return (struct cluster_node *)found;
-    struct cluster_node *node = ADD(state->nodes, state->node_count, state->node_room);
-    if (node)
-        node->name = copy;
-    return node;
+    const struct cluster_node node = {.name = cluster_text(state, name)};
+    ARRAY_APPEND(state->nodes, state->node_count, state->node_room, node);
+    return &state->nodes[state->node_count - 1];
 }
 
 struct cluster_resource *cluster_resource(struct cluster_state *state, const char *name)
 {
     const struct cluster_resource *found = cluster_resource_find(state, name);
-    const char *copy = found ? found->name : cluster_text(state, name);
-    if (found || !copy)
+    if (found || !name || !*name)
         return (struct cluster_resource *)found;
-    struct cluster_resource *resource =
-        ADD(state->resources, state->resource_count, state->resource_room);
-    if (resource)
-        resource->name = copy;
-    return resource;
+    const struct cluster_resource resource = {.name = cluster_text(state, name)};
+    ARRAY_APPEND(state->resources, state->resource_count, state->resource_room, resource);
+    return &state->resources[state->resource_count - 1];
 }
 
 struct cluster_place *cluster_place(struct cluster_state *state, struct cluster_resource *resource,
                                     const char *node)
 {
     const struct cluster_place *found = cluster_place_find(resource, node);
-    const char *copy = found ? found->node : cluster_text(state, node);
-    if (found || !copy)
+    if (found || !node || !*node)
         return (struct cluster_place *)found;
-    struct cluster_place *place =
-        ADD(resource->places, resource->place_count, resource->place_room);
-    if (place)
-        *place = (struct cluster_place){.node = copy, .state = CLUSTER_RESOURCE_STOPPED};
-    return place;
+    const struct cluster_place place = {.node = cluster_text(state, node),
+                                        .state = CLUSTER_RESOURCE_STOPPED};
+    ARRAY_APPEND(resource->places, resource->place_count, resource->place_room, place);
+    return &resource->places[resource->place_count - 1];
 }
 
 struct cluster_link *cluster_link(struct cluster_node *node, unsigned number)
@@ -124,25 +105,9 @@ struct cluster_link *cluster_link(struct cluster_node *node, unsigned number)
     for (size_t i = 0; i < node->link_count; i++)
         if (node->links[i].number == number)
             return &node->links[i];
-    struct cluster_link *link = ADD(node->links, node->link_count, node->link_room);
-    if (link)
-        link->number = number;
-    return link;
-}
-
-struct cluster_failure *cluster_failure_add(struct cluster_state *state)
-{
-    return ADD(state->failures, state->failure_count, state->failure_room);
-}
-
-struct cluster_ban *cluster_ban_add(struct cluster_state *state)
-{
-    return ADD(state->bans, state->ban_count, state->ban_room);
-}
-
-struct cluster_fencing *cluster_fencing_add(struct cluster_state *state)
-{
-    return ADD(state->fencings, state->fencing_count, state->fencing_room);
+    ARRAY_APPEND(node->links, node->link_count, node->link_room,
+                 (struct cluster_link){.number = number});
+    return &node->links[node->link_count - 1];
 }
 
 const struct cluster_node *cluster_node_find(const struct cluster_state *state, const char *name)
@@ -183,16 +148,12 @@ const struct cluster_place *cluster_place_find(const struct cluster_resource *re
 static void copy_node(struct cluster_state *state, const struct cluster_node *from)
 {
     struct cluster_node *node = cluster_node(state, from->name);
-    if (!node)
-        return;
     node->id = from->id;
     node->local = from->local;
     node->member = from->member;
     node->votes = from->votes;
     for (size_t i = 0; i < from->link_count; i++) {
         struct cluster_link *link = cluster_link(node, from->links[i].number);
-        if (!link)
-            return;
         *link = from->links[i];
         link->address = cluster_text(state, from->links[i].address);
     }
@@ -201,8 +162,6 @@ static void copy_node(struct cluster_state *state, const struct cluster_node *fr
 struct cluster_state *cluster_state_copy_membership(const struct cluster_state *from)
 {
     struct cluster_state *state = cluster_state_new();
-    if (!state)
-        return NULL;
     state->name = cluster_text(state, from->name);
     state->membership = from->membership;
     state->reason = cluster_text(state, from->reason);

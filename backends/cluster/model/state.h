@@ -163,13 +163,10 @@ struct cluster_state {
     struct cluster_texts *texts; /**< The memory that holds the state's strings. */
 };
 
-/** Create an empty state with a reference count of 1. @return NULL if out of memory. */
+/** Create an empty state with a reference count of 1. */
 struct cluster_state *cluster_state_new(void);
 
-/**
- * Create a state that has a copy of the nodes, links and votes of another state.
- * @return NULL if out of memory.
- */
+/** Create a state that has a copy of the nodes, links and votes of another state. */
 struct cluster_state *cluster_state_copy_membership(const struct cluster_state *from);
 
 /** Take another reference to a state, and return the state. */
@@ -180,25 +177,20 @@ void cluster_state_unref(struct cluster_state *state);
 
 /**
  * Copy a string into memory that the state owns.
- * @return The copy, or NULL if the string is NULL or empty, or if out of memory.
+ * @return The copy, or NULL if the string is NULL or empty.
  */
 const char *cluster_text(struct cluster_state *state, const char *text);
 
 /*
  * Each of these functions returns the element with the given name or number, and adds it first if
  * it is missing. Strings are copied. The pointer is valid until the next element is added. The
- * result is NULL if out of memory, or if the name is NULL or empty.
+ * result is NULL if the name is NULL or empty.
  */
 struct cluster_node *cluster_node(struct cluster_state *state, const char *name);
 struct cluster_resource *cluster_resource(struct cluster_state *state, const char *name);
 struct cluster_place *cluster_place(struct cluster_state *state, struct cluster_resource *resource,
                                     const char *node);
 struct cluster_link *cluster_link(struct cluster_node *node, unsigned number);
-
-/** Append a zeroed element to the state, and return it. @return NULL if out of memory. */
-struct cluster_failure *cluster_failure_add(struct cluster_state *state);
-struct cluster_ban *cluster_ban_add(struct cluster_state *state);
-struct cluster_fencing *cluster_fencing_add(struct cluster_state *state);
 
 /* These functions return the matching element, or NULL if there is none. The state may be NULL. */
 const struct cluster_node *cluster_node_find(const struct cluster_state *state, const char *name);

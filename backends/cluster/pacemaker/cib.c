@@ -10,66 +10,54 @@
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib_shape.h"
 #include "backends/cluster/pacemaker/cib_tree.h"
+#include "base/text.h"
 
-/*
- * The state of the fragment writer. 'well' becomes false when an allocation fails. All functions in
- * this file therefore accept a NULL element.
- */
-struct writer {
-    bool well;
-};
+static void fill(xmlNode *element, const struct lyd_node *node, const struct cib_shape *shape);
 
-static void fill(struct writer *writer, xmlNode *element, const struct lyd_node *node,
-                 const struct cib_shape *shape);
-
-static void put(struct writer *writer, xmlNode *element, const char *name, const char *value)
+static void put(xmlNode *element, const char *name, const char *value)
 {
-    if (value && (!element || !xmlNewProp(element, BAD_CAST name, BAD_CAST value)))
-        writer->well = false;
+    if (value)
+        allocated(xmlNewProp(element, BAD_CAST name, BAD_CAST value));
 }
 
-static xmlNode *add(struct writer *writer, xmlNode *parent, const char *name, enum cib_match match)
+static xmlNode *add(xmlNode *parent, const char *name, enum cib_match match)
 {
-    xmlNode *element = parent ? xmlNewChild(parent, NULL, BAD_CAST name, NULL) : NULL;
-    if (element)
-        element->extra = (unsigned short)match;
-    else
-        writer->well = false;
+    xmlNode *element = allocated(xmlNewChild(parent, NULL, BAD_CAST name, NULL));
+    element->extra = (unsigned short)match;
     return element;
 }
 
 /* Return the parent's only child with this tag and match kind, and create it if it is missing. */
-static xmlNode *only(struct writer *writer, xmlNode *parent, const char *name, enum cib_match match)
+static xmlNode *only(xmlNode *parent, const char *name, enum cib_match match)
 {
     CIB_EACH(child, parent)
         if (xml_is(child, name) && cib_match_of(child) == match)
             return child;
-    return add(writer, parent, name, match);
+    return add(parent, name, match);
 }
 
-static void add_pair(struct writer *writer, xmlNode *set, const char *name, const char *value)
+static void add_pair(xmlNode *set, const char *name, const char *value)
 {
     char id[CIB_ID_SIZE];
-    xmlNode *pair = add(writer, set, "nvpair", CIB_MATCH_PAIRS);
-    snprintf(id, sizeof(id), "%s-%s", set ? xml_value_or(set, "id", "") : "", name);
-    put(writer, pair, "id", id);
-    put(writer, pair, "name", name);
-    put(writer, pair, "value", value);
+    xmlNode *pair = add(set, "nvpair", CIB_MATCH_PAIRS);
+    snprintf(id, sizeof(id), "%s-%s", xml_value_or(set, "id", ""), name);
+    put(pair, "id", id);
+    put(pair, "name", name);
+    put(pair, "value", value);
 }
 
-static xmlNode *plain_set(struct writer *writer, xmlNode *owner, const char *kind)
+static xmlNode *plain_set(xmlNode *owner, const char *kind)
 {
     char id[CIB_ID_SIZE];
-    xmlNode *set = only(writer, owner, kind, CIB_MATCH_PAIRS);
-    if (!set || xml_value(set, "id"))
+    xmlNode *set = only(owner, kind, CIB_MATCH_PAIRS);
+    if (xml_value(set, "id"))
         return set;
     snprintf(id, sizeof(id), "%s-%s", xml_value_or(owner, "id", ""), kind);
-    put(writer, set, "id", id);
+    put(set, "id", id);
     return set;
 }
 
-static void add_lists(struct writer *writer, xmlNode *element, const struct lyd_node *node,
-                      unsigned lists)
+static void add_lists(xmlNode *element, const struct lyd_node *node, unsigned lists)
 {
     static const char *const sets[][2] = {{"parameter", "instance_attributes"},
                                           {"secret", "instance_attributes"},
@@ -78,28 +66,26 @@ static void add_lists(struct writer *writer, xmlNode *element, const struct lyd_
     char text[32];
     for (size_t i = 0; i < COUNT(sets); i++)
         CHILDREN(node, sets[i][0], child)
-            add_pair(writer,
-                     lists & CIB_IS_A_SET ? element : plain_set(writer, element, sets[i][1]),
+            add_pair(lists & CIB_IS_A_SET ? element : plain_set(element, sets[i][1]),
                      leaf_value(child, "name"), leaf_value(child, "value"));
     if (lists & CIB_TIMEOUT && leaf_value(node, "timeout")) {
         snprintf(text, sizeof(text), "%ss", leaf_value(node, "timeout"));
-        add_pair(writer, plain_set(writer, element, "meta_attributes"), "timeout", text);
+        add_pair(plain_set(element, "meta_attributes"), "timeout", text);
     }
     CHILDREN(node, cib_rule_set.node, child) {
         bool of_options = child_node(child, "option");
-        xmlNode *set = add(writer, element, of_options ? "meta_attributes" : "instance_attributes",
-                           CIB_MATCH_ID);
-        put(writer, set, "id", leaf_value(child, "name"));
-        fill(writer, set, child, &cib_rule_set);
+        xmlNode *set =
+            add(element, of_options ? "meta_attributes" : "instance_attributes", CIB_MATCH_ID);
+        put(set, "id", leaf_value(child, "name"));
+        fill(set, child, &cib_rule_set);
     }
 }
 
-static void add_part(struct writer *writer, xmlNode *owner, const struct lyd_node *node,
-                     const struct cib_shape *shape)
+static void add_part(xmlNode *owner, const struct lyd_node *node, const struct cib_shape *shape)
 {
     char made[CIB_ID_SIZE];
     const char *id = made, *name = leaf_value(node, "name");
-    const char *of = owner ? xml_value_or(owner, "id", "") : "";
+    const char *of = xml_value_or(owner, "id", "");
     enum cib_match match = CIB_MATCH_ID;
     switch (shape->naming) {
     case CIB_BY_NAME:
@@ -126,38 +112,37 @@ static void add_part(struct writer *writer, xmlNode *owner, const struct lyd_nod
         snprintf(made, sizeof(made), "%s-recipient-%s", of, name);
         break;
     }
-    bool wrapped = shape->within && owner && !xml_is(owner, shape->within);
+    bool wrapped = shape->within && !xml_is(owner, shape->within);
     xmlNode *element =
-        add(writer, wrapped ? only(writer, owner, shape->within, CIB_MATCH_KIND) : owner,
-            shape->element, match);
-    put(writer, element, "id", id);
-    fill(writer, element, node, shape);
+        add(wrapped ? only(owner, shape->within, CIB_MATCH_KIND) : owner, shape->element, match);
+    put(element, "id", id);
+    fill(element, node, shape);
 }
 
-static void fill_clone(struct writer *writer, xmlNode *element, const struct lyd_node *node)
+static void fill_clone(xmlNode *element, const struct lyd_node *node)
 {
     const struct lyd_node *first = child_node(node, "member");
     const struct lyd_node *settings = child_node(node, cib_inner_group.node);
     const char *group = leaf_value(node, "group");
     char own[CIB_ID_SIZE];
     if (leaf_is(node, "promotable", "true"))
-        add_pair(writer, plain_set(writer, element, "meta_attributes"), "promotable", "true");
+        add_pair(plain_set(element, "meta_attributes"), "promotable", "true");
     if (group || lyd_child(settings) || (first && next_of_name(first))) {
         snprintf(own, sizeof(own), "%s-group", leaf_value(node, "name"));
-        element = add(writer, element, "group", CIB_MATCH_ID);
-        put(writer, element, "id", group ? group : own);
-        fill(writer, element, settings, &cib_inner_group);
+        element = add(element, "group", CIB_MATCH_ID);
+        put(element, "id", group ? group : own);
+        fill(element, settings, &cib_inner_group);
     }
     CHILDREN(node, "member", member)
-        add_part(writer, element, member, &cib_member);
+        add_part(element, member, &cib_member);
 }
 
-static void fill_alert(struct writer *writer, xmlNode *element, const struct lyd_node *node)
+static void fill_alert(xmlNode *element, const struct lyd_node *node)
 {
     char name[64];
     CHILDREN(node, "event", event) {
         snprintf(name, sizeof(name), "select_%s", lyd_get_value(event));
-        add(writer, only(writer, element, "select", CIB_MATCH_KIND), name, CIB_MATCH_KIND);
+        add(only(element, "select", CIB_MATCH_KIND), name, CIB_MATCH_KIND);
     }
 }
 
@@ -165,53 +150,47 @@ static void fill_alert(struct writer *writer, xmlNode *element, const struct lyd
  * Set the attribute 'devices' of a fencing level: the devices that together fence a node, in order
  * and separated by commas.
  */
-static void fill_level(struct writer *writer, xmlNode *element, const struct lyd_node *node)
+static void fill_level(xmlNode *element, const struct lyd_node *node)
 {
-    xmlChar *devices = NULL;
-    CHILDREN(node, "device", device) {
-        if (devices)
-            devices = xmlStrcat(devices, BAD_CAST ",");
-        devices = xmlStrcat(devices, BAD_CAST lyd_get_value(device));
-    }
-    writer->well = writer->well && devices;
-    put(writer, element, "devices", (const char *)devices);
-    xmlFree(devices);
+    CLEANUP(text_free) struct text devices = {0};
+    CHILDREN(node, "device", device)
+        text_printf(&devices, "%s%s", devices.length ? "," : "", lyd_get_value(device));
+    put(element, "devices", devices.data);
 }
 
-static void fill(struct writer *writer, xmlNode *element, const struct lyd_node *node,
-                 const struct cib_shape *shape)
+static void fill(xmlNode *element, const struct lyd_node *node, const struct cib_shape *shape)
 {
     char text[32];
     for (const struct cib_attribute_shape *one = shape->attributes; node && one && one->leaf;
          one++) {
         const char *value = leaf_value(node, one->leaf);
         snprintf(text, sizeof(text), "%ss", value && one->seconds ? value : "");
-        put(writer, element, one->attribute, value && one->seconds ? text : value);
+        put(element, one->attribute, value && one->seconds ? text : value);
     }
     if (shape->lists)
-        add_lists(writer, element, node, shape->lists);
+        add_lists(element, node, shape->lists);
     for (const struct cib_shape *const *part = shape->parts; part && *part; part++)
         CHILDREN(node, (*part)->node, child)
-            add_part(writer, element, child, *part);
+            add_part(element, child, *part);
     if (!strcmp(shape->node, "clone"))
-        fill_clone(writer, element, node);
+        fill_clone(element, node);
     else if (!strcmp(shape->node, "alert"))
-        fill_alert(writer, element, node);
+        fill_alert(element, node);
     else if (!strcmp(shape->node, "fencing-level"))
-        fill_level(writer, element, node);
+        fill_level(element, node);
 }
 
-static void fill_pairs(struct writer *writer, xmlNode *section, const struct lyd_node *node,
+static void fill_pairs(xmlNode *section, const struct lyd_node *node,
                        const struct cib_pair_shape *shape)
 {
-    xmlNode *set = add(writer, section, shape->kind, CIB_MATCH_PAIRS);
+    xmlNode *set = add(section, shape->kind, CIB_MATCH_PAIRS);
     bool amounts = !strcmp(shape->kind, "utilization");
-    put(writer, section, amounts ? "id" : "uname", leaf_value(node, "node"));
-    put(writer, set, "id", shape->set_id);
+    put(section, amounts ? "id" : "uname", leaf_value(node, "node"));
+    put(set, "id", shape->set_id);
     if (amounts)
-        add_lists(writer, set, node, CIB_IS_A_SET);
+        add_lists(set, node, CIB_IS_A_SET);
     else
-        add_pair(writer, set, leaf_value(node, "name"), leaf_value(node, "value"));
+        add_pair(set, leaf_value(node, "name"), leaf_value(node, "value"));
 }
 
 static const struct cib_pair_shape *pair_shape_of(const struct unit *unit)
@@ -238,18 +217,15 @@ bool cib_has_changes(const struct change_set *changes)
 
 xmlNode *cib_fragment(const struct entry *entry)
 {
-    struct writer writer = {.well = true};
     const struct cib_shape *shape = cib_shape_find(cib_entries, entry->unit->list->name);
     const struct cib_pair_shape *pairs = pair_shape_of(entry->unit);
-    xmlNode *section = xmlNewNode(NULL, BAD_CAST(shape ? shape->within : pairs->section));
+    xmlNode *section =
+        allocated(xmlNewNode(NULL, BAD_CAST(shape ? shape->within : pairs->section)));
     if (shape)
-        add_part(&writer, section, entry->node, shape);
+        add_part(section, entry->node, shape);
     else
-        fill_pairs(&writer, section, entry->node, pairs);
-    if (writer.well)
-        return section;
-    xmlFreeNode(section);
-    return NULL;
+        fill_pairs(section, entry->node, pairs);
+    return section;
 }
 
 enum cib_match cib_match_of(const xmlNode *element)

@@ -34,7 +34,7 @@ bool cib_has_changes(const struct change_set *changes);
  * Generate the XML fragment of a configuration entry: the enclosing CIB section or node element,
  * with only the entry's own element in it. IDs that the user has not chosen are generated as pcs
  * would generate them.
- * @return A tree to free with xmlFreeNode(), or NULL if out of memory.
+ * @return A tree to free with xmlFreeNode().
  */
 xmlNode *cib_fragment(const struct entry *entry);
 

@@ -42,12 +42,11 @@ static void index_below(struct cib *cib, const xmlNode *parent)
  * copy the document.
  * @param document May be NULL.
  */
-static bool index_resources(struct cib *cib, const xmlDoc *document)
+static void index_resources(struct cib *cib, const xmlDoc *document)
 {
     cib->configuration = (xmlNode *)xml_find(xmlDocGetRootElement(document), "configuration");
-    cib->elements = xmlHashCreate(256);
+    cib->elements = allocated(xmlHashCreate(256));
     index_below(cib, xml_find(cib->configuration, "resources"));
-    return cib->elements;
 }
 
 static bool is_promotable(const xmlNode *resource)
@@ -128,12 +127,11 @@ static void check_parameters(struct walk *walk, struct primitive *primitive,
         return;
     /* Read the metadata again, since the resource agent may have been upgraded. */
     look_up(walk, primitive, true);
-    char *path = lyd_path(configured, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = lyd_path(configured, LYD_PATH_STD, NULL, 0);
     walk->outcome = refuse(walk->err, TAG_INVALID_VALUE, path,
                            "%s If the agent's metadata are wrong, give the resource "
                            "'check-parameters false'.",
                            text);
-    free(path);
 }
 
 /*
@@ -189,10 +187,9 @@ enum outcome cib_advise(struct cib *cib, const struct cib_change *change,
 {
     const struct change_set *changes = change->changes;
     struct walk walk = {.visit = advise, .cib = cib, .advice = advice, .outcome = DONE, .err = err};
-    if (!index_resources(&walk.before, advice->before) ||
-        !index_resources(&walk.base, change->base)) {
-        cib->failed = true;
-    } else if (affects_all(&walk, changes)) {
+    index_resources(&walk.before, advice->before);
+    index_resources(&walk.base, change->base);
+    if (affects_all(&walk, changes)) {
         walk_all(&walk, change->schema, change->back ? changes->before : changes->after);
     } else {
         for (size_t i = 0; i < changes->count; i++) {
@@ -207,13 +204,6 @@ enum outcome cib_advise(struct cib *cib, const struct cib_change *change,
     return walk.outcome == DONE && cib->failed ? fail_memory(err) : walk.outcome;
 }
 
-static void add_gap(struct walk *walk, enum cluster_gap_kind kind, const char *name,
-                    const char *text)
-{
-    if (walk->outcome == DONE && !cluster_gaps_add(walk->gaps, kind, name, text))
-        walk->outcome = fail_memory(walk->err);
-}
-
 static void find_gaps(struct walk *walk, struct primitive *primitive,
                       const struct lyd_node *configured)
 {
@@ -222,27 +212,22 @@ static void find_gaps(struct walk *walk, struct primitive *primitive,
     look_up(walk, primitive, true);
     if (!leaf_is(configured, "check-parameters", "false") &&
         primitive_find_mistake(primitive, NULL, text))
-        add_gap(walk, CLUSTER_GAP_PARAMETER, name, text);
+        cluster_gaps_add(walk->gaps, CLUSTER_GAP_PARAMETER, name, text);
     if (leaf_is(configured, "advised-operations", "false"))
         return;
     if (primitive_lacks_monitor(primitive, text))
-        add_gap(walk, CLUSTER_GAP_MONITOR, name, text);
+        cluster_gaps_add(walk->gaps, CLUSTER_GAP_MONITOR, name, text);
     if (primitive_lacks_timeouts(primitive, text))
-        add_gap(walk, CLUSTER_GAP_TIMEOUT, name, text);
+        cluster_gaps_add(walk->gaps, CLUSTER_GAP_TIMEOUT, name, text);
 }
 
-enum outcome cib_find_gaps(const struct cib *cib, const struct schema *schema,
-                           const struct snapshot *wanted, struct metadata *metadata, int64_t since,
-                           struct cluster_gaps *gaps, struct error *err)
+void cib_find_gaps(const struct cib *cib, const struct schema *schema,
+                   const struct snapshot *wanted, struct metadata *metadata, int64_t since,
+                   struct cluster_gaps *gaps)
 {
     const struct cib_advice advice = {.metadata = metadata, .since = since};
-    struct walk walk = {.visit = find_gaps,
-                        .cib = (struct cib *)cib,
-                        .advice = &advice,
-                        .gaps = gaps,
-                        .outcome = DONE,
-                        .err = err};
+    struct walk walk = {
+        .visit = find_gaps, .cib = (struct cib *)cib, .advice = &advice, .gaps = gaps};
     cluster_gaps_clear(gaps);
     walk_all(&walk, schema, wanted);
-    return walk.outcome;
 }

@@ -47,8 +47,8 @@ enum outcome cib_advise(struct cib *cib, const struct cib_change *change,
  * @param since Metadata older than this time are read again.
  * @param[out] gaps The findings. The list is emptied first.
  */
-enum outcome cib_find_gaps(const struct cib *cib, const struct schema *schema,
-                           const struct snapshot *wanted, struct metadata *metadata, int64_t since,
-                           struct cluster_gaps *gaps, struct error *err);
+void cib_find_gaps(const struct cib *cib, const struct schema *schema,
+                   const struct snapshot *wanted, struct metadata *metadata, int64_t since,
+                   struct cluster_gaps *gaps);
 
 #endif

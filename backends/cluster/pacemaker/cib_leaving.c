@@ -61,7 +61,7 @@ static void find_absent(const xmlNode *parent, struct cib *other, struct cib_lea
         if (found && xmlStrEqual(found->name, resource->name))
             continue;
         if (!absent->names)
-            absent->names = xmlHashCreate(16);
+            absent->names = allocated(xmlHashCreate(16));
         other->failed |= xmlHashAddEntry(absent->names, BAD_CAST cib_id(resource), absent) != 0;
         absent->seconds += stop_seconds(resource);
     }
@@ -72,8 +72,7 @@ static xmlNode *add_part(struct cib *cib, xmlNode *parent, const char *tag, cons
     char id[CIB_ID_SIZE];
     xmlNode *part = cib_add(cib, parent, tag);
     snprintf(id, sizeof(id), MARK "%s.%s", tag, xml_value_or(resource, "id", ""));
-    if (part)
-        cib_set_new_id(cib, part, id);
+    cib_set_new_id(cib, part, id);
     return part;
 }
 
@@ -139,10 +138,7 @@ void cib_leaving_mark(struct cib *cib, const xmlDoc *before, long long now,
         find_absent(section_of(before, "resources"), cib, leaving);
     if (!leaving->names || cib->failed)
         return;
-    if (!cib_open(&marked, before)) {
-        cib->failed = true;
-        return;
-    }
+    cib_open(&marked, before);
     find_absent(section_of(cib->document, "resources"), &marked, &arriving);
     leaving->replaced = arriving.names;
     cib_leaving_clear(&arriving);

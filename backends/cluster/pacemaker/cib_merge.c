@@ -298,11 +298,9 @@ static void revive(struct cib_merge *merge, xmlNode *live)
 static xmlNode *create(struct cib_merge *merge, xmlNode *parent, const xmlNode *after)
 {
     const char *id = xml_value(after, "id");
-    xmlNode *live = changes_at(merge, NULL, "missing", id ? id : (const char *)after->name)
-                        ? cib_add(merge->cib, parent, (const char *)after->name)
-                        : NULL;
-    if (!live)
+    if (!changes_at(merge, NULL, "missing", id ? id : (const char *)after->name))
         return NULL;
+    xmlNode *live = cib_add(merge->cib, parent, (const char *)after->name);
     if (cib_match_of(after) == CIB_MATCH_ID)
         cib_set(merge->cib, live, "id", id);
     else if (id)

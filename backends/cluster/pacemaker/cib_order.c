@@ -143,7 +143,7 @@ static const char *node_of(const xmlNode *constraint)
                         expression ? xml_value_or(expression, "value", "") : "");
 }
 
-bool cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gaps *gaps)
+void cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gaps *gaps)
 {
     CIB_EACH(constraint, xml_find(cib->configuration, "constraints")) {
         const char *resource = xml_value(constraint, "rsc");
@@ -154,10 +154,8 @@ bool cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gap
         snprintf(text, sizeof(text),
                  "Told to run on %s. 'noria call cluster resource %s clear' ends that.",
                  node_of(constraint), resource);
-        if (!cluster_gaps_add(gaps, CLUSTER_GAP_MOVE, resource, text))
-            return false;
+        cluster_gaps_add(gaps, CLUSTER_GAP_MOVE, resource, text);
     }
-    return true;
 }
 
 /*

@@ -27,8 +27,7 @@ enum outcome cib_order(struct cib *cib, const struct cluster_command *order, int
 /**
  * Add an entry to `gaps` for each operator's move that is in force.
  * @param now Nanoseconds since 1970.
- * @return false if out of memory.
  */
-bool cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gaps *gaps);
+void cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gaps *gaps);
 
 #endif

@@ -96,8 +96,9 @@ static xmlNode *find_room(struct cib *cib, struct cib_sets sets, const char *id)
         if (own && counts(sets, set) && (!strcmp(own, id) || (!found && !rank(set))))
             found = set;
     }
-    if (found || !(found = cib_add(cib, owner, sets.kind)))
+    if (found)
         return found;
+    found = cib_add(cib, owner, sets.kind);
     cib_set_new_id(cib, found, id);
     if (first)
         cib_move(found, owner, first);
@@ -113,8 +114,6 @@ xmlNode *cib_pairs_set(struct cib *cib, struct cib_sets sets, const char *set_id
     snprintf(id, sizeof(id), "%s%s-%s", xml_is(sets.owner, "node") ? "nodes-" : "",
              xml_value_or(sets.owner, "id", "options"), sets.kind);
     xmlNode *pair = cib_add(cib, find_room(cib, sets, set_id ? set_id : id), "nvpair");
-    if (!pair)
-        return NULL;
     snprintf(id, sizeof(id), "%s-%s", xml_value_or(pair->parent, "id", "set"), name);
     cib_set_new_id(cib, pair, id);
     cib_set(cib, pair, "name", name);

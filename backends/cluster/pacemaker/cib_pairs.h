@@ -41,7 +41,7 @@ const char *cib_option(const xmlNode *owner, const char *name);
 /**
  * Set the value of all nvpairs with this name, or add a pair if there is none.
  * @param set_id The ID for the set, if one has to be created. NULL names it as pcs would.
- * @return The pair that gives the effective value, or NULL if out of memory.
+ * @return The pair that gives the effective value.
  */
 xmlNode *cib_pairs_set(struct cib *cib, struct cib_sets sets, const char *set_id, const char *name,
                        const char *value);

@@ -119,7 +119,7 @@ static void drop_orders(struct cib *cib)
     }
 }
 
-static bool make_steps(const struct cib_change *change, struct cib_merge *merge, struct step *steps)
+static void make_steps(const struct cib_change *change, struct cib_merge *merge, struct step *steps)
 {
     for (size_t i = 0; i < change->changes->count; i++) {
         const struct change *one = &change->changes->changes[i];
@@ -129,23 +129,19 @@ static bool make_steps(const struct cib_change *change, struct cib_merge *merge,
             continue;
         steps[i].before = before ? cib_fragment(before) : NULL;
         steps[i].after = after ? cib_fragment(after) : NULL;
-        if (!before != !steps[i].before || !after != !steps[i].after)
-            return false;
         note(steps[i].before, merge->apart, merge->before);
         note(steps[i].after, merge->apart, merge->after);
     }
     note_named_sets(change->schema, change->changes->after, merge->apart);
-    return true;
 }
 
 static enum outcome merge_all(struct cib_merge *merge, const struct cib_change *change,
                               struct error *err)
 {
     const size_t count = change->changes->count;
-    struct step *steps = calloc(count + 1, sizeof(*steps));
-    if (!steps)
-        return fail_memory(err);
-    enum outcome outcome = make_steps(change, merge, steps) ? DONE : fail_memory(err);
+    AUTO_FREE struct step *steps = xcalloc(count, sizeof(*steps));
+    enum outcome outcome = DONE;
+    make_steps(change, merge, steps);
     for (size_t i = 0; i < count && outcome == DONE; i++)
         outcome = merge_step(merge, &steps[i], err);
     for (size_t i = 0; i < count && outcome == DONE; i++)
@@ -154,7 +150,6 @@ static enum outcome merge_all(struct cib_merge *merge, const struct cib_change *
         xmlFreeNode(steps[i].before);
         xmlFreeNode(steps[i].after);
     }
-    free(steps);
     return outcome;
 }
 
@@ -167,13 +162,13 @@ enum outcome cib_plan(struct cib *cib, const struct cib_change *change, struct e
                               .base = change->base ? &base : NULL,
                               .exact = change->exact,
                               .now = change->now,
-                              .apart = xmlHashCreate(16),
-                              .before = xmlHashCreate(16),
-                              .after = xmlHashCreate(16)};
+                              .apart = allocated(xmlHashCreate(16)),
+                              .before = allocated(xmlHashCreate(16)),
+                              .after = allocated(xmlHashCreate(16))};
     const struct cib_fencing fencing = cib_fencing_of(cib);
-    bool well = merge.apart && merge.before && merge.after &&
-                (!change->base || cib_open(&base, change->base));
-    enum outcome outcome = well ? merge_all(&merge, change, err) : fail_memory(err);
+    if (change->base)
+        cib_open(&base, change->base);
+    enum outcome outcome = merge_all(&merge, change, err);
     xmlHashFree(merge.apart, NULL);
     xmlHashFree(merge.before, NULL);
     xmlHashFree(merge.after, NULL);
@@ -238,12 +233,10 @@ static void describe(struct cib_difference first, const struct entry *entry,
                  inner ? " of " : "", inner ? first.owner : "");
 }
 
-static bool compare_entry(struct cib_merge *merge, const struct entry *entry,
+static void compare_entry(struct cib_merge *merge, const struct entry *entry,
                           char setting[SETTING_SIZE])
 {
     xmlNode *fragment = cib_fragment(entry);
-    if (!fragment)
-        return false;
     xmlNode *section = find_section(merge->cib, fragment, false);
     note(fragment, merge->apart, NULL);
     merge->differs = !section;
@@ -252,28 +245,24 @@ static bool compare_entry(struct cib_merge *merge, const struct entry *entry,
         cib_merge(merge, section, NULL, fragment);
     describe(merge->first, entry, setting);
     xmlFreeNode(fragment);
-    return true;
 }
 
-bool cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
+void cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
                      void (*found)(void *arg, const struct entry *entry, const char *setting),
                      void *arg)
 {
-    struct cib_merge merge = {.cib = cib, .apart = xmlHashCreate(16), .dry = true};
-    bool well = merge.apart;
-    if (well)
-        note_named_sets(schema, wanted, merge.apart);
-    for (size_t i = 0; well && i < schema->unit_count; i++) {
+    struct cib_merge merge = {.cib = cib, .apart = allocated(xmlHashCreate(16)), .dry = true};
+    note_named_sets(schema, wanted, merge.apart);
+    for (size_t i = 0; i < schema->unit_count; i++) {
         const struct unit *unit = &schema->units[i];
         size_t count = 0;
         size_t first = unit->config && cib_has(unit) ? snapshot_range(wanted, unit, &count) : 0;
-        for (size_t j = first; well && j < first + count; j++) {
+        for (size_t j = first; j < first + count; j++) {
             char setting[SETTING_SIZE];
-            well = compare_entry(&merge, wanted->entries[j], setting);
-            if (well && merge.differs)
+            compare_entry(&merge, wanted->entries[j], setting);
+            if (merge.differs)
                 found(arg, wanted->entries[j], setting);
         }
     }
     xmlHashFree(merge.apart, NULL);
-    return well;
 }

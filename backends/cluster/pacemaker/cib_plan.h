@@ -48,9 +48,8 @@ bool cib_needs_base(const struct change_set *changes);
  * operators' commands set, such as a standby. The CIB is not changed.
  * @param found Called with the entry and the name of its first differing setting, or "". It never
  *     gets the value, which may be secret.
- * @return false if out of memory.
  */
-bool cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
+void cib_differences(struct cib *cib, const struct schema *schema, const struct snapshot *wanted,
                      void (*found)(void *arg, const struct entry *entry, const char *setting),
                      void *arg);
 

@@ -188,15 +188,13 @@ static bool has_device(const xmlNode *parent, const char *name)
 static void read_devices(struct cib_reader *reader, const xmlNode *element, struct lyd_node *level)
 {
     const char *devices = cib_take(element, "devices");
-    char *copy = strdup(devices ? devices : ""), *rest = copy;
-    if (!copy)
-        cib_leave(reader, element, "memory is short");
+    AUTO_FREE char *copy = xstrdup(devices ? devices : "");
+    char *rest = copy;
     for (const char *device; (device = strsep(&rest, ","));)
         if (has_device(xml_find(reader->configuration, "resources"), device))
             cib_leaf(reader, element, level, "device", device);
         else
             cib_leave(reader, element, "there is no device %.64s", device);
-    free(copy);
 }
 
 /*

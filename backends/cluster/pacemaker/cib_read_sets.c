@@ -162,7 +162,7 @@ static void read_sets(struct cib_reader *reader, const xmlNode *owner, const cha
     bool ruled = false, named = false;
     CIB_EACH(set, has_rule_sets ? owner : NULL)
         ruled = ruled || (xml_is(set, kind) && xml_find(set, "rule"));
-    xmlHashTable *apart = ruled ? xmlHashCreate(8) : NULL;
+    xmlHashTable *apart = ruled ? allocated(xmlHashCreate(8)) : NULL;
     CIB_EACH(set, apart ? owner : NULL) {
         if (!xml_is(set, kind) || !xml_value(set, "id"))
             continue;
@@ -223,7 +223,7 @@ void cib_read_section_sets(struct cib_reader *reader, const xmlNode *owner,
     }
     const struct target target = {reader->top, shape->node,
                                   shape->named ? NULL : xml_value_or(owner, "uname", ""), false};
-    xmlHashTable *apart = shape->named ? xmlHashCreate(8) : NULL;
+    xmlHashTable *apart = shape->named ? allocated(xmlHashCreate(8)) : NULL;
     CIB_EACH(set, apart ? owner : NULL) {
         const char *id = xml_is(set, shape->kind) ? xml_value(set, "id") : NULL;
         if (id && strcmp(id, shape->set_id) != 0 &&

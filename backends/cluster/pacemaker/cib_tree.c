@@ -83,25 +83,20 @@ static void index_all(struct cib *cib, xmlNode *element)
         index_all(cib, child);
 }
 
-bool cib_open(struct cib *cib, const xmlDoc *document)
+void cib_open(struct cib *cib, const xmlDoc *document)
 {
-    *cib = (struct cib){.document = xmlCopyDoc((xmlDoc *)document, 1),
-                        .elements = xmlHashCreate(4096),
-                        .dropped = xmlHashCreate(16),
+    *cib = (struct cib){.document = allocated(xmlCopyDoc((xmlDoc *)document, 1)),
+                        .elements = allocated(xmlHashCreate(4096)),
+                        .dropped = allocated(xmlHashCreate(16)),
                         .version = UINT_MAX};
-    const xmlNode *root = cib->document ? xmlDocGetRootElement(cib->document) : NULL;
+    const xmlNode *root = xmlDocGetRootElement(cib->document);
     cib->configuration = (xmlNode *)xml_find(root, "configuration");
-    if (!cib->configuration || !cib->elements || !cib->dropped) {
-        cib_close(cib);
-        return false;
-    }
     const char *number = strchr(xml_value_or(root, "validate-with", ""), '-');
     char *end = NULL;
     unsigned long major = number ? strtoul(number + 1, &end, 10) : 0;
     if (major && *end == '.')
         cib->version = (unsigned)(major * 1000 + strtoul(end + 1, NULL, 10));
     index_all(cib, cib->configuration);
-    return true;
 }
 
 void cib_close(struct cib *cib)
@@ -178,8 +173,8 @@ void cib_set(struct cib *cib, xmlNode *element, const char *attribute, const cha
         unindex(cib, element);
     if (!value)
         xmlUnsetProp(element, BAD_CAST attribute);
-    else if (!xmlSetProp(element, BAD_CAST attribute, BAD_CAST value))
-        cib->failed = true;
+    else
+        allocated(xmlSetProp(element, BAD_CAST attribute, BAD_CAST value));
     if (names && cib_id(element))
         xmlHashAddEntry(cib->elements, BAD_CAST cib_id(element), element);
     cib_touch(element);
@@ -200,7 +195,7 @@ void cib_set_new_id(struct cib *cib, xmlNode *element, const char *wanted)
 
 xmlNode *cib_add(struct cib *cib, xmlNode *parent, const char *name)
 {
-    xmlNode *element = parent ? xmlNewChild(parent, NULL, BAD_CAST name, NULL) : NULL;
+    xmlNode *element = parent ? allocated(xmlNewChild(parent, NULL, BAD_CAST name, NULL)) : NULL;
     cib->failed = cib->failed || !element;
     cib_touch(element);
     return element;
@@ -247,11 +242,7 @@ xmlNode *cib_unshare(struct cib *cib, xmlNode *element)
     const xmlNode *shared = cib_resolve(element);
     if (shared == element)
         return element;
-    xmlNode *copy = xmlDocCopyNode((xmlNode *)shared, cib->document, 1);
-    if (!copy) {
-        cib->failed = true;
-        return element;
-    }
+    xmlNode *copy = allocated(xmlDocCopyNode((xmlNode *)shared, cib->document, 1));
     cib_move(copy, element->parent, element);
     if (xml_value(element, "name")) /* An nvpair may refer to a pair with a different name. */
         cib_set(cib, copy, "name", xml_value(element, "name"));

@@ -2,8 +2,8 @@
  * An editable copy of a CIB in memory. It indexes the elements by ID, and tracks which of them were
  * changed. Only one thread may use it at a time.
  *
- * An allocation failure does not abort an operation, but sets 'failed'. Check that flag after the
- * last change.
+ * A change that a malformed CIB cannot take does not abort an operation, but sets 'failed'. Check
+ * that flag after the last change.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_TREE_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_TREE_H
@@ -42,7 +42,7 @@ struct cib {
     xmlHashTable *dropped;  /**< The IDs of the elements that were removed. */
     /** The schema version, such as 3009 for pacemaker-3.9. UINT_MAX if the CIB names none. */
     unsigned version;
-    bool failed; /**< An allocation has failed. */
+    bool failed; /**< A section that a change needs is missing, or an ID is not unique. */
 };
 
 /**
@@ -58,11 +58,8 @@ xmlDoc *cib_parse(const char *text, size_t size, bool with_status);
  */
 char *cib_print(const xmlNode *element);
 
-/**
- * Initialise a struct cib with a copy of a document from cib_parse().
- * @return false if out of memory.
- */
-bool cib_open(struct cib *cib, const xmlDoc *document);
+/** Initialise a struct cib with a copy of a document from cib_parse(). */
+void cib_open(struct cib *cib, const xmlDoc *document);
 
 /** Free the contents of a struct cib. The struct may be all zero. */
 void cib_close(struct cib *cib);
@@ -109,7 +106,7 @@ void cib_set_new_id(struct cib *cib, xmlNode *element, const char *wanted);
 
 /**
  * Append a new child element to the parent, which may be NULL.
- * @return The child, or NULL if out of memory.
+ * @return The child. Without a parent, the result is NULL, and 'failed' is set.
  */
 xmlNode *cib_add(struct cib *cib, xmlNode *parent, const char *name);
 

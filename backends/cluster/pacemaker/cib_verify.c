@@ -82,20 +82,19 @@ static enum outcome verify_reference(const struct cib *cib, const xmlNode *top,
  */
 static enum outcome verify_level(const struct cib *cib, const xmlNode *level, struct error *err)
 {
-    char *copy = strdup(xml_value_or(level, "devices", "")), *rest = copy;
-    enum outcome outcome = copy ? DONE : fail_memory(err);
-    for (const char *name; outcome == DONE && (name = strsep(&rest, ","));) {
+    AUTO_FREE char *copy = xstrdup(xml_value_or(level, "devices", ""));
+    char *rest = copy;
+    for (const char *name; (name = strsep(&rest, ","));) {
         const xmlNode *device = cib_find(cib, name);
         bool changed =
             cib_is_touched(level) || (device ? cib_is_touched(device) : was_dropped(cib, name));
         if (changed && !cib_is_device(cib, device) && strcmp(name, "watchdog") != 0)
-            outcome = refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/fencing-level",
-                             "There is no device %s for fencing, a resource of the class stonith; "
-                             "the fencing-level %s needs it.",
-                             name, xml_value_or(level, "id", ""));
+            return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/fencing-level",
+                          "There is no device %s for fencing, a resource of the class stonith; "
+                          "the fencing-level %s needs it.",
+                          name, xml_value_or(level, "id", ""));
     }
-    free(copy);
-    return outcome;
+    return DONE;
 }
 
 static enum outcome verify_element(const struct cib *cib, const xmlNode *top,

@@ -59,21 +59,6 @@ static const char *const steps[][STEPS][STEP_ARGUMENTS] = {
     [CLUSTER_CLEANUP] = {{"crm_resource", "--resource=%t", "--cleanup"}},
 };
 
-static bool copy_order(struct pacemaker_command *command, const struct cluster_command *order)
-{
-    command->order = *order;
-    command->order.target = order->target ? strdup(order->target) : NULL;
-    command->order.node = order->node ? strdup(order->node) : NULL;
-    return !order->target == !command->order.target && !order->node == !command->order.node;
-}
-
-static void command_free(struct pacemaker_command *command)
-{
-    free((char *)command->order.target);
-    free((char *)command->order.node);
-    free(command);
-}
-
 /* Remove a command from the list, report its outcome, and free it. */
 static void finish(struct pacemaker_command *command, enum outcome outcome, struct error *err)
 {
@@ -83,7 +68,9 @@ static void finish(struct pacemaker_command *command, enum outcome outcome, stru
     *at = command->next;
     command->order.done(command->order.arg, outcome, command->settled, err);
     error_clear(err);
-    command_free(command);
+    free((char *)command->order.target);
+    free((char *)command->order.node);
+    free(command);
 }
 
 static void carried_out(struct pacemaker_command *command)
@@ -102,16 +89,14 @@ static void carried_out(struct pacemaker_command *command)
 static char *explain(const char *name, const struct program_result *result)
 {
     const char *errors = result->errors.text;
-    char ending[PROGRAM_ENDING_SIZE], *text;
+    char ending[PROGRAM_ENDING_SIZE];
     size_t end = strlen(errors);
     while (end && errors[end - 1] == '\n')
         end--;
     const char *line = memrchr(errors, '\n', end);
     line = line ? line + 1 : errors;
-    return asprintf(&text, "%s %s%s%.*s", name, program_ending(result, ending), end ? ": " : "",
-                    (int)(errors + end - line), line) < 0
-               ? NULL
-               : text;
+    return xformat("%s %s%s%.*s", name, program_ending(result, ending), end ? ": " : "",
+                   (int)(errors + end - line), line);
 }
 
 static void finish_failed(struct pacemaker_command *command, const char *text)
@@ -164,10 +149,6 @@ static void run_programs(struct pacemaker_command *command)
             arguments_format(&arguments, "%.*s%s", (int)strcspn(step[j], "%"), step[j],
                              strchr(step[j], '%') ? order->target : "");
         command_queue_add(queue, order->target, (const char *const *)arguments.list);
-        if (arguments.failed) {
-            command_queue_free(queue);
-            queue = NULL;
-        }
         arguments_free(&arguments);
     }
     command_queue_run(&command->commands->runner, queue, &callbacks);
@@ -190,15 +171,10 @@ static void on_patched(void *command, enum outcome outcome, bool unsure, struct 
 void pacemaker_commands_begin(struct pacemaker_commands *commands,
                               const struct cluster_command *order)
 {
-    struct error err = {0};
-    struct pacemaker_command *command = calloc(1, sizeof(*command));
-    if (!command || !copy_order(command, order)) {
-        if (command)
-            command_free(command);
-        order->done(order->arg, fail_memory(&err), false, &err);
-        error_clear(&err);
-        return;
-    }
+    struct pacemaker_command *command = xcalloc(1, sizeof(*command));
+    command->order = *order;
+    command->order.target = xstrdup(order->target);
+    command->order.node = xstrdup(order->node);
     if (!commands->runner.loop)
         commands->runner = (struct command_runner){
             .loop = commands->loop, .area = AREA_CLUSTER, .errors_only = true, .explain = explain};

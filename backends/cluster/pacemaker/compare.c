@@ -78,19 +78,16 @@ static enum outcome compare_cib(void *arg, struct cib *cib, struct error *err)
 {
     struct comparison *comparison = arg;
     struct metadata *metadata = &comparison->live->metadata;
-    const enum outcome outcome =
-        cib_find_gaps(cib, comparison->schema, comparison->check.wanted, metadata,
-                      comparison->begun - METADATA_MS, comparison->check.gaps, err);
-    if (outcome != DONE || *metadata->missing.text)
-        return outcome;
+    cib_find_gaps(cib, comparison->schema, comparison->check.wanted, metadata,
+                  comparison->begun - METADATA_MS, comparison->check.gaps);
+    if (*metadata->missing.text)
+        return DONE;
     const struct cib_fencing fencing = cib_fencing_of(cib);
     comparison->watchdog = fencing.enabled && fencing.watchdog;
     comparison->first_end = cib_end_expired_orders(cib, 0);
-    return cib_order_list_moves(cib, clock_now(), comparison->check.gaps) &&
-                   cib_differences(cib, comparison->schema, comparison->check.wanted, note_entry,
-                                   comparison)
-               ? DONE
-               : fail_memory(err);
+    cib_order_list_moves(cib, clock_now(), comparison->check.gaps);
+    cib_differences(cib, comparison->schema, comparison->check.wanted, note_entry, comparison);
+    return DONE;
 }
 
 static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *err)

@@ -83,7 +83,8 @@ static void keep_past(struct configuration *configuration)
 static bool is_same_for_cib(const struct snapshot *one, const struct snapshot *other)
 {
     struct change_set changes = {0};
-    bool same = change_set_make(one, other, &changes, NULL) == DONE;
+    bool same = true;
+    change_set_make(one, other, &changes, NULL);
     for (size_t i = 0; same && i < changes.count; i++) {
         const struct change *change = &changes.changes[i];
         same = !cib_has(change->unit) ||
@@ -300,14 +301,10 @@ static void run(const struct configuration *wanted)
     const struct cluster_peers *peers = &wanted->review.peers;
     bool needed = cib_has_changes(wanted->review.changes) && !peers->spares_manager &&
                   !(wanted->back && peers->before);
-    struct configuration *configuration = needed ? malloc(sizeof(*configuration)) : NULL;
-    if (!configuration) {
-        wanted->review.done(wanted->review.arg, needed ? fail_memory(&err) : DONE, &err);
-        error_clear(&err);
-        return;
-    }
-    *configuration = *wanted;
-    begin(configuration);
+    if (needed)
+        begin(xmemdup(wanted, sizeof(*wanted)));
+    else
+        wanted->review.done(wanted->review.arg, DONE, &err);
 }
 
 void cib_review(struct cib_commits *commits, const struct cluster_review *review)

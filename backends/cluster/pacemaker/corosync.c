@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 
 #ifdef COROSYNC_KNOWN
 
@@ -223,10 +224,8 @@ static struct cluster_node *add_node(struct cluster_state *state, uint32_t id, c
     char number[16];
     snprintf(number, sizeof(number), "%u", id);
     struct cluster_node *node = cluster_node(state, name ? name : number);
-    if (node) {
-        node->id = id;
-        node->member = CLUSTER_NO;
-    }
+    node->id = id;
+    node->member = CLUSTER_NO;
     return node;
 }
 
@@ -245,14 +244,12 @@ static void read_configured(struct corosync *corosync, struct cluster_state *sta
         const char *name = text_of(corosync, state, key);
         snprintf(key, sizeof(key), "%s%u.nodeid", prefix, place);
         struct cluster_node *node = add_node(state, number_of(corosync, corosync->map, key), name);
-        if (node)
-            node->local = place == local;
-        for (unsigned link = 0; node && link < 8; link++) {
+        node->local = place == local;
+        for (unsigned link = 0; link < 8; link++) {
             snprintf(key, sizeof(key), "%s%u.ring%u_addr", prefix, place, link);
             const char *address = text_of(corosync, state, key);
-            struct cluster_link *found = address ? cluster_link(node, link) : NULL;
-            if (found)
-                found->address = address;
+            if (address)
+                cluster_link(node, link)->address = address;
         }
     }
     library->cmap_iter_finalize(corosync->map, iterator);
@@ -271,8 +268,11 @@ static void read_members(struct corosync *corosync, struct cluster_state *state)
         snprintf(key, sizeof(key), "%s%u.status", prefix, id);
         const char *status = text_of(corosync, state, key);
         struct cluster_node *node = (struct cluster_node *)cluster_node_by_id(state, id);
-        if (status && !strcmp(status, "joined") && (node || (node = add_node(state, id, NULL))))
-            node->member = CLUSTER_YES;
+        if (!same_string(status, "joined"))
+            continue;
+        if (!node)
+            node = add_node(state, id, NULL);
+        node->member = CLUSTER_YES;
     }
     library->cmap_iter_finalize(corosync->map, iterator);
 }
@@ -390,8 +390,6 @@ struct cluster_state *corosync_take_reported(struct corosync *corosync,
 struct cluster_state *corosync_read(struct corosync *corosync)
 {
     struct cluster_state *state = cluster_state_new();
-    if (!state)
-        return NULL;
     corosync->outdated = false;
     state->membership = CLUSTER_SERVICE_RUNNING;
     state->name = text_of(corosync, state, "totem.cluster_name");

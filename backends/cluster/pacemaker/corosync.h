@@ -71,14 +71,14 @@ bool corosync_ping(struct corosync *corosync, bool *news);
  * Return a state with the members and the quorum from the latest event. This avoids querying
  * corosync, which takes time.
  * @param known The previously read state, to copy the rest from. May be NULL.
- * @return A new reference, or NULL if there was no event, or if out of memory.
+ * @return A new reference, or NULL if there was no event.
  */
 struct cluster_state *corosync_take_reported(struct corosync *corosync,
                                              const struct cluster_state *known);
 
 /**
  * Read corosync's complete state, which takes many queries.
- * @return A new reference, or NULL if out of memory.
+ * @return A new reference.
  */
 struct cluster_state *corosync_read(struct corosync *corosync);
 

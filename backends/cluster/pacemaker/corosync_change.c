@@ -10,6 +10,7 @@
 
 #include "backends/cluster/model/paths.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define LINKS 8
 #define BLANKS " \t\r"
@@ -91,12 +92,12 @@ static void add_defaults(struct conf *conf)
             conf->settings[i] = defaults[i];
 }
 
-/* Parse the text of a corosync.conf. @return false if out of memory. */
-static bool read_conf(const char *text, struct conf *conf)
+/* Parse the text of a corosync.conf. */
+static void read_conf(const char *text, struct conf *conf)
 {
     const char *section = "";
     size_t depth = 0;
-    char *rest = conf->text = strdup(text);
+    char *rest = conf->text = xstrdup(text);
     for (char *line; (line = strsep(&rest, "\n"));) {
         line = trim(line);
         char *mark = *line == '#' ? NULL : strpbrk(line, "{}:");
@@ -110,14 +111,10 @@ static bool read_conf(const char *text, struct conf *conf)
             depth -= depth > 0;
         else if (!depth++)
             section = trim(line);
-        else if (!strcmp(section, "nodelist") && !strcmp(trim(line), "node")) {
-            if (!array_grow(&conf->nodes, conf->count, &conf->room, sizeof(*conf->nodes)))
-                return false;
-            conf->nodes[conf->count++] = (struct conf_node){0};
-        }
+        else if (!strcmp(section, "nodelist") && !strcmp(trim(line), "node"))
+            ARRAY_APPEND(conf->nodes, conf->count, conf->room, (struct conf_node){0});
     }
     add_defaults(conf);
-    return conf->text;
 }
 
 static void conf_clear(struct conf *conf)
@@ -342,11 +339,10 @@ static enum outcome check_votes(const struct corosync_change *change, const stru
 
 enum outcome corosync_change_check(const struct corosync_change *change, struct error *err)
 {
-    struct conf present = {0}, wanted = {0};
-    enum outcome outcome =
-        read_conf(change->present, &present) && read_conf(change->wanted, &wanted)
-            ? check_totem(change, &present, &wanted, err)
-            : fail_memory(err);
+    CLEANUP(conf_clear) struct conf present = {0}, wanted = {0};
+    read_conf(change->present, &present);
+    read_conf(change->wanted, &wanted);
+    enum outcome outcome = check_totem(change, &present, &wanted, err);
     for (size_t i = 0; outcome == DONE && i < present.count; i++)
         outcome = check_node(change, &present.nodes[i], find_node(&wanted, &present.nodes[i]), err);
     if (outcome == DONE && change->members && change->members->quorate == CLUSTER_YES)
@@ -359,33 +355,27 @@ enum outcome corosync_change_check(const struct corosync_change *change, struct 
                "this node alone, by '%s'. The agent then starts it with those settings.",
                change->stop);
     }
-    conf_clear(&present);
-    conf_clear(&wanted);
     return outcome;
 }
 
 enum cluster_truth corosync_change_quorum(const struct corosync_change *change, const char *without)
 {
-    struct conf present = {0}, wanted = {0};
-    enum cluster_truth quorate = change->members->quorate;
+    CLEANUP(conf_clear) struct conf present = {0}, wanted = {0};
+    const enum cluster_truth quorate = change->members->quorate;
+    read_conf(change->present, &present);
+    read_conf(change->wanted, &wanted);
     /*
      * Predict only if the calculation matches the actual quorum for the current file. With
      * wait_for_all or last_man_standing, the file alone does not determine the quorum.
      */
-    if (read_conf(change->present, &present) && read_conf(change->wanted, &wanted) &&
-        count_votes(change, &present, &present, NULL).quorate == (quorate == CLUSTER_YES))
-        quorate =
-            count_votes(change, &present, &wanted, without).quorate ? CLUSTER_YES : CLUSTER_NO;
-    conf_clear(&present);
-    conf_clear(&wanted);
-    return quorate;
+    if (count_votes(change, &present, &present, NULL).quorate != (quorate == CLUSTER_YES))
+        return quorate;
+    return count_votes(change, &present, &wanted, without).quorate ? CLUSTER_YES : CLUSTER_NO;
 }
 
 bool corosync_conf_is_loopback(const char *text)
 {
-    struct conf conf = {0};
-    const bool loopback = read_conf(text, &conf) && conf.count == 1 && conf.nodes->addresses[0] &&
-                          !strcmp(conf.nodes->addresses[0], "127.0.0.1");
-    conf_clear(&conf);
-    return loopback;
+    CLEANUP(conf_clear) struct conf conf = {0};
+    read_conf(text, &conf);
+    return conf.count == 1 && same_string(conf.nodes->addresses[0], "127.0.0.1");
 }

@@ -9,6 +9,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
+#include "base/text.h"
 
 const struct lyd_node *corosync_conf_top(const struct schema *schema,
                                          const struct snapshot *snapshot)
@@ -24,32 +25,32 @@ size_t corosync_conf_nodes(const struct schema *schema, const struct snapshot *s
     return unit ? snapshot_range(snapshot, unit, count) : 0;
 }
 
-static void put_totem(FILE *stream, const struct lyd_node *top, const char *key_file)
+static void put_totem(struct text *out, const struct lyd_node *top, const char *key_file)
 {
     bool encrypted = leaf_value(top, "totem/key");
     const char *cipher = leaf_value(top, "totem/cipher");
-    fprintf(stream,
-            "totem {\n  version: 2\n  cluster_name: %s\n  transport: knet\n  token: %s\n"
-            "  crypto_cipher: %s\n  crypto_hash: %s\n",
-            leaf_value(top, "name"), leaf_value(top, "totem/token"), encrypted ? cipher : "none",
-            encrypted ? "sha256" : "none");
+    text_printf(out,
+                "totem {\n  version: 2\n  cluster_name: %s\n  transport: knet\n  token: %s\n"
+                "  crypto_cipher: %s\n  crypto_hash: %s\n",
+                leaf_value(top, "name"), leaf_value(top, "totem/token"),
+                encrypted ? cipher : "none", encrypted ? "sha256" : "none");
     if (encrypted && key_file)
-        fprintf(stream, "  keyfile: %s\n", key_file);
-    fputs("}\n", stream);
+        text_printf(out, "  keyfile: %s\n", key_file);
+    text_add_string(out, "}\n");
 }
 
-static void put_node(FILE *stream, const struct lyd_node *node)
+static void put_node(struct text *out, const struct lyd_node *node)
 {
     const struct lyd_node *child;
-    fprintf(stream, "  node {\n    name: %s\n    nodeid: %s\n    quorum_votes: %s\n",
-            leaf_value(node, "name"), leaf_value(node, "id"), leaf_value(node, "votes"));
+    text_printf(out, "  node {\n    name: %s\n    nodeid: %s\n    quorum_votes: %s\n",
+                leaf_value(node, "name"), leaf_value(node, "id"), leaf_value(node, "votes"));
     LY_LIST_FOR(lyd_child(node), child)
     {
         if (!strcmp(child->schema->name, "link"))
-            fprintf(stream, "    ring%s_addr: %s\n", leaf_value(child, "number"),
-                    leaf_value(child, "address"));
+            text_printf(out, "    ring%s_addr: %s\n", leaf_value(child, "number"),
+                        leaf_value(child, "address"));
     }
-    fputs("  }\n", stream);
+    text_add_string(out, "  }\n");
 }
 
 const struct lyd_node *corosync_conf_device(const struct lyd_node *top)
@@ -61,7 +62,7 @@ const struct lyd_node *corosync_conf_device(const struct lyd_node *top)
  * Write the quorum device's section, with the number of votes that corosync-qdevice(8) requires for
  * the algorithm.
  */
-static void put_device(FILE *stream, const struct lyd_node *device)
+static void put_device(struct text *out, const struct lyd_node *device)
 {
     static const char *const names[][2] = {{"host", "host"},
                                            {"port", "port"},
@@ -69,10 +70,10 @@ static void put_device(FILE *stream, const struct lyd_node *device)
                                            {"algorithm", "algorithm"},
                                            {"tie-breaker", "tie_breaker"}};
     bool halves = !strcmp(leaf_value(device, "algorithm"), "ffsplit");
-    fprintf(stream, "  device {\n    model: net\n%s    net {\n", halves ? "    votes: 1\n" : "");
+    text_printf(out, "  device {\n    model: net\n%s    net {\n", halves ? "    votes: 1\n" : "");
     for (size_t i = 0; i < COUNT(names); i++)
-        fprintf(stream, "      %s: %s\n", names[i][1], leaf_value(device, names[i][0]));
-    fputs("    }\n  }\n", stream);
+        text_printf(out, "      %s: %s\n", names[i][1], leaf_value(device, names[i][0]));
+    text_add_string(out, "    }\n  }\n");
 }
 
 bool corosync_conf_waits(const struct lyd_node *top)
@@ -96,40 +97,35 @@ void corosync_conf_drop_implied(char *text)
 }
 
 /* A running corosync changes wait_for_all along with two_node, but only if its file is silent. */
-static void put_quorum(FILE *stream, const struct lyd_node *top)
+static void put_quorum(struct text *out, const struct lyd_node *top)
 {
-    fprintf(stream, "quorum {\n  provider: corosync_votequorum\n  two_node: %d\n",
-            leaf_is(top, "quorum/two-node", "true"));
+    text_printf(out, "quorum {\n  provider: corosync_votequorum\n  two_node: %d\n",
+                leaf_is(top, "quorum/two-node", "true"));
     if (leaf_value(top, "quorum/wait-for-all"))
-        fprintf(stream, "  wait_for_all: %d\n", corosync_conf_waits(top));
-    fprintf(stream, "  auto_tie_breaker: %d\n  last_man_standing: %d\n",
-            leaf_is(top, "quorum/auto-tie-breaker", "true"),
-            leaf_is(top, "quorum/last-man-standing", "true"));
+        text_printf(out, "  wait_for_all: %d\n", corosync_conf_waits(top));
+    text_printf(out, "  auto_tie_breaker: %d\n  last_man_standing: %d\n",
+                leaf_is(top, "quorum/auto-tie-breaker", "true"),
+                leaf_is(top, "quorum/last-man-standing", "true"));
     if (corosync_conf_device(top))
-        put_device(stream, corosync_conf_device(top));
-    fputs("}\n", stream);
+        put_device(out, corosync_conf_device(top));
+    text_add_string(out, "}\n");
 }
 
 char *corosync_conf_make(const struct schema *schema, const struct snapshot *snapshot,
                          const char *key_file)
 {
     const struct lyd_node *top = corosync_conf_top(schema, snapshot);
-    size_t count, first = corosync_conf_nodes(schema, snapshot, &count), size;
-    char *text = NULL;
-    FILE *stream = top ? open_memstream(&text, &size) : NULL;
-    if (!stream)
+    size_t count, first = corosync_conf_nodes(schema, snapshot, &count);
+    struct text text = {0}, *out = &text;
+    if (!top)
         return NULL;
-    fputs(COROSYNC_CONF_MARK ": the next commit writes it anew.\n", stream);
-    put_totem(stream, top, key_file);
-    fputs("nodelist {\n", stream);
+    text_add_string(out, COROSYNC_CONF_MARK ": the next commit writes it anew.\n");
+    put_totem(out, top, key_file);
+    text_add_string(out, "nodelist {\n");
     for (size_t i = first; i < first + count; i++)
-        put_node(stream, snapshot->entries[i]->node);
-    fputs("}\n", stream);
-    put_quorum(stream, top);
-    fputs("logging {\n  to_syslog: yes\n}\n", stream);
-    bool well = !ferror(stream);
-    if (!fclose(stream) && well)
-        return text;
-    free(text);
-    return NULL;
+        put_node(out, snapshot->entries[i]->node);
+    text_add_string(out, "}\n");
+    put_quorum(out, top);
+    text_add_string(out, "logging {\n  to_syslog: yes\n}\n");
+    return text_take(&text);
 }

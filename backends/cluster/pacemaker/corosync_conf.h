@@ -31,7 +31,7 @@ const struct lyd_node *corosync_conf_device(const struct lyd_node *top);
 /**
  * Generate the text of corosync.conf.
  * @param key_file The path of the key, or NULL for corosync's default path.
- * @return A string that the caller frees, or NULL if out of memory.
+ * @return A string that the caller frees, or NULL if the snapshot has no container 'cluster'.
  */
 char *corosync_conf_make(const struct schema *schema, const struct snapshot *snapshot,
                          const char *key_file);

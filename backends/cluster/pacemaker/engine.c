@@ -118,10 +118,10 @@ static const struct program_variable variables[] = {{"TZ", "UTC"}, {"LC_ALL", "C
 static void publish_state(struct pacemaker *pacemaker)
 {
     struct cluster_state *known = membership_take(pacemaker->membership);
-    struct cluster_state *state = known ? cluster_state_copy_membership(known) : NULL;
-    cluster_state_unref(known);
-    if (!state)
+    if (!known)
         return;
+    struct cluster_state *state = cluster_state_copy_membership(known);
+    cluster_state_unref(known);
     if (state->membership != CLUSTER_SERVICE_STOPPED)
         state->engine = pacemaker_engine.name;
     if (state->membership == CLUSTER_SERVICE_RUNNING) {
@@ -286,7 +286,7 @@ static void start(uv_timer_t *timer)
         start_watch(pacemaker);
     if (!pacemaker->query)
         start_query(pacemaker);
-    if (!pacemaker->watch || !pacemaker->query) /* crm_mon has just exited, or memory ran out. */
+    if (!pacemaker->watch) /* crm_mon has just exited. */
         ask_in(pacemaker, RETRY_MS);
 }
 
@@ -480,12 +480,7 @@ static void pacemaker_configure(void *engine, const struct change_set *changes, 
 {
     struct pacemaker *pacemaker = engine;
     struct error err = {0};
-    struct configuring *configuring = calloc(1, sizeof(*configuring));
-    if (!configuring) {
-        done(arg, fail_memory(&err), &err);
-        error_clear(&err);
-        return;
-    }
+    struct configuring *configuring = xmalloc(sizeof(*configuring));
     *configuring = (struct configuring){
         .commits = &pacemaker->commits,
         .nodes = {.loop = pacemaker->host->loop,
@@ -575,9 +570,7 @@ static void pacemaker_compare(void *engine, const struct cluster_check *check)
 
 static void *pacemaker_open(struct cluster_host *host)
 {
-    struct pacemaker *pacemaker = calloc(1, sizeof(*pacemaker));
-    if (!pacemaker)
-        return NULL;
+    struct pacemaker *pacemaker = xcalloc(1, sizeof(*pacemaker));
     pacemaker->host = host;
     pacemaker->live.loop = host->loop;
     pacemaker->previews.metadata = &pacemaker->live.metadata;

@@ -6,12 +6,9 @@
 #include "backends/cluster/pacemaker/document.h"
 #include "base/array.h"
 
-bool forecast_add(struct forecast *forecast, struct cluster_move move)
+void forecast_add(struct forecast *forecast, struct cluster_move move)
 {
-    if (!array_grow(&forecast->moves, forecast->count, &forecast->room, sizeof(move)))
-        return false;
-    forecast->moves[forecast->count++] = move;
-    return true;
+    ARRAY_APPEND(forecast->moves, forecast->count, forecast->room, move);
 }
 
 /*
@@ -77,7 +74,7 @@ static bool names_node(const struct cluster_move *move, const char *node)
  * Add the missing stop actions for a resource that is active on several nodes. pacemaker stops the
  * resource on all of these nodes, but crm_simulate's restart or move action names only one of them.
  */
-static bool add_other_stops(struct forecast *forecast, size_t first,
+static void add_other_stops(struct forecast *forecast, size_t first,
                             const struct lyd_node *resource)
 {
     const char *name = document_attribute(resource, "id");
@@ -88,21 +85,19 @@ static bool add_other_stops(struct forecast *forecast, size_t first,
         for (const struct lyd_node *child = lyd_child(resource); child; child = child->next) {
             const char *node = document_attribute(child, "name");
             const struct cluster_move stop = {.resource = name, .action = "stop", .from = node};
-            if (node && !names_node(&move, node) && !forecast_add(forecast, stop))
-                return false;
+            if (node && !names_node(&move, node))
+                forecast_add(forecast, stop);
         }
     }
-    return true;
 }
 
-static bool walk_status(struct forecast *forecast, size_t first, const struct lyd_node *element)
+static void walk_status(struct forecast *forecast, size_t first, const struct lyd_node *element)
 {
     if (document_number(element, "nodes_running_on") > 1)
-        return add_other_stops(forecast, first, element);
-    for (const struct lyd_node *child = lyd_child(element); child; child = child->next)
-        if (!walk_status(forecast, first, child))
-            return false;
-    return true;
+        add_other_stops(forecast, first, element);
+    else
+        for (const struct lyd_node *child = lyd_child(element); child; child = child->next)
+            walk_status(forecast, first, child);
 }
 
 enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *context,
@@ -116,12 +111,11 @@ enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *conte
     for (const struct lyd_node *child = lyd_child(document_child(result, "actions")); child;
          child = child->next) {
         const struct cluster_move move = read_move(child);
-        if (move.action && !join(forecast, earlier, &move) && !forecast_add(forecast, move))
-            return fail_memory(err);
+        if (move.action && !join(forecast, earlier, &move))
+            forecast_add(forecast, move);
     }
-    return walk_status(forecast, earlier, document_child(result, "cluster_status"))
-               ? DONE
-               : fail_memory(err);
+    walk_status(forecast, earlier, document_child(result, "cluster_status"));
+    return DONE;
 }
 
 void forecast_clear(struct forecast *forecast)

@@ -16,8 +16,8 @@ struct forecast {
     size_t count, room;
 };
 
-/** Add an action. Its strings must outlive the forecast. @return false if out of memory. */
-bool forecast_add(struct forecast *forecast, struct cluster_move move);
+/** Add an action. Its strings must outlive the forecast. */
+void forecast_add(struct forecast *forecast, struct cluster_move move);
 
 /**
  * Add the actions that crm_simulate predicts for one CIB update. A commit has at most two updates,

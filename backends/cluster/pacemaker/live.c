@@ -89,10 +89,9 @@ static void know_planned(struct cib_job *job)
 {
     char epoch[24];
     snprintf(epoch, sizeof(epoch), "%lu", job->epoch + 1);
-    if (!xmlSetProp(xmlDocGetRootElement(job->planned.document), BAD_CAST "epoch", BAD_CAST epoch))
-        return;
-    know(job->live, job->planned.document);
-    job->planned.document = NULL;
+    allocated(
+        xmlSetProp(xmlDocGetRootElement(job->planned.document), BAD_CAST "epoch", BAD_CAST epoch));
+    know(job->live, TAKE(job->planned.document));
 }
 
 static void on_patched(void *arg, const struct program_result *result)
@@ -114,8 +113,8 @@ static void on_patched(void *arg, const struct program_result *result)
     }
 }
 
-/* Send a patch to the cluster with cibadmin. This function frees the patch. */
-static void send_patch(struct cib_job *job, char *patch)
+/* Send a patch to the cluster with cibadmin. */
+static void send_patch(struct cib_job *job, const char *patch)
 {
     char *arguments[] = {"cibadmin", "--patch", "--xml-pipe", NULL};
     struct program_options options = {.arguments = arguments,
@@ -125,31 +124,15 @@ static void send_patch(struct cib_job *job, char *patch)
                                       .limit_ms = LIMIT_MS,
                                       .done = on_patched,
                                       .arg = job};
-    struct error err = {0};
     job->program = program_start(job->live->loop, &options);
-    free(patch);
-    if (!job->program)
-        finish(job, fail_memory(&err), false, &err);
 }
 
 static void on_metadata(void *arg, const struct program_result *result)
 {
     struct cib_job *job = arg;
-    struct error err = {0};
     job->program = NULL;
-    if (metadata_store(&job->live->metadata, job->agent.text, result))
-        begin(job);
-    else
-        finish(job, fail_memory(&err), false, &err);
-}
-
-static void read_metadata(struct cib_job *job)
-{
-    struct cib_live *live = job->live;
-    struct error err = {0};
-    job->program = metadata_read(&live->metadata, live->loop, &job->agent, on_metadata, job);
-    if (!job->program)
-        finish(job, fail_memory(&err), false, &err);
+    metadata_store(&job->live->metadata, job->agent.text, result);
+    begin(job);
 }
 
 /*
@@ -164,14 +147,14 @@ static void plan(struct cib_job *job, bool present)
 {
     const xmlDoc *known = job->live->known;
     struct error err = {0};
-    char *patch = NULL;
+    AUTO_FREE char *patch = NULL;
     cib_close(&job->planned);
-    enum outcome outcome = cib_open(&job->planned, known)
-                               ? job->request.plan(job->request.arg, &job->planned, &err)
-                               : fail_memory(&err);
+    cib_open(&job->planned, known);
+    enum outcome outcome = job->request.plan(job->request.arg, &job->planned, &err);
     if (*job->live->metadata.missing.text) {
         error_clear(&err);
-        read_metadata(job);
+        job->program =
+            metadata_read(&job->live->metadata, job->live->loop, &job->agent, on_metadata, job);
         return;
     }
     if (outcome == DONE && job->request.purpose == CIB_CHANGE) {
@@ -185,7 +168,6 @@ static void plan(struct cib_job *job, bool present)
         send_patch(job, patch);
         return;
     }
-    free(patch);
     if (present || (outcome == DONE && job->request.purpose == CIB_TRY)) {
         finish(job, outcome, false, &err);
         return;
@@ -218,12 +200,9 @@ static void query(struct cib_job *job)
                                       .limit_ms = LIMIT_MS,
                                       .done = on_queried,
                                       .arg = job};
-    struct error err = {0};
     cib_live_forget(job->live);
     job->live->stale = false;
     job->program = program_start(job->live->loop, &options);
-    if (!job->program)
-        finish(job, fail_memory(&err), false, &err);
 }
 
 static void begin(struct cib_job *job)
@@ -239,13 +218,12 @@ static void begin(struct cib_job *job)
 
 void cib_live_request(struct cib_live *live, const struct cib_request *request)
 {
-    struct cib_job *job = live->ended ? NULL : calloc(1, sizeof(*job));
-    struct error err = {0};
-    if (!job) {
+    CLEANUP(error_clear) struct error err = {0};
+    if (live->ended) {
         request->done(request->arg, fail_memory(&err), false, &err);
-        error_clear(&err);
         return;
     }
+    struct cib_job *job = xmalloc(sizeof(*job));
     *job = (struct cib_job){.live = live, .next = live->first, .request = *request};
     live->first = job;
     begin(job);

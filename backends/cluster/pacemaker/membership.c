@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "backends/cluster/pacemaker/corosync.h"
+#include "base/alloc.h"
 #include "base/clock.h"
 
 /*
@@ -87,8 +88,7 @@ static void publish(struct membership *membership, struct cluster_state *state)
 static void publish_stopped(struct membership *membership)
 {
     struct cluster_state *state = cluster_state_new();
-    if (state)
-        state->membership = CLUSTER_SERVICE_STOPPED;
+    state->membership = CLUSTER_SERVICE_STOPPED;
     publish(membership, state);
 }
 
@@ -193,11 +193,9 @@ static void on_watchdog(uv_timer_t *timer)
 
 struct membership *membership_open(uv_loop_t *loop, void (*changed)(void *arg), void *arg)
 {
-    struct membership *membership = calloc(1, sizeof(*membership));
+    struct membership *membership = xcalloc(1, sizeof(*membership));
     uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE, .stack_size = STACK_SIZE};
     uv_thread_t thread;
-    if (!membership)
-        return NULL;
     membership->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (membership->wake < 0) {
         free(membership);
@@ -224,8 +222,7 @@ struct cluster_state *membership_take(struct membership *membership)
     struct cluster_state *state = NULL;
     if (membership->hangs) {
         state = cluster_state_new();
-        if (state)
-            state->reason = cluster_text(state, "corosync does not answer.");
+        state->reason = cluster_text(state, "corosync does not answer.");
         return state;
     }
     uv_mutex_lock(&membership->lock);

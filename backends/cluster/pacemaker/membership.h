@@ -17,7 +17,7 @@ struct membership;
 /**
  * Start watching corosync, which need not be running.
  * @param changed Called on the loop's thread when membership_take() has a new state.
- * @return A handle to close with membership_close(), or NULL if out of memory or file descriptors.
+ * @return A handle to close with membership_close(), or NULL if out of file descriptors.
  *     If the thread cannot be started, no state is ever reported.
  */
 struct membership *membership_open(uv_loop_t *loop, void (*changed)(void *arg), void *arg);

@@ -70,24 +70,20 @@ static void answer_free(void *payload, const xmlChar *name)
     free(answer);
 }
 
-bool metadata_store(struct metadata *metadata, const char *agent,
+void metadata_store(struct metadata *metadata, const char *agent,
                     const struct program_result *result)
 {
     char ending[PROGRAM_ENDING_SIZE];
-    struct answer *answer = malloc(sizeof(*answer));
-    if (!answer)
-        return false;
+    struct answer *answer = xmalloc(sizeof(*answer));
     *answer = (struct answer){.document = command_succeeded(result) ? parse(&result->output) : NULL,
                               .time = milliseconds_now()};
     if (!answer->document && (result->late || !xmlHashLookup(metadata->answers, BAD_CAST agent)))
         log_notice(AREA_CLUSTER, "resource agent %s has no metadata on this node: crm_resource %s",
                    agent, program_ending(result, ending));
     if (!metadata->answers)
-        metadata->answers = xmlHashCreate(16);
-    if (!xmlHashUpdateEntry(metadata->answers, BAD_CAST agent, answer, answer_free))
-        return true;
-    answer_free(answer, NULL);
-    return false;
+        metadata->answers = allocated(xmlHashCreate(16));
+    if (xmlHashUpdateEntry(metadata->answers, BAD_CAST agent, answer, answer_free))
+        out_of_memory();
 }
 
 static bool has_file(const char *name, int length, const char *suffix)

@@ -42,11 +42,8 @@ struct program *metadata_read(struct metadata *metadata, uv_loop_t *loop, struct
                               void (*done)(void *arg, const struct program_result *result),
                               void *arg);
 
-/**
- * Cache the result of reading an agent's metadata. A failure is cached too.
- * @return false if out of memory.
- */
-bool metadata_store(struct metadata *metadata, const char *agent,
+/** Cache the result of reading an agent's metadata. A failure is cached too. */
+void metadata_store(struct metadata *metadata, const char *agent,
                     const struct program_result *result);
 
 /**

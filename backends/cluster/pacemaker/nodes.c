@@ -199,9 +199,9 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
         .members = members,
         .peers = peers,
         .stop = stop.data};
-    enum outcome outcome = !text || stop.failed ? fail_memory(err)
-                           : present            ? corosync_change_check(&change, err)
-                                                : DONE;
+    enum outcome outcome = !text     ? fail_memory(err)
+                           : present ? corosync_change_check(&change, err)
+                                     : DONE;
     text_free(&stop);
     free(text);
     free(present);
@@ -366,22 +366,20 @@ static char *start_all[] = {"systemctl", "start", "corosync.service", "pacemaker
 static char *start_alone[] = {"corosync", NULL};
 
 /* Start pacemakerd, which keeps running when the agent exits. */
-static bool start_manager(struct nodes *nodes)
+static void start_manager(struct nodes *nodes)
 {
     char *arguments[] = {"pacemakerd", NULL};
     struct program_options options = {
         .arguments = arguments, .done = on_manager_done, .arg = nodes->change.manager};
     program_leave(*nodes->change.manager);
     *nodes->change.manager = program_start(nodes->change.loop, &options);
-    return *nodes->change.manager;
 }
 
-static enum outcome follow_start(struct nodes *nodes, struct error *err)
+static void follow_start(struct nodes *nodes)
 {
     nodes->change.undo->started = true;
-    return service_command(start_all, start_alone) == start_all || start_manager(nodes)
-               ? DONE
-               : fail_memory(err);
+    if (service_command(start_all, start_alone) != start_all)
+        start_manager(nodes);
 }
 
 static void run_device(void *nodes)
@@ -389,14 +387,10 @@ static void run_device(void *nodes)
     run(nodes, STAGE_DEVICE);
 }
 
-/*
- * Schedule another start of the quorum device's daemon, if a retry is allowed.
- * @return Whether a retry was scheduled.
- */
-static bool try_again(struct nodes *nodes)
+/* Return whether the start of the quorum device's daemon may be retried, and count the retry. */
+static bool may_try_again(struct nodes *nodes)
 {
-    return nodes->stage == STAGE_DEVICE && !nodes->change.running && ++nodes->tries < TRIES &&
-           call_later(nodes->change.loop, AGAIN_MS, run_device, nodes);
+    return nodes->stage == STAGE_DEVICE && !nodes->change.running && ++nodes->tries < TRIES;
 }
 
 /*
@@ -472,12 +466,14 @@ static void on_done(void *arg, const struct program_result *result)
     struct error err = {0};
     enum outcome outcome = DONE;
     remove_tried();
-    if (!result->fault && result->status && try_again(nodes))
+    if (!result->fault && result->status && may_try_again(nodes)) {
+        call_later(nodes->change.loop, AGAIN_MS, run_device, nodes);
         return;
+    }
     if (result->fault || result->status)
         outcome = command_fail(&err, CLUSTER_TOP "/node", names[nodes->stage], result);
     else if (nodes->stage == STAGE_START)
-        outcome = follow_start(nodes, &err);
+        follow_start(nodes);
     if (outcome != DONE)
         finish(nodes, outcome, &err);
     else if (nodes->stage != STAGE_TRY)
@@ -551,12 +547,7 @@ void nodes_configure(const struct nodes_change *change)
         change->done(change->arg, DONE, &err);
         return;
     }
-    struct nodes *nodes = calloc(1, sizeof(*nodes));
-    if (!nodes) {
-        change->done(change->arg, fail_memory(&err), &err);
-        error_clear(&err);
-        return;
-    }
+    struct nodes *nodes = xcalloc(1, sizeof(*nodes));
     nodes->change = *change;
     nodes->wanted = wanted;
     nodes->device = next_of_device(change->schema, former, wanted);

@@ -86,11 +86,6 @@ static void run_again(void *undoing)
     run(undoing);
 }
 
-static bool try_again(struct undoing *undoing)
-{
-    return ++undoing->tries < TRIES && call_later(undoing->loop, AGAIN_MS, run_again, undoing);
-}
-
 /*
  * A command to run. If until_gone is set, it is repeated until the daemon that it stops has exited.
  */
@@ -122,8 +117,10 @@ static void on_done(void *arg, const struct program_result *result)
     char ending[PROGRAM_ENDING_SIZE];
     bool gone = result->status && (undoing->step ? access(COROSYNC_PID, F_OK) : !*undoing->manager);
     bool well = !result->fault && (step.until_gone ? gone : !result->status);
-    if (!well && step.until_gone && !result->fault && try_again(undoing))
+    if (!well && step.until_gone && !result->fault && ++undoing->tries < TRIES) {
+        call_later(undoing->loop, AGAIN_MS, run_again, undoing);
         return;
+    }
     if (well) {
         undoing->step++;
         undoing->tries = 0;
@@ -157,15 +154,10 @@ static void run(struct undoing *undoing)
 
 static void begin(const struct undoing *wanted)
 {
-    struct undoing *undoing = malloc(sizeof(*undoing));
-    struct error err = {0};
-    if (!undoing) {
-        wanted->done(wanted->arg, fail_memory(&err), &err);
-        error_clear(&err);
-        return;
-    }
-    *undoing = *wanted;
-    if (!undoing->stops || !call_later(undoing->loop, SETTLE_MS, run_again, undoing))
+    struct undoing *undoing = xmemdup(wanted, sizeof(*wanted));
+    if (undoing->stops)
+        call_later(undoing->loop, SETTLE_MS, run_again, undoing);
+    else
         run(undoing);
 }
 

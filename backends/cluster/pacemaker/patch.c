@@ -10,54 +10,47 @@
 #include <string.h>
 
 #include "backends/cluster/pacemaker/cib_match.h"
+#include "base/alloc.h"
+#include "base/text.h"
 
 struct patch {
     xmlNode *root;
     size_t changes;
-    bool failed; /* An allocation has failed. */
 };
 
-/* add() and put() accept a NULL element, and then record a failure. */
-static xmlNode *add(struct patch *patch, xmlNode *parent, const char *name)
+static xmlNode *add(xmlNode *parent, const char *name)
 {
-    xmlNode *element = parent ? xmlNewChild(parent, NULL, BAD_CAST name, NULL) : NULL;
-    patch->failed = patch->failed || !element;
-    return element;
+    return allocated(xmlNewChild(parent, NULL, BAD_CAST name, NULL));
 }
 
-static void put(struct patch *patch, xmlNode *element, const char *name, const char *value)
+static void put(xmlNode *element, const char *name, const char *value)
 {
-    if (!element || !xmlNewProp(element, BAD_CAST name, BAD_CAST value))
-        patch->failed = true;
+    allocated(xmlNewProp(element, BAD_CAST name, BAD_CAST value));
 }
 
-static void put_number(struct patch *patch, xmlNode *element, const char *name, unsigned long value)
+static void put_number(xmlNode *element, const char *name, unsigned long value)
 {
     char text[24];
     snprintf(text, sizeof(text), "%lu", value);
-    put(patch, element, name, text);
+    put(element, name, text);
 }
 
 /*
  * Append a copy of an element to a parent in the patch.
  * @param extended Passed to xmlDocCopyNode(): 1 copies the whole subtree, and 2 omits the children.
  */
-static void add_copy(struct patch *patch, xmlNode *parent, const xmlNode *element, int extended)
+static void add_copy(xmlNode *parent, const xmlNode *element, int extended)
 {
-    xmlNode *copy = parent ? xmlDocCopyNode((xmlNode *)element, parent->doc, extended) : NULL;
-    if (copy)
-        xmlAddChild(parent, copy);
-    else
-        patch->failed = true;
+    xmlAddChild(parent, allocated(xmlDocCopyNode((xmlNode *)element, parent->doc, extended)));
 }
 
-static void print_path(FILE *stream, const xmlNode *element)
+static void print_path(struct text *path, const xmlNode *element)
 {
     if (element->parent->type == XML_ELEMENT_NODE)
-        print_path(stream, element->parent);
-    fprintf(stream, "/%s", element->name);
+        print_path(path, element->parent);
+    text_printf(path, "/%s", element->name);
     if (xml_value(element, "id"))
-        fprintf(stream, "[@id='%s']", xml_value(element, "id"));
+        text_printf(path, "[@id='%s']", xml_value(element, "id"));
 }
 
 /*
@@ -66,40 +59,35 @@ static void print_path(FILE *stream, const xmlNode *element)
  */
 static xmlNode *add_change(struct patch *patch, const char *operation, const xmlNode *element)
 {
-    char *path = NULL;
-    size_t size;
-    FILE *stream = open_memstream(&path, &size);
-    if (stream)
-        print_path(stream, element);
-    xmlNode *change = add(patch, stream && !fclose(stream) ? patch->root : NULL, "change");
-    put(patch, change, "operation", operation);
-    put(patch, change, "path", path);
-    free(path);
+    CLEANUP(text_free) struct text path = {0};
+    print_path(&path, element);
+    xmlNode *change = add(patch->root, "change");
+    put(change, "operation", operation);
+    put(change, "path", path.data);
     patch->changes++;
     return change;
 }
 
 static void modify(struct patch *patch, const xmlNode *before, const xmlNode *after)
 {
-    xmlNode *change = add_change(patch, "modify", before),
-            *list = add(patch, change, "change-list");
-    add_copy(patch, add(patch, change, "change-result"), after, 2);
+    xmlNode *change = add_change(patch, "modify", before), *list = add(change, "change-list");
+    add_copy(add(change, "change-result"), after, 2);
     for (const xmlAttr *old = before->properties; old; old = old->next) {
         if (xml_value(after, (const char *)old->name))
             continue;
-        xmlNode *item = add(patch, list, "change-attr");
-        put(patch, item, "name", (const char *)old->name);
-        put(patch, item, "operation", "unset");
+        xmlNode *item = add(list, "change-attr");
+        put(item, "name", (const char *)old->name);
+        put(item, "operation", "unset");
     }
     for (const xmlAttr *now = after->properties; now; now = now->next) {
         const char *name = (const char *)now->name, *value = xml_value(after, name);
         const char *old = xml_value(before, name);
         if (old && !strcmp(old, value))
             continue;
-        xmlNode *item = add(patch, list, "change-attr");
-        put(patch, item, "name", name);
-        put(patch, item, "operation", "set");
-        put(patch, item, "value", value);
+        xmlNode *item = add(list, "change-attr");
+        put(item, "name", name);
+        put(item, "operation", "set");
+        put(item, "value", value);
     }
 }
 
@@ -147,8 +135,8 @@ static void compare(struct patch *patch, const xmlNode *before, const xmlNode *a
         const xmlNode *found = find_from(old, child);
         if (!found) {
             xmlNode *change = add_change(patch, "create", after);
-            put_number(patch, change, "position", position);
-            add_copy(patch, change, child, 1);
+            put_number(change, "position", position);
+            add_copy(change, child, 1);
             continue;
         }
         for (; old != found; old = xml_next(old))
@@ -172,30 +160,24 @@ unsigned long patch_version(const xmlDoc *document, const char *part)
  */
 static void add_versions(struct patch *patch, const xmlDoc *before)
 {
-    xmlNode *versions = add(patch, patch->root, "version");
+    xmlNode *versions = add(patch->root, "version");
     for (unsigned step = 0; step < 2; step++) {
-        xmlNode *version = add(patch, versions, step ? "target" : "source");
-        put_number(patch, version, "admin_epoch", patch_version(before, "admin_epoch"));
-        put_number(patch, version, "epoch", patch_version(before, "epoch") + step);
+        xmlNode *version = add(versions, step ? "target" : "source");
+        put_number(version, "admin_epoch", patch_version(before, "admin_epoch"));
+        put_number(version, "epoch", patch_version(before, "epoch") + step);
     }
 }
 
 char *patch_make(const xmlDoc *before, const struct cib *after, bool conditional)
 {
-    xmlDoc *document = xmlNewDoc(BAD_CAST "1.0");
-    struct patch patch = {.root = document ? xmlNewDocNode(document, NULL, BAD_CAST "diff", NULL)
-                                           : NULL};
-    char *text = NULL;
-    if (patch.root) {
-        xmlDocSetRootElement(document, patch.root);
-        put(&patch, patch.root, "format", "2");
-        if (conditional)
-            add_versions(&patch, before);
-        compare(&patch, xml_find(xmlDocGetRootElement(before), "configuration"),
-                after->configuration);
-    }
-    if (patch.root && !patch.failed)
-        text = patch.changes ? cib_print(patch.root) : strdup("");
+    xmlDoc *document = allocated(xmlNewDoc(BAD_CAST "1.0"));
+    struct patch patch = {.root = allocated(xmlNewDocNode(document, NULL, BAD_CAST "diff", NULL))};
+    xmlDocSetRootElement(document, patch.root);
+    put(patch.root, "format", "2");
+    if (conditional)
+        add_versions(&patch, before);
+    compare(&patch, xml_find(xmlDocGetRootElement(before), "configuration"), after->configuration);
+    char *text = patch.changes ? cib_print(patch.root) : xstrdup("");
     xmlFreeDoc(document);
     return text;
 }

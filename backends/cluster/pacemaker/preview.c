@@ -148,8 +148,7 @@ static void on_simulated(void *arg, const struct program_result *result)
 static void simulate(struct preview *preview)
 {
     const struct cluster_question *question = &preview->question;
-    struct arguments arguments = {0};
-    struct error err = {0};
+    CLEANUP(arguments_free) struct arguments arguments = {0};
     arguments_add(&arguments, "crm_simulate", "--output-as=xml",
                   preview->stops ? "--simulate" : "--run");
     arguments_format(&arguments, "--xml-file=%s", preview->path);
@@ -161,11 +160,7 @@ static void simulate(struct preview *preview)
         arguments_format(&arguments, "--node-down=%s", question->without);
     for (const char *const *node = question->joining; *node && !preview->stops; node++)
         arguments_format(&arguments, "--node-up=%s", *node);
-    if (arguments.failed)
-        finish(preview, fail_memory(&err), &err);
-    else
-        run(preview, arguments.list, on_simulated);
-    arguments_free(&arguments);
+    run(preview, arguments.list, on_simulated);
 }
 
 /*
@@ -202,11 +197,8 @@ static enum outcome write_step(struct preview *preview, struct cib *cib, struct 
 static void on_metadata(void *arg, const struct program_result *result)
 {
     struct preview *preview = arg;
-    struct error err = {0};
-    if (metadata_store(preview->previews->metadata, preview->agent.text, result))
-        plan(preview);
-    else
-        finish(preview, fail_memory(&err), &err);
+    metadata_store(preview->previews->metadata, preview->agent.text, result);
+    plan(preview);
 }
 
 static void plan(struct preview *preview)
@@ -214,15 +206,13 @@ static void plan(struct preview *preview)
     struct metadata *metadata = preview->previews->metadata;
     struct error err = {0};
     struct cib cib;
-    const enum outcome outcome =
-        cib_open(&cib, preview->document) ? write_step(preview, &cib, &err) : fail_memory(&err);
+    cib_open(&cib, preview->document);
+    const enum outcome outcome = write_step(preview, &cib, &err);
     cib_close(&cib);
     if (*metadata->missing.text) {
         error_clear(&err);
         preview->program =
             metadata_read(metadata, preview->host->loop, &preview->agent, on_metadata, preview);
-        if (!preview->program)
-            finish(preview, fail_memory(&err), &err);
     } else if (outcome == DONE) {
         simulate(preview);
     } else {
@@ -247,22 +237,16 @@ static enum outcome review_nodes(struct preview *preview, const struct cluster_s
     const enum cluster_truth quorate =
         nodes_foresee_quorum(schema, question->changes, members, question->without);
     preview->quorate = quorate == members->quorate ? CLUSTER_UNTOLD : quorate;
-    if (preview->quorate == CLUSTER_NO &&
-        !forecast_add(&preview->forecast, (struct cluster_move){.action = "lose-quorum"}))
-        return fail_memory(err);
+    if (preview->quorate == CLUSTER_NO)
+        forecast_add(&preview->forecast, (struct cluster_move){.action = "lose-quorum"});
     return nodes_review(schema, question->changes, members, question->peers, err);
 }
 
 void cib_preview(struct previews *previews, const struct cluster_host *host,
                  const struct cluster_state *members, const struct cluster_question *question)
 {
-    struct preview *preview = malloc(sizeof(*preview));
+    struct preview *preview = xmalloc(sizeof(*preview));
     struct error err = {0};
-    if (!preview) {
-        question->done(question->arg, fail_memory(&err), NULL, 0, &err);
-        error_clear(&err);
-        return;
-    }
     *preview = (struct preview){.previews = previews,
                                 .next = previews->first,
                                 .host = host,

@@ -189,8 +189,6 @@ static void add_operation(struct cib *cib, const struct primitive *primitive,
     operations =
         operations ? cib_unshare(cib, operations) : cib_add(cib, primitive->element, "operations");
     xmlNode *operation = cib_add(cib, operations, "op");
-    if (!operation)
-        return;
     snprintf(id, sizeof(id), MARK "%s.%s", xml_value_or(primitive->element, "id", ""),
              purpose->name);
     cib_set_new_id(cib, operation, id);

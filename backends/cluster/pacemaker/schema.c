@@ -213,8 +213,6 @@ static enum outcome check_entry(const struct entry *entry, struct error *err)
     char message[MESSAGE_SIZE] = "", text[MESSAGE_SIZE + 64];
     const unsigned version = find_widest();
     xmlNode *fragment = cib_fragment(entry);
-    if (!fragment)
-        return fail_memory(err);
     if (version && !xml_is(fragment, "node"))
         check_element(version, fragment->children, message);
     xmlFreeNode(fragment);

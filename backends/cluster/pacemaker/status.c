@@ -10,6 +10,7 @@
 
 #include "backends/cluster/pacemaker/document.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 /*
  * Convert a time from crm_mon to a YANG date-and-time. crm_mon runs in UTC, and prints "Tue Dec 22
@@ -81,10 +82,8 @@ static struct cluster_node *find_node(struct cluster_state *state, const struct 
     struct cluster_node *node = (struct cluster_node *)cluster_node_by_id(state, id);
     if (!node || !name)
         return cluster_node(state, name);
-    if (strcmp(node->name, name) != 0) {
-        const char *copy = cluster_text(state, name);
-        node->name = copy ? copy : node->name;
-    }
+    if (*name && strcmp(node->name, name) != 0)
+        node->name = cluster_text(state, name);
     return node;
 }
 
@@ -223,15 +222,16 @@ static void add_failures(const struct lyd_node *failures, struct cluster_state *
         const char *operation = document_attribute(element, "op_key");
         operation = operation ? operation : document_attribute(element, "id");
         const char *node = document_attribute(element, "node");
-        struct cluster_failure *failure = operation && node ? cluster_failure_add(state) : NULL;
-        if (!failure)
+        if (!operation || !node)
             continue;
-        failure->operation = cluster_text(state, operation);
-        failure->node = cluster_text(state, node);
-        failure->code = document_number(element, "exitcode");
-        failure->result = cluster_text(state, document_attribute(element, "exitstatus"));
-        failure->reason = cluster_text(state, document_attribute(element, "exitreason"));
-        failure->time = time_of(state, document_attribute(element, "last-rc-change"));
+        const struct cluster_failure failure = {
+            .operation = cluster_text(state, operation),
+            .node = cluster_text(state, node),
+            .code = document_number(element, "exitcode"),
+            .result = cluster_text(state, document_attribute(element, "exitstatus")),
+            .reason = cluster_text(state, document_attribute(element, "exitreason")),
+            .time = time_of(state, document_attribute(element, "last-rc-change"))};
+        ARRAY_APPEND(state->failures, state->failure_count, state->failure_room, failure);
     }
 }
 
@@ -284,15 +284,16 @@ static void add_failed_probe(const struct lyd_node *history, struct cluster_reso
     for (size_t i = 0; probe && i < state->failure_count; i++)
         if (state->failures[i].operation && !strcmp(state->failures[i].operation, operation))
             return; /* Older versions of crm_mon list the failure themselves. */
-    struct cluster_failure *failure = probe ? cluster_failure_add(state) : NULL;
-    if (!failure)
+    if (!probe)
         return;
     resource->failed = true;
-    failure->operation = cluster_text(state, operation);
-    failure->node = node;
-    failure->code = document_number(probe, "rc");
-    failure->result = cluster_text(state, document_attribute(probe, "rc_text"));
-    failure->time = time_of(state, document_attribute(probe, "last-rc-change"));
+    const struct cluster_failure failure = {
+        .operation = cluster_text(state, operation),
+        .node = node,
+        .code = document_number(probe, "rc"),
+        .result = cluster_text(state, document_attribute(probe, "rc_text")),
+        .time = time_of(state, document_attribute(probe, "last-rc-change"))};
+    ARRAY_APPEND(state->failures, state->failure_count, state->failure_room, failure);
 }
 
 static void add_fencings(const struct lyd_node *history, struct cluster_state *state)
@@ -300,18 +301,18 @@ static void add_fencings(const struct lyd_node *history, struct cluster_state *s
     const struct lyd_node *element;
     LY_LIST_FOR(history ? lyd_child(history) : NULL, element)
     {
-        struct cluster_fencing *fencing =
-            state->fencing_count < STATUS_FENCINGS ? cluster_fencing_add(state) : NULL;
-        if (!fencing)
+        if (state->fencing_count >= STATUS_FENCINGS)
             return;
-        fencing->target = cluster_text(state, document_attribute(element, "target"));
-        fencing->action = cluster_text(state, document_attribute(element, "action"));
-        fencing->client = cluster_text(state, document_attribute(element, "client"));
-        fencing->origin = cluster_text(state, document_attribute(element, "origin"));
-        fencing->delegate = cluster_text(state, document_attribute(element, "delegate"));
-        fencing->result = cluster_text(state, document_attribute(element, "status"));
-        fencing->reason = cluster_text(state, document_attribute(element, "exit-reason"));
-        fencing->time = time_of(state, document_attribute(element, "completed"));
+        const struct cluster_fencing fencing = {
+            .target = cluster_text(state, document_attribute(element, "target")),
+            .action = cluster_text(state, document_attribute(element, "action")),
+            .client = cluster_text(state, document_attribute(element, "client")),
+            .origin = cluster_text(state, document_attribute(element, "origin")),
+            .delegate = cluster_text(state, document_attribute(element, "delegate")),
+            .result = cluster_text(state, document_attribute(element, "status")),
+            .reason = cluster_text(state, document_attribute(element, "exit-reason")),
+            .time = time_of(state, document_attribute(element, "completed"))};
+        ARRAY_APPEND(state->fencings, state->fencing_count, state->fencing_room, fencing);
     }
 }
 
@@ -327,11 +328,12 @@ static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
         const char *id = document_attribute(element, "id");
         const char *resource = cluster_text(state, document_attribute(element, "resource"));
         const char *node = cluster_text(state, document_attribute(element, "node"));
-        struct cluster_ban *ban = id && resource && node ? cluster_ban_add(state) : NULL;
-        if (ban)
-            *ban = (struct cluster_ban){resource, node,
+        if (!id || !resource || !node)
+            continue;
+        const struct cluster_ban ban = {resource, node,
                                         says_either(element, "promoted-only", "master_only"),
-                                        !strncmp(id, "cli-", 4), !strncmp(id, "drbd-fence-", 11)};
+                                        starts_with(id, "cli-"), starts_with(id, "drbd-fence-")};
+        ARRAY_APPEND(state->bans, state->ban_count, state->ban_room, ban);
     }
 }
 
