@@ -49,9 +49,8 @@ static bool add_pieces(struct lyd_node *parent, const char *leaf, const char *li
         size_t length = 0;
         for (bool inside = false; list[length] && (inside || list[length] != ','); length++)
             inside = list[length] == '[' || (inside && list[length] != ']');
-        char *piece = strndup(list, length);
-        whole = piece && (!length || add_leaf(parent, leaf, piece));
-        free(piece);
+        AUTO_FREE char *piece = xstrndup(list, length);
+        whole = !length || add_leaf(parent, leaf, piece);
         list += length + (list[length] == ',');
     }
     while (!whole && child_node(parent, leaf))

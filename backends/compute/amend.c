@@ -12,8 +12,7 @@
 struct writer {
     const struct conf_amendment *amendment;
     const struct conf_impact *impact;
-    FILE *out;
-    bool failed;
+    struct text *out;
 };
 
 static bool is_any(const struct conf_setting *setting, const char *const *names)
@@ -24,7 +23,8 @@ static bool is_any(const struct conf_setting *setting, const char *const *names)
     return false;
 }
 
-static void write_settings(FILE *out, const struct conf_entry *entry, const char *const *except)
+static void write_settings(struct text *out, const struct conf_entry *entry,
+                           const char *const *except)
 {
     for (size_t i = 0; entry && i < entry->count; i++)
         if (!is_any(entry->settings[i], except))
@@ -45,7 +45,7 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
 {
     struct host_names names = {0}, values[OF_EACH] = {0};
     char ports[256];
-    writer->failed |= host_list_expand(entry->head->value, NULL, &names, NULL) != DONE;
+    writer->out->failed |= host_list_expand(entry->head->value, NULL, &names, NULL) != DONE;
     for (size_t i = 0; i < OF_EACH; i++) {
         const char *list = conf_value(entry, of_each[i], "");
         /*
@@ -54,7 +54,7 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
          */
         bool bare = !strcmp(of_each[i], "Port") && *list && *list != '[';
         snprintf(ports, sizeof(ports), "[%.250s]", list);
-        writer->failed |= host_list_expand(bare ? ports : list, NULL, &values[i], NULL) == FAILED;
+        host_list_expand(bare ? ports : list, NULL, &values[i], NULL);
     }
     for (size_t i = 0; i < names.count; i++) {
         if (host_names_has(&writer->impact->nodes, names.names[i]) != kept)
@@ -65,7 +65,7 @@ static void write_nodes(struct writer *writer, const struct conf_entry *entry, b
                 conf_write_pair(writer->out, " ", of_each[j],
                                 values[j].names[i < values[j].count ? i : 0]);
         write_settings(writer->out, entry, of_each);
-        fputs(kept ? KEPT : "\n", writer->out);
+        text_add_string(writer->out, kept ? KEPT : "\n");
     }
     for (size_t i = 0; i < OF_EACH; i++)
         host_names_free(&values[i]);
@@ -96,12 +96,12 @@ static void write_derived(struct writer *writer, const char *name)
     for (size_t i = 0; i < 2; i++) {
         const struct conf_setting *setting = conf_top(pools[i], name);
         if (setting && setting->statement->ours)
-            writer->failed |= host_list_expand(setting->value, NULL, &words, NULL) == FAILED;
+            host_list_expand(setting->value, NULL, &words, NULL);
     }
     host_names_unique(&words);
     for (size_t i = 0; i < words.count; i++)
-        fprintf(writer->out, "%s%c%s%s", i ? "" : name, i ? ',' : '=', words.names[i],
-                i + 1 == words.count ? "\n" : "");
+        text_printf(writer->out, "%s%c%s%s", i ? "" : name, i ? ',' : '=', words.names[i],
+                    i + 1 == words.count ? "\n" : "");
     host_names_free(&words);
 }
 
@@ -166,7 +166,7 @@ static void write_partition(struct writer *writer, const struct conf_entry *entr
         if (one->restricts && !one->lost && !strcmp(one->name, name))
             conf_write_pair(writer->out, " ", one->setting, one->value);
     }
-    fprintf(writer->out, " State=%s\n", state);
+    text_printf(writer->out, " State=%s\n", state);
 }
 
 /*
@@ -182,18 +182,18 @@ static void write_kept_partition(struct writer *writer, const char *name)
     bool stopped = state && (!strcmp(state, "down") || !strcmp(state, "inactive"));
     struct host_names members = {0};
     size_t written = 0;
-    writer->failed |= host_list_expand(list, NULL, &members, NULL) == FAILED;
+    host_list_expand(list, NULL, &members, NULL);
     host_names_unique(&members);
     conf_write_pair(writer->out, "", "PartitionName", name);
     for (size_t i = 0; i < members.count; i++)
         if (!strcmp(list, "ALL") || conf_node_find(impact->wanted, members.names[i]) ||
             host_names_has(&impact->nodes, members.names[i]))
-            fprintf(writer->out, "%s%s", written++ ? "," : " Nodes=", members.names[i]);
-    fprintf(writer->out, "%s Default=NO State=%s", written ? "" : " Nodes=\"\"",
-            stopped ? "inactive" : "drain");
+            text_printf(writer->out, "%s%s", written++ ? "," : " Nodes=", members.names[i]);
+    text_printf(writer->out, "%s Default=NO State=%s", written ? "" : " Nodes=\"\"",
+                stopped ? "inactive" : "drain");
     write_settings(writer->out, conf_partition_find(impact->disk, name),
                    (const char *const[]){"Nodes", "Default", "State", NULL});
-    fputs(KEPT, writer->out);
+    text_add_string(writer->out, KEPT);
     host_names_free(&members);
 }
 
@@ -233,7 +233,7 @@ static bool replace(struct writer *writer, const struct conf_setting *head,
         write_partition(writer, partition, state ? state : state_of(partition));
     } else if (writer->amendment->name && conf_named(head, "ClusterName")) {
         conf_write_pair(writer->out, "", "ClusterName", writer->amendment->name);
-        fputs(" # as Slurm's saved state has it\n", writer->out);
+        text_add_string(writer->out, " # as Slurm's saved state has it\n");
     } else {
         return impact->nodes.count && head->statement->ours && is_any(head, derived);
     }
@@ -243,12 +243,10 @@ static bool replace(struct writer *writer, const struct conf_setting *head,
 char *conf_amend(const struct conf_amendment *amendment)
 {
     const struct conf_pool *wanted = amendment->impact->wanted;
-    char *text = NULL;
-    size_t size, next = 0, next_nodes = 0, next_partition = 0;
-    struct writer writer = {amendment, amendment->impact, open_memstream(&text, &size), false};
+    struct text text = {.may_fail = true};
+    size_t next = 0, next_nodes = 0, next_partition = 0;
+    struct writer writer = {amendment, amendment->impact, &text};
     bool kept = false;
-    if (!writer.out)
-        return NULL;
     for (size_t i = 0; i < wanted->file.count; i++) {
         const struct conf_statement *statement = &wanted->file.statements[i];
         const struct conf_setting *head = NULL;
@@ -266,8 +264,5 @@ char *conf_amend(const struct conf_amendment *amendment)
     }
     if (!kept)
         write_kept(&writer);
-    if (!fclose(writer.out) && !writer.failed)
-        return text;
-    free(text);
-    return NULL;
+    return text_take(&text);
 }

@@ -22,18 +22,11 @@ static void on_members(void *compute)
 static enum outcome compute_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
 {
-    struct compute *compute = calloc(1, sizeof(*compute));
-    if (!compute)
-        return fail_memory(err);
+    struct compute *compute = xcalloc(1, sizeof(*compute));
     compute->backend = backend;
     compute->reader = console_new(backend->loop, AREA_COMPUTE);
     compute->writer = console_new(backend->loop, AREA_COMPUTE);
-    if (!compute->reader || !compute->writer || uv_mutex_init(&compute->lock)) {
-        console_free(compute->reader);
-        console_free(compute->writer);
-        free(compute);
-        return fail_memory(err);
-    }
+    uv_mutex_init(&compute->lock);
     uv_timer_init(backend->loop, &compute->tick);
     uv_timer_init(backend->loop, &compute->jobs_due);
     compute->tick.data = compute->jobs_due.data = compute;

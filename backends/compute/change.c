@@ -197,7 +197,7 @@ static void set_again(struct compute_change *change, enum outcome outcome)
     struct text commands = {0};
     compute_overrides_commands(&change->overrides, outcome != DONE, &commands);
     change->result.outcome = outcome;
-    if (commands.length && !commands.failed)
+    if (commands.length)
         run_commands(change, &commands, on_set_again);
     else
         finish(change, outcome);
@@ -323,15 +323,12 @@ static void delete_partitions(struct compute_change *change)
     struct text commands = {0};
     for (size_t i = 0; change->live && i < change->live->partition_count; i++) {
         const char *name = change->live->partitions[i].name;
-        if (conf_partition_find(&change->draft.wanted, name) ||
-            host_names_has(&change->draft.impact.partitions, name))
-            continue;
-        text_add_string(&commands, "delete partitionname=");
-        text_add_string(&commands, name);
-        text_add_string(&commands, "\n");
+        if (!conf_partition_find(&change->draft.wanted, name) &&
+            !host_names_has(&change->draft.impact.partitions, name))
+            text_printf(&commands, "delete partitionname=%s\n", name);
     }
     change->touched = change->touched || commands.length;
-    if (commands.length && !commands.failed)
+    if (commands.length)
         run_commands(change, &commands, on_deleted);
     else
         write_and_reload(change);
@@ -394,7 +391,7 @@ static void carry_out(struct compute_change *change)
     enum outcome outcome = conf_pool_load(result->name, change->text, &next, &result->error);
     const struct compute_files files = {&change->draft.disk, &change->compute->drift.loaded, &next};
     if (outcome == DONE && change->live)
-        outcome = compute_note_overrides(&files, change->live, &change->overrides, result);
+        compute_note_overrides(&files, change->live, &change->overrides, result);
     result->demand =
         conf_needs_restart(&change->draft.disk, &next) ? COMPUTE_RESTART : COMPUTE_READ;
     if (!change->draft.disk.node_count)
@@ -467,9 +464,7 @@ static void on_jobs(void *arg, const struct program_result *result)
     if (!has_answered(change, "squeue", result))
         return;
     conf_impact_end(impact);
-    if (impact->failed)
-        fail_survey(change, "the agent has no memory for them");
-    else if (ended->count && ended->ending == ended->count && ++change->surveys < SURVEYS_MAX)
+    if (ended->count && ended->ending == ended->count && ++change->surveys < SURVEYS_MAX)
         uv_timer_start(&change->timer, on_pause_over, SURVEY_PAUSE_MS, 0);
     else if (compute_survey_judge(impact, &change->result.error) == DONE)
         carry_out(change);
@@ -490,19 +485,17 @@ static void on_partitions(void *arg, const struct program_result *result)
     char *arguments[] = {"scontrol", "--oneliner", "show", "reservation", NULL};
     if (!has_answered(change, "scontrol", result))
         return;
-    char *nodes = strdup(""), *partitions = strdup(result->output.text);
     free(change->partitions);
     change->partitions = strdup(result->output.text);
+    char *partitions = change->partitions ? strdup(result->output.text) : NULL;
     compute_overrides_free(&change->overrides);
     compute_state_unref(change->live);
-    change->live = nodes && partitions ? compute_state_parse(nodes, partitions, NULL) : NULL;
-    if (!nodes || !partitions) {
-        free(nodes);
-        free(partitions);
-    }
+    change->live = partitions ? compute_state_parse(xstrdup(""), partitions, NULL) : NULL;
     conf_impact_free(&change->draft.impact);
-    change->draft.impact.failed = !change->live || !change->partitions;
-    ask(change, arguments, on_reservation, on_reservations);
+    if (change->live)
+        ask(change, arguments, on_reservation, on_reservations);
+    else
+        fail_survey(change, "the agent has no memory for them");
 }
 
 static void survey(struct compute_change *change)
@@ -567,16 +560,13 @@ static void on_tried(void *arg, const struct program_result *result)
 
 static void try(struct compute_change *change)
 {
-    if (asprintf(&change->trial, "%s" TRIAL, change->result.name) < 0) {
-        change->trial = NULL;
-        finish(change, fail_memory(&change->result.error));
-    } else if (!compute_put_file(change->trial, change->text)) {
+    change->trial = xformat("%s" TRIAL, change->result.name);
+    if (!compute_put_file(change->trial, change->text))
         finish(change, cannot_write(change, change->trial));
-    } else {
+    else
         run(change, (struct program_options){
                         .arguments = (char *[]){"scontrol", "show", "hostnames", "n", NULL},
                         .done = on_tried});
-    }
 }
 
 /* Starting a change. */
@@ -613,14 +603,7 @@ static void start(struct compute_change *change)
 
 void compute_change(struct compute *compute, const struct compute_request *request)
 {
-    struct compute_change *change = calloc(1, sizeof(*change)), **last = &compute->change;
-    if (!change) {
-        struct compute_result result = {0};
-        result.outcome = fail_memory(&result.error);
-        request->done(request->arg, &result);
-        error_clear(&result.error);
-        return;
-    }
+    struct compute_change *change = xcalloc(1, sizeof(*change)), **last = &compute->change;
     change->compute = compute;
     change->request = *request;
     uv_timer_init(compute->backend->loop, &change->timer);

@@ -130,10 +130,8 @@ bool compute_put_file(const char *name, const char *text);
  * Find the settings in slurmctld's state that were made with scontrol (overrides), and list them in
  * the result.
  */
-enum outcome compute_note_overrides(const struct compute_files *files,
-                                    const struct compute_state *state,
-                                    struct compute_overrides *overrides,
-                                    struct compute_result *result);
+void compute_note_overrides(const struct compute_files *files, const struct compute_state *state,
+                            struct compute_overrides *overrides, struct compute_result *result);
 
 /**
  * Record in the result and in the log that settings made with scontrol may be lost.

@@ -26,40 +26,37 @@ static bool has_cloud(const struct conf_pool *pool)
     return false;
 }
 
-static bool find_names(const char *answer, struct host_names *names)
+static void find_names(const char *answer, struct host_names *names)
 {
     static const char key[] = "NodeName=";
     char name[256];
     for (const char *at = answer; (at = strstr(at, key)); at += strlen(key)) {
         const char *value = at + strlen(key);
         snprintf(name, sizeof(name), "%.*s", (int)strcspn(value, " \n"), value);
-        if ((at == answer || at[-1] == '\n') && !host_names_add(names, name))
-            return false;
+        if (at == answer || at[-1] == '\n')
+            host_names_add(names, name);
     }
     host_names_sort(names);
-    return true;
 }
 
 char *compute_add_hidden(const struct compute *compute, char *answer)
 {
     const struct conf_pool *pool = &compute->drift.pool;
-    struct host_names shown = {0};
-    char *text = NULL;
-    size_t size;
-    FILE *out = has_cloud(pool) && find_names(answer, &shown) ? open_memstream(&text, &size) : NULL;
-    if (out)
-        fputs(answer, out);
-    for (size_t i = 0; out && i < pool->node_count; i++) {
+    CLEANUP(host_names_free) struct host_names shown = {0};
+    struct text text = {.may_fail = true};
+    if (!has_cloud(pool))
+        return answer;
+    find_names(answer, &shown);
+    text_add_string(&text, answer);
+    for (size_t i = 0; i < pool->node_count; i++) {
         const struct conf_node *node = &pool->nodes[i];
         uint64_t cores, cpus;
         if (!conf_node_is(node, "CLOUD") || host_names_has(&shown, node->name))
             continue;
         conf_node_size(node->entry, &cores, &cpus);
-        fprintf(out, "\nNodeName=%s\n   NodeAddr=%s CPUTot=%" PRIu64 " State=%s\n", node->name,
-                node->address, cpus, compute_hidden_node.state);
+        text_printf(&text, "\nNodeName=%s\n   NodeAddr=%s CPUTot=%" PRIu64 " State=%s\n",
+                    node->name, node->address, cpus, compute_hidden_node.state);
     }
-    host_names_free(&shown);
-    bool whole = out && !fclose(out);
-    free(whole ? answer : text);
-    return whole ? text : answer;
+    free(text.failed ? text.data : answer);
+    return text.failed ? answer : text_take(&text);
 }

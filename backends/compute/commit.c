@@ -49,12 +49,8 @@ static void on_prepared(void *arg, struct compute_result *result)
 void compute_prepare(struct backend *backend, struct backend_step *step)
 {
     struct compute *compute = backend->data;
-    struct plan *plan = calloc(1, sizeof(*plan));
+    struct plan *plan = xcalloc(1, sizeof(*plan));
     step->plan = plan;
-    if (!plan) {
-        step_done(step, fail_memory(&step->error));
-        return;
-    }
     compute->plans++;
     plan->compute = compute;
     if (step->rollback)
@@ -200,7 +196,7 @@ static void on_reconciled(void *arg, struct compute_result *result)
         log_notice(AREA_COMPUTE, "%s was not as configured, and is written anew", result->name);
     struct text lost = {0};
     describe_lost(result, &lost);
-    if (lost.length && !lost.failed)
+    if (lost.length)
         log_notice(AREA_COMPUTE, "%.*s", (int)lost.length - 1, lost.data);
     text_free(&lost);
     settle(compute);
@@ -315,11 +311,7 @@ static bool changes_pool(const struct schema *schema, const struct snapshot *a,
 void compute_preview(struct backend *backend, struct backend_call *call)
 {
     struct agent *agent = backend->agent;
-    struct preview *preview = calloc(1, sizeof(*preview));
-    if (!preview) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct preview *preview = xmalloc(sizeof(*preview));
     struct snapshot *candidate = candidate_preview(agent, call->origin->session, NULL);
     *preview =
         (struct preview){.compute = backend->data, .call = call, .running = agent_running(agent)};

@@ -73,13 +73,10 @@ static uint64_t stamp_of(const struct conf_pool *pool, const char *name)
  */
 static char *block_of(const struct conf_pool *pool)
 {
-    struct text block = {0};
-    for (size_t i = 0; i < pool->file.count; i++) {
-        if (!pool->file.statements[i].ours || !*pool->file.statements[i].pairs)
-            continue;
-        text_add_string(&block, pool->file.statements[i].pairs);
-        text_add_string(&block, "\n");
-    }
+    struct text block = {.may_fail = true};
+    for (size_t i = 0; i < pool->file.count; i++)
+        if (pool->file.statements[i].ours && *pool->file.statements[i].pairs)
+            text_printf(&block, "%s\n", pool->file.statements[i].pairs);
     return text_take(&block);
 }
 
@@ -207,7 +204,7 @@ static void report_overrides(struct compute *compute, const struct compute_overr
     report(compute,
            "slurmctld differs from %s: %.*s%s. Configure that, or run 'scontrol reconfigure' "
            "to restore the file's settings.",
-           compute->file, list.failed ? 0 : (int)length, list.data ? list.data : "", more);
+           compute->file, (int)length, text_string(&list), more);
     text_free(&list);
 }
 
@@ -223,7 +220,7 @@ void compute_drift_check_state(struct compute *compute, const struct compute_sta
     compute_overrides_find(&(struct compute_files){.present = &known->pool}, state, &overrides);
     if (overrides.count)
         report_overrides(compute, &overrides);
-    else if (!overrides.failed)
+    else
         report(compute, "%s", "");
     compute_overrides_free(&overrides);
 }

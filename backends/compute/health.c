@@ -74,19 +74,16 @@ static void on_found(void *arg, const struct command_fault *fault)
         automatic->found ? compute_state_parse(automatic->found, NULL, NULL) : NULL;
     const struct compute_node *node = compute_node_find(state, automatic->node);
     bool drain = *automatic->reason, wanted = node && (drain ? is_free(node) : is_ours(node));
-    char *text = NULL;
     automatic->found = NULL;
     compute_state_unref(state);
-    if (wanted && asprintf(&text, "update nodename=%s state=%s%s%s%s", automatic->node,
-                           drain ? "drain reason=\"" : "resume", automatic->reason,
-                           drain ? "\"" : "", "") < 0)
-        text = NULL;
+    AUTO_FREE char *text =
+        xformat("update nodename=%s state=%s%s%s", automatic->node,
+                drain ? "drain reason=\"" : "resume", automatic->reason, drain ? "\"" : "");
     const struct command_callbacks callbacks = {.done = on_ordered, .arg = automatic};
-    if (!text || compute->ending || !compute->file)
+    if (!wanted || compute->ending || !compute->file)
         end(automatic);
     else
         console_run(compute->writer, compute->file, text, &callbacks);
-    free(text);
 }
 
 static void keep_found(void *arg, const char *subject, const char *text)
@@ -98,16 +95,12 @@ static void keep_found(void *arg, const char *subject, const char *text)
 static void order(struct compute *compute, const struct compute_node *node, const char *reason)
 {
     char text[300];
-    struct automatic *automatic = calloc(1, sizeof(*automatic));
-    char *name = automatic ? strdup(node->name) : NULL;
+    if (compute->automatic >= ORDERS_MAX)
+        return;
+    struct automatic *automatic = xmalloc(sizeof(*automatic));
     const struct command_callbacks callbacks = {
         .output = keep_found, .done = on_found, .arg = automatic};
-    if (!name || compute->automatic >= ORDERS_MAX) {
-        free(name);
-        free(automatic);
-        return;
-    }
-    *automatic = (struct automatic){.compute = compute, .node = name};
+    *automatic = (struct automatic){.compute = compute, .node = xstrdup(node->name)};
     snprintf(automatic->reason, sizeof(automatic->reason), "%s", reason);
     /* Quotes and control characters would end scontrol's argument. */
     for (char *at = automatic->reason; *at; at++)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "backends/compute/compute.h"
 
 #define LIMIT_MS 30000
@@ -115,8 +116,12 @@ static void start(struct backend *backend, struct backend_call *call, char *cons
                   void (*done)(void *arg, const struct program_result *result))
 {
     struct compute *compute = backend->data;
-    struct asking *asking = calloc(1, sizeof(*asking));
-    const char *limit = leaf_value(call->request, "limit");
+    if (!compute->file) {
+        call_done(call, refuse(&call->error, TAG_DATA_MISSING, NULL,
+                               "No compute pool is configured: set " COMPUTE_TOP "/cluster-name."));
+        return;
+    }
+    struct asking *asking = xmalloc(sizeof(*asking));
     const struct program_variable variables[] = {
         {"SLURM_CONF", compute->file}, {"LC_ALL", "C.UTF-8"}, {0}};
     const struct program_options options = {.arguments = arguments,
@@ -127,21 +132,12 @@ static void start(struct backend *backend, struct backend_call *call, char *cons
                                             .line = line,
                                             .done = done,
                                             .arg = asking};
-    enum outcome outcome = FAILED;
-    if (!compute->file)
-        outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
-                         "No compute pool is configured: set " COMPUTE_TOP "/cluster-name.");
-    if (asking)
-        *asking = (struct asking){.next = compute->asking,
-                                  .compute = compute,
-                                  .call = call,
-                                  .limit = limit ? (uint32_t)strtoul(limit, NULL, 10) : 0};
-    if (asking && compute->file && (asking->program = program_start(backend->loop, &options))) {
-        compute->asking = asking;
-        return;
-    }
-    free(asking);
-    call_done(call, outcome == REFUSED ? REFUSED : fail_memory(&call->error));
+    *asking = (struct asking){.next = compute->asking,
+                              .compute = compute,
+                              .call = call,
+                              .limit = (uint32_t)leaf_number(call->request, "limit")};
+    asking->program = program_start(backend->loop, &options);
+    compute->asking = asking;
 }
 
 void compute_cancel_job(struct backend *backend, struct backend_call *call)

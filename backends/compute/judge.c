@@ -213,9 +213,8 @@ static void judge_nodes(const struct compute_facts *facts, struct judgement *jud
     const struct compute_state *state = facts->view->state;
     const struct host_names *configured = facts->nodes;
     size_t counts[KIND_NONE] = {0};
-    bool *shown = calloc(configured->count + 1, sizeof(*shown));
-    judgement->failed |= !shown;
-    for (size_t i = 0; shown && i < state->node_count; i++) {
+    AUTO_FREE bool *shown = xcalloc(configured->count + 1, sizeof(*shown));
+    for (size_t i = 0; i < state->node_count; i++) {
         const struct compute_node *node = &state->nodes[i];
         const enum kind kind = kind_of_node(facts, node);
         shown[host_names_find(configured, node->name)] = true;
@@ -223,10 +222,9 @@ static void judge_nodes(const struct compute_facts *facts, struct judgement *jud
             add_node(kind, node->name, kind == KIND_NODE_UNKNOWN ? node->state : node->reason,
                      counts, judgement);
     }
-    for (size_t i = 0; shown && i < configured->count; i++)
+    for (size_t i = 0; i < configured->count; i++)
         if (!shown[i])
             add_node(KIND_NODE_MISSING, configured->names[i], NULL, counts, judgement);
-    free(shown);
     add_further_nodes(counts, judgement);
     EACH_ENTRY(facts->schema, facts->configuration, COMPUTE_TOP "/node", entry)
         judgement_saw(judgement, entry->node);

@@ -16,25 +16,23 @@
 
 /*
  * Collect the IDs of the jobs that run on this machine.
- * @return false if the list of sockets cannot be read, or if out of memory.
+ * @return false if the list of sockets cannot be read.
  */
 static bool find_jobs(struct host_names *jobs)
 {
     char line[512];
-    FILE *sockets = fopen("/proc/self/net/unix", "re");
+    AUTO_FCLOSE FILE *sockets = fopen("/proc/self/net/unix", "re");
     if (!sockets)
         return false;
-    bool whole = true;
-    while (whole && fgets(line, sizeof(line), sockets)) {
+    while (fgets(line, sizeof(line), sockets)) {
         char *mark = strrchr(line, '_');
         if (!mark || fnmatch(STEP_SOCKET, line, FNM_EXTMATCH))
             continue;
         mark[strcspn(mark, ".")] = '\0';
-        whole = host_names_add(jobs, mark + 1);
+        host_names_add(jobs, mark + 1);
     }
-    fclose(sockets);
     host_names_unique(jobs);
-    return whole;
+    return true;
 }
 
 static void on_due(uv_timer_t *timer)

@@ -9,8 +9,6 @@ static void add_pool(struct metric_table *table, const struct compute_view *view
 {
     uint64_t serving = 0, drained = 0, down = 0;
     double *row = metric_table_add(table, NULL);
-    if (!row)
-        return;
     row[0] = metric_whole(view->state != NULL);
     if (!view->state)
         return;
@@ -36,8 +34,6 @@ static void add_pool(struct metric_table *table, const struct compute_view *view
 static void add_partition(struct metric_table *table, const struct compute_partition *partition)
 {
     double *row = metric_table_add(table, (const char *[]){partition->name});
-    if (!row)
-        return;
     row[0] = metric_whole(partition->cpus);
     row[1] = metric_whole(partition->cpus_allocated);
     row[2] = metric_whole(partition->cpus_idle);

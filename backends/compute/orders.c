@@ -167,13 +167,9 @@ static void send_command(struct action *action, const char *format, bool looks,
                          void (*done)(void *arg, const struct command_fault *fault))
 {
     struct compute *compute = action->compute;
-    char *text;
     *action->error_text = '\0';
     // NOLINTNEXTLINE(clang-diagnostic-format-nonliteral): the formats are those of this file
-    if (asprintf(&text, format, action->target, action->reason) < 0) {
-        end(action, fail_memory(&action->call->error));
-        return;
-    }
+    AUTO_FREE char *text = xformat(format, action->target, action->reason);
     const struct command_callbacks callbacks = {
         .done = done, .line = on_line, .output = looks ? on_answer : NULL, .arg = action};
     if (!compute->ending && compute->file)
@@ -181,7 +177,6 @@ static void send_command(struct action *action, const char *format, bool looks,
     else
         end(action, fail(&action->call->error, TAG_OPERATION_FAILED, NULL,
                          "The order is cut short: the pool is not watched any more."));
-    free(text);
 }
 
 /*
@@ -268,16 +263,17 @@ static void see_jobs(char *answer, struct sight *sight)
  */
 static struct compute_state *see(struct action *action, struct sight *sight)
 {
-    char *answer = action->answer, *none = NULL;
+    char *answer = action->answer;
     if (is_for(action, "job")) {
         see_jobs(answer, sight);
         return NULL;
     }
-    if (!answer || !(none = strdup("")))
+    if (!answer)
         return NULL;
     action->answer = NULL;
-    struct compute_state *state = is_for(action, "node") ? compute_state_parse(answer, none, NULL)
-                                                         : compute_state_parse(none, answer, NULL);
+    struct compute_state *state = is_for(action, "node")
+                                      ? compute_state_parse(answer, NULL, NULL)
+                                      : compute_state_parse(xstrdup(""), answer, NULL);
     const struct compute_partition *partition = compute_partition_find(state, action->target);
     sight->node = compute_node_find(state, action->target);
     if (!sight->node && is_for(action, "node") && compute_is_cloud(action->compute, action->target))
@@ -348,11 +344,8 @@ static char *reason_of(const struct backend_call *call)
 {
     const char *reason = leaf_value(call->request, "reason"), *user = call->origin->user;
     bool other = user && strcmp(user, "root") != 0 && !strpbrk(user, "\"'");
-    char *text;
-    return asprintf(&text, "%s%s%s%s", reason ? reason : "", other ? " (" : "", other ? user : "",
-                    other ? ")" : "") < 0
-               ? NULL
-               : text;
+    return xformat("%s%s%s%s", reason ? reason : "", other ? " (" : "", other ? user : "",
+                   other ? ")" : "");
 }
 
 /*
@@ -372,11 +365,7 @@ static bool needs_look(const struct action *action)
 static void run(struct backend *backend, struct backend_call *call)
 {
     struct compute *compute = backend->data;
-    struct action *action = calloc(1, sizeof(*action));
-    if (!action) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct action *action = xmalloc(sizeof(*action));
     *action = (struct action){.compute = compute,
                               .call = call,
                               .verb = verb_of(call->request),
@@ -389,9 +378,7 @@ static void run(struct backend *backend, struct backend_call *call)
      */
     if (action->verb->holds == is_on || action->verb->holds == is_off)
         console_renew(compute->writer);
-    if (!action->reason)
-        end(action, fail_memory(&call->error));
-    else if (!compute->file)
+    if (!compute->file)
         end(action, refuse(&call->error, TAG_DATA_MISSING, NULL,
                            "No compute pool is configured: set " COMPUTE_TOP "/cluster-name."));
     /* Treat an invalid name as not found. */

@@ -227,10 +227,7 @@ static void add(const struct subject *subject, struct compute_override override)
     struct compute_overrides *all = subject->overrides;
     override.list = subject->list;
     override.name = subject->name;
-    if (array_grow(&all->items, all->count, &all->room, sizeof(*all->items)))
-        all->items[all->count++] = override;
-    else
-        all->failed = true;
+    ARRAY_APPEND(all->items, all->count, all->room, override);
 }
 
 static const char *default_partition(const struct conf_pool *pool)
@@ -459,25 +456,18 @@ void compute_overrides_free(struct compute_overrides *overrides)
 
 /* Formatting the settings that were changed with scontrol as text. */
 
-static void add_all(struct text *text, const char *const *words)
-{
-    for (; *words; words++)
-        text_add_string(text, *words);
-}
-
-#define ADD(text, ...) add_all(text, (const char *const[]){__VA_ARGS__, NULL})
-
 void compute_override_describe(const struct compute_override *override, struct text *text)
 {
     if (override->lost && override->setting)
-        ADD(text, override->setting, "=", override->value, " of ");
+        text_printf(text, "%s=%s of ", override->setting, override->value);
     else if (override->lost && override->kind == COMPUTE_DELETED)
-        ADD(text, "the deletion of ");
-    ADD(text, "the ", override->list, " ", override->name);
+        text_add_string(text, "the deletion of ");
+    text_printf(text, "the %s %s", override->list, override->name);
     if (!override->lost && override->setting)
-        ADD(text, " has ", override->setting, "=", override->value);
+        text_printf(text, " has %s=%s", override->setting, override->value);
     else if (!override->lost)
-        ADD(text, override->kind == COMPUTE_DELETED ? " is missing" : " is not in the file");
+        text_add_string(text,
+                        override->kind == COMPUTE_DELETED ? " is missing" : " is not in the file");
 }
 
 char *compute_overrides_lines(const struct compute_overrides *overrides, bool lost)
@@ -487,7 +477,7 @@ char *compute_overrides_lines(const struct compute_overrides *overrides, bool lo
         if (overrides->items[i].lost != lost)
             continue;
         compute_override_describe(&overrides->items[i], &lines);
-        ADD(&lines, "\n");
+        text_add_string(&lines, "\n");
     }
     return text_take(&lines);
 }
@@ -498,8 +488,8 @@ void compute_overrides_commands(const struct compute_overrides *overrides, bool 
     for (size_t i = 0; i < overrides->count; i++) {
         const struct compute_override *one = &overrides->items[i];
         if (one->setting && (all || !one->lost))
-            ADD(commands, "update ", one->list, "name=", one->name, " ",
-                one->setting == features.name ? "AvailableFeatures" : one->setting, "=", one->value,
-                "\n");
+            text_printf(commands, "update %sname=%s %s=%s\n", one->list, one->name,
+                        one->setting == features.name ? "AvailableFeatures" : one->setting,
+                        one->value);
     }
 }

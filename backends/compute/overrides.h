@@ -35,7 +35,6 @@ struct compute_override {
 struct compute_overrides {
     struct compute_override *items; /**< Owned. */
     size_t count, room;
-    bool failed; /**< An allocation has failed. */
 };
 
 /** The versions of slurm.conf that slurmctld's state is compared with. All are borrowed. */
@@ -70,7 +69,7 @@ void compute_override_describe(const struct compute_override *override, struct t
  * Describe settings that were made with scontrol, one per line.
  * @param lost If true, describe those that the new slurm.conf replaces. Otherwise describe those
  *     that survive.
- * @return The text, which the caller frees, or NULL if out of memory.
+ * @return The text, which the caller frees.
  */
 char *compute_overrides_lines(const struct compute_overrides *overrides, bool lost);
 

@@ -145,8 +145,7 @@ enum outcome compute_draft_make(const struct schema *schema, const struct comput
     draft->impact = (struct conf_impact){.disk = &draft->disk, .wanted = &draft->wanted};
     if (earlier)
         name = earlier->name;
-    if (name && !(result->name = strdup(name)))
-        return fail_memory(err);
+    result->name = xstrdup(name);
     if (name)
         outcome = conf_text_read(name, &result->before, err);
     if (outcome == DONE && name)
@@ -183,12 +182,10 @@ char *compute_draft_former(const struct compute_draft *draft, const struct compu
 {
     const struct host_names *kept = &draft->impact.partitions;
     struct conf_impact impact = {.disk = &draft->disk, .wanted = &draft->disk};
-    bool well = true;
-    for (size_t i = 0; i < kept->count && well; i++)
+    for (size_t i = 0; i < kept->count; i++)
         if (!conf_partition_find(impact.disk, kept->names[i]))
-            well = host_names_add(&impact.partitions, kept->names[i]);
-    char *text =
-        well ? compute_amend((struct conf_amendment){&impact, live, NULL, true, overrides}) : NULL;
+            host_names_add(&impact.partitions, kept->names[i]);
+    char *text = compute_amend((struct conf_amendment){&impact, live, NULL, true, overrides});
     host_names_free(&impact.partitions);
     return text;
 }
@@ -208,17 +205,14 @@ bool compute_put_file(const char *name, const char *text)
 
 /* Overrides: settings that were changed with scontrol (overrides.h). */
 
-enum outcome compute_note_overrides(const struct compute_files *files,
-                                    const struct compute_state *state,
-                                    struct compute_overrides *overrides,
-                                    struct compute_result *result)
+void compute_note_overrides(const struct compute_files *files, const struct compute_state *state,
+                            struct compute_overrides *overrides, struct compute_result *result)
 {
     compute_overrides_find(files, state, overrides);
     free(result->stays);
     free(result->lost);
     result->stays = compute_overrides_lines(overrides, false);
     result->lost = compute_overrides_lines(overrides, true);
-    return result->stays && result->lost && !overrides->failed ? DONE : fail_memory(&result->error);
 }
 
 void compute_note_unsure(struct compute_result *result, const char *verb,

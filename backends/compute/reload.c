@@ -350,7 +350,7 @@ static void start(struct reloading *reloading)
         arguments_add(&arguments, reloading->command_line + i);
     if (!arguments.count)
         arguments_add(&arguments, "slurmctld");
-    run(reloading, arguments.failed ? NULL : arguments.list, on_started);
+    run(reloading, arguments.list, on_started);
     arguments_free(&arguments);
 }
 
@@ -434,12 +434,8 @@ struct reloading *compute_reload(struct compute *compute, const char *file,
                                  enum compute_demand demand,
                                  void (*done)(void *arg, const char *fault), void *arg)
 {
-    struct reloading *reloading = calloc(1, sizeof(*reloading));
-    if (!reloading || !(reloading->file = strdup(file))) {
-        free(reloading);
-        done(arg, "the agent has no memory for it");
-        return NULL;
-    }
+    struct reloading *reloading = xcalloc(1, sizeof(*reloading));
+    reloading->file = xstrdup(file);
     reloading->compute = compute;
     reloading->demand = demand;
     reloading->done = done;

@@ -13,31 +13,29 @@
 
 void compute_survey_job(struct conf_impact *impact, const char *line)
 {
-    char *text = strdup(line), *rest = text, *fields[JOB_FIELDS], *named = NULL;
+    AUTO_FREE char *text = xstrdup(line);
+    char *rest = text, *fields[JOB_FIELDS];
     size_t count = 0;
     for (; rest && count < JOB_FIELDS; count++) {
         fields[count] = strsep(&rest, "|");
         if (!strcmp(fields[count], "(null)") || !strcmp(fields[count], "n/a"))
             *fields[count] = '\0';
     }
-    if (count == JOB_FIELDS && asprintf(&named, "%s,%s", fields[4], fields[5]) >= 0) {
-        conf_impact_add(impact, &(struct conf_job){fields[0], fields[2], fields[3], named,
-                                                   !strcmp(fields[1], "COMPLETING")});
-        free(named);
-    } else if (!text || count == JOB_FIELDS) {
-        impact->failed = true;
-    }
-    free(text);
+    if (count < JOB_FIELDS)
+        return;
+    AUTO_FREE char *named = xformat("%s,%s", fields[4], fields[5]);
+    conf_impact_add(impact, &(struct conf_job){fields[0], fields[2], fields[3], named,
+                                               !strcmp(fields[1], "COMPLETING")});
 }
 
 /*
- * Return a setting's value in a line, or NULL if out of memory. The caller frees it.
+ * Return a setting's value in a line. The caller frees it.
  * @param name The setting's name with a leading space and a trailing '=', such as " Nodes=".
  */
 static char *value_of(const char *line, const char *name)
 {
     const char *at = strstr(line, name), *value = at ? at + strlen(name) : "";
-    return strndup(value, strncmp(value, "(null)", 6) ? strcspn(value, " \n") : 0);
+    return xstrndup(value, strncmp(value, "(null)", 6) ? strcspn(value, " \n") : 0);
 }
 
 void compute_survey_reservation(struct conf_impact *impact, const char *line)
@@ -46,20 +44,12 @@ void compute_survey_reservation(struct conf_impact *impact, const char *line)
     const char *end = strstr(line, " StartTime="); /* a name may have spaces */
     if (strncmp(line, head, strlen(head)) != 0 || !end)
         return;
-    char *name = strndup(line + strlen(head), (size_t)(end - line) - strlen(head));
-    char *nodes = value_of(end, " Nodes="), *partition = value_of(end, " PartitionName=");
-    char *flags = value_of(end, " Flags=");
-    if (name && nodes && partition && flags) {
-        /* Slurm adjusts reservations with these flags to the nodes that remain. */
-        bool follows = strstr(flags, "ALL_NODES") || strstr(flags, "PART_NODES");
-        conf_impact_add_reservation(impact, name, partition, follows ? "" : nodes);
-    } else {
-        impact->failed = true;
-    }
-    free(name);
-    free(nodes);
-    free(partition);
-    free(flags);
+    AUTO_FREE char *name = xstrndup(line + strlen(head), (size_t)(end - line) - strlen(head));
+    AUTO_FREE char *nodes = value_of(end, " Nodes="), *partition = value_of(end, " PartitionName=");
+    AUTO_FREE char *flags = value_of(end, " Flags=");
+    /* Slurm adjusts reservations with these flags to the nodes that remain. */
+    bool follows = strstr(flags, "ALL_NODES") || strstr(flags, "PART_NODES");
+    conf_impact_add_reservation(impact, name, partition, follows ? "" : nodes);
 }
 
 enum outcome compute_survey_judge(const struct conf_impact *impact, struct error *err)

@@ -169,10 +169,6 @@ static void on_read(void *arg, const struct command_fault *fault)
     }
     struct compute_state *state =
         compute_state_parse(compute_add_hidden(compute, nodes), partitions, compute->last);
-    if (!state) {
-        fail_reading(compute, "the agent has no memory for it");
-        return;
-    }
     uint64_t now = uv_hrtime();
     state->duration = (uint32_t)((now - reading->begun) / 1000);
     uint64_t pause = (now - reading->begun) * SHARE;
@@ -292,8 +288,8 @@ void compute_watch(struct compute *compute, const struct snapshot *running)
 {
     const struct lyd_node *top = compute_top(compute->backend->schema, running);
     bool wanted = leaf_value(top, "cluster-name");
-    char *file = wanted ? strdup(leaf_value(top, "configuration-file")) : NULL;
-    char *key = wanted ? strdup(leaf_value(top, "munge-key")) : NULL;
+    char *file = wanted ? xstrdup(leaf_value(top, "configuration-file")) : NULL;
+    char *key = wanted ? xstrdup(leaf_value(top, "munge-key")) : NULL;
     take_names(top, "drain-by-checks-of", &compute->checks);
     free(compute->file);
     free(compute->munge_key);

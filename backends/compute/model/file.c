@@ -13,6 +13,7 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "base/path_probe.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define FILE_MAX ((size_t)1 << 26)
@@ -58,7 +59,7 @@ static bool add_line(struct text *pairs, const char *line, size_t length)
 /* Extract the first statement from a text. @return The statement's length in the text. */
 static size_t cut(const char *text, struct conf_statement *statement, unsigned *line)
 {
-    struct text pairs = {0};
+    struct text pairs = {.may_fail = true};
     size_t length = 0;
     do {
         size_t part = strcspn(text + length, "\n");
@@ -159,25 +160,21 @@ static enum outcome read_text(struct reader *reader, const char *name, const cha
  */
 static enum outcome include(struct reader *reader, struct conf_statement statement)
 {
-    char *path = included_path(reader->file, &statement), *text = NULL;
-    enum outcome outcome =
-        path ? conf_text_read(path, &text, reader->err) : fail_memory(reader->err);
-    if (outcome == DONE && !text) {
-        outcome = refuse(reader->err, TAG_INVALID_VALUE, NULL,
-                         "%s, line %u: there is no file %s. Make it, or remove the line.",
-                         statement.file, statement.line, path);
-    } else if (outcome == DONE &&
-               (reader->depth == DEPTH_MAX || reader->file->paths.count == FILES_MAX)) {
-        outcome = refuse(reader->err, TAG_INVALID_VALUE, NULL,
-                         "%s, line %u: the files include each other. Remove the line.",
-                         statement.file, statement.line);
-    } else if (outcome == DONE) {
-        reader->depth++;
-        outcome = read_text(reader, path, text);
-        reader->depth--;
-    }
-    free(text);
-    free(path);
+    AUTO_FREE char *path = included_path(reader->file, &statement), *text = NULL;
+    enum outcome outcome = conf_text_read(path, &text, reader->err);
+    if (outcome != DONE)
+        return outcome;
+    if (!text)
+        return refuse(reader->err, TAG_INVALID_VALUE, NULL,
+                      "%s, line %u: there is no file %s. Make it, or remove the line.",
+                      statement.file, statement.line, path);
+    if (reader->depth == DEPTH_MAX || reader->file->paths.count == FILES_MAX)
+        return refuse(reader->err, TAG_INVALID_VALUE, NULL,
+                      "%s, line %u: the files include each other. Remove the line.", statement.file,
+                      statement.line);
+    reader->depth++;
+    outcome = read_text(reader, path, text);
+    reader->depth--;
     return outcome;
 }
 
@@ -191,13 +188,11 @@ static enum outcome read_text(struct reader *reader, const char *name, const cha
 {
     struct conf_file *file = reader->file;
     unsigned line = 1, begun = 0;
-    if (!host_names_add(&file->paths, name))
-        return fail_memory(reader->err);
+    host_names_add(&file->paths, name);
     name = file->paths.names[file->paths.count - 1];
     enum outcome outcome = DONE;
     while (*text && outcome == DONE) {
-        if (!array_grow(&file->statements, file->count, &file->room, sizeof(*file->statements)))
-            return fail_memory(reader->err);
+        array_grow(&file->statements, file->count, &file->room, sizeof(*file->statements));
         struct conf_statement *statement = &file->statements[file->count++];
         if (!begun && !reader->depth && is_mark(text, CONF_BEGIN))
             begun = line;
@@ -269,23 +264,20 @@ bool conf_is(const struct conf_pair *pair, const char *name)
     return pair->name_length == strlen(name) && !strncasecmp(pair->name, name, pair->name_length);
 }
 
-void conf_write_pair(FILE *out, const char *before, const char *name, const char *value)
+void conf_write_pair(struct text *out, const char *before, const char *name, const char *value)
 {
     const char *quote = !*value || strpbrk(value, SPACE) ? "\"" : "";
-    fprintf(out, "%s%s=%s", before, name, quote);
+    text_printf(out, "%s%s=%s", before, name, quote);
     for (; *value; value++) {
         if (*value == '#' || *value == '\\')
-            fputc('\\', out);
-        fputc(*value, out);
+            text_add_string(out, "\\");
+        text_add(out, value, 1);
     }
-    fputs(quote, out);
+    text_add_string(out, quote);
 }
 
-void conf_write_statement(FILE *out, const struct conf_statement *statement)
+void conf_write_statement(struct text *out, const struct conf_statement *statement)
 {
-    fputs(statement->text, out);
-    if (statement->text[strlen(statement->text) - 1] != '\n')
-        fputc('\n', out);
-    if (statement->open)
-        fputc('\n', out);
+    text_printf(out, "%s%s%s", statement->text, ends_with(statement->text, "\n") ? "" : "\n",
+                statement->open ? "\n" : "");
 }

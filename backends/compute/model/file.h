@@ -11,10 +11,10 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdio.h>
 
 #include "backends/compute/model/host_list.h"
 #include "base/outcome.h"
+#include "base/text.h"
 
 /** The marker lines that begin and end the agent's block. */
 #define CONF_BEGIN "# BEGIN noriad: written from /noria-compute:compute-pool\n"
@@ -86,10 +86,10 @@ bool conf_is_include(const struct conf_statement *statement);
  * Write Name=value, quoted and escaped so that Slurm reads back the same value.
  * @param before The text to write before the name, such as a space.
  */
-void conf_write_pair(FILE *out, const char *before, const char *name, const char *value);
+void conf_write_pair(struct text *out, const char *before, const char *name, const char *value);
 
 /** Write a statement's original text, and terminate it so that another statement can follow. */
-void conf_write_statement(FILE *out, const struct conf_statement *statement);
+void conf_write_statement(struct text *out, const struct conf_statement *statement);
 
 /** Free the contents of the struct, and reset it to zero. */
 void conf_file_free(struct conf_file *file);

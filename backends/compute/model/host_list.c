@@ -21,15 +21,9 @@ struct expansion {
     struct error *err;
 };
 
-bool host_names_add(struct host_names *names, const char *name)
+void host_names_add(struct host_names *names, const char *name)
 {
-    char *copy = strdup(name);
-    if (!copy || !array_grow(&names->names, names->count, &names->room, sizeof(*names->names))) {
-        free(copy);
-        return false;
-    }
-    names->names[names->count++] = copy;
-    return true;
+    ARRAY_APPEND(names->names, names->count, names->room, xstrdup(name));
 }
 
 static enum outcome add(struct expansion *expansion, const char *name)
@@ -38,7 +32,8 @@ static enum outcome add(struct expansion *expansion, const char *name)
     if (names->count >= HOST_NAMES_MAX)
         return refuse(expansion->err, TAG_TOO_BIG, expansion->path,
                       "A pool can have no more than %d nodes.", HOST_NAMES_MAX);
-    return host_names_add(names, name) ? DONE : fail_memory(expansion->err);
+    host_names_add(names, name);
+    return DONE;
 }
 
 static enum outcome bad_range(const struct expansion *expansion, const char *at)

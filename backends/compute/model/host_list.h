@@ -23,13 +23,13 @@ struct host_names {
 /**
  * Expand a Slurm host list, and append its names to 'names'.
  * @param path The path of the YANG leaf that holds the list, for the error.
- * @return REFUSED if a range is invalid or there are too many names. FAILED if out of memory.
+ * @return REFUSED if a range is invalid or there are too many names.
  */
 enum outcome host_list_expand(const char *list, const char *path, struct host_names *names,
                               struct error *err);
 
-/** Append a copy of one name. @return false if out of memory. */
-bool host_names_add(struct host_names *names, const char *name);
+/** Append a copy of one name. */
+void host_names_add(struct host_names *names, const char *name);
 
 /** Sort the names, which host_names_has() requires. */
 void host_names_sort(struct host_names *names);

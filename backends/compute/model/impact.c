@@ -106,8 +106,8 @@ static void note(struct causes *causes, struct host_names *kept, const char *kin
     char *cause = kept ? causes->kept : causes->ended;
     if (!*cause)
         snprintf(cause, CONF_CAUSE_SIZE, "the %s %.100s %s", kind, name, impact);
-    if (kept && !host_names_add(kept, name))
-        causes->impact->failed = true;
+    if (kept)
+        host_names_add(kept, name);
     if (kept && kept->count % ((size_t)2 * HOST_NAMES_MAX) == 0)
         host_names_unique(kept);
 }
@@ -148,8 +148,7 @@ static void judge_each(struct causes *causes, const char *list,
                        void (*judge)(struct causes *causes, const char *name))
 {
     struct host_names names = {0};
-    if (host_list_expand(list, NULL, &names, NULL) == FAILED)
-        causes->impact->failed = true;
+    host_list_expand(list, NULL, &names, NULL);
     for (size_t i = 0; i < names.count; i++)
         judge(causes, names.names[i]);
     host_names_free(&names);

@@ -62,7 +62,6 @@ struct conf_impact {
      */
     struct conf_jobs ended_reservations, kept_reservations;
     struct host_names nodes, partitions;
-    bool failed; /**< An allocation has failed. */
 };
 
 /** Determine how the change affects a job, and record the result. */

@@ -206,9 +206,7 @@ static enum outcome put(struct conf_entry *entry, struct conf_setting *setting, 
     if (entry->count == SETTINGS_MAX)
         return refuse(err, TAG_TOO_BIG, NULL, "%s, line %u: Slurm knows no line with %d settings.",
                       setting->statement->file, setting->statement->line, SETTINGS_MAX);
-    if (!array_grow(&entry->settings, entry->count, &entry->room, sizeof(struct conf_setting *)))
-        return fail_memory(err);
-    entry->settings[entry->count++] = setting;
+    ARRAY_APPEND(entry->settings, entry->count, entry->room, setting);
     return DONE;
 }
 
@@ -240,10 +238,8 @@ static enum outcome add_entry(struct conf_pool *pool, struct conf_setting *head,
     struct conf_entry *entry = defaults;
     enum outcome outcome = DONE;
     if (!conf_is_default(head)) {
-        if (!array_grow(&list->entries, list->count, &list->room, sizeof(*list->entries)))
-            return fail_memory(err);
-        entry = &list->entries[list->count++];
-        *entry = (struct conf_entry){.head = head};
+        ARRAY_APPEND(list->entries, list->count, list->room, (struct conf_entry){.head = head});
+        entry = &list->entries[list->count - 1];
         for (size_t i = 0; i < defaults->count && outcome == DONE; i++)
             if (!is_any(defaults->settings[i]->name, not_inherited))
                 outcome = put(entry, defaults->settings[i], err);
@@ -285,8 +281,8 @@ static enum outcome read_entries(struct conf_pool *pool, struct error *err)
             outcome = add_entry(pool, head, &pool->partitions, &partitions, err);
         else if (conf_named(head, "NodeName"))
             outcome = add_entry(pool, head, &pool->node_lines, &nodes, err);
-        else if (conf_named(head, "NodeSet") && !host_names_add(&pool->sets, head->value))
-            outcome = fail_memory(err);
+        else if (conf_named(head, "NodeSet"))
+            host_names_add(&pool->sets, head->value);
     }
     host_names_sort(&pool->sets);
     settle_default(&pool->partitions);
@@ -303,13 +299,9 @@ static enum outcome add_node(struct conf_pool *pool, const struct conf_entry *en
     if (pool->node_count == HOST_NAMES_MAX)
         return refuse(err, TAG_TOO_BIG, NULL, "A pool can have no more than %d nodes.",
                       HOST_NAMES_MAX);
-    if (!array_grow(&pool->nodes, pool->node_count, &pool->node_room, sizeof(*pool->nodes)))
-        return fail_memory(err);
-    struct conf_node *node = &pool->nodes[pool->node_count++];
-    *node = (struct conf_node){strdup(name), strdup(address), entry, place};
-    if (!node->name || !node->address)
-        return fail_memory(err);
-    host_address_normalize(node->address);
+    const struct conf_node node = {xstrdup(name), xstrdup(address), entry, place};
+    host_address_normalize(node.address);
+    ARRAY_APPEND(pool->nodes, pool->node_count, pool->node_room, node);
     return DONE;
 }
 
@@ -373,44 +365,36 @@ static enum outcome read_nodes(struct conf_pool *pool, struct error *err)
  * @param head The setting whose value is "name" or "name(address)".
  * @param second A separate setting with the address, or NULL.
  */
-static enum outcome add_controller(struct conf_pool *pool, struct conf_setting *head,
-                                   struct conf_setting *second, struct error *err)
+static void add_controller(struct conf_pool *pool, struct conf_setting *head,
+                           struct conf_setting *second)
 {
     if (!head)
-        return DONE;
-    if (!array_grow(&pool->controllers, pool->controller_count, &pool->controller_room,
-                    sizeof(*pool->controllers)))
-        return fail_memory(err);
-    struct conf_controller *controller = &pool->controllers[pool->controller_count++];
+        return;
     const char *open = strchr(head->value, '(');
-    *controller = (struct conf_controller){
-        .name = strndup(head->value, strcspn(head->value, "(")), .head = head, .second = second};
+    struct conf_controller controller = {
+        .name = xstrndup(head->value, strcspn(head->value, "(")), .head = head, .second = second};
     if (open || second)
-        controller->address =
-            open ? strndup(open + 1, strcspn(open + 1, ")")) : strdup(second->value);
-    return controller->name && (controller->address || !(open || second)) ? DONE : fail_memory(err);
+        controller.address =
+            open ? xstrndup(open + 1, strcspn(open + 1, ")")) : xstrdup(second->value);
+    ARRAY_APPEND(pool->controllers, pool->controller_count, pool->controller_room, controller);
 }
 
 /*
  * Read the controllers. Legacy settings such as ControlMachine are used only if there is no
  * SlurmctldHost.
  */
-static enum outcome read_controllers(struct conf_pool *pool, struct error *err)
+static void read_controllers(struct conf_pool *pool)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < pool->setting_count && outcome == DONE; i++)
+    for (size_t i = 0; i < pool->setting_count; i++)
         if (pool->settings[i].first && conf_named(&pool->settings[i], "SlurmctldHost"))
-            outcome = add_controller(pool, &pool->settings[i], NULL, err);
-    if (outcome != DONE || pool->controller_count)
-        return outcome;
-    outcome =
-        add_controller(pool, conf_top(pool, "ControlMachine"), conf_top(pool, "ControlAddr"), err);
-    return outcome == DONE ? add_controller(pool, conf_top(pool, "BackupController"),
-                                            conf_top(pool, "BackupAddr"), err)
-                           : outcome;
+            add_controller(pool, &pool->settings[i], NULL);
+    if (pool->controller_count)
+        return;
+    add_controller(pool, conf_top(pool, "ControlMachine"), conf_top(pool, "ControlAddr"));
+    add_controller(pool, conf_top(pool, "BackupController"), conf_top(pool, "BackupAddr"));
 }
 
-static enum outcome read_settings(struct conf_pool *pool, struct error *err)
+static void read_settings(struct conf_pool *pool)
 {
     size_t room = 0;
     struct conf_pair pair;
@@ -418,31 +402,28 @@ static enum outcome read_settings(struct conf_pool *pool, struct error *err)
         const struct conf_statement *statement = &pool->file.statements[i];
         const char *at = conf_is_include(statement) ? "" : statement->pairs;
         for (bool first = true; conf_next_pair(&at, &pair); first = false) {
-            if (!array_grow(&pool->settings, pool->setting_count, &room, sizeof(*pool->settings)))
-                return fail_memory(err);
-            struct conf_setting *setting = &pool->settings[pool->setting_count++];
-            *setting = (struct conf_setting){.name = strndup(pair.name, pair.name_length),
-                                             .value = strndup(pair.value, pair.value_length),
-                                             .statement = statement,
-                                             .first = first};
-            if (!setting->name || !setting->value)
-                return fail_memory(err);
+            const struct conf_setting setting = {.name = xstrndup(pair.name, pair.name_length),
+                                                 .value = xstrndup(pair.value, pair.value_length),
+                                                 .statement = statement,
+                                                 .first = first};
+            ARRAY_APPEND(pool->settings, pool->setting_count, room, setting);
         }
     }
-    return DONE;
 }
 
 enum outcome conf_pool_load(const char *name, const char *text, struct conf_pool *pool,
                             struct error *err)
 {
     enum outcome outcome = conf_file_load(name, text, &pool->file, err);
-    if (outcome == DONE)
-        outcome = read_settings(pool, err);
-    if (outcome == DONE)
-        outcome = read_entries(pool, err);
+    if (outcome != DONE)
+        return outcome;
+    read_settings(pool);
+    outcome = read_entries(pool, err);
     if (outcome == DONE)
         outcome = read_nodes(pool, err);
-    return outcome == DONE ? read_controllers(pool, err) : outcome;
+    if (outcome == DONE)
+        read_controllers(pool);
+    return outcome;
 }
 
 static void free_entries(struct conf_entries *list)

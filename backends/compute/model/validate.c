@@ -32,9 +32,8 @@ enum outcome conf_check_each(const struct conf_subject *subject, const char *lis
         const struct entry *old = changed ? snapshot_find(subject->former, unit, entry->key) : NULL;
         if (old && entry_same(old, entry))
             continue;
-        char *path = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
-        outcome = path ? function(arg, entry->node, path) : fail_memory(err);
-        free(path);
+        AUTO_FREE char *path = allocated(lyd_path(entry->node, LYD_PATH_STD, NULL, 0));
+        outcome = function(arg, entry->node, path);
     }
     return outcome;
 }

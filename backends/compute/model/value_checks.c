@@ -221,23 +221,20 @@ static enum outcome check_enabled(const struct effect *effect)
 {
     const struct conf_setting *types = conf_top(effect->wanted, "GresTypes");
     const struct conf_setting *ways = conf_top(effect->wanted, "CommunicationParameters");
-    struct host_names kinds = {0}, present = {0};
-    enum outcome outcome = conf_kinds(effect->wanted, &kinds) && conf_kinds(effect->disk, &present)
-                               ? DONE
-                               : fail_memory(effect->err);
-    for (size_t i = 0; i < kinds.count && outcome == DONE; i++)
+    CLEANUP(host_names_free) struct host_names kinds = {0}, present = {0};
+    conf_kinds(effect->wanted, &kinds);
+    conf_kinds(effect->disk, &present);
+    for (size_t i = 0; i < kinds.count; i++)
         if (!host_names_has(&present, kinds.names[i]) && lacks_word(types, kinds.names[i]))
-            outcome = needs_word(types, kinds.names[i], "the generic resource", effect->err);
-    for (size_t i = 0; i < effect->wanted->node_count && outcome == DONE; i++) {
+            return needs_word(types, kinds.names[i], "the generic resource", effect->err);
+    for (size_t i = 0; i < effect->wanted->node_count; i++) {
         const struct conf_node *node = &effect->wanted->nodes[i];
         const struct conf_node *old = conf_node_find(effect->disk, node->name);
         if (strchr(node->address, ':') && !(old && strchr(old->address, ':')) &&
             lacks_word(ways, "EnableIPv6"))
-            outcome = needs_word(ways, "EnableIPv6", "the IPv6 address", effect->err);
+            return needs_word(ways, "EnableIPv6", "the IPv6 address", effect->err);
     }
-    host_names_free(&kinds);
-    host_names_free(&present);
-    return outcome;
+    return DONE;
 }
 
 enum outcome conf_check_effect(const struct conf_subject *subject, const struct conf_pool *disk,

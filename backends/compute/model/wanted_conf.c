@@ -42,7 +42,7 @@ const struct lyd_node *compute_top(const struct schema *schema, const struct sna
  * accept it beside other names. Items with a count ("n[1-4]:2") are written first, because Slurm
  * applies a count to all names before it.
  */
-static void write_list(FILE *out, const char *before, const struct lyd_node *node,
+static void write_list(struct text *out, const char *before, const struct lyd_node *node,
                        const struct conf_leaf *leaf)
 {
     bool hosts = leaf->type == CONF_HOSTS, first = true;
@@ -56,13 +56,13 @@ static void write_list(FILE *out, const char *before, const struct lyd_node *nod
             if ((hosts && strchr(lyd_get_value(child), ':')) != counted)
                 continue;
             if (first)
-                fprintf(out, "%s%s=", before, leaf->name);
-            fprintf(out, "%s%s", first ? "" : ",", lyd_get_value(child));
+                text_printf(out, "%s%s=", before, leaf->name);
+            text_printf(out, "%s%s", first ? "" : ",", lyd_get_value(child));
             first = false;
         }
 }
 
-static void write_leaf(FILE *out, const char *before, const struct lyd_node *node,
+static void write_leaf(struct text *out, const char *before, const struct lyd_node *node,
                        const struct conf_leaf *leaf)
 {
     const char *value = leaf_value(node, leaf->leaf);
@@ -82,8 +82,9 @@ static bool has_parameter(const struct lyd_node *node, const char *name)
     return false;
 }
 
-static void write_entries(FILE *out, const struct schema *schema, const struct snapshot *running,
-                          const char *path, const char *head, const struct conf_leaf *leaves)
+static void write_entries(struct text *out, const struct schema *schema,
+                          const struct snapshot *running, const char *path, const char *head,
+                          const struct conf_leaf *leaves)
 {
     EACH_ENTRY(schema, running, path, entry) {
         const struct lyd_node *node = entry->node;
@@ -94,7 +95,7 @@ static void write_entries(FILE *out, const struct schema *schema, const struct s
         CHILDREN(node, "parameter", parameter)
             conf_write_pair(out, " ", leaf_value(parameter, "name"),
                             leaf_value(parameter, "value"));
-        fputc('\n', out);
+        text_add_string(out, "\n");
     }
 }
 
@@ -113,49 +114,46 @@ static bool is_set(const struct conf_pool *pool, const char *name, bool included
     return false;
 }
 
-static void write_top(FILE *out, const struct lyd_node *top, const struct conf_pool *disk)
+static void write_top(struct text *out, const struct lyd_node *top, const struct conf_pool *disk)
 {
     const struct lyd_node *saving = child_node(top, "power-saving");
-    fprintf(out, "ClusterName=%s\n", leaf_value(top, "cluster-name"));
+    text_printf(out, "ClusterName=%s\n", leaf_value(top, "cluster-name"));
     /*
      * Write no SlurmctldHost lines if an included file has any: Slurm does not start if a
      * controller is listed twice.
      */
     CHILDREN(is_set(disk, "SlurmctldHost", true) ? NULL : top, "controller", controller) {
         const char *address = leaf_value(controller, "address");
-        fprintf(out, "SlurmctldHost=%s%s%s%s\n", leaf_value(controller, "name"), address ? "(" : "",
-                address ? address : "", address ? ")" : "");
+        text_printf(out, "SlurmctldHost=%s%s%s%s\n", leaf_value(controller, "name"),
+                    address ? "(" : "", address ? address : "", address ? ")" : "");
     }
     for (const struct conf_leaf *leaf = conf_power_leaves; leaf->name; leaf++) {
         if (!child_node(saving, leaf->leaf))
             continue;
         write_leaf(out, "", saving, leaf);
-        fputc('\n', out);
+        text_add_string(out, "\n");
     }
 }
 
 /* Global settings that are derived from the nodes. */
 
 /* Add the resource kinds of a Gres list to `kinds`: "gpu:2,disk:1" adds "gpu" and "disk". */
-static bool add_kinds(const char *list, struct host_names *kinds)
+static void add_kinds(const char *list, struct host_names *kinds)
 {
     char kind[256];
     for (; *list; list += *list == ',') {
         snprintf(kind, sizeof(kind), "%.*s", (int)strcspn(list, ":,"), list);
-        if (*kind && !host_names_add(kinds, kind))
-            return false;
+        if (*kind)
+            host_names_add(kinds, kind);
         list += strcspn(list, ",");
     }
-    return true;
 }
 
-bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds)
+void conf_kinds(const struct conf_pool *pool, struct host_names *kinds)
 {
-    bool whole = true;
-    for (size_t i = 0; i < pool->node_lines.count && whole; i++)
-        whole = add_kinds(conf_value(&pool->node_lines.entries[i], "Gres", ""), kinds);
+    for (size_t i = 0; i < pool->node_lines.count; i++)
+        add_kinds(conf_value(&pool->node_lines.entries[i], "Gres", ""), kinds);
     host_names_unique(kinds);
-    return whole;
 }
 
 /*
@@ -163,27 +161,23 @@ bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds)
  * any kind that is not listed. If the current slurm.conf uses a kind without listing it, that kind
  * stays unlisted: importing the file into the configuration must not change the pool's behaviour.
  */
-static bool write_kinds(FILE *out, const struct schema *schema, const struct snapshot *running,
-                        const struct conf_pool *disk)
+static void write_kinds(struct text *out, const struct schema *schema,
+                        const struct snapshot *running, const struct conf_pool *disk)
 {
-    const struct unit *unit = schema_unit_find(schema, COMPUTE_TOP "/node");
-    size_t count = 0, first = snapshot_range(running, unit, &count), written = 0;
-    struct host_names kinds = {0}, present = {0}, named = {0};
-    bool whole = conf_kinds(disk, &present) && add_kinds(conf_top_value(disk, "GresTypes"), &named);
-    for (size_t i = first; i < first + count; i++)
-        CHILDREN(running->entries[i]->node, "generic-resource", resource)
-            whole = whole && add_kinds(lyd_get_value(resource), &kinds);
+    CLEANUP(host_names_free) struct host_names kinds = {0}, present = {0}, named = {0};
+    size_t written = 0;
+    conf_kinds(disk, &present);
+    add_kinds(conf_top_value(disk, "GresTypes"), &named);
+    EACH_ENTRY(schema, running, COMPUTE_TOP "/node", entry)
+        CHILDREN(entry->node, "generic-resource", resource)
+            add_kinds(lyd_get_value(resource), &kinds);
     host_names_unique(&kinds);
     host_names_sort(&named);
     for (size_t i = 0; i < kinds.count; i++)
         if (host_names_has(&named, kinds.names[i]) || !host_names_has(&present, kinds.names[i]))
-            fprintf(out, "%s%s", written++ ? "," : "GresTypes=", kinds.names[i]);
+            text_printf(out, "%s%s", written++ ? "," : "GresTypes=", kinds.names[i]);
     if (written)
-        fputc('\n', out);
-    host_names_free(&kinds);
-    host_names_free(&present);
-    host_names_free(&named);
-    return whole;
+        text_add_string(out, "\n");
 }
 
 /*
@@ -205,19 +199,19 @@ static bool needs_ipv6(const struct schema *schema, const struct snapshot *runni
     return needed;
 }
 
-static bool write_block(FILE *out, const struct schema *schema, const struct snapshot *running,
-                        const struct conf_pool *disk)
+static void write_block(struct text *out, const struct schema *schema,
+                        const struct snapshot *running, const struct conf_pool *disk)
 {
-    fputs(CONF_BEGIN, out);
+    text_add_string(out, CONF_BEGIN);
     write_top(out, compute_top(schema, running), disk);
-    bool whole = is_set(disk, "GresTypes", false) || write_kinds(out, schema, running, disk);
+    if (!is_set(disk, "GresTypes", false))
+        write_kinds(out, schema, running, disk);
     if (!is_set(disk, "CommunicationParameters", false) && needs_ipv6(schema, running, disk))
-        fputs("CommunicationParameters=EnableIPv6\n", out);
+        text_add_string(out, "CommunicationParameters=EnableIPv6\n");
     write_entries(out, schema, running, COMPUTE_TOP "/node", "NodeName", conf_node_leaves);
     write_entries(out, schema, running, COMPUTE_TOP "/partition", "PartitionName",
                   conf_partition_leaves);
-    fputs(CONF_END, out);
-    return whole;
+    text_add_string(out, CONF_END);
 }
 
 /* The lines of slurm.conf outside the agent's block. */
@@ -273,12 +267,8 @@ char *conf_make(const struct schema *schema, const struct snapshot *running,
 {
     const struct lyd_node *top = compute_top(schema, running);
     const struct layout layout = layout_of(disk);
-    char *text = NULL;
-    size_t size, next = 0;
-    bool whole = true;
-    FILE *out = open_memstream(&text, &size);
-    if (!out)
-        return NULL;
+    struct text out = {.may_fail = true};
+    size_t next = 0;
     for (size_t i = 0; i < disk->file.count; i++) {
         const struct conf_statement *statement = &disk->file.statements[i];
         bool stays = !statement->ours && !statement->included;
@@ -287,14 +277,11 @@ char *conf_make(const struct schema *schema, const struct snapshot *running,
                 (conf_is_default(&disk->settings[next]) && i >= layout.defaults))
                 stays = false;
         if (i == layout.block)
-            whole = write_block(out, schema, running, disk);
+            write_block(&out, schema, running, disk);
         if (stays)
-            conf_write_statement(out, statement);
+            conf_write_statement(&out, statement);
     }
     if (layout.block == disk->file.count)
-        whole = write_block(out, schema, running, disk);
-    if (!fclose(out) && whole)
-        return text;
-    free(text);
-    return NULL;
+        write_block(&out, schema, running, disk);
+    return text_take(&out);
 }

@@ -25,7 +25,7 @@ const struct lyd_node *compute_top(const struct schema *schema, const struct sna
 bool conf_is_replaced(const struct conf_setting *setting, const struct lyd_node *top);
 
 /** Add the kinds of generic resources (Gres) of the pool's nodes to `kinds`, and sort them. */
-bool conf_kinds(const struct conf_pool *pool, struct host_names *kinds);
+void conf_kinds(const struct conf_pool *pool, struct host_names *kinds);
 
 /**
  * Generate the new text of slurm.conf.

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 /*
@@ -126,9 +127,9 @@ static void on_limit(uv_timer_t *timer)
 static char *explain(const char *name, const struct program_result *result)
 {
     if (result->fault == PROGRAM_NO_FILE)
-        return strdup("scontrol is missing: install the package " NORIA_PACKAGE_SCONTROL);
-    return strdup(result->late ? "slurmctld does not answer, or munged does not run here"
-                               : result->errors.text);
+        return xstrdup("scontrol is missing: install the package " NORIA_PACKAGE_SCONTROL);
+    return xstrdup(result->late ? "slurmctld does not answer, or munged does not run here"
+                                : result->errors.text);
 }
 
 static bool begin(struct console *console)
@@ -164,7 +165,7 @@ static bool begin(struct console *console)
     close(ends[0]);
     console->input = ends[1];
     *console->last_error = '\0';
-    return console->program;
+    return true;
 }
 
 /*
@@ -173,13 +174,9 @@ static bool begin(struct console *console)
  */
 static bool send_command(struct console *console, const char *command)
 {
-    char *text;
-    int length = asprintf(&text, "%s\nnoria-end-%u\n", command, ++console->number);
-    if (length < 0)
-        return false;
-    bool said = file_write(console->input, text, (size_t)length);
-    free(text);
-    return said || errno == EPIPE; /* on_end() reports scontrol's exit */
+    AUTO_FREE char *text = xformat("%s\nnoria-end-%u\n", command, ++console->number);
+    return file_write(console->input, text, strlen(text)) ||
+           errno == EPIPE; /* on_end() reports scontrol's exit */
 }
 
 static bool feed(void *arg, const struct program_options *options)
@@ -200,9 +197,7 @@ static bool feed(void *arg, const struct program_options *options)
 
 struct console *console_new(uv_loop_t *loop, struct log_area *area)
 {
-    struct console *console = calloc(1, sizeof(*console));
-    if (!console)
-        return NULL;
+    struct console *console = xcalloc(1, sizeof(*console));
     console->runner = (struct command_runner){.loop = loop,
                                               .area = area,
                                               .limit_ms = LIMIT_MS,
@@ -218,39 +213,32 @@ struct console *console_new(uv_loop_t *loop, struct log_area *area)
 /*
  * Select the slurm.conf. scontrol reads it only at its start, so a new path needs a new scontrol.
  */
-static bool use_file(struct console *console, const char *file)
+static void use_file(struct console *console, const char *file)
 {
-    if (console->file && !strcmp(console->file, file))
-        return true;
-    char *copy = strdup(file);
-    if (!copy)
-        return false;
+    if (same_string(console->file, file))
+        return;
     free(console->file);
-    console->file = copy;
+    console->file = xstrdup(file);
     console->renew = true;
-    return true;
 }
 
 void console_run_queue(struct console *console, const char *file, struct command_queue *queue,
                        const struct command_callbacks *callbacks)
 {
     static const struct command_fault no_pool = {.subject = "", .text = "the pool was deleted"};
-    if (file && use_file(console, file)) {
+    if (file) {
+        use_file(console, file);
         command_queue_run(&console->runner, queue, callbacks);
-        return;
-    }
-    command_queue_free(queue);
-    if (file)
-        /* A NULL queue makes this report "out of memory". */
-        command_queue_run(&console->runner, NULL, callbacks);
-    else
+    } else {
+        command_queue_free(queue);
         callbacks->done(callbacks->arg, &no_pool);
+    }
 }
 
 void console_run(struct console *console, const char *file, const char *text,
                  const struct command_callbacks *callbacks)
 {
-    struct command_queue *queue = text ? command_queue_new() : NULL;
+    struct command_queue *queue = command_queue_new();
     command_queue_add(queue, "scontrol", ARGUMENTS(text));
     console_run_queue(console, file, queue, callbacks);
 }
@@ -269,8 +257,6 @@ static void on_closed(uv_handle_t *handle)
 
 void console_free(struct console *console)
 {
-    if (!console)
-        return;
     leave(console);
     command_runner_end(&console->runner);
     uv_close((uv_handle_t *)&console->limit, on_closed);

@@ -15,7 +15,7 @@
 
 struct console;
 
-/** Create a console, to be freed with console_free(). Return NULL if out of memory. */
+/** Create a console, to be freed with console_free(). */
 struct console *console_new(uv_loop_t *loop, struct log_area *area);
 
 /**
@@ -29,7 +29,7 @@ void console_run_queue(struct console *console, const char *file, struct command
 
 /**
  * Run a single command, like console_run_queue().
- * @param text The command, without a newline. NULL means that the caller ran out of memory.
+ * @param text The command, without a newline.
  */
 void console_run(struct console *console, const char *file, const char *text,
                  const struct command_callbacks *callbacks);
@@ -37,7 +37,7 @@ void console_run(struct console *console, const char *file, const char *text,
 /** Make the next command start a new scontrol, which rereads slurm.conf. */
 void console_renew(struct console *console);
 
-/** Free the console, and fail all pending queues. `console` may be NULL. */
+/** Free the console, and fail all pending queues. */
 void console_free(struct console *console);
 
 #endif

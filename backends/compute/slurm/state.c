@@ -247,8 +247,7 @@ static char *end_of(const struct wanted *wanted, char *at)
 
 static void *add_row(struct rows *rows)
 {
-    if (!array_grow(&rows->array, rows->count, &rows->room, rows->size))
-        return NULL;
+    array_grow(&rows->array, rows->count, &rows->room, rows->size);
     return memset((char *)rows->array + rows->count++ * rows->size, 0, rows->size);
 }
 
@@ -257,7 +256,7 @@ static void *add_row(struct rows *rows)
  * needed. The first line of a node or partition begins with its name, and its other lines begin
  * with spaces. Any other line is a message from scontrol, and is skipped.
  */
-static bool read_rows(struct rows *rows, char *at)
+static void read_rows(struct rows *rows, char *at)
 {
     void *row = NULL;
     for (const struct wanted *wanted = rows->wanted; wanted->name; wanted++)
@@ -268,22 +267,22 @@ static bool read_rows(struct rows *rows, char *at)
         *end = '\0';
         if (first && end != at)
             row = NULL;
-        if (first && wanted && wanted->kind == FIRST && !(row = add_row(rows)))
-            return false;
+        if (first && wanted && wanted->kind == FIRST)
+            row = add_row(rows);
         if (row && wanted)
             take_value(wanted, row, at + wanted->length);
         first = ended == '\n';
         at = end + (ended != '\0');
     }
-    return true;
 }
 
-static bool read_texts(struct compute_state *state)
+static void read_texts(struct compute_state *state)
 {
     struct rows nodes = {.wanted = of_nodes, .size = sizeof(*state->nodes)};
     struct rows partitions = {.wanted = of_partitions, .size = sizeof(*state->partitions)};
-    bool whole = read_rows(&nodes, state->node_text) &&
-                 (!state->partition_text || read_rows(&partitions, state->partition_text));
+    read_rows(&nodes, state->node_text);
+    if (state->partition_text)
+        read_rows(&partitions, state->partition_text);
     state->nodes = nodes.array;
     state->node_count = nodes.count;
     state->partitions = partitions.array;
@@ -296,7 +295,6 @@ static bool read_texts(struct compute_state *state)
             node->flags & COMPUTE_OFF &&
             (!strstr(node->state, "+powered-down") || strstr(node->state, "+power-up"));
     }
-    return whole;
 }
 
 /*
@@ -371,40 +369,32 @@ static bool is_sorted(const struct compute_state *state)
  * Build the index of nodes sorted by address. The previous state's order is tried first, because it
  * is usually still correct, and qsort() can then be skipped.
  */
-static bool index_addresses(struct compute_state *state, const struct compute_state *before)
+static void index_addresses(struct compute_state *state, const struct compute_state *before)
 {
     bool same = before && before->node_count == state->node_count &&
                 before->address_count == state->node_count;
-    state->by_address = malloc((state->node_count + 1) * sizeof(struct compute_node *));
-    for (size_t i = 0; state->by_address && i < state->node_count; i++) {
+    state->by_address = xmalloc((state->node_count + 1) * sizeof(struct compute_node *));
+    for (size_t i = 0; i < state->node_count; i++) {
         const struct compute_node *node =
             &state->nodes[same ? (size_t)(before->by_address[i] - before->nodes) : i];
         if (node->address)
             state->by_address[state->address_count++] = node;
     }
-    if (state->by_address && !is_sorted(state))
+    if (!is_sorted(state))
         qsort(state->by_address, state->address_count, sizeof(struct compute_node *),
               compare_addresses);
-    return state->by_address;
 }
 
 struct compute_state *compute_state_parse(char *nodes, char *partitions,
                                           const struct compute_state *before)
 {
-    struct compute_state *state = calloc(1, sizeof(*state));
-    if (!state) {
-        free(nodes);
-        free(partitions);
-        return NULL;
-    }
+    struct compute_state *state = xcalloc(1, sizeof(*state));
     state->references = 1;
     state->read = clock_now();
     state->node_text = nodes;
     state->partition_text = partitions;
-    if (!read_texts(state) || !index_addresses(state, before)) {
-        compute_state_unref(state);
-        return NULL;
-    }
+    read_texts(state);
+    index_addresses(state, before);
     number_nodes(state, before);
     number_partitions(state, before);
     for (size_t i = 0; i < state->node_count; i++)

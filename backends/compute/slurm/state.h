@@ -112,7 +112,7 @@ struct compute_state {
  * @param nodes, partitions The function takes ownership of both. `partitions` may be NULL.
  * @param before The previous state, or NULL. Nodes and partitions keep the MIB row indexes that
  *     they have there.
- * @return The state with one reference, or NULL if out of memory.
+ * @return The state with one reference.
  */
 struct compute_state *compute_state_parse(char *nodes, char *partitions,
                                           const struct compute_state *before);
