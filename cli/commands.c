@@ -194,11 +194,9 @@ bool command_take_option(int *argc, char **argv, const char *option)
 enum status command_failed(struct error *err)
 {
     enum outcome outcome = err->outcome;
-    char *message = wording_of_message(error_message(err));
-    char *place = err->path ? wording_of_path(err->path) : NULL;
+    AUTO_FREE char *message = wording_of_message(error_message(err));
+    AUTO_FREE char *place = err->path ? wording_of_path(err->path) : NULL;
     terminal_error("%s%s%s", message, place ? "\n  at " : "", place ? place : "");
-    free(message);
-    free(place);
     error_clear(err);
     return outcome == REFUSED ? STATUS_WARNING : STATUS_UNKNOWN;
 }

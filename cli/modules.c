@@ -105,15 +105,13 @@ static char *dated_name(const struct module *module)
 
 bool module_find(struct module *module, const char *id)
 {
-    char *cache = cache_folder(id), *dated = dated_name(module);
+    AUTO_FREE char *cache = cache_folder(id), *dated = dated_name(module);
     bool found = dated && cache && find_in(cache, (int)strlen(cache), dated, module);
     for (const char *dir = NORIA_STANDARD_YANG_DIRS; dated && *dir && !found;) {
         int length = (int)strcspn(dir, ":");
         found = find_in(dir, length, dated, module) || find_in(dir, length, module->name, module);
         dir += length + (dir[length] == ':');
     }
-    free(dated);
-    free(cache);
     return found;
 }
 

@@ -12,6 +12,7 @@
 #include "agent/schema/libyang_fields.h"
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
+#include "base/cleanup_tree.h"
 #include "base/file.h"
 #include "cli/libnetconf2.h"
 #include "cli/modules.h"
@@ -254,7 +255,7 @@ static void take_error(const struct lyd_node *node, struct error *err)
 /* Check a reply for <rpc-error> elements, and return REFUSED if any is more than a warning. */
 static enum outcome read_reply(const struct lyd_node *envelope, struct error *err)
 {
-    struct error ignored = {0};
+    CLEANUP(error_clear) struct error ignored = {0};
     enum outcome outcome = DONE;
     DATA_FOR(envelope, "rpc-error", node) {
         if (!data_is(node, "error-severity", "warning")) {
@@ -262,7 +263,6 @@ static enum outcome read_reply(const struct lyd_node *envelope, struct error *er
             outcome = REFUSED;
         }
     }
-    error_clear(&ignored);
     return outcome;
 }
 
@@ -315,10 +315,9 @@ enum outcome session_send(struct session *session, struct nc_rpc *rpc, struct ly
 static enum outcome read_data(struct session *session, struct nc_rpc *rpc, struct lyd_node **data,
                               struct error *err)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     enum outcome outcome = session_send(session, rpc, &reply, err);
     *data = libyang_any_take(lyd_child(reply));
-    lyd_free_all(reply);
     return outcome;
 }
 
@@ -365,7 +364,7 @@ enum outcome session_get_config(struct session *session, NC_DATASTORE source, co
 /* Fetch a module's source from the agent with <get-schema>. */
 static enum outcome fetch(struct session *session, struct module *module, struct error *err)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     const char *revision = *module->revision ? module->revision : NULL;
     if (!ly_ctx_get_module_implemented(session->ctx, "ietf-netconf-monitoring") &&
         load_installed(session, "ietf-netconf-monitoring", "2010-10-04", err) != DONE)
@@ -375,7 +374,6 @@ static enum outcome fetch(struct session *session, struct module *module, struct
     const char *text = libyang_any_text(lyd_child(reply));
     if (text)
         module_keep(module, session->modules.id, text);
-    lyd_free_all(reply);
     return outcome == DONE && !module->text
                ? fail(err, TAG_OPERATION_FAILED, NULL,
                       "The agent does not send its YANG module %s.", module->name)
@@ -450,8 +448,8 @@ enum outcome session_call(struct session *session, const char *xml, struct lyd_n
 
 enum outcome session_forward(struct session *session, const char *member, struct error *err)
 {
-    char *name = format_xml(member);
-    char *xml =
+    AUTO_FREE char *name = format_xml(member);
+    AUTO_FREE char *xml =
         xformat("<forward-session xmlns=\"urn:noria:yang:noria-device-group\"><member>%s</member>"
                 "</forward-session>",
                 name);
@@ -465,8 +463,6 @@ enum outcome session_forward(struct session *session, const char *member, struct
         session->peer = xstrdup(member);
         session->forwarded = true;
     }
-    free(name);
-    free(xml);
     return outcome;
 }
 

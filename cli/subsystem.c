@@ -47,7 +47,7 @@ static bool carry(const struct reach *reach)
 enum status subsystem_run(const char *socket)
 {
     struct reach reach = {0};
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     struct termios before;
     /* Some clients ask for a terminal, which would echo their requests and cut long lines. */
     const bool has_terminal = !tcgetattr(STDIN_FILENO, &before);
@@ -66,6 +66,5 @@ enum status subsystem_run(const char *socket)
         printf("%.*s\n", (int)strcspn(error_message(&err), "\n"), error_message(&err));
     if (has_terminal)
         tcsetattr(STDIN_FILENO, TCSANOW, &before);
-    error_clear(&err);
     return outcome == DONE ? STATUS_WELL : STATUS_UNKNOWN;
 }

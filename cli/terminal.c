@@ -133,22 +133,20 @@ void terminal_print(enum colour colour, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    char *text = format_safely(format, args, true);
+    AUTO_FREE char *text = format_safely(format, args, true);
     va_end(args);
     if (!terminal.mute)
         put(colour, text);
-    free(text);
 }
 
 void terminal_error(const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    char *text = format_safely(format, args, true);
+    AUTO_FREE char *text = format_safely(format, args, true);
     va_end(args);
     fflush(stdout);
     fprintf(stderr, "noria: %s\n", text);
-    free(text);
 }
 
 struct cell {
@@ -308,7 +306,7 @@ static bool show_line(const struct table *table, const int *widths, struct cell 
         if (!widths[i])
             continue;
         const struct column *column = &table->columns[i];
-        char *line = take_line(&cells[i], column, widths[i]);
+        AUTO_FREE char *line = take_line(&cells[i], column, widths[i]);
         int gap = widths[i] - (line ? terminal_columns(line) : 0);
         more |= cells[i].text != NULL;
         if (!line || !*line) {
@@ -318,7 +316,6 @@ static bool show_line(const struct table *table, const int *widths, struct cell 
             put(cells[i].colour, line);
             owed = (column->right ? 0 : gap) + 2;
         }
-        free(line);
     }
     putchar('\n');
     return more;

@@ -74,7 +74,7 @@ static bool is_taken(const struct lyd_node *parent, const char *name)
 char *cluster_new_name(struct import *import, const char *first, const char *second)
 {
     /* A name may have 64 characters. Cut it to 56, to leave room for a numeric suffix. */
-    char *whole = xformat("%s%s%s", first, *second ? "-" : "", second);
+    AUTO_FREE char *whole = xformat("%s%s%s", first, *second ? "-" : "", second);
     char *base = import_name(whole), *name;
     const struct lyd_node *top = cluster_top(import, (struct place){import_file(import, ""), 1});
     if (strlen(base) > 56)
@@ -90,14 +90,13 @@ char *cluster_new_name(struct import *import, const char *first, const char *sec
         name = xformat("%s-%u", base, number);
     }
     free(base);
-    free(whole);
     return name;
 }
 
 void cluster_prefer(struct import *import, struct place place, const char *resource,
                     const char *node, const char *score)
 {
-    char *name = cluster_new_name(import, resource, node);
+    AUTO_FREE char *name = cluster_new_name(import, resource, node);
     struct lyd_node *top = cluster_top(import, place);
     struct lyd_node *entry = import_entry(import, place, top, "location", name, NULL);
     if (entry) {
@@ -105,5 +104,4 @@ void cluster_prefer(struct import *import, struct place place, const char *resou
         import_leaf(import, place, entry, "node", node);
         import_leaf(import, place, entry, "score", score);
     }
-    free(name);
 }

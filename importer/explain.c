@@ -23,7 +23,8 @@ static const struct lysc_type *type_of(const struct lysc_node *node)
 
 char *import_explain(const struct lysc_node *node, const char *message)
 {
-    char *allowed = node && message ? schema_allowed(node, message) : NULL, *why;
+    AUTO_FREE char *allowed = node && message ? schema_allowed(node, message) : NULL;
+    char *why;
     const struct lysc_type *type = type_of(node);
     if (allowed)
         why = xformat(begins(message, "Unsatisfied length") ? "it must have %s" : "it must be %s",
@@ -34,7 +35,6 @@ char *import_explain(const struct lysc_node *node, const char *message)
         why = xformat("it has characters that Noria does not take here");
     else
         why = xformat("%s", message);
-    free(allowed);
     return why;
 }
 

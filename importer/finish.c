@@ -105,11 +105,10 @@ static void take_out_alike(struct lyd_node *leaf)
 static struct lyd_node *node_at(const struct import *import, const char *start, const char *ending)
 {
     const char *end = start ? strstr(start, ending) : NULL;
-    char *path = end ? xformat("%.*s", (int)(end - start), start) : NULL;
+    AUTO_FREE char *path = end ? xformat("%.*s", (int)(end - start), start) : NULL;
     struct lyd_node *node = NULL;
     if (path)
         lyd_find_path(import->tree, path, 0, &node);
-    free(path);
     return node;
 }
 

@@ -26,18 +26,15 @@ static bool line_has(char *rest, const char *host)
 
 char *hosts_find(const struct import *import, const char *host, int family, bool loopback)
 {
-    FILE *hosts = import->alone ? NULL : fopen("/etc/hosts", "re");
-    char *line = NULL, *found = NULL;
+    AUTO_FCLOSE FILE *hosts = import->alone ? NULL : fopen("/etc/hosts", "re");
+    AUTO_FREE char *line = NULL;
     size_t room = 0;
-    while (hosts && !found && getline(&line, &room, hosts) > 0) {
+    while (hosts && getline(&line, &room, hosts) > 0) {
         char *rest = NULL;
         line[strcspn(line, "#")] = '\0';
         const char *address = strtok_r(line, BLANKS, &rest);
         if (address && is_wanted(address, family, loopback) && line_has(rest, host))
-            found = xstrdup(address);
+            return xstrdup(address);
     }
-    if (hosts)
-        fclose(hosts);
-    free(line);
-    return found;
+    return NULL;
 }

@@ -217,10 +217,10 @@ struct lyd_node *import_entry(struct import *import, struct place place, struct 
     if (new_entry(parent, list, first, second, &node)) {
         const struct lysc_node *schema =
             lys_find_child(parent->schema, parent->schema->module, list, 0, 0, 0);
-        char *why = import_explain(lysc_node_child(schema), ly_errmsg(import->schema->ctx));
+        AUTO_FREE char *why =
+            import_explain(lysc_node_child(schema), ly_errmsg(import->schema->ctx));
         import_left(import, place, "%s %s%s%s: %s", list, first, second ? " " : "",
                     second ? second : "", why);
-        free(why);
         ly_err_clean(import->schema->ctx, NULL);
         return NULL;
     }
@@ -251,30 +251,26 @@ static bool set_leaf(struct import *import, struct place place, struct lyd_node 
     if (!value)
         return false;
     if (slash) {
-        char *above = xformat("%.*s", (int)(slash - path), path);
+        AUTO_FREE char *above = xformat("%.*s", (int)(slash - path), path);
         parent = import_container(import, place, parent, above);
-        free(above);
     }
     const struct lys_module *module = NULL;
     const char *colon = strchr(name, ':');
     if (colon) {
-        char *of = xformat("%.*s", (int)(colon - name), name);
+        AUTO_FREE char *of = xformat("%.*s", (int)(colon - name), name);
         module = ly_ctx_get_module_implemented(import->schema->ctx, of);
         name = colon + 1;
-        free(of);
     }
     struct lyd_node *node = import_find(parent, name);
     if (!import_is_text(value) || put_leaf(parent, module, name, value, &node)) {
         const struct lysc_node *schema =
             lys_find_child(parent->schema, module ? module : parent->schema->module, name, 0, 0, 0);
-        char *why = import_explain(schema, ly_errmsg(import->schema->ctx));
-        char *instead = import_instead(why, schema, import_find(parent, name));
+        AUTO_FREE char *why = import_explain(schema, ly_errmsg(import->schema->ctx));
+        AUTO_FREE char *instead = import_instead(why, schema, import_find(parent, name));
         if (secret)
             import_left(import, place, "%s: it is not a value that Noria takes here", name);
         else
             import_left(import, place, "%s %s: %s%s", name, value, why, instead);
-        free(instead);
-        free(why);
         ly_err_clean(import->schema->ctx, NULL);
         return false;
     }

@@ -177,16 +177,14 @@ char *input_decode(struct import *import, const char *name, const char *octets, 
 char *input_take(struct import *import, FILE *stream, const char *name)
 {
     size_t length = 0, room = 1 << 16;
-    char *octets = xmalloc(room);
+    AUTO_FREE char *octets = xmalloc(room);
     while (!feof(stream) && !ferror(stream)) {
         length += fread(octets + length, 1, room - length - 1, stream);
         if (room - length < 2)
             octets = allocated(realloc(octets, room *= 2));
     }
     octets[length] = '\0';
-    char *text = ferror(stream) ? NULL : input_decode(import, name, octets, length);
-    free(octets);
-    return text;
+    return ferror(stream) ? NULL : input_decode(import, name, octets, length);
 }
 
 char *input_read(struct import *import, struct place place, const char *name)

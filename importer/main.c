@@ -178,13 +178,13 @@ static FILE *open_input(const struct options *options)
 static struct schema *load(const char *dirs, struct error *err)
 {
     const char *search[32] = {NULL};
-    char *copy = xstrdup(dirs), *rest = copy, *dir;
+    AUTO_FREE char *copy = xstrdup(dirs);
+    char *rest = copy, *dir;
     struct schema *schema = NULL;
     for (size_t i = 0; i < 31 && (dir = strsep(&rest, ":")); i++)
         search[i] = dir;
     if (backends_load_schema(search, false, &schema, err) != DONE)
         schema = NULL;
-    free(copy);
     return schema;
 }
 
@@ -221,7 +221,7 @@ static void print_list(const struct import *import, bool same)
 /* What was imported goes to standard output. @return A status. */
 static int write_output(struct import *import, const struct options *options, const char *text)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     int status = SYNTAX;
     const char *file = options->file ? options->file : "standard input";
     enum outcome outcome = import_finish(import, &err);
@@ -250,7 +250,6 @@ static int write_output(struct import *import, const struct options *options, co
         fprintf(stderr, "noria-import: cannot write: %s\n", strerror(errno));
     else
         status = has_list(import, false) ? SOME_LEFT : ALL;
-    error_clear(&err);
     return status;
 }
 

@@ -46,12 +46,9 @@ char *program_complete(const char *command)
     size_t length = strcspn(command, " \t");
     if (memchr(command, '/', length))
         return xformat("%s", command);
-    char *name = xformat("%.*s", (int)length, command);
-    char *program = *name ? program_find(name) : NULL;
-    char *complete = program ? xformat("%s%s", program, command + length) : NULL;
-    free(program);
-    free(name);
-    return complete;
+    AUTO_FREE char *name = xformat("%.*s", (int)length, command);
+    AUTO_FREE char *program = *name ? program_find(name) : NULL;
+    return program ? xformat("%s%s", program, command + length) : NULL;
 }
 
 char *program_find_fault(const char *path)
@@ -69,12 +66,10 @@ char *program_find_fault(const char *path)
 void program_note_fault(struct import *import, struct place place, const char *keyword,
                         const char *command)
 {
-    char *path = xformat("%.*s", (int)strcspn(command, " \t"), command);
-    char *fault = import->other_node ? NULL : program_find_fault(path);
+    AUTO_FREE char *path = xformat("%.*s", (int)strcspn(command, " \t"), command);
+    AUTO_FREE char *fault = import->other_node ? NULL : program_find_fault(path);
     if (fault)
         import_left(import, place, "%s: %s; mend that, or the commit is refused", keyword, fault);
-    free(fault);
-    free(path);
 }
 
 bool program_is_missing(const char *path)
@@ -97,14 +92,13 @@ struct identity {
 static bool has_on_path(const char *file, struct identity who,
                         bool (*is_fault)(const char *, const struct stat *, struct identity))
 {
-    char *path = realpath(file, NULL);
+    AUTO_FREE char *path = realpath(file, NULL);
     bool found = false;
     for (char *end = path ? strchr(path, '\0') : NULL; end && !found; end = strrchr(path, '/')) {
         struct stat state;
         *end = '\0';
         found = !stat(*path ? path : "/", &state) && is_fault(*path ? path : "/", &state, who);
     }
-    free(path);
     return found;
 }
 
@@ -149,10 +143,8 @@ bool program_gains_root(const char *path)
 static bool has_open_folder(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    char *folder = xformat("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
-    const bool open = has_on_path(folder, (struct identity){0}, is_open_to_others);
-    free(folder);
-    return open;
+    AUTO_FREE char *folder = xformat("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
+    return has_on_path(folder, (struct identity){0}, is_open_to_others);
 }
 
 char *program_quote(const char *text)
@@ -179,23 +171,20 @@ char *program_quote(const char *text)
  */
 char *program_advise_protection(const char *path)
 {
-    char *real = realpath(path, NULL), *word = program_quote(path), *advice = NULL;
+    AUTO_FREE char *real = realpath(path, NULL), *word = program_quote(path);
+    char *advice = NULL;
     if (real && (has_open_folder(path) || has_open_folder(real)))
         advice = program_advise_copy(path, "755");
     else if (program_is_unprotected(path))
         advice = xformat("run 'chown root %s && chmod go-w %s', and import again", word, word);
-    free(word);
-    free(real);
     return advice;
 }
 
 char *program_advise_copy(const char *path, const char *mode)
 {
-    char *word = program_quote(path);
+    AUTO_FREE char *word = program_quote(path);
     const char *slash = strrchr(word, '/');
-    char *advice = xformat(
+    return xformat(
         "run 'install -D -m %s %s /etc/noria/%s', name the copy in this line, and import again",
         mode, word, slash ? slash + 1 : word);
-    free(word);
-    return advice;
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/implied_type.h"
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -69,7 +70,7 @@ void company_read(struct session *session, struct company *company)
         read_editors(datastore, company);
         read_holder(data, datastore, self, company);
     }
-    lyd_free_siblings(data);
+    lyd_free_all(data);
 }
 
 void company_clear(struct company *company)
@@ -95,7 +96,7 @@ void company_warn_discarded(const struct company *company)
 
 void company_explain(struct session *session, struct error *err)
 {
-    struct company company = {0};
+    CLEANUP(company_clear) struct company company = {0};
     struct error told = {0};
     if (err->outcome != REFUSED || (err->tag != TAG_IN_USE && err->tag != TAG_LOCK_DENIED))
         return;
@@ -107,7 +108,6 @@ void company_explain(struct session *session, struct error *err)
                company.holder, company.holder_session);
         error_move(err, &told);
     }
-    company_clear(&company);
 }
 
 /*
@@ -124,17 +124,13 @@ char *candidate_xml(const struct lyd_node *tree)
 enum outcome candidate_read(struct session *session, NC_DATASTORE source,
                             const struct lyd_node *path, struct lyd_node **tree, struct error *err)
 {
-    char *filter = path ? candidate_xml(path) : NULL;
+    AUTO_FREE char *filter = path ? candidate_xml(path) : NULL;
     *tree = NULL;
     if (path && !filter)
         return fail_memory(err);
-    if (!session_schema(session, err)) {
-        free(filter);
+    if (!session_schema(session, err))
         return FAILED;
-    }
-    enum outcome outcome = session_get_config(session, source, filter, tree, err);
-    free(filter);
-    return outcome;
+    return session_get_config(session, source, filter, tree, err);
 }
 
 enum outcome candidate_update(struct session *session, struct error *err)
@@ -151,17 +147,13 @@ enum outcome candidate_update(struct session *session, struct error *err)
 static enum outcome read_entries(struct session *session, const struct ly_set *entries,
                                  struct lyd_node **present, struct error *err)
 {
-    struct lyd_node *path = NULL;
+    AUTO_TREE struct lyd_node *path = NULL;
     if (entries->count == 1) /* Otherwise one request for everything is faster. */
         lyd_dup_single(entries->dnodes[0], NULL, LYD_DUP_WITH_PARENTS, &path);
     while (lyd_parent(path))
         path = lyd_parent(path);
-    char *filter = path ? candidate_xml(path) : NULL;
-    const enum outcome outcome =
-        session_get_config(session, NC_DATASTORE_CANDIDATE, filter, present, err);
-    free(filter);
-    lyd_free_all(path);
-    return outcome;
+    AUTO_FREE char *filter = path ? candidate_xml(path) : NULL;
+    return session_get_config(session, NC_DATASTORE_CANDIDATE, filter, present, err);
 }
 
 /* Print an edit, with the types that the names of its entries imply. The caller frees `xml`. */
@@ -169,7 +161,7 @@ static enum outcome print_edit(struct session *session, const struct lyd_node *e
                                struct error *err)
 {
     struct ly_set entries = {0};
-    struct lyd_node *present = NULL, *settled = NULL;
+    AUTO_TREE struct lyd_node *present = NULL, *settled = NULL;
     implied_type_entries(edit, &entries);
     enum outcome outcome = entries.count ? read_entries(session, &entries, &present, err) : DONE;
     if (outcome == DONE && entries.count)
@@ -177,8 +169,6 @@ static enum outcome print_edit(struct session *session, const struct lyd_node *e
     if (outcome == DONE && !(*xml = candidate_xml(settled ? settled : edit)))
         outcome = fail_memory(err);
     ly_set_erase(&entries, NULL);
-    lyd_free_all(present);
-    lyd_free_all(settled);
     return outcome;
 }
 

@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/configure/rights.h"
@@ -21,7 +22,7 @@ void configure_warn(struct line *doubts, bool tell)
 enum status configure_finish(struct session *session, enum outcome outcome,
                              const struct lyd_node *edit, struct error *err)
 {
-    struct company company = {0};
+    CLEANUP(company_clear) struct company company = {0};
     if (outcome == DONE)
         outcome = candidate_edit(session, edit, err);
     if (outcome != DONE)
@@ -29,7 +30,6 @@ enum status configure_finish(struct session *session, enum outcome outcome,
     rights_warn(session, edit);
     company_read(session, &company);
     company_warn(&company);
-    company_clear(&company);
     return STATUS_WELL;
 }
 
@@ -91,7 +91,7 @@ enum status configure_set(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     struct line doubts = {0};
-    struct passwords passwords = {0};
+    CLEANUP(passwords_clear) struct passwords passwords = {0};
     struct draft draft = {.doubts = &doubts, .passwords = &passwords};
     const char *member = group_take_member(&argc, argv);
     if (argc < 2)
@@ -105,7 +105,6 @@ enum status configure_set(struct session *session, int argc, char **argv)
         group_warn_of_forwarding(session, "set", member);
         group_warn_of_rows(session, draft.tree, member);
     }
-    passwords_clear(&passwords);
     lyd_free_all(draft.tree);
     return status;
 }
@@ -163,7 +162,7 @@ static void warn_of_deletion(const struct lyd_node *old, const struct lyd_node *
 enum status configure_delete(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *old = NULL, *edit = NULL;
+    AUTO_TREE struct lyd_node *old = NULL, *edit = NULL;
     const char *member = group_take_member(&argc, argv);
     if (argc < 2)
         return command_usage(argv[0], "NAME is missing");
@@ -185,8 +184,6 @@ enum status configure_delete(struct session *session, int argc, char **argv)
         group_warn_of_forwarding(session, "delete", member);
         warn_of_deletion(old, draft.tree);
     }
-    lyd_free_all(old);
     lyd_free_all(draft.tree);
-    lyd_free_all(edit);
     return status;
 }

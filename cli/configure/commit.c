@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/misspelt.h"
 #include "cli/configure/needs.h"
@@ -119,7 +120,7 @@ static struct lyd_node *read_pending(struct session *session)
 /* Replace an error by one that explains that another user's commit is still unconfirmed. */
 static void explain_pending(struct session *session, struct error *err)
 {
-    struct lyd_node *data = read_pending(session);
+    AUTO_TREE struct lyd_node *data = read_pending(session);
     struct error told = {0};
     const struct lyd_node *commit = data_find(data, "unconfirmed-commit");
     const char *user = data_text(commit, "user"), *expires = data_text(commit, "expires");
@@ -130,7 +131,6 @@ static void explain_pending(struct session *session, struct error *err)
         *user ? user : "another user", *expires ? "It is taken back in " : "Try again later",
         format_rest(expires).text, *expires ? " otherwise" : "");
     error_move(err, &told);
-    lyd_free_all(data);
 }
 
 /*
@@ -141,7 +141,7 @@ static void explain_pending(struct session *session, struct error *err)
 static enum outcome commit(struct session *session, const struct terms *terms, const char *token,
                            bool *confirmed, struct error *err)
 {
-    struct error second = {0};
+    CLEANUP(error_clear) struct error second = {0};
     enum outcome outcome = send_commit(session, terms, token, NULL, err);
     *confirmed = false;
     /*
@@ -157,7 +157,6 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
         explain_pending(session, err);
     else
         error_move(err, &second);
-    error_clear(&second);
     return outcome;
 }
 
@@ -166,12 +165,12 @@ static enum outcome cancel(struct session *session, const char *token, struct er
 {
     static const char forced[] = "<cancel-commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">"
                                  "<force xmlns=\"urn:noria:yang:noria-history\"/></cancel-commit>";
-    struct error second = {0};
+    CLEANUP(error_clear) struct error second = {0};
     enum outcome outcome =
         session_send(session, nc_rpc_cancel(token, NC_PARAMTYPE_CONST), NULL, err);
     if (outcome != REFUSED || err->tag != TAG_INVALID_VALUE)
         return outcome;
-    struct lyd_node *data = read_pending(session);
+    AUTO_TREE struct lyd_node *data = read_pending(session);
     const struct lyd_node *pending = data_find(data, "unconfirmed-commit");
     if (pending) {
         outcome = session_call(session, forced, NULL, &second);
@@ -185,8 +184,6 @@ static enum outcome cancel(struct session *session, const char *token, struct er
         refuse(&second, err->tag, NULL, "No commit is waiting to be confirmed.");
         error_move(err, &second);
     }
-    error_clear(&second);
-    lyd_free_all(data);
     return outcome;
 }
 
@@ -196,14 +193,12 @@ static enum outcome cancel(struct session *session, const char *token, struct er
  */
 static bool has_rollback(struct session *session)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get(session,
                 "<history xmlns=\"urn:noria:yang:noria-history\"><revision>"
                 "<protocol>rollback</protocol></revision></history>",
                 &data, NULL);
-    const bool found = data_find(data, "revision");
-    lyd_free_all(data);
-    return found;
+    return data_find(data, "revision") != NULL;
 }
 
 /*
@@ -214,7 +209,7 @@ static bool has_rollback(struct session *session)
  */
 static void warn_of_rollback(struct session *session, const char *own_edit)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     uint64_t number = 0;
     session_get(session, "<history xmlns=\"urn:noria:yang:noria-history\"/>", &data, NULL);
     DATA_FOR(data, "revision", revision) {
@@ -236,7 +231,6 @@ static void warn_of_rollback(struct session *session, const char *own_edit)
                            "rollback %" PRIu64 "; noria commit' makes it again",
                            format_moment(when).text, number - 1);
     }
-    lyd_free_all(data);
 }
 
 /*
@@ -330,14 +324,13 @@ enum status configure_commit(struct session *session, int argc, char **argv)
 enum status configure_discard(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct company company = {0};
+    CLEANUP(company_clear) struct company company = {0};
     company_read(session, &company);
     enum outcome outcome = session_send(session, nc_rpc_discard(), NULL, &err);
     if (outcome == DONE)
         company_warn_discarded(&company);
     else
         company_explain(session, &err);
-    company_clear(&company);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/complete_options.h"
 #include "cli/configure/configure.h"
 #include "cli/guesses.h"
@@ -45,12 +46,10 @@ static const struct {
 static enum outcome read_state(struct session *session, const struct lyd_node *path,
                                struct lyd_node **tree, struct error *err)
 {
-    char *filter = candidate_xml(path);
+    AUTO_FREE char *filter = candidate_xml(path);
     if (!filter)
         return fail_memory(err);
-    enum outcome outcome = session_get(session, filter, tree, err);
-    free(filter);
-    return outcome;
+    return session_get(session, filter, tree, err);
 }
 
 /* Copy the words, and replace the address of a virtual server or VRRP instance by its name. */
@@ -70,7 +69,7 @@ enum outcome complete_configuration(struct session *session, const char *command
                                     char *const *words, size_t count, struct next *next,
                                     struct error *err)
 {
-    struct lyd_node *filter = NULL, *tree = NULL;
+    AUTO_TREE struct lyd_node *filter = NULL, *tree = NULL;
     size_t i = 0, kinds = COUNT(purposes);
     while (i < kinds && strcmp(purposes[i].name, command) != 0)
         i++;
@@ -86,7 +85,7 @@ enum outcome complete_configuration(struct session *session, const char *command
     const struct ly_ctx *ctx = session_schema(session, err);
     if (!ctx)
         return FAILED;
-    struct line named = {0};
+    CLEANUP(line_clear) struct line named = {0};
     name_entry(session, source, words, count, &named);
     enum outcome outcome = next_filter(ctx, purposes[i].purpose, named.list, count, &filter, err);
     if (outcome == DONE && filter && purposes[i].purpose == NEXT_CALL)
@@ -95,9 +94,6 @@ enum outcome complete_configuration(struct session *session, const char *command
         outcome = candidate_read(session, source, filter, &tree, err);
     if (outcome == DONE)
         outcome = next_find(ctx, tree, purposes[i].purpose, named.list, count, next, err);
-    line_clear(&named);
-    lyd_free_all(filter);
-    lyd_free_all(tree);
     return outcome;
 }
 
@@ -105,7 +101,7 @@ bool complete_explain(struct session *session, char **words)
 {
     static const struct column columns[] = {
         {.heading = "WORD"}, {.heading = "MEANING", .shrinks = SHRINK_WRAP}, {.heading = NULL}};
-    struct next next = {0};
+    CLEANUP(next_clear) struct next next = {0};
     struct error err = {0};
     size_t count = 0;
     while (words[count + 1])
@@ -119,7 +115,6 @@ bool complete_explain(struct session *session, char **words)
         table_cell(table, PLAIN, "%s", next.words[i].about);
     }
     table_show(table, 0);
-    next_clear(&next);
     return explained;
 }
 
@@ -134,16 +129,14 @@ static void offer_commands(const char *begin)
 static void offer_configuration(struct session *session, char **words, size_t count,
                                 const char *begin)
 {
-    struct next next = {0};
+    CLEANUP(next_clear) struct next next = {0};
     const size_t skipped = count > 1 && !strcmp(words[0], "show") && !strcmp(words[1], "config");
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     complete_configuration(session, words[skipped], words + skipped + 1, count - skipped - 1, &next,
                            &err);
     for (size_t i = 0; i < next.count; i++)
         if (next.words[i].word)
             complete_offer(next.words[i].word, next.words[i].about, begin);
-    next_clear(&next);
-    error_clear(&err);
 }
 
 /* Remove the options and their values from a command's words. Return the number of words left. */

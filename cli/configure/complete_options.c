@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -22,13 +23,12 @@ void complete_redirect(complete_taker take, void *arg)
 void complete_offer(const char *word, const char *about, const char *begin)
 {
     /* Skip a word with unsafe characters, since a shell may print it unescaped. */
-    char *safe = terminal_text(word);
+    AUTO_FREE char *safe = terminal_text(word);
     const bool fits = !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
     if (fits && taker)
         taker(taker_arg, word, about);
     else if (fits)
         printf("%s\t%s\n", word, about);
-    free(safe);
 }
 
 /* Parsing the --help texts. */
@@ -251,7 +251,7 @@ void complete_names(struct session *session, const char *command, const char *wo
     offer_fixed(command, word, begin);
     for (size_t i = 0; session && i < COUNT(sources); i++) {
         const struct source *source = &sources[i];
-        struct lyd_node *data = NULL;
+        AUTO_TREE struct lyd_node *data = NULL;
         if (!is_among(source->words, word) ||
             (source->commands && !is_among(source->commands, command)))
             continue;
@@ -259,6 +259,5 @@ void complete_names(struct session *session, const char *command, const char *wo
         void *offered = NULL;
         offer_entries(source, data, begin, &offered);
         tdestroy(offered, keep_name);
-        lyd_free_all(data);
     }
 }

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
@@ -117,7 +118,7 @@ static enum outcome read_tree(struct session *session, const char *text, struct 
  */
 static char ask(const char *question, const char *letters)
 {
-    char *line = NULL;
+    AUTO_FREE char *line = NULL;
     size_t room = 0;
     char answer = 0;
     while (!answer) {
@@ -128,7 +129,6 @@ static char ask(const char *question, const char *letters)
         else if (*line && strchr(letters, *line))
             answer = *line;
     }
-    free(line);
     return answer;
 }
 
@@ -167,8 +167,8 @@ struct editing {
 static enum outcome check_meanwhile(struct editing *editing, const struct lyd_node *tree,
                                     struct error *err)
 {
-    struct lyd_node *now = NULL;
-    char *path = NULL;
+    AUTO_TREE struct lyd_node *now = NULL;
+    AUTO_FREE char *path = NULL;
     enum outcome outcome =
         session_has_private(editing->session) ? candidate_update(editing->session, err) : DONE;
     if (outcome == DONE)
@@ -183,8 +183,6 @@ static enum outcome check_meanwhile(struct editing *editing, const struct lyd_no
                          "Somebody else has changed this while the editor was open. Nothing was "
                          "changed; your text is in %s.",
                          editing->file);
-    free(path);
-    lyd_free_all(now);
     return outcome;
 }
 
@@ -253,7 +251,7 @@ enum status configure_edit(struct session *session, int argc, char **argv)
 {
     char file[] = "/tmp/noria-XXXXXX.noria";
     struct error err = {0};
-    struct lyd_node *path = NULL, *old = NULL;
+    AUTO_TREE struct lyd_node *path = NULL, *old = NULL;
     const struct ly_ctx *ctx = session_schema(session, &err);
     enum outcome outcome = ctx ? draft_path(ctx, argv + 1, (size_t)argc - 1, &path, &err) : FAILED;
     if (outcome == DONE)
@@ -266,7 +264,5 @@ enum status configure_edit(struct session *session, int argc, char **argv)
         if (!editing.keep)
             unlink(file);
     }
-    lyd_free_all(path);
-    lyd_free_all(old);
     return status;
 }

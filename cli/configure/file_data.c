@@ -94,10 +94,9 @@ static const char *word_of(const struct lyd_node *node)
 static void check_value(struct search *search, const struct lysc_node *leaf,
                         const struct lyd_node *node)
 {
-    char *value = NULL;
+    AUTO_FREE char *value = NULL;
     search->node = node;
     value_check(leaf, word_of(node), &value, &search->reason);
-    free(value);
 }
 
 /* Find the first key of an unmatched list entry that is missing or invalid. */
@@ -233,7 +232,7 @@ static enum outcome check_modules(const struct file_data *file, json_t *object, 
         return DONE;
     const char *name = json_object_iter_key(member);
     const struct lysc_node *known = NULL;
-    struct error reason = {0};
+    CLEANUP(error_clear) struct error reason = {0};
     if (place_look_up(&(struct place){.ctx = file->ctx}, name, &known, &reason) == DONE) {
         const struct lysc_node *top = lysc_data_parent(known) ? lysc_data_parent(known) : known;
         refuse(&reason, TAG_UNKNOWN_ELEMENT, NULL,
@@ -241,7 +240,6 @@ static enum outcome check_modules(const struct file_data *file, json_t *object, 
                top == known ? "write" : "put its list into", top->module->name, top->name);
     }
     refuse_file(file, line_of_only(file->text, name), &reason, err);
-    error_clear(&reason);
     return REFUSED;
 }
 

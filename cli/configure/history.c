@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 #include "cli/configure/configure.h"
 #include "cli/terminal.h"
@@ -61,7 +62,7 @@ static struct lyd_node *take_tree(struct lyd_node *reply, const char *name)
 enum status configure_compare_revision(struct session *session, const char *number)
 {
     struct error err = {0};
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     char xml[160];
     if (!is_number(number))
         return command_usage("compare", "'%s' is not the number of a revision; see 'noria history'",
@@ -76,7 +77,6 @@ enum status configure_compare_revision(struct session *session, const char *numb
         terminal_error("revision %s is equal to the running configuration", number);
     lyd_free_siblings(old);
     lyd_free_siblings(now);
-    lyd_free_all(reply);
     return STATUS_WELL;
 }
 

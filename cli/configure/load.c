@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/file_data.h"
 #include "cli/configure/file_text.h"
@@ -41,18 +42,17 @@ static enum outcome read_candidate(struct load *load, struct error *err)
  */
 static bool has_deletion(const char *text)
 {
-    struct line line = {0};
+    CLEANUP(line_clear) struct line line = {0};
     unsigned number = 1;
     bool found = false;
     while (!found && line_read(&text, &number, &line, NULL) == DONE && line.count)
         found = !strcmp(line.list[0], "delete");
-    line_clear(&line);
     return found;
 }
 
 static enum outcome read_lines(struct load *load, bool on_present, struct error *err)
 {
-    struct error reason = {0};
+    CLEANUP(error_clear) struct error reason = {0};
     unsigned line;
     enum outcome outcome = on_present ? read_candidate(load, err) : DONE;
     if (outcome != DONE)
@@ -69,7 +69,6 @@ static enum outcome read_lines(struct load *load, bool on_present, struct error 
                error_message(&reason));
     else if (outcome == FAILED)
         error_move(err, &reason);
-    error_clear(&reason);
     return outcome;
 }
 
@@ -101,11 +100,9 @@ static void explain_foreign(const struct load *load, struct error *err)
 /* Whether the file would give one member's own values to all members of a device group. */
 static bool shares_own_values(const struct load *load)
 {
-    struct lyd_node *data = NULL;
-    const bool shares = strstr(load->text, MEMBER_VIEW_COMMENT) &&
-                        data_count(group_read(load->session, &data), "member") > 1;
-    lyd_free_all(data);
-    return shares;
+    AUTO_TREE struct lyd_node *data = NULL;
+    return strstr(load->text, MEMBER_VIEW_COMMENT) &&
+           data_count(group_read(load->session, &data), "member") > 1;
 }
 
 /*
@@ -151,15 +148,15 @@ static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct 
 enum status configure_load(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *edit = NULL;
+    AUTO_TREE struct lyd_node *edit = NULL;
     struct line doubts = {0};
-    struct passwords passwords = {0};
-    struct company company = {0};
+    CLEANUP(passwords_clear) struct passwords passwords = {0};
+    CLEANUP(company_clear) struct company company = {0};
     const bool replace = command_take_option(&argc, argv, "--replace");
     if (argc != 2)
         return command_usage(argv[0], "name one file");
     const char *name = argv[1];
-    char *text = file_text_read(name);
+    AUTO_FREE char *text = file_text_read(name);
     if (!text)
         return STATUS_UNKNOWN;
     passwords_leave_input();
@@ -178,11 +175,7 @@ enum status configure_load(struct session *session, int argc, char **argv)
     if (status == STATUS_WELL && edit && company.others)
         terminal_error("the file has replaced what %s had changed and not committed",
                        company.others);
-    company_clear(&company);
-    passwords_clear(&passwords);
     lyd_free_all(load.present);
     lyd_free_all(load.draft.tree);
-    lyd_free_all(edit);
-    free(text);
     return status;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "base/like.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/line.h"
@@ -15,15 +16,13 @@ static enum outcome read_names(struct session *session, NC_DATASTORE source, cha
                                size_t count, struct next *names)
 {
     const struct ly_ctx *ctx = session_schema(session, NULL);
-    struct lyd_node *filter = NULL, *tree = NULL;
+    AUTO_TREE struct lyd_node *filter = NULL, *tree = NULL;
     enum outcome outcome =
         ctx ? next_filter(ctx, NEXT_EXISTS, words, count, &filter, NULL) : FAILED;
     if (outcome == DONE)
         outcome = candidate_read(session, source, filter, &tree, NULL);
     if (outcome == DONE)
         outcome = next_find(ctx, tree, NEXT_EXISTS, words, count, names, NULL);
-    lyd_free_all(filter);
-    lyd_free_all(tree);
     return outcome;
 }
 
@@ -54,8 +53,8 @@ static const char *find_close(const struct next *names, const char *name)
  */
 static bool hint_at(struct session *session, const char *entry)
 {
-    struct next candidate = {0}, running = {0};
-    struct line words = {0};
+    CLEANUP(next_clear) struct next candidate = {0}, running = {0};
+    CLEANUP(line_clear) struct line words = {0};
     const char *text = entry, *close = NULL;
     unsigned number = 1;
     const bool read = line_read(&text, &number, &words, NULL) == DONE && words.count > 1;
@@ -67,9 +66,6 @@ static bool hint_at(struct session *session, const char *entry)
     if (close)
         terminal_error("'%s' is a new %s; did you mean '%s'? 'noria delete %s' removes the new one",
                        words.list[last], words.list[last - 1], close, entry);
-    next_clear(&candidate);
-    next_clear(&running);
-    line_clear(&words);
     return close;
 }
 
@@ -100,10 +96,9 @@ static bool may_be_incomplete(const struct error *err)
 
 enum status misspelt_failed(struct session *session, struct error *err)
 {
-    char *path = err->path && may_be_incomplete(err) ? xstrdup(err->path) : NULL;
+    AUTO_FREE char *path = err->path && may_be_incomplete(err) ? xstrdup(err->path) : NULL;
     const enum status status = command_failed(err);
     if (path)
         hint_on_path(session, path);
-    free(path);
     return status;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/place.h"
 #include "cli/grammar/rename.h"
@@ -31,7 +32,7 @@ bool named_entry_words(struct session *session, NC_DATASTORE source, char *const
     static const char *const lists[] = {"virtual-server", "instance"};
     const struct place top = {.ctx = session_schema(session, NULL)};
     const struct lysc_node *node;
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     struct format room;
     char *found[2] = {NULL};
     if (!top.ctx || !count || respell_knows(top, *words) ||
@@ -56,6 +57,5 @@ bool named_entry_words(struct session *session, NC_DATASTORE source, char *const
         line_add(meant, words[i]);
     free(found[0]);
     free(found[1]);
-    lyd_free_all(tree);
     return outcome == DONE;
 }

@@ -25,10 +25,9 @@ static bool drop_others(struct lyd_node *parent, const struct lysc_node *leaf)
 static void tell_unset(const struct lysc_node *leaf)
 {
     const struct place place = {.ctx = leaf->module->ctx, .in = lysc_data_parent(leaf)};
-    char *preset = value_default(leaf);
+    AUTO_FREE char *preset = value_default(leaf);
     terminal_error("'%s' is not set in '%s'%s%s", leaf->name, place_called(&place),
                    preset ? "; its default is " : "", preset ? preset : "");
-    free(preset);
 }
 
 void named_leaf_keep(const struct lyd_node *path, const struct path_end *end,

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
 #include "cli/operate/diagnosis.h"
@@ -39,7 +40,7 @@ static bool may_run_sample_cluster(const struct lyd_node *data)
 
 static enum status tell_member(struct session *session, const void *unused)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get(session,
                 "<device-group xmlns=\"" GROUP_NAMESPACE "\"><status><node-name/></status>"
                 "</device-group><verdict xmlns=\"urn:noria:yang:noria-alarms\"><reason/></verdict>",
@@ -52,7 +53,6 @@ static enum status tell_member(struct session *session, const void *unused)
                                data_text(reason, "text"));
                 break;
             }
-    lyd_free_all(data);
     return STATUS_WELL;
 }
 
@@ -88,7 +88,7 @@ static bool tell_gateway(const struct lyd_node *vrrp, const struct lyd_node *ser
 
 static void tell_real_servers(struct session *session, struct needs_methods new)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get_config(
         session, NC_DATASTORE_RUNNING,
         "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"/>" FILTER_SERVERS_BEGIN FILTER_SERVERS_END,
@@ -99,7 +99,6 @@ static void tell_real_servers(struct session *session, struct needs_methods new)
         if (new.dr && diagnosis_print_direct_routing(&(struct diagnosis){.server = server}))
             new.dr = false;
     }
-    lyd_free_all(data);
 }
 
 void needs_tell(struct session *session, struct needs_methods before,

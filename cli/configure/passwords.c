@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/value.h"
@@ -61,12 +62,11 @@ static char *ask_once(const char *prompt)
 static enum outcome ask(const char *what, char **text, struct error *err)
 {
     AUTO_FREE char *safe = terminal_text(what);
-    char *prompt = xformat("New %s: ", safe);
+    AUTO_FREE char *prompt = xformat("New %s: ", safe);
     *text = ask_once(prompt);
     char *again = *text && **text ? ask_once("Again: ") : NULL;
     bool differ = *text && **text && (!again || strcmp(*text, again) != 0);
     wipe(again);
-    free(prompt);
     return differ ? refuse(err, TAG_INVALID_VALUE, NULL,
                            "The two entries differ. Nothing was changed.")
                   : DONE;
@@ -108,7 +108,7 @@ static enum outcome put(struct lyd_node *parent, const char *path, const char *v
 static enum outcome make_hash(struct lyd_node *user, const char *text, struct error *err)
 {
     char salt[CRYPT_GENSALT_OUTPUT_SIZE];
-    struct crypt_data *data = xcalloc(1, sizeof(*data));
+    AUTO_FREE struct crypt_data *data = xcalloc(1, sizeof(*data));
     const char *hash = crypt_gensalt_rn("$6$", 0, NULL, 0, salt, sizeof(salt))
                            ? crypt_rn(text, salt, data, sizeof(*data))
                            : NULL;
@@ -116,7 +116,6 @@ static enum outcome make_hash(struct lyd_node *user, const char *text, struct er
                                 : fail(err, TAG_OPERATION_FAILED, NULL,
                                        "Cannot hash the password: %s.", strerror(errno));
     explicit_bzero(data, sizeof(*data));
-    free(data);
     return outcome;
 }
 
@@ -186,7 +185,9 @@ static enum outcome check_snmp_password(struct session *session, const char *tex
 static enum outcome make_keys(struct session *session, struct lyd_node *user, enum password_use use,
                               const char *text, struct error *err)
 {
-    struct lyd_node *tree = NULL, *held = NULL, *reply = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
+    struct lyd_node *held = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     enum outcome outcome = check_snmp_password(session, text, err);
     if (outcome == DONE)
         outcome = read_user(session, user, &tree, &held, err);
@@ -203,8 +204,6 @@ static enum outcome make_keys(struct session *session, struct lyd_node *user, en
         outcome = put(user, "auth/key", data_text(reply, "auth-key"), err);
     if (outcome == DONE && use != PASSWORD_AUTH_KEY)
         outcome = put(user, "privacy/key", data_text(reply, "privacy-key"), err);
-    lyd_free_all(reply);
-    lyd_free_all(tree);
     return outcome;
 }
 
@@ -223,8 +222,10 @@ static enum outcome put_as_it_is(struct lyd_node *place, const struct lysc_node 
 static enum outcome make(struct session *session, const struct password *password,
                          struct lyd_node *place, struct error *err)
 {
-    char *words = wording_of_path(password->place), *text = NULL;
-    char *what = xformat("%s of %s", password->leaf ? password->leaf->name : "password", words);
+    char *text = NULL;
+    AUTO_FREE char *words = wording_of_path(password->place);
+    AUTO_FREE char *what =
+        xformat("%s of %s", password->leaf ? password->leaf->name : "password", words);
     enum outcome outcome = get(password, what, &text, err);
     if (outcome != DONE)
         ;
@@ -239,8 +240,6 @@ static enum outcome make(struct session *session, const struct password *passwor
             make_keys(session, password->use == PASSWORD_BOTH_KEYS ? place : lyd_parent(place),
                       password->use, text, err);
     wipe(text);
-    free(what);
-    free(words);
     return outcome;
 }
 

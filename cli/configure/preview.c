@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -21,7 +22,7 @@
  */
 static bool may_have_preview(struct session *session)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     bool found = false;
     session_get(session,
                 "<cluster " CLUSTER "><node><name/></node><status><engine/></status></cluster>"
@@ -32,7 +33,6 @@ static bool may_have_preview(struct session *session)
         found = found || data_find(top, "node") || data_find(top, "resource") ||
                 data_find(top, "volume-group") ||
                 (data_find(top, "status") && !data_is(top, "status/engine", "none"));
-    lyd_free_all(data);
     return found;
 }
 
@@ -44,13 +44,12 @@ static bool may_have_preview(struct session *session)
 static struct lyd_node *read_preview(struct session *session)
 {
     struct lyd_node *reply = NULL;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     if (session_call(session,
                      "<preview-changes " CLUSTER "><for-commit>true</for-commit></preview-changes>",
                      &reply, &err) == REFUSED &&
         err.tag == TAG_ACCESS_DENIED)
         terminal_error("there is no preview: %s", error_message(&err));
-    error_clear(&err);
     return reply;
 }
 
@@ -98,7 +97,7 @@ static bool show(const struct lyd_node *preview)
 
 static bool is_agreed(void)
 {
-    char *line = NULL;
+    AUTO_FREE char *line = NULL;
     size_t room = 0;
     terminal_print(STRONG, "Commit? [y/N] ");
     fflush(stdout);
@@ -106,7 +105,6 @@ static bool is_agreed(void)
     if (feof(stdin))
         terminal_print(PLAIN, "\n");
     clearerr(stdin);
-    free(line);
     return agreed;
 }
 
@@ -116,7 +114,7 @@ static bool is_agreed(void)
  */
 static bool warn_of_interfaces(struct session *session)
 {
-    struct lyd_node *running = NULL, *candidate = NULL;
+    AUTO_TREE struct lyd_node *running = NULL, *candidate = NULL;
     bool warned = false;
     session_get_config(session, NC_DATASTORE_RUNNING, INTERFACES, &running, NULL);
     if (data_find(running, "instance"))
@@ -135,8 +133,6 @@ static bool warn_of_interfaces(struct session *session)
             warned = true;
         }
     }
-    lyd_free_all(candidate);
-    lyd_free_all(running);
     return warned;
 }
 
@@ -152,19 +148,17 @@ bool preview_is_accepted(struct session *session)
         return false;
     if (!may_have_preview(session))
         return true;
-    struct lyd_node *preview = read_preview(session);
+    AUTO_TREE struct lyd_node *preview = read_preview(session);
     bool accepted = true, holds = false;
     while (!holds && show(preview)) {
         accepted = is_agreed();
         if (!accepted)
             break;
-        struct lyd_node *shown = preview;
+        AUTO_TREE struct lyd_node *shown = preview;
         preview = read_preview(session);
         holds = !preview || !lyd_compare_single(shown, preview, LYD_COMPARE_FULL_RECURSION);
         if (!holds)
             terminal_print(WARNING, "The preview has changed meanwhile.\n");
-        lyd_free_all(shown);
     }
-    lyd_free_all(preview);
     return accepted;
 }

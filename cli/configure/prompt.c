@@ -102,11 +102,10 @@ static void find_arguments(const struct prompt *prompt, char *const *words, size
     const struct command *command = command_find(*words);
     if (!command)
         return;
-    char **copy = xmemdup(words, count * sizeof(*copy));
+    AUTO_FREE char **copy = xmemdup(words, count * sizeof(*copy));
     complete_redirect(take_offer, next);
     complete_arguments(prompt->session, command, copy, count - 1, words[count - 1]);
     complete_redirect(NULL, NULL);
-    free(copy);
 }
 
 static void find_next(const struct prompt *prompt, const struct typed *typed, struct next *next,
@@ -239,8 +238,8 @@ static unsigned char complete(EditLine *editor, int key)
 {
     struct prompt *prompt;
     struct typed typed;
-    struct next next = {0};
-    struct error err = {0};
+    CLEANUP(next_clear) struct next next = {0};
+    CLEANUP(error_clear) struct error err = {0};
     unsigned char result = CC_REFRESH;
     const char *first;
     size_t count;
@@ -251,9 +250,8 @@ static unsigned char complete(EditLine *editor, int key)
     if (count == 1) {
         put_word(editor, &typed, first);
     } else if (common > strlen(typed.last)) {
-        char *more = xstrndup(first + strlen(typed.last), common - strlen(typed.last));
+        AUTO_FREE char *more = xstrndup(first + strlen(typed.last), common - strlen(typed.last));
         el_insertstr(editor, more);
-        free(more);
     } else if (next.count || err.message) {
         say_error(&err);
         if (next.count)
@@ -262,8 +260,6 @@ static unsigned char complete(EditLine *editor, int key)
     } else {
         result = CC_REFRESH_BEEP;
     }
-    error_clear(&err);
-    next_clear(&next);
     line_clear(&typed.words);
     return result;
 }
@@ -282,7 +278,7 @@ static unsigned char explain(EditLine *editor, int key)
 {
     struct prompt *prompt;
     struct typed typed;
-    struct next next = {0};
+    CLEANUP(next_clear) struct next next = {0};
     struct error err = {0};
     el_get(editor, EL_CLIENTDATA, &prompt);
     read_typed(editor, &typed);
@@ -297,7 +293,6 @@ static unsigned char explain(EditLine *editor, int key)
         show_next(&next, &typed);
     else if (typed.words.count > 1)
         explain_command(typed.words.list[!strcmp(typed.words.list[0], "noria")]);
-    next_clear(&next);
     line_clear(&typed.words);
     return CC_REDISPLAY;
 }

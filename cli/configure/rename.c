@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/change.h"
@@ -18,13 +19,11 @@
 static enum outcome find_running(struct session *session, const struct lyd_node *place, bool *found,
                                  struct error *err)
 {
-    struct lyd_node *running = NULL;
-    char *path = allocated(lyd_path(rename_end_of(place), LYD_PATH_STD, NULL, 0));
+    AUTO_TREE struct lyd_node *running = NULL;
+    AUTO_FREE char *path = allocated(lyd_path(rename_end_of(place), LYD_PATH_STD, NULL, 0));
     const enum outcome outcome =
         candidate_read(session, NC_DATASTORE_RUNNING, place, &running, err);
     *found = running && !lyd_find_path(running, path, 0, NULL);
-    lyd_free_all(running);
-    free(path);
     return outcome;
 }
 
@@ -58,10 +57,9 @@ static enum outcome refuse_ambiguous(const struct ly_set *entries, const char *n
     struct capture advice;
     FILE *out = capture_begin(&advice);
     for (uint32_t i = 0; i < entries->count; i++) {
-        char *words = rename_words_of(entries->dnodes[i]);
+        AUTO_FREE char *words = rename_words_of(entries->dnodes[i]);
         fprintf(out, "\n  noria rename %s ", words);
         word_write(out, name);
-        free(words);
     }
     AUTO_FREE char *lines = capture_end(&advice);
     return refuse(err, TAG_INVALID_VALUE, NULL,
@@ -119,7 +117,7 @@ static bool ends_with_key(const struct lyd_node *place, const char *word)
 enum status configure_rename(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *place = NULL, *old = NULL, *new = NULL, *edit = NULL;
+    AUTO_TREE struct lyd_node *place = NULL, *old = NULL, *new = NULL, *edit = NULL;
     if (argc < 3)
         return command_usage(argv[0], "name an entry, and its new name");
     const char *name = argv[argc - 1];
@@ -142,10 +140,5 @@ enum status configure_rename(struct session *session, int argc, char **argv)
         outcome = check_free(session, place, name, &err);
     if (outcome == DONE)
         outcome = change_between(old, new, &edit, &err);
-    const enum status status = configure_finish(session, outcome, edit, &err);
-    lyd_free_all(place);
-    lyd_free_all(old);
-    lyd_free_all(new);
-    lyd_free_all(edit);
-    return status;
+    return configure_finish(session, outcome, edit, &err);
 }

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -32,8 +33,8 @@ static bool has_group(const struct lyd_node *nacm, const char *name)
  */
 static bool is_system_group(struct session *session, const char *name)
 {
-    struct error err = {0};
-    struct lyd_node *server = NULL;
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_TREE struct lyd_node *server = NULL;
     bool found = false;
     session_get_config(session, NC_DATASTORE_CANDIDATE,
                        "<netconf-server xmlns=\"urn:noria:yang:noria-agent\"><system-group/>"
@@ -41,8 +42,6 @@ static bool is_system_group(struct session *session, const char *name)
                        &server, &err);
     DATA_FOR(server, "system-group", group)
         found = found || !strcmp(lyd_get_value(group), name);
-    lyd_free_siblings(server);
-    error_clear(&err);
     return found;
 }
 
@@ -58,8 +57,8 @@ static bool is_group_of_rules(const struct lyd_node *node)
 
 static void warn_of_name(struct session *session, const struct lyd_node *leaf)
 {
-    struct error err = {0};
-    struct lyd_node *nacm = NULL;
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_TREE struct lyd_node *nacm = NULL;
     const char *name = lyd_get_value(leaf);
     session_get_config(session, NC_DATASTORE_CANDIDATE,
                        "<nacm xmlns=\"urn:ietf:params:xml:ns:yang:ietf-netconf-acm\"/>", &nacm,
@@ -74,8 +73,6 @@ static void warn_of_name(struct session *session, const struct lyd_node *leaf)
         terminal_error("warning: '%s' is in no group of 'nacm groups', so these managers cannot "
                        "write",
                        name);
-    lyd_free_siblings(nacm);
-    error_clear(&err);
 }
 
 void rights_warn(struct session *session, const struct lyd_node *edit)

@@ -48,7 +48,7 @@ static enum outcome lock_with_changes(struct shell *shell, struct error *err)
  */
 static enum outcome lock(struct shell *shell, struct error *err)
 {
-    struct company company = {0};
+    CLEANUP(company_clear) struct company company = {0};
     shell->locked = session_has_private(shell->session);
     /*
      * Make the agent create the private candidate now. If a limit on private candidates is reached,
@@ -71,7 +71,6 @@ static enum outcome lock(struct shell *shell, struct error *err)
                        company.others ? " by " : "", company.others ? company.others : "",
                        shell->locked ? "" : "; others can change it, too");
     }
-    company_clear(&company);
     return outcome;
 }
 
@@ -153,16 +152,14 @@ static enum status run(struct shell *shell, struct line *line)
      * Pass a NULL-terminated copy of the array, because commands may move or drop words, and `line`
      * must still free them.
      */
-    char **copy = xcalloc((size_t)count + 1, sizeof(*copy));
+    AUTO_FREE char **copy = xcalloc((size_t)count + 1, sizeof(*copy));
     memcpy(copy, words, (size_t)count * sizeof(*copy));
     shell->warned = false;
     if (shell->locked) /* Ignore errors here, as the commit reports any conflict. */
         candidate_update(shell->session, NULL);
-    const enum status status = command_check(command, count, copy)
-                                   ? command_perform(command, shell->session, count, copy)
-                                   : STATUS_UNKNOWN;
-    free(copy);
-    return status;
+    return command_check(command, count, copy)
+               ? command_perform(command, shell->session, count, copy)
+               : STATUS_UNKNOWN;
 }
 
 /* Parse and run one line of input. Return whether to read another. */

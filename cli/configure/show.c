@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/named_entry.h"
 #include "cli/configure/named_leaf.h"
@@ -22,11 +23,8 @@ bool configure_print_difference(const struct lyd_node *old, const struct lyd_nod
     struct lines_style style = {.secrets = terminal.secrets};
     if (terminal.coloured)
         style = (struct lines_style){"\033[31m- ", "\033[32m+ ", "\033[m", terminal.secrets};
-    struct lyd_node *renamed = renamed_write(stdout, old, new);
-    const bool differ =
-        lines_write_difference(stdout, renamed ? renamed : old, new, &style) || renamed;
-    lyd_free_all(renamed);
-    return differ;
+    AUTO_TREE struct lyd_node *renamed = renamed_write(stdout, old, new);
+    return lines_write_difference(stdout, renamed ? renamed : old, new, &style) || renamed;
 }
 
 /*
@@ -95,8 +93,8 @@ enum status configure_config(struct session *session, int argc, char **argv)
 enum status configure_compare(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct company company = {0};
-    struct lyd_node *running = NULL, *candidate = NULL;
+    CLEANUP(company_clear) struct company company = {0};
+    AUTO_TREE struct lyd_node *running = NULL, *candidate = NULL;
     if (argc > 1)
         return configure_compare_revision(session, argv[1]);
     company_read(session, &company);
@@ -115,8 +113,5 @@ enum status configure_compare(struct session *session, int argc, char **argv)
         terminal_error("there are no changes");
     else if (outcome == DONE)
         company_warn(&company);
-    company_clear(&company);
-    lyd_free_all(running);
-    lyd_free_all(candidate);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }

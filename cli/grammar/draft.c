@@ -142,14 +142,13 @@ void draft_doubt(struct draft *draft, const char *format, ...)
     if (!doubts || doubts->count >= DOUBTS_MAX)
         return;
     va_start(args, format);
-    char *doubt = xvformat(format, args);
+    AUTO_FREE char *doubt = xvformat(format, args);
     va_end(args);
     size_t same = 0;
     while (same < doubts->count && strcmp(doubts->list[same], doubt) != 0)
         same++;
     if (same == doubts->count)
         line_add(doubts, doubt);
-    free(doubt);
 }
 
 /*

@@ -21,14 +21,13 @@ static void drop(struct walk *walk, struct lyd_node *node)
 static struct lyd_node *find_value(const struct walk *walk, const struct lysc_node *node)
 {
     struct lyd_node *sibling, *found = NULL;
-    char *value = walk->count ? value_read(node, *walk->words) : NULL;
+    AUTO_FREE char *value = walk->count ? value_read(node, *walk->words) : NULL;
     LY_LIST_FOR(walk_siblings(walk), sibling)
     {
         if (value && !found && sibling->schema == node &&
             !lyd_value_compare((struct lyd_node_term *)sibling, value, strlen(value)))
             found = sibling;
     }
-    free(value);
     return found;
 }
 
@@ -97,12 +96,11 @@ static enum outcome go_into(struct walk *walk, const struct lysc_node *node, str
 static enum outcome go_into_container_of(struct walk *walk, const struct lysc_node *list,
                                          struct error *err)
 {
-    struct error reason = {0};
+    CLEANUP(error_clear) struct error reason = {0};
     enum outcome outcome = go_into(walk, lysc_data_parent(list), &reason);
     if (outcome == REFUSED)
         refuse(err, TAG_DATA_MISSING, NULL, "There is no %s '%s'.", list->name,
                walk->count ? *walk->words : "");
-    error_clear(&reason);
     return outcome;
 }
 

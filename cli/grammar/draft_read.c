@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/implied_type.h"
 #include "cli/grammar/line.h"
@@ -17,7 +18,7 @@ static enum outcome set_for_member(struct draft *draft, char *const *words, size
                                    struct error *err)
 {
     struct draft own = {.ctx = draft->ctx, .doubts = draft->doubts};
-    struct lyd_node *rows = NULL;
+    AUTO_TREE struct lyd_node *rows = NULL;
     enum outcome outcome = count > 2 ? draft_set(&own, words + 2, count - 2, err) : DONE;
     if (outcome == DONE)
         outcome = own.tree ? member_line_rows(own.tree, words[1], &rows, err)
@@ -25,7 +26,6 @@ static enum outcome set_for_member(struct draft *draft, char *const *words, size
                                     "A member's name and a setting have to follow '%s'.", *words);
     if (outcome == DONE && lyd_merge_siblings(&draft->tree, rows, 0))
         outcome = fail_memory(err);
-    lyd_free_all(rows);
     lyd_free_all(own.tree);
     return outcome;
 }

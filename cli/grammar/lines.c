@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/member_line.h"
@@ -207,7 +208,7 @@ static void write_for_member(struct writer *writer, const char *member, const st
 static bool write_row(struct writer *writer, const struct lyd_node *row,
                       const struct lyd_node *other)
 {
-    struct lyd_node *tree = member_line_tree(row);
+    AUTO_TREE struct lyd_node *tree = member_line_tree(row);
     const struct lyd_node *leaf;
     bool same_value = true;
     LY_LIST_FOR(tree ? lyd_child(row) : NULL, leaf)
@@ -220,9 +221,7 @@ static bool write_row(struct writer *writer, const struct lyd_node *row,
         if (!strcmp(LYD_NAME(leaf), "member") && !(same_value && pair_same(lyd_child(other), leaf)))
             write_for_member(writer, lyd_get_value(leaf), tree);
     }
-    const bool is_row = tree;
-    lyd_free_all(tree);
-    return is_row;
+    return tree != NULL;
 }
 
 static void write_node(struct writer *writer, const struct lyd_node *node)
@@ -335,11 +334,9 @@ static void write_one_side(struct writer *writer, const char *mark, const struct
 static bool write_changed_row(struct writer *writer, const struct marks *marks,
                               const struct lyd_node *old, const struct lyd_node *new)
 {
-    struct lyd_node *tree = member_line_tree(new);
-    const bool is_row = tree;
-    lyd_free_all(tree);
+    AUTO_TREE struct lyd_node *tree = member_line_tree(new);
     writer->mark = marks->removed;
-    if (!is_row || !write_row(writer, old, new))
+    if (!tree || !write_row(writer, old, new))
         return false;
     writer->mark = marks->added;
     return write_row(writer, new, old);

@@ -23,12 +23,11 @@ static bool move_to_rows(struct lyd_node *node, const char *member, struct lyd_n
         }
         return moved;
     }
-    char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
     const bool made =
         !lyd_new_list(rows, NULL, leaf ? "member-value" : "placement", 0, &row, path, member) &&
         !lyd_new_term(row, NULL, leaf ? "value" : "member", leaf ? lyd_get_value(node) : member, 0,
                       NULL);
-    free(path);
     if (leaf)
         lyd_free_tree(node);
     return made;
@@ -63,14 +62,11 @@ static const char *value_of(const struct lyd_node *row, const char *leaf)
  */
 static bool is_as_row(const struct lyd_node *node, const char *path, const char *value)
 {
-    char *own = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *own = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
     const bool leaf = node->schema->nodetype == LYS_LEAF;
-    const bool same =
-        !strcmp(own, path) && (node->schema->flags & LYS_CONFIG_W) &&
-        (value ? leaf && !lysc_is_key(node->schema) && !strcmp(lyd_get_value(node), value)
-               : !leaf && has_only_keys(node));
-    free(own);
-    return same;
+    return !strcmp(own, path) && (node->schema->flags & LYS_CONFIG_W) &&
+           (value ? leaf && !lysc_is_key(node->schema) && !strcmp(lyd_get_value(node), value)
+                  : !leaf && has_only_keys(node));
 }
 
 struct lyd_node *member_line_tree(const struct lyd_node *row)

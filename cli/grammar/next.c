@@ -77,7 +77,7 @@ static char *sentence(const char *text)
 /* Return a one-line description of a node. For a leaf, it includes the units and the default. */
 static char *describe_node(const struct lysc_node *node, bool with_type)
 {
-    char *type = with_type ? value_describe(node) : NULL;
+    AUTO_FREE char *type = with_type ? value_describe(node) : NULL, *preset = value_default(node);
     struct capture text;
     FILE *out = capture_begin(&text);
     if (type)
@@ -85,11 +85,8 @@ static char *describe_node(const struct lysc_node *node, bool with_type)
     write_sentence(out, node->dsc);
     if (!type && value_units(node))
         fprintf(out, ", in %s", quantity_name(value_units(node)));
-    char *preset = value_default(node);
     if (preset)
         fprintf(out, " (default: %s)", preset);
-    free(preset);
-    free(type);
     return capture_end(&text);
 }
 
@@ -204,11 +201,8 @@ static bool has_keys(const struct lyd_node *entry, const struct course *course)
 {
     const struct lyd_node *key = lyd_child(entry);
     for (size_t i = 0; i < course->keys; i++, key = key->next) {
-        char *value = key ? value_read(key->schema, course->key_words[i]) : NULL;
-        bool same =
-            value && !lyd_value_compare((const struct lyd_node_term *)key, value, strlen(value));
-        free(value);
-        if (!same)
+        AUTO_FREE char *value = key ? value_read(key->schema, course->key_words[i]) : NULL;
+        if (!value || lyd_value_compare((const struct lyd_node_term *)key, value, strlen(value)))
             return false;
     }
     return true;

@@ -104,9 +104,8 @@ const struct lyd_node *rename_end_of(const struct lyd_node *place)
 
 static void note_path(struct renaming *renaming, const struct lyd_node *node)
 {
-    char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
     line_add(&renaming->moved, path);
-    free(path);
 }
 
 static void set_name(struct renaming *renaming, struct lyd_node *leaf)
@@ -128,9 +127,8 @@ static void replace_start(struct renaming *renaming, struct lyd_node *leaf, cons
     const size_t length = strlen(from);
     if (strncmp(value, from, length) != 0 || (value[length] && value[length] != separator))
         return;
-    char *changed = xformat("%s%s", to, value + length);
+    AUTO_FREE char *changed = xformat("%s%s", to, value + length);
     renaming->failed |= lyd_change_term(leaf, changed) != LY_SUCCESS;
-    free(changed);
 }
 
 /* Finding and updating the references to a renamed entry. */
@@ -343,7 +341,7 @@ enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, c
                       "NEW'.");
     struct renaming renaming = {.list = named->schema, .from = name_of(named)};
     struct lyd_node *entry = NULL;
-    char *value = NULL, *path = allocated(lyd_path(named, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *value = NULL, *path = allocated(lyd_path(named, LYD_PATH_STD, NULL, 0));
     lysc_path(named->schema, LYSC_PATH_DATA, renaming.list_path, sizeof(renaming.list_path));
     enum outcome outcome = check_list(named, err);
     if (outcome == DONE && (!tree || lyd_find_path(tree, path, 0, &entry)))
@@ -355,8 +353,6 @@ enum outcome rename_entry(struct lyd_node *tree, const struct lyd_node *place, c
     if (outcome == DONE && entry && value)
         outcome = rename_found(&renaming, tree, entry, err);
     line_clear(&renaming.moved);
-    free(value);
-    free(path);
     return outcome;
 }
 

@@ -5,6 +5,7 @@
 
 #include "agent/schema/identities.h"
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/pairs.h"
 #include "cli/grammar/rename.h"
@@ -111,8 +112,8 @@ static bool find(const struct lyd_node *old, const struct lyd_node *new, struct 
 static bool take(FILE *out, struct lyd_node *tree, const struct twins *twins)
 {
     const char *name = lyd_get_value(lyd_child(twins->new));
-    char *words = rename_words_of(twins->old);
-    struct lyd_node *place = NULL;
+    AUTO_FREE char *words = rename_words_of(twins->old);
+    AUTO_TREE struct lyd_node *place = NULL;
     const bool done = !lyd_dup_single(twins->old, NULL, LYD_DUP_WITH_PARENTS, &place) &&
                       rename_entry(tree, place, name, NULL) == DONE;
     if (done) {
@@ -120,8 +121,6 @@ static bool take(FILE *out, struct lyd_node *tree, const struct twins *twins)
         word_write(out, name);
         fputc('\n', out);
     }
-    lyd_free_all(place);
-    free(words);
     return done;
 }
 

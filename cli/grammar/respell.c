@@ -208,11 +208,10 @@ static void put_each(struct speller *speller, const char *name, const char *word
 {
     for (const char *at = word, *end = word; *end; at = end + 1) {
         end = strchrnul(at, ',');
-        char *one = xstrndup(at, (size_t)(end - at));
+        AUTO_FREE char *one = xstrndup(at, (size_t)(end - at));
         if (at > word)
             put(speller, name);
         put(speller, one);
-        free(one);
     }
 }
 

@@ -144,7 +144,7 @@ static char *with_name(const struct draft *draft, char *const *words, size_t cou
 {
     const char *usual = place_usual_key(respelt->list);
     const size_t at = respelt->doubtful;
-    struct passwords passwords = {0};
+    CLEANUP(passwords_clear) struct passwords passwords = {0};
     struct draft trial = {.ctx = draft->ctx, .calls = draft->calls, .passwords = &passwords};
     char **named = xcalloc(count + 1, sizeof(*named)), *text = NULL;
     for (size_t i = 0; i < count; i++)
@@ -157,7 +157,6 @@ static char *with_name(const struct draft *draft, char *const *words, size_t cou
             named[at + 2] = "...";
         text = join(named, cut ? at + 3 : count + 1);
     }
-    passwords_clear(&passwords);
     lyd_free_all(trial.tree);
     free(named);
     return text;
@@ -173,7 +172,7 @@ void slips_report_missing_name(struct draft *draft, char *const *words, size_t c
     const bool warns = entry.in && outcome == DONE && draft->doubts && at + 1 < count &&
                        place_find(&entry, words[at]) && !respell_knows(entry, words[at + 1]);
     const bool refuses = entry.in && outcome == REFUSED && err;
-    char *line = warns || refuses ? with_name(draft, words, count, respelt) : NULL;
+    AUTO_FREE char *line = warns || refuses ? with_name(draft, words, count, respelt) : NULL;
     if (line && warns) {
         draft_doubt(draft,
                     "'%s' is taken as the name of the %s. If the name is missing, write '%s'.",
@@ -183,5 +182,4 @@ void slips_report_missing_name(struct draft *draft, char *const *words, size_t c
         refuse(err, TAG_MISSING_ELEMENT, NULL, "The name of the %s is missing. Write: %s",
                entry.in->name, line);
     }
-    free(line);
 }

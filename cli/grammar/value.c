@@ -122,10 +122,9 @@ void value_write(FILE *out, const struct lyd_node *leaf)
     if (quantity_write(value, value_units(leaf->schema), quantity))
         value = quantity;
     else if (colon && (type->basetype == LY_TYPE_IDENT || type->basetype == LY_TYPE_UNION)) {
-        char *whole = value_of_word(leaf->schema, colon + 1);
+        AUTO_FREE char *whole = value_of_word(leaf->schema, colon + 1);
         if (!strcmp(whole, value))
             value = colon + 1;
-        free(whole);
     }
     word_write(out, value);
 }
@@ -197,7 +196,7 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
 static void describe_union(FILE *out, const struct lysc_node *node,
                            const struct lysc_type_union *type)
 {
-    char *last = NULL;
+    AUTO_FREE char *last = NULL;
     LY_ARRAY_COUNT_TYPE i;
     LY_ARRAY_FOR(type->types, i)
     {
@@ -209,7 +208,6 @@ static void describe_union(FILE *out, const struct lysc_node *node,
         free(last);
         last = text;
     }
-    free(last);
 }
 
 static void describe(FILE *out, const struct lysc_node *node, const struct lysc_type *type)
@@ -218,7 +216,7 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
      * schema_allowed() decides from an error message what to describe. "Invalid value" makes it
      * describe the allowed values.
      */
-    char *allowed = schema_allowed(node, "Invalid value");
+    AUTO_FREE char *allowed = schema_allowed(node, "Invalid value");
     const char *units = quantity_name(value_units(node));
     LY_ARRAY_COUNT_TYPE i;
     if (allowed && type == value_type(node)) {
@@ -238,7 +236,6 @@ static void describe(FILE *out, const struct lysc_node *node, const struct lysc_
     } else {
         describe_text(out, node, type);
     }
-    free(allowed);
 }
 
 char *value_describe(const struct lysc_node *node)
@@ -296,8 +293,9 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
         fputs(". ", out);
         return write_unfolded(out, pattern->emsg);
     }
-    char *length = strstr(message, "Unsatisfied length") ? schema_allowed(node, message) : NULL;
-    char *may_be = value_describe(node);
+    AUTO_FREE char *length =
+        strstr(message, "Unsatisfied length") ? schema_allowed(node, message) : NULL;
+    AUTO_FREE char *may_be = value_describe(node);
     if (length) {
         const bool any = !strcmp(may_be, "text");
         fprintf(out, ": it can be %s%s%s.", any ? "" : may_be, any ? "" : ", of ", length);
@@ -312,8 +310,6 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
     } else {
         fprintf(out, ": it can be %s.", may_be);
     }
-    free(length);
-    free(may_be);
 }
 
 /* Name the setting that takes a value which users often give to another one. */

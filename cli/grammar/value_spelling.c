@@ -271,8 +271,6 @@ char *value_read(const struct lysc_node *node, const char *word)
 
 bool value_fits(const struct lysc_node *node, const char *word)
 {
-    char *value = value_read(node, word);
-    bool fits = value;
-    free(value);
-    return fits;
+    AUTO_FREE char *value = value_read(node, word);
+    return value != NULL;
 }

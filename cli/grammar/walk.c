@@ -44,7 +44,7 @@ static enum outcome refuse_missing_key(const struct lysc_node *list, const struc
 static enum outcome read_key(const struct lysc_node *list, const struct lysc_node *key,
                              const char *word, char **value, struct error *err)
 {
-    struct error told = {0};
+    CLEANUP(error_clear) struct error told = {0};
     enum outcome outcome = value_check(key, word, value, err);
     const struct place inside = {.ctx = list->module->ctx, .in = list};
     const bool is_named = !strcmp(word, key->name);
@@ -59,7 +59,6 @@ static enum outcome read_key(const struct lysc_node *list, const struct lysc_nod
                key->name, word);
     if (err)
         error_move(err, &told);
-    error_clear(&told);
     return REFUSED;
 }
 

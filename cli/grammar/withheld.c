@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/draft.h"
 #include "cli/grammar/pairs.h"
@@ -122,8 +123,8 @@ static void check_marks(struct check *check, struct lyd_node *node)
  */
 static void check_comment(struct check *check, const struct ly_ctx *ctx, const char *comment)
 {
-    struct line words = {0};
-    struct lyd_node *path = NULL;
+    CLEANUP(line_clear) struct line words = {0};
+    AUTO_TREE struct lyd_node *path = NULL;
     unsigned number = 1;
     if (line_read(&comment, &number, &words, NULL) == DONE && words.count > 1)
         draft_path(ctx, words.list, words.count - 1, &path, NULL);
@@ -132,8 +133,6 @@ static void check_comment(struct check *check, const struct ly_ctx *ctx, const c
         parent = lyd_child_no_keys(parent);
     if (parent && parent->schema)
         check_secret(check, parent, words.list[words.count - 1]);
-    lyd_free_all(path);
-    line_clear(&words);
 }
 
 static void check_comments(struct check *check, const struct ly_ctx *ctx, const char *text)
@@ -141,10 +140,10 @@ static void check_comments(struct check *check, const struct ly_ctx *ctx, const 
     for (const char *end = text; (end = strstr(end, WITHHELD_COMMENT)); end++) {
         const char *begin = memrchr(text, '\n', (size_t)(end - text));
         begin = begin ? begin + 1 : text;
-        char *comment = *begin == '#' ? xstrndup(begin + 1, (size_t)(end - begin - 1)) : NULL;
+        AUTO_FREE char *comment =
+            *begin == '#' ? xstrndup(begin + 1, (size_t)(end - begin - 1)) : NULL;
         if (comment)
             check_comment(check, ctx, comment);
-        free(comment);
     }
 }
 

@@ -248,7 +248,7 @@ char *wording_of_path(const char *path)
 
 size_t wording_shared_words(const char *path, char *const *words, size_t count, bool *whole)
 {
-    char *text = wording_of_path(path);
+    AUTO_FREE char *text = wording_of_path(path);
     const char *at = text;
     size_t shared = 0;
     for (; *at && shared < count; shared++) {
@@ -259,7 +259,6 @@ size_t wording_shared_words(const char *path, char *const *words, size_t count, 
     }
     if (whole)
         *whole = !*at;
-    free(text);
     return shared;
 }
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/group/group.h"
 #include "view/data.h"
@@ -11,7 +12,7 @@
 const char *group_member_name(struct session *session, const char *word, struct format *room)
 {
     struct endpoint_address address;
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     const char *name = word;
     bool is_name = false;
     if (!endpoint_read_address(word, &address) || *address.port)
@@ -26,7 +27,6 @@ const char *group_member_name(struct session *session, const char *word, struct 
                 name = room->text;
             }
     }
-    lyd_free_all(data);
     return is_name ? word : name;
 }
 

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "base/conflict_name.h"
 #include "base/text.h"
 #include "cli/grammar/capture.h"
@@ -45,9 +46,8 @@ static const char *path_of(const struct lyd_node *setting)
 static void print_name(const struct lyd_node *setting, bool strong, const char *before,
                        const char *after)
 {
-    char *words = wording_of_path(path_of(setting));
+    AUTO_FREE char *words = wording_of_path(path_of(setting));
     terminal_print(strong ? STRONG : PLAIN, "%s%s%s", before, words, after);
-    free(words);
 }
 
 static const char *value_of(const struct lyd_node *side)
@@ -135,7 +135,7 @@ static bool lists_side(const struct lyd_node *status, const char *member)
  */
 static bool print_further_members(struct session *session, const struct lyd_node *status)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     bool any = false;
     session_get(session, GROUP_FILTER, &data, NULL);
     DATA_FOR(data_find(data_sibling(data, "device-group"), "status"), "member", member) {
@@ -148,19 +148,17 @@ static bool print_further_members(struct session *session, const struct lyd_node
     if (any)
         terminal_print(PLAIN, ". Sides are merged two at a time. The conflicts of any further side "
                               "are listed after this merge.\n");
-    lyd_free_all(data);
     return any;
 }
 
 static void print_held_members(struct session *session)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get(session, GROUP_FILTER, &data, NULL);
     DATA_FOR(data_find(data_sibling(data, "device-group"), "status"), "member", member)
         if (data_is(member, "state", "held"))
             terminal_print(PLAIN, "%s is held, and may lack the merge: 'noria group' says why.\n",
                            data_text(member, "name"));
-    lyd_free_all(data);
 }
 
 static bool decides(const struct decision *decision, const struct lyd_node *conflict)
@@ -233,7 +231,7 @@ static enum status show_conflicts(struct session *session, const struct decision
                                   const char *none)
 {
     struct error err = {0};
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     if (terminal.json && !session_schema(session, &err))
         return command_failed(&err);
     if (session_get(session, SYNC_STATUS, &data, &err) != DONE)
@@ -250,7 +248,7 @@ static enum status show_conflicts(struct session *session, const struct decision
     print_unlisted(status);
     if (total)
         print_merged(status);
-    char *cause = wording_of_message(data_text(status, "invalid-merge"));
+    AUTO_FREE char *cause = wording_of_message(data_text(status, "invalid-merge"));
     if (*cause)
         terminal_print(PLAIN, "The two sides are not valid together: %s\n", cause);
     if (total)
@@ -259,8 +257,6 @@ static enum status show_conflicts(struct session *session, const struct decision
         terminal_print(PLAIN, "%s\n", status ? none : "This node is in no device group.");
     if (decision && !total)
         print_held_members(session);
-    free(cause);
-    lyd_free_all(data);
     return total ? STATUS_CRITICAL : STATUS_WELL;
 }
 
@@ -394,7 +390,7 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
         {"take", required_argument, NULL, 't'}, {"yes", no_argument, NULL, 'y'}, {0}};
     struct decision decision = {0};
     struct error err = {0};
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     bool asks = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && !terminal.json;
     optind = 0;
     for (int option; (option = getopt_long(argc, argv, ":", names, NULL)) != -1;) {
@@ -415,15 +411,12 @@ enum status group_resolve_command(struct session *session, int argc, char **argv
     const size_t count = (size_t)(argc - optind);
     decision.status = data_find(data, "status");
     const char *entry = find_entry(decision.status, words, count);
-    char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
+    AUTO_FREE char *typed = entry || !count || *words[0] == '/' ? NULL : join_words(words, count);
     /* Words that match no listed conflict are sent as typed, and the agent refuses them. */
     const char *name = entry ? entry : typed;
     decision.names = name ? &name : (const char *const *)words;
     decision.count = name ? 1 : count;
-    const enum status result = decide(session, &decision, asks);
-    free(typed);
-    lyd_free_all(data);
-    return result;
+    return decide(session, &decision, asks);
 }
 
 enum status group_accept_command(struct session *session, int argc, char **argv)

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "base/milliseconds.h"
 #include "cli/grammar/capture.h"
 #include "cli/group/group.h"
@@ -156,7 +157,7 @@ enum status duty_check_takers(struct session *session, const struct duty_request
         }
         if (giver == GIVER_RELEASING)
             deadline = milliseconds_now() + TAKE_OVER_MS;
-        struct lyd_node *data = NULL;
+        AUTO_TREE struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
         const struct lyd_node *lost = find_lost(&watch, status);
         ends = lost ? watch.late || has_failed(lost, watch.giver) : fresh || !status;
@@ -173,7 +174,6 @@ enum status duty_check_takers(struct session *session, const struct duty_request
             refresh_readiness(session);
             fresh = true;
         }
-        lyd_free_all(data);
     }
     lyd_free_all(watch.volumes);
     return result;
@@ -269,18 +269,17 @@ static void wait_for_volume(struct session *session, const char *member, const c
 static void wait_for_volumes(struct session *session, const char *member, const char *instance,
                              int64_t deadline)
 {
-    struct lyd_node *volumes = NULL;
+    AUTO_TREE struct lyd_node *volumes = NULL;
     session_get(session, volumes_filter, &volumes, NULL);
     DATA_FOR(volumes, "resource", resource)
         if (data_is(resource, "vrrp-instance", instance))
             wait_for_volume(session, member, data_text(resource, "name"), deadline);
-    lyd_free_all(volumes);
 }
 
 bool duty_check_return(struct session *session, const char *member, const char *instance,
                        int64_t deadline)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     if (!wait_for_return(session, member, instance, deadline))
         return true;
     wait_for_volumes(session, member, instance, deadline);
@@ -295,6 +294,5 @@ bool duty_check_return(struct session *session, const char *member, const char *
                        data_text(row, "reason"));
     else
         terminal_print(PLAIN, "%s: %s is master.\n", instance, member);
-    lyd_free_all(data);
     return !fails;
 }

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "base/milliseconds.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/duty.h"
@@ -248,7 +249,7 @@ static enum outcome check_fitness(const struct survey *survey, const char *comma
  */
 static enum outcome check_gateways(const struct survey *survey, struct error *err)
 {
-    struct lyd_node *servers = NULL;
+    AUTO_TREE struct lyd_node *servers = NULL;
     bool binds = false;
     DATA_FOR(survey->status, "service", service)
         DATA_FOR(service, "member", row)
@@ -273,7 +274,6 @@ static enum outcome check_gateways(const struct survey *survey, struct error *er
                        ". Nothing was moved; --force overrides this.",
                        data_text(server, "name"), survey->names[0], data_text(instance, "name"));
     }
-    lyd_free_all(servers);
     return outcome;
 }
 
@@ -334,13 +334,12 @@ static void recall(const struct survey *survey, const char *instance)
              "<reason>a hand-over has failed</reason></fail-over></instance></vrrp>",
              instance);
     for (size_t i = 1; i < survey->count; i++) {
-        struct lyd_node *now = NULL;
+        AUTO_TREE struct lyd_node *now = NULL;
         struct error err = {0};
         session_get(survey->sessions[i], filter, &now, NULL);
         if (is_master(now, instance) &&
             fail_over_call_patiently(survey->sessions[i], xml, &err) != DONE)
             command_failed(&err);
-        lyd_free_all(now);
     }
 }
 
@@ -535,7 +534,7 @@ static enum status read_request(int argc, char **argv, struct duty_request *requ
 static enum status run(struct session *session, int argc, char **argv, struct duty_request request)
 {
     const bool back = request.verb == DUTY_TAKE_BACK;
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     enum status result = read_request(argc, argv, &request);
     if (result != STATUS_WELL)
         return result;
@@ -555,7 +554,6 @@ static enum status run(struct session *session, int argc, char **argv, struct du
                        "--director' for announced addresses.",
                        back ? "resume" : "fail-over", back ? "resume" : "drain");
     }
-    lyd_free_all(data);
     return result;
 }
 

@@ -101,7 +101,7 @@ static enum outcome log_in(struct inviter *inviter, const struct group_token *to
                            struct error *err)
 {
     char password[GROUP_PASSWORD_SIZE];
-    struct text hello = {.may_fail = true};
+    CLEANUP(text_free) struct text hello = {.may_fail = true};
     group_token_password(token, password);
     if (!has_host_key(inviter->ssh, token))
         return refuse(err, TAG_ACCESS_DENIED, NULL,
@@ -120,7 +120,6 @@ static enum outcome log_in(struct inviter *inviter, const struct group_token *to
         hear(inviter, &hello) &&
         say(inviter, "<hello xmlns=\"" BASE "\"><capabilities><capability>"
                      "urn:ietf:params:netconf:base:1.0</capability></capabilities></hello>" END);
-    text_free(&hello);
     return greeted ? DONE
                    : fail(err, TAG_OPERATION_FAILED, NULL,
                           "%s opens no NETCONF session: see its log.", token->address);

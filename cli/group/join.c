@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/needs.h"
 #include "cli/grammar/capture.h"
 #include "cli/group/group.h"
@@ -79,7 +80,7 @@ static bool read_options(struct join *join, int argc, char **argv)
 /* Read the node's name and version from the local agent. */
 static enum outcome read_node(struct join *join, struct error *err)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     enum outcome outcome =
         session_get(join->session,
                     "<device-group xmlns=\"" GROUP_NAMESPACE "\"/>"
@@ -96,7 +97,6 @@ static enum outcome read_node(struct join *join, struct error *err)
         outcome = refuse(err, TAG_DATA_EXISTS, NULL,
                          "This node is in a group already: leave that first by 'noria group "
                          "leave'.");
-    lyd_free_all(data);
     return outcome;
 }
 
@@ -148,7 +148,7 @@ static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node *
 {
     struct inviter *inviter = NULL;
     struct lyd_node *answer = NULL;
-    char *asking = NULL, *entering = NULL;
+    AUTO_FREE char *asking = NULL, *entering = NULL;
     enum outcome outcome = inviter_open(&join->token, &inviter, err);
     if (outcome == DONE) {
         asking = join_request(join, inviter_own_address(inviter), dry_run);
@@ -162,8 +162,6 @@ static enum outcome run_round(struct join *join, bool dry_run, struct lyd_node *
     inviter_close(inviter);
     if (outcome == DONE)
         outcome = session_call(join->session, entering, reply, err);
-    free(asking);
-    free(entering);
     return outcome;
 }
 
@@ -213,11 +211,10 @@ static enum outcome refuse_new_lines(const struct lyd_node *shown, const struct 
  */
 static enum outcome check_shown(struct join *join, const struct lyd_node *shown, struct error *err)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     enum outcome outcome = run_round(join, true, &reply, err);
     if (outcome == DONE)
         outcome = refuse_new_lines(shown, reply, err);
-    lyd_free_all(reply);
     return outcome;
 }
 

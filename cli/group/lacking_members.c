@@ -2,6 +2,7 @@
  * Helpers for the commands that give an operator's order, such as a drain. They report the members
  * that have not received the order, and run a function on the other members.
  */
+#include "base/cleanup_tree.h"
 #include "cli/group/group.h"
 #include "cli/look/display.h"
 #include "cli/terminal.h"
@@ -19,7 +20,7 @@ enum status group_each_other(struct session *session,
                              enum status (*run)(struct session *there, const void *arg),
                              const void *arg)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     struct error err = {0};
     enum status result = STATUS_WELL;
     if (session_get(session, GROUP_FILTER, &data, &err) != DONE)
@@ -34,6 +35,5 @@ enum status group_each_other(struct session *session,
             result = look_worse(result, command_failed(&err));
         session_close(there);
     }
-    lyd_free_all(data);
     return result;
 }

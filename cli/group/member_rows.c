@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/cleanup_tree.h"
 #include "base/text.h"
 #include "cli/configure/configure.h"
 #include "cli/grammar/capture.h"
@@ -37,12 +38,11 @@ const char *group_take_member(int *argc, char **argv)
 /* Refuse an unknown member name. Settings for a mistyped name would silently apply to no member. */
 static enum outcome check_member(struct session *session, const char *member, struct error *err)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     const struct lyd_node *status = group_read(session, &data);
     bool found = false;
     DATA_FOR(status, "member", one)
         found = found || data_is(one, "name", member);
-    lyd_free_all(data);
     return found ? DONE
                  : refuse(err, TAG_INVALID_VALUE, NULL,
                           "'%s' is no member of this node's group: 'noria group' lists them.",
@@ -61,7 +61,8 @@ static bool has_node(const struct lyd_node *tree, const char *path)
 static void warn_of_new_entry(struct session *session, const struct lyd_node *edit,
                               const struct lyd_node *row, const char *member)
 {
-    struct lyd_node *entry = NULL, *keys = NULL, *present = NULL;
+    struct lyd_node *entry = NULL;
+    AUTO_TREE struct lyd_node *keys = NULL, *present = NULL;
     /*
      * The leaf has been moved out of `edit` into the per-member override, so this lookup finds the
      * leaf's parent.
@@ -70,8 +71,8 @@ static void warn_of_new_entry(struct session *session, const struct lyd_node *ed
         lyd_find_path(edit, data_text(row, "path"), 0, &entry);
     while (entry && entry->schema->nodetype != LYS_LIST)
         entry = lyd_parent(entry);
-    char *path = entry ? allocated(lyd_path(entry, LYD_PATH_STD, NULL, 0)) : NULL;
-    char *words = path ? wording_of_path(path) : NULL;
+    AUTO_FREE char *path = entry ? allocated(lyd_path(entry, LYD_PATH_STD, NULL, 0)) : NULL;
+    AUTO_FREE char *words = path ? wording_of_path(path) : NULL;
     if (words && !lyd_dup_single(entry, NULL, LYD_DUP_WITH_PARENTS, &keys)) {
         while (keys->parent)
             keys = lyd_parent(keys);
@@ -81,10 +82,6 @@ static void warn_of_new_entry(struct session *session, const struct lyd_node *ed
                            "on that member",
                            words, member, words);
     }
-    lyd_free_all(present);
-    lyd_free_all(keys);
-    free(words);
-    free(path);
 }
 
 enum outcome group_set_for_member(struct session *session, const char *member,
@@ -105,30 +102,27 @@ enum outcome group_set_for_member(struct session *session, const char *member,
 
 static void warn_of_placement(const struct lyd_node *row, const char *words)
 {
-    struct text members = {0};
+    CLEANUP(text_free) struct text members = {0};
     DATA_FOR(row, "member", name)
         text_printf(&members, "%s%s", members.length ? ", " : "", lyd_get_value(name));
     terminal_error("%s is placed on %s: the other members do not get it", words,
                    text_string(&members));
-    text_free(&members);
 }
 
 void group_warn_of_rows(struct session *session, const struct lyd_node *edit, const char *member)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get_config(session, NC_DATASTORE_CANDIDATE,
                        "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", &data, NULL);
     for (const struct lyd_node *row = lyd_child(data); row; row = row->next) {
         const char *path = data_text(row, "path");
-        char *words = *path && has_node(edit, path) ? wording_of_path(path) : NULL;
+        AUTO_FREE char *words = *path && has_node(edit, path) ? wording_of_path(path) : NULL;
         if (words && !strcmp(LYD_NAME(row), "placement"))
             warn_of_placement(row, words);
         else if (words && !member)
             terminal_error("%s keeps its own value of %s; 'noria set --member %s' changes that",
                            data_text(row, "member"), words, data_text(row, "member"));
-        free(words);
     }
-    lyd_free_all(data);
 }
 
 void group_warn_of_forwarding(struct session *session, const char *command, const char *member)
@@ -167,7 +161,7 @@ bool group_print_rows(struct session *session, bool candidate, const struct lyd_
                       const struct lysc_node *leaf)
 {
     struct lyd_node *rows = NULL, *row, *next;
-    char *part = innermost_path(path);
+    AUTO_FREE char *part = innermost_path(path);
     session_get_config(session, candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING,
                        "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", &rows, NULL);
     LY_LIST_FOR_SAFE(lyd_child(rows), next, row)
@@ -181,7 +175,6 @@ bool group_print_rows(struct session *session, bool candidate, const struct lyd_
     if (any)
         lines_write(stdout, rows);
     lyd_free_all(rows);
-    free(part);
     return any;
 }
 
@@ -247,7 +240,7 @@ static void try_delete(struct session *session, const char *member, char *const 
                        size_t count, struct lyd_node **before, struct lyd_node **after)
 {
     struct draft draft = {.ctx = session_schema(session, NULL)};
-    struct lyd_node *path = NULL;
+    AUTO_TREE struct lyd_node *path = NULL;
     if (draft_path(draft.ctx, words, count, &path, NULL) != DONE ||
         group_read_for_member(session, member, true, path, before, NULL) != DONE || !*before ||
         lyd_dup_siblings(*before, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &draft.tree) ||
@@ -256,7 +249,6 @@ static void try_delete(struct session *session, const char *member, char *const 
         *before = NULL;
     }
     *after = draft.tree;
-    lyd_free_all(path);
 }
 
 enum outcome group_delete_for_member(struct session *session, const char *member,
@@ -303,14 +295,14 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
                                    const struct lyd_node *path, struct lyd_node **tree,
                                    struct error *err)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     /*
      * The client library drops an empty container from a request. If the filter is only such a
      * container, read without a filter, and pick the container from the reply.
      */
     const struct lysc_node *top = path && !lyd_child(path) ? path->schema : NULL;
     path = top ? NULL : path;
-    char *filter = path ? candidate_xml(path) : NULL;
+    AUTO_FREE char *filter = path ? candidate_xml(path) : NULL;
     if (path && !filter)
         return fail_memory(err);
     struct capture request;
@@ -322,7 +314,7 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
         fprintf(out, "<filter type=\"subtree\">%s</filter>", filter);
     format_element(out, "member xmlns=\"" GROUP_SYNC_NAMESPACE "\"", member);
     fputs("</get-config>", out);
-    char *xml = capture_end(&request);
+    AUTO_FREE char *xml = capture_end(&request);
     enum outcome outcome = check_member(session, member, err);
     if (outcome == DONE)
         outcome = session_call(session, xml, &reply, err);
@@ -332,8 +324,5 @@ enum outcome group_read_for_member(struct session *session, const char *member, 
     if (first && (top ? lyd_dup_single : lyd_dup_siblings)(
                      first, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, tree))
         outcome = fail_memory(err);
-    lyd_free_all(reply);
-    free(filter);
-    free(xml);
     return outcome;
 }

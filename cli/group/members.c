@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
@@ -24,12 +25,10 @@ void group_print_lines(const struct lyd_node *reply)
          * sentence.
          */
         const char *text = lyd_get_value(line), *rest = strchr(text, '\t');
-        char *path = rest ? xstrndup(text, (size_t)(rest - text)) : NULL;
-        char *words = path ? wording_of_path(path) : NULL;
+        AUTO_FREE char *path = rest ? xstrndup(text, (size_t)(rest - text)) : NULL;
+        AUTO_FREE char *words = path ? wording_of_path(path) : NULL;
         terminal_print(PLAIN, "%s%s%s\n", words ? words : "", words ? " " : "",
                        words ? rest + 1 : text);
-        free(words);
-        free(path);
     }
 }
 
@@ -102,7 +101,7 @@ static void print_invitation(const struct lyd_node *status, const struct lyd_nod
 
 enum status group_invite_command(struct session *session, int argc, char **argv)
 {
-    struct lyd_node *reply = NULL, *data = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL, *data = NULL;
     struct error err = {0};
     char *xml = invite_request(session, argc, argv);
     if (!xml)
@@ -115,8 +114,6 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
         lyd_print_file(stdout, reply, LYD_JSON, 0);
     else
         print_invitation(group_read(session, &data), reply);
-    lyd_free_all(data);
-    lyd_free_all(reply);
     return STATUS_WELL;
 }
 
@@ -128,8 +125,8 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
 static enum outcome end_membership(struct session *session, const char *xml, const char *gone,
                                    struct error *err)
 {
-    struct lyd_node *reply = NULL;
-    char *orphans = group_describe_orphans(session, gone);
+    AUTO_TREE struct lyd_node *reply = NULL;
+    AUTO_FREE char *orphans = group_describe_orphans(session, gone);
     const enum outcome outcome = session_call(session, xml, &reply, err);
     if (outcome == DONE && gone)
         terminal_print(PLAIN, "%s is no member any more. %s\n", gone,
@@ -142,8 +139,6 @@ static enum outcome end_membership(struct session *session, const char *xml, con
     group_print_lines(reply);
     if (outcome == DONE)
         terminal_print(PLAIN, "%s", orphans);
-    free(orphans);
-    lyd_free_all(reply);
     return outcome;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "base/path_name.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -27,13 +28,12 @@ static int severity_of(const struct lyd_node *alarm)
 
 static void add_alarm(struct table *table, const struct lyd_node *alarm, int severity)
 {
-    char *resource = path_name(data_text(alarm, "resource"), false);
+    AUTO_FREE char *resource = path_name(data_text(alarm, "resource"), false);
     table_cell(table, severity ? WARNING : BAD, "%s", data_text(alarm, "perceived-severity"));
     table_cell(table, PLAIN, "%s", format_age(data_text(alarm, "last-raised")).text);
     table_cell(table, STRONG, "%s", resource ? resource : "");
     table_cell(table, PLAIN, "%s", data_identity(alarm, "alarm-type-id"));
     table_cell(table, PLAIN, "%s", data_text(alarm, "alarm-text"));
-    free(resource);
 }
 
 enum status show_alarms(const struct lyd_node *alarms, size_t most)
@@ -68,7 +68,7 @@ enum status show_alarms(const struct lyd_node *alarms, size_t most)
 
 void look_warn_of_unstored_orders(struct session *session)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     if (!session_is_open(session) || session_get(session, filter_alarms, &data, NULL) != DONE)
         return;
     DATA_FOR(data_find(data_sibling(data, "alarms"), "alarm-list"), "alarm", alarm) {
@@ -76,7 +76,6 @@ void look_warn_of_unstored_orders(struct session *session)
             *data_text(alarm, "alarm-type-qualifier") && data_is(alarm, "is-cleared", "false"))
             terminal_error("%s", data_text(alarm, "alarm-text"));
     }
-    lyd_free_all(data);
 }
 
 /*

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -228,7 +229,7 @@ static void add_port(struct session *session, NC_DATASTORE source, int argc, cha
                      struct format *room)
 {
     struct endpoint_address address = {0}, own;
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     const int at = find_portless(argc, argv, key, &address);
     if (at) {
         AUTO_FREE char *name = format_xml(argv[key]), *filter = xformat(PORTS, name);
@@ -251,7 +252,6 @@ static void add_port(struct session *session, NC_DATASTORE source, int argc, cha
         snprintf(room->text, sizeof(room->text), "[%s]:%.20s", address.address, port);
         argv[at] = room->text;
     }
-    lyd_free_all(data);
 }
 
 bool look_name_entry(struct session *session, int argc, char **argv, struct format room[static 2])

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/change.h"
 
 const struct command look_commands[] = {
@@ -112,13 +113,12 @@ enum colour look_colour(enum status status)
 enum status look_at(struct session *session, const char *filter,
                     enum status (*show)(const struct lyd_node *data, void *arg), void *arg)
 {
-    struct lyd_node *data;
+    AUTO_TREE struct lyd_node *data = NULL;
     if (!look_read(session, filter, &data))
         return STATUS_UNKNOWN;
     look_json(data);
     terminal.mute = terminal.json;
     enum status status = show(data, arg);
     terminal.mute = false;
-    lyd_free_all(data);
     return status;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/capture.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -96,7 +97,7 @@ static char *make_request(struct session *session, int argc, char **argv)
 enum status look_connections(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *reply;
+    AUTO_TREE struct lyd_node *reply = NULL;
     char *request = make_request(session, argc, argv);
     if (!request)
         return STATUS_UNKNOWN;
@@ -106,6 +107,5 @@ enum status look_connections(struct session *session, int argc, char **argv)
         return command_failed(&err), STATUS_UNKNOWN;
     if (!look_json(reply))
         show_table(reply);
-    lyd_free_all(reply);
     return STATUS_WELL;
 }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
@@ -142,14 +143,13 @@ static enum status draw_file(struct session *session, const struct graph *graph)
     static const char operation[] = "draw-metrics-history";
     size_t length = strlen(graph->file);
     bool vector = length > 4 && !strcmp(graph->file + length - 4, ".svg");
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     struct capture request;
     FILE *stream = begin_request(graph, operation, &request);
     format_element(stream, "format", vector ? "svg" : "png");
     enum status status = call(session, operation, &request, &reply);
     if (status == STATUS_WELL)
         status = write_image(graph, data_text(reply, "image"));
-    lyd_free_all(reply);
     return status;
 }
 
@@ -239,7 +239,7 @@ static enum status draw_terminal(struct session *session, const struct graph *gr
     struct chart chart = {.width = (terminal.width ? terminal.width : COLUMNS_USUAL) - MARGIN,
                           .start = clock_now() / SECOND - graph->seconds,
                           .seconds = graph->seconds};
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     struct capture request;
     char resolution[24];
     chart.width = chart.width < 10 ? 10 : chart.width > COLUMNS_MAX ? COLUMNS_MAX : chart.width;
@@ -260,7 +260,6 @@ static enum status draw_terminal(struct session *session, const struct graph *gr
             terminal_print(PLAIN, "Nothing is known of this time yet.\n");
         show_span(&chart);
     }
-    lyd_free_all(reply);
     return status;
 }
 

@@ -145,7 +145,7 @@ static void show_list(const struct view_status *node_status, const struct look_c
             more++;
             continue;
         }
-        char *name = path_name(condition->resource, false);
+        AUTO_FREE char *name = path_name(condition->resource, false);
         table_cell(table, look_colour_of(condition->tone), "%s",
                    notes                              ? condition->nature
                    : condition->tone == TONE_CRITICAL ? "critical"
@@ -153,7 +153,6 @@ static void show_list(const struct view_status *node_status, const struct look_c
         table_cell(table, STRONG, "%s", name ? name : "");
         table_cell(table, PLAIN, "%s", notes ? condition->state : condition->kind);
         table_cell(table, PLAIN, "%s", condition->text);
-        free(name);
     }
     if (count)
         terminal_print(PLAIN, "\n");

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -15,7 +16,7 @@
 static void add_cell(struct table *table, const struct view_row *row,
                      const struct view_column *column)
 {
-    char *text = view_cell(row, column);
+    AUTO_FREE char *text = view_cell(row, column);
     const char *shown = text ? text : "";
     table_cell(table,
                column->ink == INK_NAME     ? STRONG
@@ -23,7 +24,6 @@ static void add_cell(struct table *table, const struct view_row *row,
                : column->ink == INK_STATUS ? look_colour_of(view_tone(shown))
                                            : PLAIN,
                "%s", shown);
-    free(text);
 }
 
 void show_rows(const struct view_column *columns, const struct view_row *rows, size_t count)
@@ -50,9 +50,8 @@ static void show_table(const struct view_section *section, const struct view_tab
     if (table->columns)
         show_rows(table->columns, rows->list, count);
     for (size_t i = 0; table->line && i < count; i++) {
-        char *line = view_text(&rows->list[i], table->line);
+        AUTO_FREE char *line = view_text(&rows->list[i], table->line);
         terminal_print(look_colour_of(rows->list[i].standing.tone), "%s\n", line ? line : "");
-        free(line);
     }
     if (count < rows->count)
         terminal_print(FAINT, "and %zu more%s%s%s\n", rows->count - count, table->more,
@@ -207,13 +206,12 @@ static enum status look_engine(struct session *session, int argc, char **argv)
     if (means_all(argv[1]))
         return look_section(session, *section);
     struct asked asked = {.section = *section};
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     if (!look_node_status_read(session, *section, &asked.node_status))
         return STATUS_UNKNOWN;
     const enum status status = look_read(session, (*section)->filter, &data)
                                    ? show_named(&asked, data, argv[1])
                                    : STATUS_UNKNOWN;
-    lyd_free_all(data);
     look_node_status_free(&asked.node_status);
     return status;
 }

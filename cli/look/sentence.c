@@ -130,9 +130,8 @@ static const char *describe_cause(const char *cause)
 /* Write a text, with each YANG path in it replaced by readable words. */
 static void write_message(FILE *out, const char *text)
 {
-    char *words = wording_of_message(text);
+    AUTO_FREE char *words = wording_of_message(text);
     fputs(words, out);
-    free(words);
 }
 
 /*

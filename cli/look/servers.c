@@ -107,13 +107,11 @@ enum status look_servers(struct session *session, int argc, char **argv)
     struct asked asked = {.name = look_server_name(session, argv[0], argv[1], &room)};
     if (!asked.name || !look_node_status_read(session, &view_servers, &asked.node_status))
         return STATUS_UNKNOWN;
-    char *name = format_xml(asked.name);
-    char *filter = xformat(FILTER_SERVERS_BEGIN
-                           "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
-                           name);
+    AUTO_FREE char *name = format_xml(asked.name);
+    AUTO_FREE char *filter = xformat(
+        FILTER_SERVERS_BEGIN "<virtual-server><name>%s</name></virtual-server>" FILTER_SERVERS_END,
+        name);
     const enum status status = look_at(session, filter, show_one, &asked);
     look_node_status_free(&asked.node_status);
-    free(filter);
-    free(name);
     return status;
 }

@@ -142,9 +142,8 @@ static void write_headline(FILE *out, const struct node_state *state, enum tone 
     const size_t alarms = data_count(data_find(state->alarms, "alarm-list"), "alarm");
     fputs(view_headline(&state->node_status, tone), out);
     if (!state->node_status.node && state->node_status.count) {
-        char *resource = path_name(state->node_status.conditions->resource, false);
+        AUTO_FREE char *resource = path_name(state->node_status.conditions->resource, false);
         fprintf(out, ": %s (%s)", resource ? resource : "", state->node_status.conditions->kind);
-        free(resource);
     }
     if (alarms)
         fprintf(out, ", %zu %s", alarms, alarms == 1 ? "alarm" : "alarms");

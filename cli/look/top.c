@@ -11,6 +11,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/display.h"
@@ -75,7 +76,7 @@ static void show_busiest(const struct lyd_node *servers, const struct view_statu
 /* Poll the agent once, and print the result. @return Whether the agent replied. */
 static bool look_once(struct session *session, const struct top *top)
 {
-    struct lyd_node *data;
+    AUTO_TREE struct lyd_node *data = NULL;
     struct look_node_status node_status;
     if (!look_node_status_read(session, &view_servers, &node_status))
         return false;
@@ -88,7 +89,6 @@ static bool look_once(struct session *session, const struct top *top)
                      live && terminal.height > 3 ? (size_t)terminal.height - 2 : 0);
     }
     fflush(stdout);
-    lyd_free_all(data);
     look_node_status_free(&node_status);
     return answered;
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/cleanup_tree.h"
 #include "base/file.h"
 #include "cli/configure/configure.h"
 #include "cli/operate/operate.h"
@@ -68,7 +69,7 @@ static bool save(const char *name, const struct lyd_value_binary *bytes)
 enum status operate_backup(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *request, *reply = NULL;
+    AUTO_TREE struct lyd_node *request = NULL, *reply = NULL;
     const bool piped = !strcmp(argv[1], "-");
     if (piped && isatty(STDOUT_FILENO))
         return command_usage(argv[0], "a backup is not for a terminal: name a file");
@@ -92,8 +93,6 @@ enum status operate_backup(struct session *session, int argc, char **argv)
     if (outcome == DONE && data_find(reply, "unconfirmed"))
         terminal_error("a commit waits to be confirmed: the backup has the configuration from "
                        "before that commit");
-    lyd_free_all(request);
-    lyd_free_all(reply);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
@@ -111,7 +110,7 @@ struct identity {
 static enum outcome read_identity(struct session *session, struct identity *identity,
                                   struct error *err)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     enum outcome outcome = session_get(
         session,
         "<snmp-agent xmlns=\"urn:noria:yang:noria-agent\"><engine-id/></snmp-agent>"
@@ -124,7 +123,6 @@ static enum outcome read_identity(struct session *session, struct identity *iden
         if (data_number(revision, "number") > identity->revision)
             identity->revision = data_number(revision, "number");
     }
-    lyd_free_all(data);
     return outcome;
 }
 
@@ -135,7 +133,7 @@ static enum outcome read_identity(struct session *session, struct identity *iden
 static enum outcome send_restore(struct session *session, const char *data, size_t size, bool force,
                                  struct lyd_node **reply, struct error *err)
 {
-    struct lyd_node *request;
+    AUTO_TREE struct lyd_node *request = NULL;
     enum outcome outcome = begin_request(session, "restore", &request, err);
     if (outcome == DONE && (lyd_new_term_bin(request, NULL, "file", data, size, 0, NULL) ||
                             (reply && lyd_new_term(request, NULL, "test-only", "", 0, NULL)) ||
@@ -144,15 +142,14 @@ static enum outcome send_restore(struct session *session, const char *data, size
     if (outcome == DONE)
         outcome =
             session_send(session, nc_rpc_act_generic(request, NC_PARAMTYPE_CONST), reply, err);
-    lyd_free_all(request);
     return outcome;
 }
 
 static enum outcome show_difference(struct session *session, const struct lyd_node *backup,
                                     struct error *err)
 {
-    struct lyd_node *running = NULL;
-    struct company company = {0};
+    AUTO_TREE struct lyd_node *running = NULL;
+    CLEANUP(company_clear) struct company company = {0};
     struct identity now;
     enum outcome outcome = read_identity(session, &now, err);
     if (outcome == DONE)
@@ -175,8 +172,6 @@ static enum outcome show_difference(struct session *session, const struct lyd_no
     company_read(session, &company);
     if (company.edited)
         terminal_print(WARNING, "Changes that are not committed will be lost.\n");
-    company_clear(&company);
-    lyd_free_all(running);
     return DONE;
 }
 

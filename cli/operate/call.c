@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/change.h"
 #include "cli/grammar/draft.h"
@@ -58,7 +59,8 @@ static void show_order(struct session *session, struct lyd_node *action)
     lyd_free_tree(action);
     while (lyd_parent(top))
         top = lyd_parent(top);
-    char *filter = candidate_xml(top), *path = allocated(lyd_path(place, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *filter = candidate_xml(top),
+                   *path = allocated(lyd_path(place, LYD_PATH_STD, NULL, 0));
     if (filter && session_get(session, filter, &data, NULL) == DONE && data)
         lyd_find_path(data, path, 0, &now);
     const char *kind = data_text(now, "order/kind"), *until = data_text(now, "order/until");
@@ -68,14 +70,12 @@ static void show_order(struct session *session, struct lyd_node *action)
     else if (*kind)
         terminal_print(PLAIN, "The order %s holds until it is taken back.\n", kind);
     lyd_free_all(data);
-    free(filter);
-    free(path);
 }
 
 enum status operate_call(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     bool secrets = command_take_option(&argc, argv, SECRETS) ||
                    /*
                     * Try to take the option from `argv`, because the interactive prompt does not
@@ -92,6 +92,5 @@ enum status operate_call(struct session *session, int argc, char **argv)
     if (outcome == DONE && !reply)
         show_order(session, find_operation(draft.tree));
     lyd_free_all(draft.tree);
-    lyd_free_all(reply);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
@@ -135,12 +136,11 @@ static void check_node_status(struct diagnosis *diagnosis, const struct view_sta
  */
 static bool is_of_host(struct session *session, const char *address)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     bool found = false;
     session_get(session, "<host-orders xmlns=\"urn:noria:yang:noria-operations\"/>", &data, NULL);
     DATA_FOR(data_sibling(data, "host-orders"), "host", host)
         found |= data_is(host, "address", address);
-    lyd_free_siblings(data);
     return found;
 }
 
@@ -385,7 +385,7 @@ static bool has_source(const struct diagnosis *diagnosis, const char *address,
 static void check_answers(struct diagnosis *diagnosis)
 {
     size_t count = 0, most = data_count(diagnosis->server, "real-server");
-    struct node_peer *peers = xcalloc(most + 1, sizeof(*peers));
+    AUTO_FREE struct node_peer *peers = xcalloc(most + 1, sizeof(*peers));
     DATA_FOR(diagnosis->server, "real-server", real) {
         if (data_is(real, "enabled", "false"))
             continue;
@@ -420,7 +420,6 @@ static void check_answers(struct diagnosis *diagnosis)
                 "check that it runs, the route to it, and firewalls",
                 "does not answer from here: %s", strerror(peers[i].error));
     }
-    free(peers);
 }
 
 /*
@@ -544,16 +543,13 @@ static bool enter_director(struct diagnosis *diagnosis)
  */
 static char *find_only_server(struct session *session)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get_config(session, NC_DATASTORE_RUNNING,
                        FILTER_SERVERS_BEGIN
                        "<virtual-server><name/></virtual-server>" FILTER_SERVERS_END,
                        &data, NULL);
-    char *name = data_count(data, "virtual-server") == 1
-                     ? xstrdup(data_text(data, "virtual-server/name"))
-                     : NULL;
-    lyd_free_all(data);
-    return name;
+    return data_count(data, "virtual-server") == 1 ? xstrdup(data_text(data, "virtual-server/name"))
+                                                   : NULL;
 }
 
 enum status operate_diagnose(struct session *session, int argc, char **argv)
@@ -587,7 +583,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     check_table(&diagnosis);
     diagnosis_check_rules(&diagnosis);
     check_findings(&diagnosis, &node_status.view);
-    struct lyd_node *surroundings = read_surroundings(&diagnosis);
+    AUTO_TREE struct lyd_node *surroundings = read_surroundings(&diagnosis);
     const bool local = enter_director(&diagnosis);
     if (local) {
         diagnosis_check_addresses(&diagnosis);
@@ -616,7 +612,6 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     if (!terminal.json)
         diagnosis_print_direct_routing(&diagnosis);
     look_node_status_free(&node_status);
-    lyd_free_all(surroundings);
     lyd_free_all(found.data);
     return diagnosis.worst;
 }

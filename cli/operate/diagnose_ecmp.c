@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
@@ -361,7 +362,7 @@ static void compare_servers(struct diagnosis *diagnosis, const struct lyd_node *
 static enum status compare_member(struct session *there, const void *arg)
 {
     const struct comparison *comparison = arg;
-    struct lyd_node *servers = NULL;
+    AUTO_TREE struct lyd_node *servers = NULL;
     struct error err = {0};
     char filter[256];
     snprintf(filter, sizeof filter,
@@ -375,7 +376,6 @@ static enum status compare_member(struct session *there, const void *arg)
                         session_member(there));
         ++*comparison->members;
     }
-    lyd_free_all(servers);
     return STATUS_WELL;
 }
 

@@ -307,12 +307,9 @@ static void say_drop(const struct survey *survey, const struct finding *finding,
 
 static bool has_legacy_table(const char *name)
 {
-    char *four = file_read_at(AT_FDCWD, "/proc/net/ip_tables_names", 256, NULL);
-    char *six = file_read_at(AT_FDCWD, "/proc/net/ip6_tables_names", 256, NULL);
-    const bool has = (four && strstr(four, name)) || (six && strstr(six, name));
-    free(four);
-    free(six);
-    return has;
+    AUTO_FREE char *four = file_read_at(AT_FDCWD, "/proc/net/ip_tables_names", 256, NULL);
+    AUTO_FREE char *six = file_read_at(AT_FDCWD, "/proc/net/ip6_tables_names", 256, NULL);
+    return (four && strstr(four, name)) || (six && strstr(six, name));
 }
 
 /*

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/operate/diagnosis.h"
 #include "view/data.h"
 
@@ -13,7 +14,7 @@
 
 void diagnosis_count_handshakes(struct diagnosis *diagnosis)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     char request[512];
     uint64_t active = 0; /* The kernel also counts unfinished handshakes as active. */
     DATA_FOR(diagnosis->server, "real-server", real)
@@ -29,7 +30,6 @@ void diagnosis_count_handshakes(struct diagnosis *diagnosis)
     session_call(diagnosis->session, request, &reply, NULL);
     if (data_number(reply, "matched") >= active)
         diagnosis->unfinished = data_number(reply, "matched");
-    lyd_free_all(reply);
 }
 
 void diagnosis_check_handshakes(struct diagnosis *diagnosis)

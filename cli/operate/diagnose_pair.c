@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/progress.h"
@@ -138,7 +139,7 @@ static void compare_standby(struct diagnosis *diagnosis, const char *master, con
 /* Warn if a standby knows fewer than half of the master's open connections. */
 static void check_connections(struct diagnosis *diagnosis)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get(diagnosis->session,
                 "<device-group xmlns=\"" GROUP_NAMESPACE "\"><status><service/></status>"
                 "</device-group>",
@@ -154,7 +155,6 @@ static void check_connections(struct diagnosis *diagnosis)
                     compare_standby(diagnosis, data_text(master, "name"),
                                     data_text(standby, "name"));
     }
-    lyd_free_all(data);
 }
 
 void diagnosis_check_pair(struct diagnosis *diagnosis)

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/endpoint.h"
@@ -111,7 +112,7 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
 static void note_replaced(struct session *session, const struct lyd_node *order, const char *kind,
                           struct target *target)
 {
-    struct company company = {0};
+    CLEANUP(company_clear) struct company company = {0};
     const char *owner = data_text(order, "owner"), *reason = data_text(order, "reason");
     if (!*owner || *target->replaced)
         return;
@@ -121,17 +122,15 @@ static void note_replaced(struct session *session, const struct lyd_node *order,
                  "the %.20s that %.64s ordered %.20s ago%s%.255s%s", kind, owner,
                  format_age(data_text(order, "since")).text, *reason ? " (" : "", reason,
                  *reason ? ")" : "");
-    company_clear(&company);
 }
 
 static void note_replaced_of_host(struct session *session, struct target *target)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     session_get(session, HOST_ORDERS, &data, NULL);
     DATA_FOR(data, "host", host)
         if (data_is(host, "address", target->host))
             note_replaced(session, host, "drain", target);
-    lyd_free_all(data);
 }
 
 static void note_replaced_of_server(struct session *session, const struct lyd_node *server,
@@ -261,7 +260,7 @@ static void note_members(const struct lyd_node *order, struct progress *progress
 static enum outcome read_host(struct session *session, const char *address,
                               struct progress *progress, struct error *err)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     enum outcome outcome = session_get(session, HOST_ORDERS, &data, err);
     DATA_FOR(data_sibling(data, "host-orders"), "host", host) {
         if (!data_is(host, "address", address))
@@ -271,7 +270,6 @@ static enum outcome read_host(struct session *session, const char *address,
         progress->connections = data_number(host, "connections-left");
         note_members(host, progress);
     }
-    lyd_free_all(data);
     return outcome;
 }
 
@@ -385,7 +383,7 @@ static enum status wait_for_all(struct session *session, const struct target *ta
 /* Name the drains that real servers of a host have on their own, and how to end each. */
 static void mention_single_drains(struct session *session, const char *host)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     char filter[sizeof(ORDERS_AT) + FORMAT_SIZE];
     snprintf(filter, sizeof(filter), ORDERS_AT, host); /* An address needs no XML escaping. */
     session_get(session, filter, &data, NULL);
@@ -395,21 +393,18 @@ static void mention_single_drains(struct session *session, const char *host)
                 terminal_error("it is drained in %s: 'noria resume %s %s %s' takes that back",
                                data_text(server, "name"), data_text(server, "name"), host,
                                data_text(real, "port"));
-    lyd_free_all(data);
 }
 
 static enum status order(struct session *session, int argc, char **argv, struct target *target)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     struct error err = {0};
     enum status status = read_target(session, argc, argv, target);
     if (status != STATUS_WELL)
         return status;
-    char *xml = make_request(target, argv[0]);
+    AUTO_FREE char *xml = make_request(target, argv[0]);
     enum outcome outcome = session_call(session, xml, &reply, &err);
     target->lacking = group_print_lacking(reply);
-    lyd_free_all(reply);
-    free(xml);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
@@ -90,7 +91,7 @@ static void print_order(const char *before, const struct lyd_node *order, const 
 static enum status give_order(struct session *session, const struct director_drain *drain,
                               struct format *until)
 {
-    struct lyd_node *before, *after = NULL;
+    AUTO_TREE struct lyd_node *before = NULL, *after = NULL;
     const struct lyd_node *old = read_order(session, drain->name, &before);
     const enum status status = call(session, "drain-director", drain);
     if (status == STATUS_WELL) {
@@ -101,8 +102,6 @@ static enum status give_order(struct session *session, const struct director_dra
                         : "; this order takes the place of that one");
         *until = format_moment(data_text(now, "until"));
     }
-    lyd_free_all(before);
-    lyd_free_all(after);
     return status;
 }
 
@@ -163,7 +162,7 @@ struct progress {
 static enum outcome read_progress(struct session *session, const char *name,
                                   struct progress *progress, struct error *err)
 {
-    struct lyd_node *directors = NULL;
+    AUTO_TREE struct lyd_node *directors = NULL;
     const enum outcome outcome = session_get(session, filter_drains, &directors, err);
     *progress = (struct progress){0};
     DATA_FOR(directors, "director", director)
@@ -172,7 +171,6 @@ static enum outcome read_progress(struct session *session, const char *name,
                 true, data_is(director, "announce/order/silent", "true"),
                 data_number(director, "announce/order/packets"),
                 data_is(director, "effective-parameters/run-estimation", "false")};
-    lyd_free_all(directors);
     return outcome;
 }
 
@@ -232,7 +230,7 @@ static enum status resume(struct session *session, const char *name, bool force)
 
 enum status director_resume_all(struct session *session, bool force, bool *found)
 {
-    struct lyd_node *directors = NULL;
+    AUTO_TREE struct lyd_node *directors = NULL;
     struct error err = {0};
     enum status status = STATUS_WELL;
     if (session_get(session, filter_drains, &directors, &err) != DONE) {
@@ -245,13 +243,12 @@ enum status director_resume_all(struct session *session, bool force, bool *found
         status = look_worse(status, resume(session, data_text(director, "name"), force));
         *found = true;
     }
-    lyd_free_all(directors);
     return status;
 }
 
 void director_mention_drains(struct session *session)
 {
-    struct lyd_node *directors = NULL;
+    AUTO_TREE struct lyd_node *directors = NULL;
     session_get(session, filter_drains, &directors, NULL);
     DATA_FOR(directors, "director", director) {
         const char *name = data_text(director, "name");
@@ -260,7 +257,6 @@ void director_mention_drains(struct session *session)
         snprintf(after, sizeof after, ": 'noria resume --director %.64s' ends that", name);
         print_order(before, data_find(director, "announce/order"), after);
     }
-    lyd_free_all(directors);
 }
 
 void director_mention_option(struct session *session, const char *command, const char *word)
@@ -353,7 +349,7 @@ static const struct lyd_node *find_member(const struct lyd_node *group, const ch
  */
 void director_mention(struct session *session, const char *host)
 {
-    struct lyd_node *group = NULL, *servers = NULL;
+    AUTO_TREE struct lyd_node *group = NULL, *servers = NULL;
     char interface[NODE_INTERFACE_SIZE];
     bool offers = false;
     session_get(session, GROUP_FILTER, &group, NULL);
@@ -367,6 +363,4 @@ void director_mention(struct session *session, const char *host)
     if (offers)
         terminal_print(WARNING, "%s is a director, too: 'noria %s%s' withdraws its routes.\n", host,
                        member ? "group hand-over " : "drain --director", data_text(member, "name"));
-    lyd_free_all(servers);
-    lyd_free_all(group);
 }

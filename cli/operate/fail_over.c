@@ -13,6 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "base/milliseconds.h"
 #include "cli/grammar/capture.h"
 #include "cli/look/display.h"
@@ -91,17 +92,15 @@ static enum status call(struct session *session, const char *action, const char 
 {
     struct error err = {0};
     const bool force = request.force;
-    char *forced = write_action(action, input, &request);
+    AUTO_FREE char *forced = write_action(action, input, &request);
     request.force = false;
-    char *plain = write_action(action, input, &request);
+    AUTO_FREE char *plain = write_action(action, input, &request);
     enum outcome outcome = force ? session_call(session, plain, NULL, &err)
                                  : fail_over_call_patiently(session, plain, &err);
     if (force && (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))) {
         error_clear(&err);
         outcome = session_call(session, forced, NULL, &err);
     }
-    free(plain);
-    free(forced);
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
@@ -115,12 +114,11 @@ static struct format wait_for_successor(struct session *session, const char *nam
     bool read = true;
     for (unsigned waited = 0; read && !*successor.text && waited < wait_ms; waited += LOOK_MS) {
         progress_pause(LOOK_MS * 1000);
-        struct lyd_node *data = read_instances(session, &read);
+        AUTO_TREE struct lyd_node *data = read_instances(session, &read);
         DATA_FOR(data, "instance", instance)
             if (data_is(instance, "name", name))
                 snprintf(successor.text, sizeof(successor.text), "%s",
                          data_text(instance, "order/successor"));
-        lyd_free_all(data);
     }
     return successor;
 }
@@ -288,12 +286,11 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
 void fail_over_mention(struct session *session, const char *command, const char *word)
 {
     bool read;
-    struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
     DATA_FOR(data, "instance", instance)
         if (data_is(instance, "name", word))
             terminal_error("for a VRRP instance, use 'noria %s %s'",
                            strcmp(command, "drain") != 0 ? "resume --vrrp" : "fail-over", word);
-    lyd_free_all(data);
 }
 
 enum status fail_over_end(struct session *session, const struct fail_over *request, bool *found)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/look/display.h"
 #include "cli/operate/gateway.h"
 #include "cli/terminal.h"
@@ -41,7 +42,7 @@ static bool keeps_connections(const struct lyd_node *server, const struct lyd_no
 
 void losses_tell(struct session *session, const char *instance)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     const char *first = NULL;
     size_t count = 0;
     session_get(session, filter, &data, NULL);
@@ -56,5 +57,4 @@ void losses_tell(struct session *session, const char *instance)
                        "'keep-connections' keeps them.\n",
                        data_find(director, "sync-daemon/master") ? "idle and the newest" : "open",
                        first, count > 1 ? " and of other virtual servers" : "");
-    lyd_free_all(data);
 }

@@ -22,6 +22,7 @@
 #include <unistd.h>
 
 #include "base/address_link.h"
+#include "base/cleanup.h"
 
 /* The maximum number of connections that are tried in parallel. */
 #define AT_ONCE 256
@@ -30,12 +31,8 @@ int node_enter(const char *namespace)
 {
     char path[512];
     snprintf(path, sizeof(path), "%s%s", strchr(namespace, '/') ? "" : "/run/netns/", namespace);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return errno;
-    int error = setns(fd, CLONE_NEWNET) ? errno : 0;
-    close(fd);
-    return error;
+    AUTO_CLOSE const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    return fd < 0 || setns(fd, CLONE_NEWNET) ? errno : 0;
 }
 
 /*
@@ -86,12 +83,10 @@ static bool has_local_route(const struct sockaddr *address)
                  .route = {.rtm_family = address->sa_family, .rtm_dst_len = 8 * size},
                  .destination = {.rta_len = RTA_LENGTH(size), .rta_type = RTA_DST}};
     memcpy(message.octets, octets_of(address), size);
-    const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    AUTO_CLOSE const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
     /* The kernel replies at once, so recv() need not block. Only the start of the reply is read. */
     const bool answered = fd >= 0 && send(fd, &message, message.head.nlmsg_len, 0) > 0 &&
                           recv(fd, &message, sizeof(message), MSG_DONTWAIT) > 0;
-    if (fd >= 0)
-        close(fd);
     return answered && message.head.nlmsg_type == RTM_NEWROUTE &&
            message.route.rtm_type == RTN_LOCAL;
 }
@@ -154,13 +149,11 @@ bool node_route_source(const char *address, char source[NODE_ADDRESS_SIZE])
     struct addrinfo *wanted = resolve(address, "9");
     struct sockaddr_storage own;
     socklen_t length = sizeof(own);
-    int fd = wanted ? socket(wanted->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+    AUTO_CLOSE const int fd = wanted ? socket(wanted->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
     const bool found = fd >= 0 && !connect(fd, wanted->ai_addr, wanted->ai_addrlen) &&
                        !getsockname(fd, (struct sockaddr *)&own, &length) &&
                        !getnameinfo((struct sockaddr *)&own, length, source, NODE_ADDRESS_SIZE,
                                     NULL, 0, NI_NUMERICHOST);
-    if (fd >= 0)
-        close(fd);
     if (wanted)
         freeaddrinfo(wanted);
     return found;
@@ -176,15 +169,13 @@ bool node_default_interface(char interface[NODE_INTERFACE_SIZE])
 {
     char line[512];
     unsigned long destination, gateway, flags, count, use, metric, mask;
-    FILE *routes = fopen("/proc/self/net/route", "re");
+    AUTO_FCLOSE FILE *routes = fopen("/proc/self/net/route", "re");
     *interface = '\0';
     while (routes && !*interface && fgets(line, sizeof(line), routes))
         if (sscanf(line, "%63s %lx %lx %lx %lu %lu %lu %lx", interface, &destination, &gateway,
                    &flags, &count, &use, &metric, &mask) != 8 ||
             destination || mask)
             *interface = '\0';
-    if (routes)
-        fclose(routes);
     return *interface;
 }
 
@@ -196,11 +187,8 @@ int node_setting(const char *format, ...)
     va_start(args, format);
     vsnprintf(path + length, sizeof(path) - length, format, args);
     va_end(args);
-    FILE *file = fopen(path, "re");
-    bool read = file && fgets(text, sizeof(text), file);
-    if (file)
-        fclose(file);
-    return read ? (int)strtol(text, NULL, 10) : -1;
+    AUTO_FCLOSE FILE *file = fopen(path, "re");
+    return file && fgets(text, sizeof(text), file) ? (int)strtol(text, NULL, 10) : -1;
 }
 
 static unsigned now_ms(void)

@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/cleanup_tree.h"
 #include "cli/grammar/change.h"
 #include "cli/operate/archive.h"
 #include "cli/operate/operate.h"
@@ -64,7 +65,7 @@ struct support {
 static bool add_file(struct support *support, const char *name, int fd)
 {
     off_t size = lseek(fd, 0, SEEK_END);
-    char *text = size < 0 ? NULL : malloc((size_t)size + 1);
+    AUTO_FREE char *text = size < 0 ? NULL : malloc((size_t)size + 1);
     size_t done = 0;
     ssize_t got = 1;
     while (text && done < (size_t)size && got > 0) {
@@ -78,9 +79,7 @@ static bool add_file(struct support *support, const char *name, int fd)
             text[i] = text[i] ? text[i] : '?';
         secrets_blot(&support->secrets, text);
     }
-    bool added = text && archive_add(support->archive, name, text, done);
-    free(text);
-    return added;
+    return text && archive_add(support->archive, name, text, done);
 }
 
 /* Run a noria command in this process, with its output redirected to fd. */
@@ -129,8 +128,8 @@ static bool add_output(struct support *support, const char *name, const char *co
  */
 static bool add_state(struct support *support, struct error *err)
 {
-    struct lyd_node *data = NULL;
-    char *json = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
+    AUTO_FREE char *json = NULL;
     if (!session_schema(support->session, err) ||
         session_get(support->session, NULL, &data, err) != DONE)
         return false;
@@ -141,8 +140,6 @@ static bool add_state(struct support *support, struct error *err)
         secrets_blot(&support->secrets, json);
         added = archive_add(support->archive, "state.json", json, strlen(json));
     }
-    free(json);
-    lyd_free_all(data);
     return added;
 }
 

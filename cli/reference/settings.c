@@ -256,10 +256,9 @@ static void write_contents_entry(struct page *page, const struct lysc_node *part
     size_t length = 0;
     while (text[length] && !(text[length] == '.' && strchr(" \n", text[length + 1])))
         length++;
-    char *sentence = xstrndup(text, length);
+    AUTO_FREE char *sentence = xstrndup(text, length);
     roff_line(page->out, ".TP 18n\n\\fB", part->name, "\\fR");
     roff_line(page->out, "", sentence, ".");
-    free(sentence);
 }
 
 static void write_part(struct page *page, const struct lysc_node *part)

@@ -102,9 +102,8 @@ static void take_membership(const struct cman *cman)
     if (pair)
         import_leaf(import, xml_place(&cman->file, cluster), cman->top, "quorum/two-node", "true");
     long votes = take_nodes(cman);
-    char *expected = xformat("%ld", pair ? 1 : votes);
+    AUTO_FREE char *expected = xformat("%ld", pair ? 1 : votes);
     xml_accept(cluster, "expected_votes", expected);
-    free(expected);
 }
 
 void import_cman(struct import *import, const char *text, const char *file)

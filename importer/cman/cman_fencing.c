@@ -156,9 +156,8 @@ static void take_method(const struct cman *cman, const xmlNode *method, const xm
     struct lyd_node *level = NULL;
     xml_take(method, "name");
     if (number) {
-        char *name = cluster_new_name(import, "level", target);
+        AUTO_FREE char *name = cluster_new_name(import, "level", target);
         level = import_entry(import, place, cman->top, "fencing-level", name, NULL);
-        free(name);
     }
     if (level) {
         import_leaf(import, place, level, "node", target);

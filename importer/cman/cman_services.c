@@ -330,7 +330,7 @@ static void take_service(const struct cman *cman, const xmlNode *rm, const xmlNo
     struct import *import = cman->file.import;
     struct place place = xml_place(&cman->file, element);
     struct service service = {.cman = cman, .rm = rm};
-    char *name = cluster_new_name(import, xml_take_or(element, "name", "service"), "");
+    AUTO_FREE char *name = cluster_new_name(import, xml_take_or(element, "name", "service"), "");
     service.group = import_entry(import, place, cman->top, "group", name, NULL);
     if (service.group) {
         take_tree(&service, element, 0);
@@ -343,7 +343,6 @@ static void take_service(const struct cman *cman, const xmlNode *rm, const xmlNo
                     "service %s: it is incomplete, so it stays stopped; add the missing resources, "
                     "and then delete its option target-role",
                     name);
-    free(name);
 }
 
 void cman_services(const struct cman *cman, const xmlNode *rm)

@@ -113,7 +113,7 @@ static void set(const struct option *option, const char *value)
 {
     const struct place place = option->statement->place;
     const LY_DATA_TYPE type = ((const struct lysc_node_leaf *)option->leaf)->type->basetype;
-    char *path = xformat("%s/%s", option->container, option->name), *made = NULL;
+    AUTO_FREE char *path = xformat("%s/%s", option->container, option->name), *made = NULL;
     char number[24];
     if (type == LY_TYPE_BOOL) {
         bool yes = !strcmp(value, "yes");
@@ -143,8 +143,6 @@ static void set(const struct option *option, const char *value)
             made = xformat("%s/0", value);
         import_leaf(option->import, place, option->resource, path, made ? made : value);
     }
-    free(made);
-    free(path);
 }
 
 static const char *why_without(const char *name)

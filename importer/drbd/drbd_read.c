@@ -308,9 +308,9 @@ include(struct reader *reader, const struct drbd_statement *statement, struct dr
     const char *pattern = statement->count > 1 ? statement->words[1] : "";
     const struct place place = statement->place;
     const char *slash = strrchr(place.file, '/');
-    char *path = pattern[0] == '/' || !slash
-                     ? xformat("%s", pattern)
-                     : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
+    AUTO_FREE char *path = pattern[0] == '/' || !slash
+                               ? xformat("%s", pattern)
+                               : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
     glob_t found = {0};
     bool deep = reader->file_depth == FILE_DEPTH;
     if (deep || reader->import->alone || glob(path, 0, NULL, &found))
@@ -320,14 +320,13 @@ include(struct reader *reader, const struct drbd_statement *statement, struct dr
     reader->file_depth++;
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *file = found.gl_pathv[i];
-        char *text = is_new(reader, file) ? input_read(reader->import, place, file) : NULL;
+        AUTO_FREE char *text =
+            is_new(reader, file) ? input_read(reader->import, place, file) : NULL;
         if (text)
             end = read_text(reader, text, file, end);
-        free(text);
     }
     reader->file_depth--;
     globfree(&found);
-    free(path);
     return end;
 }
 

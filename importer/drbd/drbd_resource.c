@@ -78,7 +78,7 @@ void drbd_take_address(struct drbd_resource *resource, struct drbd_endpoint *end
     const char *family = from < statement->count ? statement->words[from] : "";
     from += !strcmp(family, "ipv4") || !strcmp(family, "ipv6");
     struct service address = {0};
-    char *text = join(statement, from);
+    AUTO_FREE char *text = join(statement, from);
     if (!service_of_text(&address, "tcp", text) || !strcmp(address.port, "0"))
         drbd_leave(resource, statement->place,
                    "%s: it must be an IP address, a colon and a port, as 10.0.0.1:7788; Noria has "
@@ -86,7 +86,6 @@ void drbd_take_address(struct drbd_resource *resource, struct drbd_endpoint *end
                    statement->words[0]);
     snprintf(endpoint->address, sizeof(endpoint->address), "%s", address.address);
     snprintf(endpoint->port, sizeof(endpoint->port), "%s", address.port);
-    free(text);
 }
 
 static bool read_volume_number(struct drbd_resource *resource,

@@ -83,10 +83,8 @@ static struct lyd_node *add_member(struct line *line, const char *name, const ch
 static bool is_address(const char *word)
 {
     unsigned char octets[16];
-    char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
-    bool is = inet_pton(AF_INET, alone, octets) == 1 || inet_pton(AF_INET6, alone, octets) == 1;
-    free(alone);
-    return is;
+    AUTO_FREE char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
+    return inet_pton(AF_INET, alone, octets) == 1 || inet_pton(AF_INET6, alone, octets) == 1;
 }
 
 /*
@@ -193,10 +191,9 @@ static void take_script(struct line *line, const struct script *script, char *re
 static bool is_in_resource_d(const struct line *line, const char *name)
 {
     const char *file = line->place.file, *slash = strrchr(file, '/');
-    char *path = xformat("%.*sresource.d/%s", slash ? (int)(slash - file) + 1 : 0, file, name);
-    bool found = !line->import->alone && !access(path, F_OK);
-    free(path);
-    return found;
+    AUTO_FREE char *path =
+        xformat("%.*sresource.d/%s", slash ? (int)(slash - file) + 1 : 0, file, name);
+    return !line->import->alone && !access(path, F_OK);
 }
 
 static void take_resource(struct line *line, char *word)
@@ -287,13 +284,12 @@ static void take_line(struct import *import, struct place place, char *text, con
     struct line line = {.import = import, .place = place};
     if (!import->for_pacemaker)
         import_leaf(import, place, cluster_top(import, place), "engine", "heartbeat");
-    char *name = cluster_new_name(import, "group", node);
+    AUTO_FREE char *name = cluster_new_name(import, "group", node);
     line.group = import_entry(import, place, cluster_top(import, place), "group", name, NULL);
     for (; line.group && word; word = strtok_r(NULL, BLANKS, &rest))
         take_resource(&line, word);
     if (line.group)
         finish_group(&line, name, node, stickiness);
-    free(name);
 }
 
 void haresources_take(struct import *import, const char *text, const char *file,
@@ -301,7 +297,7 @@ void haresources_take(struct import *import, const char *text, const char *file,
 {
     struct place place = {import_file(import, file), 1}, start = place;
     char *copy = xstrdup(text), *rest = copy, *piece;
-    char *whole = xstrdup("");
+    AUTO_FREE char *whole = xstrdup("");
     for (; (piece = strsep(&rest, "\n")); place.line++) {
         piece[strcspn(piece, "#")] = '\0';
         size_t length = strlen(piece);
@@ -319,6 +315,5 @@ void haresources_take(struct import *import, const char *text, const char *file,
         whole[0] = '\0';
     }
     take_line(import, start, whole, stickiness, nodes);
-    free(whole);
     free(copy);
 }

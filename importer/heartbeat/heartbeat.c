@@ -223,7 +223,9 @@ static void take_options(struct reader *reader, struct lyd_node *top)
  */
 static void take_default_times(struct reader *reader, struct lyd_node *top, long dead)
 {
-    char *initial = xformat("%ldms", dead > 10000 ? dead : dead < 6000 ? 12000 : 2 * dead);
+    AUTO_FREE char *initial = xformat("%ldms", dead > 10000  ? dead
+                                               : dead < 6000 ? 12000
+                                                             : 2 * dead);
     if (!has(reader, "initdead"))
         cluster_option(reader->import, reader->start, top, "initdead", initial);
     /*
@@ -232,20 +234,18 @@ static void take_default_times(struct reader *reader, struct lyd_node *top, long
      */
     if (!has(reader, "keepalive") && dead > 2000)
         cluster_option(reader->import, reader->start, top, "keepalive", "1");
-    free(initial);
 }
 
 /* Import the haresources file in the same folder as ha.cf. */
 static void take_resources(struct reader *reader, const char *file)
 {
     const char *slash = strrchr(file, '/');
-    char *path = xformat("%.*sharesources", slash ? (int)(slash - file) + 1 : 0, file);
-    char *text = reader->import->alone ? NULL : input_read(reader->import, reader->start, path);
+    AUTO_FREE char *path = xformat("%.*sharesources", slash ? (int)(slash - file) + 1 : 0, file);
+    AUTO_FREE char *text =
+        reader->import->alone ? NULL : input_read(reader->import, reader->start, path);
     if (text)
         haresources_take(reader->import, text, path, reader->stays ? "INFINITY" : "0",
                          &reader->nodes);
-    free(text);
-    free(path);
 }
 
 /* Add the settings for a cluster that keeps running Heartbeat. */

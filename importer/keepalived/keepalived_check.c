@@ -233,11 +233,10 @@ static void take_dns(struct import *import, const struct source *source, struct 
 static void take_command(struct import *import, const struct statement *path,
                          struct lyd_node *command)
 {
-    struct words words = {0};
+    CLEANUP(words_clear) struct words words = {0};
     words_quoted(path->words[1], &words);
     import_command(import, path->place, path->words[0], command, words.list, words.count,
                    IMPORT_TOLD_NOTHING);
-    words_clear(&words);
 }
 
 static void take_misc(struct import *import, const struct source *source, struct lyd_node *node)
@@ -304,11 +303,10 @@ static void take_udp(struct import *import, const struct source *source, struct 
         import_leaf(import, source->check->place, udp, "max-reply-length", "255");
     for (size_t i = 0; i < 4; i++) {
         const struct statement *one = statement_find(source->check->child, leaves[i][0], NULL);
-        char *octets = one && i < 2 ? octets_of(one) : NULL;
+        AUTO_FREE char *octets = one && i < 2 ? octets_of(one) : NULL;
         const char *value = octets ? octets : statement_argument(one);
         if (value)
             import_leaf(import, one->place, udp, leaves[i][1], value);
-        free(octets);
     }
 }
 
@@ -517,10 +515,8 @@ static struct lyd_node *make_check(struct import *import, const struct source *s
         same += name && !strncmp(name, type, strlen(type)) &&
                 (!name[strlen(type)] || name[strlen(type)] == '-');
     }
-    char *name = same > 1 ? xformat("%s-%u", type, same) : xformat("%s", type);
-    struct lyd_node *node = import_entry(import, source->check->place, health, "check", name, NULL);
-    free(name);
-    return node;
+    AUTO_FREE char *name = same > 1 ? xformat("%s-%u", type, same) : xformat("%s", type);
+    return import_entry(import, source->check->place, health, "check", name, NULL);
 }
 
 static void add_check(struct import *import, const struct source *source, const struct kind *kind,

@@ -152,40 +152,34 @@ static char *find_word(const char *words, const char *word, bool any_case)
 static bool correct_word(struct import *import, struct statement *statement)
 {
     const struct rule *rule = statement->rule;
-    char *word = find_word(rule->words, statement->words[1], rule->any_case);
+    AUTO_FREE char *word = find_word(rule->words, statement->words[1], rule->any_case);
     bool taken = word;
     if (word) {
         statement_set(statement, 1, word);
     } else {
-        char *wanted = xformat("one of %s", rule->words);
+        AUTO_FREE char *wanted = xformat("one of %s", rule->words);
         taken = replace(import, statement, strchr(rule->words, ' ') ? wanted : rule->words);
-        free(wanted);
     }
-    free(word);
     return taken;
 }
 
 static bool correct_switch(struct import *import, struct statement *statement)
 {
-    char *on = find_word("true on yes", statement->words[1], false);
-    char *off = find_word("false off no", statement->words[1], false);
-    bool taken = on || off || replace(import, statement, "true or false");
-    free(on);
-    free(off);
-    return taken;
+    AUTO_FREE char *on = find_word("true on yes", statement->words[1], false);
+    AUTO_FREE char *off = find_word("false off no", statement->words[1], false);
+    return on || off || replace(import, statement, "true or false");
 }
 
 /* Correct a keyword that takes no value. keepalived ignores whatever follows it, even 'off'. */
 static void correct_flag(struct import *import, struct statement *statement)
 {
-    char *off =
+    AUTO_FREE char *off =
         statement->count > 1 ? find_word("false off no 0", statement->words[1], true) : NULL;
     if (off)
         import_same(import, statement->place,
                     "%s %s: keepalived ignores the value, so the setting is on",
                     statement->words[0], statement->words[1]);
     statement_cut(statement, 1);
-    free(off);
 }
 
 /*
@@ -207,7 +201,8 @@ static bool lacks_multicast(const char *keyword, const char *address)
 /* Correct an IP address. Like keepalived, ignore a trailing "/mask" or "-end" of a range. */
 static bool correct_address(struct import *import, struct statement *statement)
 {
-    char *address = xformat("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
+    AUTO_FREE char *address =
+        xformat("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
     bool taken = service_text_is_ipv4(address) || service_text_is_ipv6(address);
     if (taken && lacks_multicast(statement->words[0], address))
         taken = replace(import, statement, "a multicast group of the link");
@@ -215,7 +210,6 @@ static bool correct_address(struct import *import, struct statement *statement)
         statement_set(statement, 1, address);
     else
         taken = replace(import, statement, "an IP address");
-    free(address);
     return taken;
 }
 
@@ -307,10 +301,8 @@ static char *write_for_shell(const struct words *words)
 
 static bool is_bash(const char *path)
 {
-    char *real = realpath(path, NULL);
-    const bool bash = real && !strcmp(basename(real), "bash");
-    free(real);
-    return bash;
+    AUTO_FREE char *real = realpath(path, NULL);
+    return real && !strcmp(basename(real), "bash");
 }
 
 /*
@@ -333,9 +325,8 @@ static bool complete_redirection(struct import *import, struct statement *statem
                     "%s: this node's /bin/sh cannot open %s, so it always fails, as with "
                     "keepalived; change /bin/sh to /bin/bash in the result",
                     keyword, path);
-    char *command = write_for_shell(words);
+    AUTO_FREE char *command = write_for_shell(words);
     statement_set(statement, 1, command);
-    free(command);
     return true;
 }
 
@@ -362,12 +353,10 @@ static bool complete_program(struct import *import, struct statement *statement)
  */
 static bool complete_command(struct import *import, struct statement *statement)
 {
-    struct words words = {0};
-    const bool runs = words_quoted(statement->words[1], &words) && is_redirection(&words)
-                          ? complete_redirection(import, statement, &words)
-                          : complete_program(import, statement);
-    words_clear(&words);
-    return runs;
+    CLEANUP(words_clear) struct words words = {0};
+    return words_quoted(statement->words[1], &words) && is_redirection(&words)
+               ? complete_redirection(import, statement, &words)
+               : complete_program(import, statement);
 }
 
 /*

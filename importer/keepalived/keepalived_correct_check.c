@@ -41,14 +41,13 @@ static void correct_digest(struct import *import, const struct statement *check,
 static void correct_path(struct import *import, struct statement *url)
 {
     struct statement *path = (struct statement *)statement_find(url->child, "path", NULL);
-    char *encoded = import_encode_url(path->words[1]);
+    AUTO_FREE char *encoded = import_encode_url(path->words[1]);
     if (strcmp(encoded, path->words[1]) != 0) {
         import_left(import, path->place,
                     "path: keepalived sends blanks and characters outside ASCII unchanged; Noria "
                     "sends them percent-encoded, such as %%20 for a blank");
         statement_set(path, 1, encoded);
     }
-    free(encoded);
 }
 
 /* Report a regex that depends on what comes before the body. */

@@ -323,11 +323,10 @@ static void correct_mac(const struct instance *instance)
             statement_remove_at(line, i, 1);
         } else if (strchr(word, ':') &&
                    (strlen(word) == 14 || (strlen(word) == 15 && word[14] == ':'))) {
-            char *whole =
+            AUTO_FREE char *whole =
                 xformat("%.14s:%02lx", word,
                         strtoul(statement_argument(get(instance, "virtual_router_id")), NULL, 10));
             statement_set(line, i, whole);
-            free(whole);
         }
     }
 }

@@ -188,7 +188,7 @@ static bool correct_program(const struct correction *correction, const struct st
 {
     const struct passwd *user = getpwnam(account.user);
     const struct group *group = account.group ? getgrnam(account.group) : NULL;
-    struct words words = {0};
+    CLEANUP(words_clear) struct words words = {0};
     bool stays = true;
     if (user && words_quoted(statement->words[1], &words) && words.count) {
         const uid_t uid = user->pw_uid;
@@ -201,7 +201,6 @@ static bool correct_program(const struct correction *correction, const struct st
         if (!fault->reason && stays)
             service_note_use(correction->import, statement, &words);
     }
-    words_clear(&words);
     return stays;
 }
 
@@ -212,10 +211,8 @@ static bool correct_program(const struct correction *correction, const struct st
 static char *find_folder_fault(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    char *folder = xformat("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
-    char *fault = program_is_missing(folder) ? xformat("this node has no folder %s", folder) : NULL;
-    free(folder);
-    return fault;
+    AUTO_FREE char *folder = xformat("%.*s", slash ? (int)(slash + 1 - path) : 0, path);
+    return program_is_missing(folder) ? xformat("this node has no folder %s", folder) : NULL;
 }
 
 /* Applying the checks to all statements. */

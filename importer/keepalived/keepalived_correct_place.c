@@ -140,10 +140,10 @@ static bool mixes_families(const struct statement *line)
 {
     bool ipv4 = false, ipv6 = false;
     for (size_t i = 0; i < line->count; i++) {
-        char *address = xformat("%.*s", (int)strcspn(line->words[i], "/"), line->words[i]);
+        AUTO_FREE char *address =
+            xformat("%.*s", (int)strcspn(line->words[i], "/"), line->words[i]);
         ipv4 |= service_text_is_ipv4(address);
         ipv6 |= service_text_is_ipv6(address);
-        free(address);
     }
     return ipv4 && ipv6;
 }

@@ -107,8 +107,9 @@ static bool correct_target(struct import *import, struct statement *statement)
     struct service service;
     const char *given = statement_argument(statement);
     const char *text = statement->count > 2 ? statement->words[2] : "0";
-    char *address = xformat("%.*s", given ? (int)strcspn(given, "-/") : 0, given ? given : "");
-    char *port = xformat("%.*s", (int)strspn(text, "0123456789"), text);
+    AUTO_FREE char *address =
+        xformat("%.*s", given ? (int)strcspn(given, "-/") : 0, given ? given : "");
+    AUTO_FREE char *port = xformat("%.*s", (int)strspn(text, "0123456789"), text);
     bool taken = *port && service_of_address(&service, "tcp", address, port);
     if (!taken) {
         import_same(import, statement->place,
@@ -120,8 +121,6 @@ static bool correct_target(struct import *import, struct statement *statement)
         statement_set(statement, 1, service.address);
         statement_set(statement, 2, service.port);
     }
-    free(port);
-    free(address);
     return taken;
 }
 
@@ -307,7 +306,7 @@ static void add_default(const struct server *server, const char *keyword, const 
 
 static void add_defaults(const struct server *server)
 {
-    char *told = xformat("%s", "");
+    AUTO_FREE char *told = xformat("%s", "");
     if (!server->mark)
         add_default(server, "protocol", NULL, "UDP", &told);
     add_default(server, "lb_algo", "lvs_sched", "wlc", &told);
@@ -316,7 +315,6 @@ static void add_defaults(const struct server *server)
     if (*told)
         import_same(server->import, server->statement->place,
                     "virtual_server: keepalived's defaults apply: %s", told);
-    free(told);
 }
 
 static void drop(const struct server *server, const char *keyword, const char *why)

@@ -38,11 +38,10 @@ static bool correct_file(struct import *import, const struct statement *statemen
     free(real);
     if (!hidden)
         return true;
-    char *advice = program_advise_copy(path, "600");
+    AUTO_FREE char *advice = program_advise_copy(path, "600");
     import_left(import, statement->place,
                 "%s: noriad.service cannot read %s, so the checks do without it; %s", keyword, path,
                 advice);
-    free(advice);
     return false;
 }
 

@@ -105,10 +105,9 @@ void keepalived_fifo(const struct reading *reading, const struct statement *fifo
     if (fifo->count > 3 && !script)
         import_left(import, fifo->place, "%s: the FIFO gets its user's primary group",
                     fifo->words[0]);
-    char *command = script ? account_command(import, reading->all, script, owner) : NULL;
+    AUTO_FREE char *command = script ? account_command(import, reading->all, script, owner) : NULL;
     if (command)
         import_leaf(import, script->place, node, "script", command);
-    free(command);
 }
 
 /* lvs_notify_fifo, or notify_fifo. With VRRP, keepalived starts the reader of the latter. */

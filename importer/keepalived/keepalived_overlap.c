@@ -101,7 +101,8 @@ static void add_rest(struct import *import, struct lyd_node *member, struct span
     inet_ntop(span.family, span.first, first, sizeof(first));
     inet_ntop(span.family, span.last, last, sizeof(last));
     const struct place place = import_place(member);
-    char *text = xformat("rest-%s-%s-%lu", first, last, span.number), *name = import_name(text);
+    AUTO_FREE char *text = xformat("rest-%s-%s-%lu", first, last, span.number),
+                   *name = import_name(text);
     struct lyd_node *server = lyd_parent(member);
     struct lyd_node *rest = import_find_entry(import, server, "member", name, NULL)
                                 ? NULL
@@ -112,8 +113,6 @@ static void add_rest(struct import *import, struct lyd_node *member, struct span
         import_number(import, place, rest, "port", (long)span.number);
         import_leaf(import, place, rest, "protocol", span.protocol);
     }
-    free(name);
-    free(text);
 }
 
 /*

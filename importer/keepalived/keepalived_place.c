@@ -147,10 +147,8 @@ static bool take_word(struct import *import, const struct statement *line, size_
     const char *value = word->value ? word->value : line->words[++*at];
     if (word->number)
         value = strcmp(value, "0") ? TRUE : "false";
-    char *time = word->parts ? milliseconds_of(value, word->parts) : NULL;
-    bool taken = import_leaf(import, line->place, node, word->leaf, time ? time : value);
-    free(time);
-    return taken;
+    AUTO_FREE char *time = word->parts ? milliseconds_of(value, word->parts) : NULL;
+    return import_leaf(import, line->place, node, word->leaf, time ? time : value);
 }
 
 /*
@@ -189,7 +187,7 @@ static void take_address(struct import *import, const struct statement *line,
                          struct lyd_node *parent, const char *list, const char *interface)
 {
     const char *text = line->words[0], *slash = strchr(text, '/');
-    char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
+    AUTO_FREE char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
     if (!strcmp(list, "virtual-address") && statement_value(line, "dev") &&
         import_find_entry(import, parent, list, address, NULL)) {
         import_left(
@@ -209,7 +207,6 @@ static void take_address(struct import *import, const struct statement *line,
         understood = strcmp(line->words[i], "brd") && strcmp(line->words[i], "broadcast")
                          ? take_word(import, line, &i, node, address_words)
                          : take_broadcast(import, line, &i, node);
-    free(address);
 }
 
 /* Routes. */
@@ -322,14 +319,13 @@ static void take_route(struct import *import, const struct statement *line, stru
             block, line->words[at]);
         return;
     }
-    char *destination = prefix_of(line->words[at], gateway);
+    AUTO_FREE char *destination = prefix_of(line->words[at], gateway);
     struct lyd_node *node =
         add_entry(import, line->place, parent, list, destination, "further-route");
     if (node && !take_route_words(import, line, at, node)) {
         import_left(import, line->place, "%s %s: the whole entry is left out", block, destination);
         lyd_free_tree(node);
     }
-    free(destination);
 }
 
 /* Rules. */
@@ -355,10 +351,8 @@ static bool take_network(struct import *import, const struct statement *line, si
     for (size_t i = 0; i < line->count; i++)
         if (strchr(line->words[i], ':') || !strcmp(line->words[i], "inet6"))
             like = ":";
-    char *prefix = prefix_of(*at + 1 < line->count ? line->words[++*at] : "", like);
-    const bool taken = import_leaf(import, line->place, rule, leaf, prefix);
-    free(prefix);
-    return taken;
+    AUTO_FREE char *prefix = prefix_of(*at + 1 < line->count ? line->words[++*at] : "", like);
+    return import_leaf(import, line->place, rule, leaf, prefix);
 }
 
 static bool is_preference(const char *word)

@@ -114,13 +114,12 @@ static const char *find_id(const struct reader *reader, struct utsname *node)
 static char *find_folder(struct import *import, struct place place)
 {
     struct stat state;
-    char *file = xformat("%s", place.file);
+    AUTO_FREE char *file = xformat("%s", place.file);
     char *real =
         !stat(file, &state) && S_ISREG(state.st_mode) ? realpath(dirname(file), NULL) : NULL;
     char *folder = real ? real : xformat("/etc/keepalived");
     if (!real || import->other_node)
         import_left(import, place, "_PWD: keepalived's folder is not known, so %s is used", folder);
-    free(file);
     return folder;
 }
 
@@ -221,14 +220,13 @@ static bool condition_holds(struct reader *reader, struct place place, const cha
 static void take_expanded(struct reader *reader, struct place place, const char *line,
                           unsigned level)
 {
-    char *text =
+    AUTO_FREE char *text =
         level < DEPTH || may_expand(reader, place, false) ? expand(reader, place, line) : NULL;
     for (char *rest = text, *one; (one = strsep(&rest, "\n"));) {
         if (one == text)
             words_decomment(one, true);
         take_line(reader, place, one, level + 1);
     }
-    free(text);
 }
 
 /* "~SEQ(...) line", "~LST(...) line". The numbers of ~SEQ may be references. */
@@ -236,9 +234,9 @@ static void take_repeated(struct reader *reader, struct place place, const char 
                           unsigned level)
 {
     const char *end = !strncmp(line, "~SEQ", strlen("~SEQ")) ? strchrnul(line, ')') : line;
-    char *given = xformat("%.*s", (int)(end - line), line);
-    char *head = expand(reader, place, given);
-    char *text = xformat("%s%s", head ? head : given, end);
+    AUTO_FREE char *given = xformat("%.*s", (int)(end - line), line);
+    AUTO_FREE char *head = expand(reader, place, given);
+    AUTO_FREE char *text = xformat("%s%s", head ? head : given, end);
     struct repeat repeat;
     const bool understood = repeat_read(text, &repeat);
     if (!understood)
@@ -252,9 +250,6 @@ static void take_repeated(struct reader *reader, struct place place, const char 
         take_line(reader, place, repeat.rest, level + 1);
     }
     repeat_clear(&repeat);
-    free(text);
-    free(head);
-    free(given);
 }
 
 /* keepalived takes no folder and no program for a configuration file. */
@@ -277,9 +272,9 @@ static void include(struct reader *reader, struct place place, const char *patte
 {
     glob_t found = {0};
     const char *slash = strrchr(place.file, '/');
-    char *path = pattern[0] == '/' || !slash
-                     ? xformat("%s", pattern)
-                     : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
+    AUTO_FREE char *path = pattern[0] == '/' || !slash
+                               ? xformat("%s", pattern)
+                               : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
     if (level >= DEPTH / 2)
         import_left(reader->import, place, "include %s: the includes are nested too deeply",
                     pattern);
@@ -292,14 +287,12 @@ static void include(struct reader *reader, struct place place, const char *patte
         import_left(reader->import, place, "include %s: there is no such file", pattern);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *file = found.gl_pathv[i];
-        char *text =
+        AUTO_FREE char *text =
             is_configuration(reader, place, file) ? input_read(reader->import, place, file) : NULL;
         if (text)
             read_text(reader, text, file, level + 1);
-        free(text);
     }
     globfree(&found);
-    free(path);
 }
 
 static bool begins_with(const char *line, const char *keyword)

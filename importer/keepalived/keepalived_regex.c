@@ -51,7 +51,7 @@ static bool has_option(const struct statement *block, const char *option)
 void keepalived_regex(const struct reading *reading, const struct statement *statement)
 {
     const char *text = statement->count > 1 ? statement->words[1] : "";
-    char *head =
+    AUTO_FREE char *head =
         xformat("%s", strchr(text, '.') && !has_option(reading->block, "dotall") ? "(?-s)" : "");
     size_t verbs = 0; /* Items such as "(*UTF)" must come first. */
     while (!strncmp(text + verbs, "(*", 2) && strchr(text + verbs, ')'))
@@ -68,8 +68,6 @@ void keepalived_regex(const struct reading *reading, const struct statement *sta
         free(head);
         head = more;
     }
-    char *regex = xformat("%.*s%s%s", (int)verbs, text, head, text + verbs);
+    AUTO_FREE char *regex = xformat("%.*s%s%s", (int)verbs, text, head, text + verbs);
     import_leaf(reading->import, statement->place, reading->node, "regex", regex);
-    free(regex);
-    free(head);
 }

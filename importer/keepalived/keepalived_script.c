@@ -52,11 +52,10 @@ static void take_hook(const struct hooks *hooks, const struct statement *script,
         import_leaf(import, place, health, "hook-at-start", "true");
     if (hooks->user)
         import_leaf(import, place, health, "hook-user", hooks->user);
-    char *command =
+    AUTO_FREE char *command =
         account_command(import, hooks->all, script, account_of_node(health, "hook-user", NULL));
     import_leaf(import, place, import_container(import, place, owner, "noria-health:health"), leaf,
                 command);
-    free(command);
 }
 
 static bool has_same_words(const struct statement *one, const struct statement *other)

@@ -47,10 +47,10 @@ static void take_flag(const struct reading *reading, const struct statement *sta
 {
     struct lyd_node *before = import_find(reading->node, "scheduler-flags");
     const char *bit = service_scheduler_flag(statement->words[0]);
-    char *bits = before ? xformat("%s %s", lyd_get_value(before), bit) : xformat("%s", bit);
+    AUTO_FREE char *bits =
+        before ? xformat("%s %s", lyd_get_value(before), bit) : xformat("%s", bit);
     if (!before || !strstr(lyd_get_value(before), bit))
         import_leaf(reading->import, statement->place, reading->node, "scheduler-flags", bits);
-    free(bits);
 }
 
 /* Without a value it is six minutes. */
@@ -363,25 +363,22 @@ static void take_addresses(struct import *import, const struct statement *statem
                            struct lyd_node *server, const char *protocol)
 {
     const char *word = statement->words[0];
-    char *name = import_name(word), *first = xformat("%.*s", (int)strcspn(word, "-/"), word);
+    AUTO_FREE char *name = import_name(word),
+                   *first = xformat("%.*s", (int)strcspn(word, "-/"), word);
     const char *port = statement->count > 1 ? statement->words[1] : "0";
-    char *key = xformat("a%s-%s", name, port);
+    AUTO_FREE char *key = xformat("a%s-%s", name, port);
     struct lyd_node *member = import_entry(import, statement->place, server, "member", key, NULL);
     if (member) {
         const char *more = word + strlen(first);
         import_leaf(import, statement->place, member, "address", first);
         import_leaf(import, statement->place, member, "port", port);
         import_leaf(import, statement->place, member, "protocol", protocol);
-        char *last = *more == '-' ? last_of_range(first, more + 1) : NULL;
+        AUTO_FREE char *last = *more == '-' ? last_of_range(first, more + 1) : NULL;
         if (last)
             import_leaf(import, statement->place, member, "last-address", last);
         else if (*more == '/')
             import_leaf(import, statement->place, member, "prefix-length", more + 1);
-        free(last);
     }
-    free(key);
-    free(first);
-    free(name);
 }
 
 static void take_mark(struct import *import, const struct statement *statement,
@@ -390,14 +387,13 @@ static void take_mark(struct import *import, const struct statement *statement,
     const char *mark = statement_argument(statement);
     if (statement->count > 2)
         ipv6 = !strcmp(statement->words[2], "inet6");
-    char *key = xformat("mark%s-%s", ipv6 ? "6" : "", mark ? mark : "");
+    AUTO_FREE char *key = xformat("mark%s-%s", ipv6 ? "6" : "", mark ? mark : "");
     struct lyd_node *member = import_entry(import, statement->place, server, "member", key, NULL);
     if (member) {
         import_leaf(import, statement->place, member, "firewall-mark", mark ? mark : "");
         if (ipv6)
             import_leaf(import, statement->place, member, "address-family", "ipv6");
     }
-    free(key);
 }
 
 static struct lyd_node *make_group(struct import *import, const struct statement *all,
@@ -413,9 +409,9 @@ static struct lyd_node *make_group(struct import *import, const struct statement
                     group);
         return NULL;
     }
-    char *own = xformat("%s%s%s", group, strcmp(protocol, "tcp") ? "-" : "",
-                        strcmp(protocol, "tcp") ? protocol : "");
-    char *name = import_name(own);
+    AUTO_FREE char *own = xformat("%s%s%s", group, strcmp(protocol, "tcp") ? "-" : "",
+                                  strcmp(protocol, "tcp") ? protocol : "");
+    AUTO_FREE char *name = import_name(own);
     struct lyd_node *node = import_entry(import, server->place, service_list(import, server->place),
                                          "virtual-server", name, NULL);
     for (const struct statement *one = members->child; node && one; one = one->next) {
@@ -424,8 +420,6 @@ static struct lyd_node *make_group(struct import *import, const struct statement
         else
             take_addresses(import, one, node, protocol);
     }
-    free(name);
-    free(own);
     return node;
 }
 

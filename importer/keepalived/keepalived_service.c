@@ -34,12 +34,10 @@ static size_t find_use_in_file(const regex_t *pattern, const char *path)
 {
     struct stat status;
     size_t size = 0;
-    char *text = *path == '/' && !stat(path, &status) && S_ISREG(status.st_mode)
-                     ? file_read_at(AT_FDCWD, path, SCRIPT_MAX, &size)
-                     : NULL;
-    const size_t line = text && strlen(text) == size ? find_use(pattern, text) : 0;
-    free(text);
-    return line;
+    AUTO_FREE char *text = *path == '/' && !stat(path, &status) && S_ISREG(status.st_mode)
+                               ? file_read_at(AT_FDCWD, path, SCRIPT_MAX, &size)
+                               : NULL;
+    return text && strlen(text) == size ? find_use(pattern, text) : 0;
 }
 
 /* Return where a command acts on keepalived, or NULL. The caller frees the text. */

@@ -111,7 +111,7 @@ static void take_ipvlan(const struct reading *reading, const struct statement *s
         const char *word = statement->words[i];
         bool mode = !strcmp(word, "bridge") || !strcmp(word, "private") || !strcmp(word, "vepa");
         bool address = strchr(word, ':') || strspn(word, "0123456789./") == strlen(word);
-        char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
+        AUTO_FREE char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
         import_leaf(reading->import, statement->place, ipvlan,
                     mode      ? "mode"
                     : address ? "address"
@@ -120,15 +120,13 @@ static void take_ipvlan(const struct reading *reading, const struct statement *s
         if (address && strchr(word, '/'))
             import_leaf(reading->import, statement->place, ipvlan, "prefix-length",
                         strchr(word, '/') + 1);
-        free(alone);
     }
     const char *prefix = statement_argument(keepalived_global(reading->all, "vmac_prefix"));
     const char *id = statement_argument(statement_find(reading->block, "virtual_router_id", NULL));
     if (!prefix || !id || import_find(ipvlan, "interface"))
         return;
-    char *name = xformat("%s.%s", prefix, id); /* Noria's default has no such prefix */
+    AUTO_FREE char *name = xformat("%s.%s", prefix, id); /* Noria's default has no such prefix */
     import_leaf(reading->import, statement->place, ipvlan, "interface", name);
-    free(name);
 }
 
 static void take_checksum(const struct reading *reading, const struct statement *statement)
@@ -309,9 +307,8 @@ static void take_instance(struct import *import, const struct statement *all,
 static void take_members(const struct reading *reading, const struct statement *statement)
 {
     for (const struct statement *one = statement->child; one; one = one->next) {
-        char *name = import_name(one->words[0]);
+        AUTO_FREE char *name = import_name(one->words[0]);
         import_leaf(reading->import, one->place, reading->node, "member", name);
-        free(name);
     }
 }
 

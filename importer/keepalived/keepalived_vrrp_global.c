@@ -175,18 +175,16 @@ static void take_setting(const struct reading *reading, const struct statement *
 static void take_track_group(const struct reading *reading, const struct statement *statement)
 {
     const char *given = statement_argument(statement);
-    char *name = import_name(given ? given : "");
+    AUTO_FREE char *name = import_name(given ? given : "");
     struct lyd_node *group =
         import_entry(reading->import, statement->place, reading->node, "track-group", name, NULL);
     const struct statement *members = statement_find(statement->child, "group", NULL);
     for (const struct statement *one = members ? members->child : NULL; group && one;
          one = one->next)
         for (size_t i = 0; i < one->count; i++) {
-            char *member = import_name(one->words[i]);
+            AUTO_FREE char *member = import_name(one->words[i]);
             import_leaf(reading->import, one->place, group, "member", member);
-            free(member);
         }
-    free(name);
 }
 
 static void take_interfaces(const struct reading *reading, const struct statement *statement)
@@ -209,13 +207,12 @@ static void take_rates(const struct reading *reading, const struct statement *st
 {
     struct lyd_node *above =
         import_container(reading->import, statement->place, reading->node, "announcements");
-    char *name = xformat("group-%u", number);
+    AUTO_FREE char *name = xformat("group-%u", number);
     struct reading group = *reading;
     group.node = import_entry(reading->import, statement->place, above, "group", name, NULL);
     group.block = statement->child;
     if (group.node)
         keywords_take(&group, rate_keywords);
-    free(name);
 }
 
 static void take_polls(const struct reading *reading, const struct statement *statement)

@@ -14,14 +14,13 @@ struct lyd_node *keepalived_vrrp_entry(struct import *import, const struct state
                                        struct lyd_node *vrrp, const char *list)
 {
     const char *given = statement_argument(statement);
-    char *name = import_name(given ? given : "");
+    AUTO_FREE char *name = import_name(given ? given : "");
     struct lyd_node *node = import_entry(import, statement->place, vrrp, list, name, NULL);
     const bool notifies = !strcmp(list, "instance") || !strcmp(list, "sync-group");
     if (node && given && notifies && strcmp(given, name) != 0)
         import_left(import, statement->place,
                     "%s %s: Noria calls it %s, and notify scripts get that name",
                     statement->words[0], given, name);
-    free(name);
     return node;
 }
 
@@ -76,10 +75,9 @@ void keepalived_vrrp_command(const struct reading *reading, const struct stateme
 {
     if (!statement_argument(statement))
         return;
-    char *command = account_command(reading->import, reading->all, statement,
-                                    keepalived_vrrp_runner(reading->node));
+    AUTO_FREE char *command = account_command(reading->import, reading->all, statement,
+                                              keepalived_vrrp_runner(reading->node));
     set_command(reading, statement, leaf, command);
-    free(command);
 }
 
 void keepalived_vrrp_scaled(const struct reading *reading, const struct statement *statement,
@@ -117,13 +115,12 @@ void keepalived_vrrp_delay(const struct reading *reading, const struct statement
     const char *leaf =
         strcmp(statement->words[0], "preempt_delay") ? "startup-delay" : "preempt/hold-time";
     const char *point = strchr(statement->words[1], '.');
-    char *name = xformat("%s-fraction", leaf), *fraction = xformat("0%s", point ? point : "");
+    AUTO_FREE char *name = xformat("%s-fraction", leaf),
+                   *fraction = xformat("0%s", point ? point : "");
     if (import_number(reading->import, statement->place, reading->node, leaf,
                       strtol(statement->words[1], NULL, 10)) &&
         (point || !lyd_find_path(reading->node, name, 0, NULL)))
         import_leaf(reading->import, statement->place, reading->node, name, fraction);
-    free(fraction);
-    free(name);
 }
 
 /* Scripts, files, processes, sessions. */
@@ -146,7 +143,7 @@ static void take_process(const struct reading *reading, const struct statement *
 {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
                                 "0123456789_./@%+=:,-";
-    char *command = xformat("%s", "");
+    AUTO_FREE char *command = xformat("%s", "");
     for (size_t i = 1; i < statement->count; i++) {
         const char *word = statement->words[i];
         const char *quote = !*word || word[strspn(word, plain)] ? "\"" : "";
@@ -155,7 +152,6 @@ static void take_process(const struct reading *reading, const struct statement *
         command = longer;
     }
     import_leaf(reading->import, statement->place, reading->node, "command", command);
-    free(command);
 }
 
 /* 'param_match' alone means exact, which Noria applies only to a command with arguments. */

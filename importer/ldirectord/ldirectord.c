@@ -260,10 +260,9 @@ static void take_description(struct import *import, const struct section *sectio
     const struct setting *last = comment ? comment : name;
     if (!last)
         return;
-    char *text = xformat("%s%s%s", name ? name->value : "", name && comment ? ": " : "",
-                         comment ? comment->value : "");
+    AUTO_FREE char *text = xformat("%s%s%s", name ? name->value : "", name && comment ? ": " : "",
+                                   comment ? comment->value : "");
     import_leaf(import, last->place, server, "description", text);
-    free(text);
 }
 
 /* For udp alone. */
@@ -284,7 +283,7 @@ static void take_flags(struct import *import, const struct section *section,
 {
     const struct setting *flags = ldirectord_setting(section, "schedflags");
     char *copy = flags ? xstrdup(flags->value) : NULL, *rest = copy, *word;
-    char *bits = xstrdup("");
+    AUTO_FREE char *bits = xstrdup("");
     while (copy && (word = strsep(&rest, ","))) {
         const char *bit = service_scheduler_flag(word);
         if (!bit)
@@ -297,7 +296,6 @@ static void take_flags(struct import *import, const struct section *section,
     }
     if (*bits)
         import_leaf(import, flags->place, server, "scheduler-flags", bits);
-    free(bits);
     free(copy);
 }
 

@@ -121,11 +121,10 @@ static void set_exchange(const struct source *source, struct lyd_node *web, stru
 /* The path is percent-encoded, as LWP does it for ldirectord. @return NULL if it is refused. */
 static struct lyd_node *add_url(const struct source *source, struct lyd_node *web, const char *path)
 {
-    char *encoded = import_encode_url(path);
+    AUTO_FREE char *encoded = import_encode_url(path);
     struct lyd_node *url = import_entry(source->import, source->place, web, "url", encoded, NULL);
     if (!url)
         import_left(source->import, source->place, "request: the check asks for / instead");
-    free(encoded);
     return url;
 }
 
@@ -133,7 +132,7 @@ static void take_web(const struct source *source, const struct kind *kind, struc
 {
     const char *request = source->request ? source->request : "";
     struct lyd_node *web = import_container(source->import, source->place, check, kind->name);
-    char *path = xformat("%s%s", request[0] == '/' ? "" : "/", request);
+    AUTO_FREE char *path = xformat("%s%s", request[0] == '/' ? "" : "/", request);
     if (strstr(request, "://"))
         import_left(source->import, source->place,
                     "request: the check asks the real server, not this host; to ask the host, set "
@@ -145,7 +144,6 @@ static void take_web(const struct source *source, const struct kind *kind, struc
     set(source, web, "method", ldirectord_value(source->section, "httpmethod", NULL));
     set(source, web, "virtual-host", ldirectord_value(source->section, "virtualhost", NULL));
     set_login(source, web);
-    free(path);
 }
 
 /* A proxy is asked for a whole URL. */
@@ -154,13 +152,12 @@ static void take_proxy(const struct source *source, const struct kind *kind, str
     struct lyd_node *web = import_container(source->import, source->place, check, "http");
     const char *request = source->request ? source->request : "";
     bool whole = !strncmp(request, "http://", strlen("http://"));
-    char *url = whole ? xformat("%s%s", request, strchr(request + 7, '/') ? "" : "/")
-                      : xformat("%s%s", request[0] == '/' ? "" : "/", request);
+    AUTO_FREE char *url = whole ? xformat("%s%s", request, strchr(request + 7, '/') ? "" : "/")
+                                : xformat("%s%s", request[0] == '/' ? "" : "/", request);
     struct lyd_node *entry = add_url(source, web, url);
     set_exchange(source, web, entry);
     set(source, web, "virtual-host", ldirectord_value(source->section, "virtualhost", NULL));
     set_login(source, web);
-    free(url);
 }
 
 /* An address is asked for by its reverse name. */
@@ -171,11 +168,10 @@ static void take_dns(const struct source *source, const struct kind *kind, struc
     const char *request = source->request;
     if (request && inet_pton(AF_INET, request, &address) == 1) {
         const uint8_t *octets = (const uint8_t *)&address;
-        char *name =
+        AUTO_FREE char *name =
             xformat("%u.%u.%u.%u.in-addr.arpa", octets[3], octets[2], octets[1], octets[0]);
         set(source, dns, "type", "PTR");
         set(source, dns, "name", name);
-        free(name);
     } else if (request) {
         set(source, dns, "type", "A");
         set(source, dns, "name", request);
@@ -263,13 +259,11 @@ static void take_sip(const struct source *source, const struct kind *kind, struc
 {
     const char *login = ldirectord_value(source->section, "login", NULL);
     struct lyd_node *sip = make(source, kind, check);
-    char *name = own_name(), *uri = xformat("sip:%s", login ? login : name);
+    AUTO_FREE char *name = own_name(), *uri = xformat("sip:%s", login ? login : name);
     set(source, sip, "uri", uri);
     set(source, sip, "status-code", "200");
     if (!strcmp(source->section->service.protocol, "tcp"))
         set(source, sip, "transport", "tcp");
-    free(uri);
-    free(name);
 }
 
 /* Only "\n" stands for something else in a request. */
@@ -293,7 +287,7 @@ static void take_tcp(const struct source *source, const struct kind *kind, struc
 static void take_command(const struct source *source, bool perl, struct lyd_node *check)
 {
     struct lyd_node *command = import_container(source->import, source->place, check, "command");
-    char *line = xstrdup(ldirectord_value(source->section, "checkcommand", "/bin/true"));
+    AUTO_FREE char *line = xstrdup(ldirectord_value(source->section, "checkcommand", "/bin/true"));
     char **words = xcalloc(strlen(line) + 1, sizeof(*words)), *rest = line, *word;
     size_t count = 0;
     if (perl)
@@ -306,7 +300,6 @@ static void take_command(const struct source *source, bool perl, struct lyd_node
     import_command(source->import, source->place, "checkcommand", command, words, count,
                    perl ? IMPORT_TOLD_LAST : IMPORT_TOLD_FIRST);
     free(words);
-    free(line);
 }
 
 /* What is left where a service cannot be asked: whether it is there. */
@@ -460,11 +453,10 @@ static void add_file(struct import *import, const struct setting *folder, const 
     if (!check)
         return;
     struct lyd_node *watched = import_container(import, folder->place, check, "file");
-    char *path = xformat("%s/%s", folder->value, file);
+    AUTO_FREE char *path = xformat("%s/%s", folder->value, file);
     import_leaf(import, folder->place, watched, "path", path);
     import_leaf(import, folder->place, watched, "absent", "true");
     import_number(import, folder->place, check, "retry", 0);
-    free(path);
 }
 
 void ldirectord_maintenance(struct import *import, const struct section *section, const char *port,
@@ -476,14 +468,12 @@ void ldirectord_maintenance(struct import *import, const struct section *section
         return;
     struct lyd_node *health = import_container(import, folder->place, real, "noria-health:health");
     bool ipv6 = strchr(address, ':');
-    char *host = xformat("%s%s%s", ipv6 ? "[" : "", address, ipv6 ? "]" : "");
-    char *both = xformat("%s:%s", host, port);
+    AUTO_FREE char *host = xformat("%s%s%s", ipv6 ? "[" : "", address, ipv6 ? "]" : "");
+    AUTO_FREE char *both = xformat("%s:%s", host, port);
     add_file(import, folder, "maintenance", host, health);
     add_file(import, folder, "maintenance-port", both, health);
     import_left(import, folder->place,
                 "maintenancedir: files are named by addresses, not by names of hosts");
-    free(both);
-    free(host);
 }
 
 /* Whether a type of check goes to a port. */
@@ -500,12 +490,12 @@ void ldirectord_port(struct import *import, struct place place, const struct sec
     if (ldirectord_setting(section, "checkport") ||
         !has_port(ldirectord_value(section, "checktype", "negotiate")))
         return;
-    char *checked = strcmp(port, "0") ? xformat("%s", port) : xformat("%u", kind ? kind->port : 0);
+    AUTO_FREE char *checked =
+        strcmp(port, "0") ? xformat("%s", port) : xformat("%u", kind ? kind->port : 0);
     if (!strcmp(served, "0") && section->service.port[0])
         served = section->service.port;
     if (strcmp(checked, "0") != 0 && strcmp(checked, served) != 0)
         import_leaf(import, place, real, "noria-health:health/connect-port", checked);
-    free(checked);
 }
 
 void ldirectord_own_check(struct import *import, struct place place, const struct section *section,

@@ -88,13 +88,12 @@ static bool correct(struct import *import, struct setting *setting, const struct
     const char *value = setting->value;
     bool any_case = rule->kind == CAPITALS;
     if (rule->kind == NUMBER || rule->kind == NUMBER_0) {
-        char *given = xstrdup(value);
+        AUTO_FREE char *given = xstrdup(value);
         bool number = take_number(setting, rule->kind);
         if (!number)
             import_left(import, setting->place,
                         "%s %s: it must be a number%s; ldirectord does not start with it",
                         setting->key, given, rule->kind == NUMBER ? " above 0" : "");
-        free(given);
         return number;
     }
     if (!strcmp(setting->key, "checktype") && isdigit((unsigned char)*value))

@@ -32,11 +32,10 @@ static const char *put_host(const struct import *import, const char *text, int f
                             struct text *out)
 {
     size_t length = host_length(text);
-    char *host = xstrndup(text, length);
-    char *address = strpbrk(host, LETTERS) ? hosts_find(import, host, family, true) : NULL;
+    AUTO_FREE char *host = xstrndup(text, length);
+    AUTO_FREE char *address =
+        strpbrk(host, LETTERS) ? hosts_find(import, host, family, true) : NULL;
     text_printf(out, address && family == AF_INET6 ? "[%s]" : "%s", address ? address : host);
-    free(address);
-    free(host);
     return text + length;
 }
 

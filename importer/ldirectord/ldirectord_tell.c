@@ -87,13 +87,13 @@ static void set_once(struct import *import, const struct setting *setting, struc
 {
     const struct lyd_node *above = container ? import_find(mail, container) : mail;
     const struct lyd_node *set = above ? import_find(above, leaf) : NULL;
-    char *path = xformat("%s%s%s", container ? container : "", container ? "/" : "", leaf);
+    AUTO_FREE char *path =
+        xformat("%s%s%s", container ? container : "", container ? "/" : "", leaf);
     if (setting && set && strcmp(lyd_get_value(set), setting->value) != 0)
         import_left(import, setting->place, "%s: Noria has one value for all e-mail, and uses %s",
                     setting->key, lyd_get_value(set));
     else if (setting)
         import_leaf(import, setting->place, mail, path, setting->value);
-    free(path);
 }
 
 static void take_mail(struct import *import, const struct section *section, struct lyd_node *server)

@@ -90,8 +90,9 @@ static struct mount *find_mount(const struct node *node, const struct lvm_node *
                                 const struct lvm_node *volume)
 {
     const char *ids[] = {lvm_value(group->child, "id"), lvm_value(volume->child, "id")};
-    char *name = xformat("%s-%s%s%s", group->name, volume->name, group->name, volume->name);
-    char *id = xformat("%s%s", ids[0] ? ids[0] : "", ids[1] ? ids[1] : "");
+    AUTO_FREE char *name =
+        xformat("%s-%s%s%s", group->name, volume->name, group->name, volume->name);
+    AUTO_FREE char *id = xformat("%s%s", ids[0] ? ids[0] : "", ids[1] ? ids[1] : "");
     char *end = map_name(name, group->name);
     struct mount *found = NULL;
     *end = '-';
@@ -106,8 +107,6 @@ static struct mount *find_mount(const struct node *node, const struct lvm_node *
                 found = &node->mounts[j];
         free(paths[i]);
     }
-    free(name);
-    free(id);
     return found;
 }
 
@@ -340,13 +339,12 @@ static void take_folder(const struct node *node, const char *folder)
     const int count = scandir(folder, &names, NULL, compare_names);
     bool found = false;
     for (int i = 0; i < count; i++) {
-        char *path = xformat("%s/%s", folder, names[i]->d_name);
-        char *text = *names[i]->d_name == '.' ? NULL : input_read(node->import, place, path);
+        AUTO_FREE char *path = xformat("%s/%s", folder, names[i]->d_name);
+        AUTO_FREE char *text =
+            *names[i]->d_name == '.' ? NULL : input_read(node->import, place, path);
         struct lvm_node *first = text ? lvm_read(node->import, text, path) : NULL;
         found = take_groups(node, first) || found;
         lvm_free(first);
-        free(text);
-        free(path);
         free(names[i]);
     }
     free(names);
