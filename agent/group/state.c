@@ -6,11 +6,11 @@
 #include <string.h>
 #include <sys/utsname.h>
 
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
 #include "agent/group/internal.h"
 #include "base/clock.h"
 
-static void add_links(struct state_writer *writer, struct lyd_node *row, const struct group *group,
+static void add_links(struct lyd_node *row, const struct group *group,
                       const struct group_peer *peer)
 {
     const struct roster *roster = &group->membership.roster;
@@ -18,30 +18,28 @@ static void add_links(struct state_writer *writer, struct lyd_node *row, const s
     for (size_t link = 0; member && link < roster->links; link++) {
         char number[24];
         snprintf(number, sizeof(number), "%zu", link);
-        struct lyd_node *node = state_write_row(writer, row, "link", number, NULL);
-        state_write(writer, node, "address", member->addresses[link]);
+        struct lyd_node *node = state_put_row(row, "link", number, NULL);
+        state_put(node, "address", member->addresses[link]);
         if (peer->id != group->membership.self)
-            state_write_flag(writer, node, "up",
-                             peer->links >> link & 1 || (peer->present && roster->links == 1));
+            state_put_flag(node, "up",
+                           peer->links >> link & 1 || (peer->present && roster->links == 1));
     }
 }
 
-static void add_roles(struct state_writer *writer, struct lyd_node *row, const char *leaf_list,
-                      json_t *roles)
+static void add_roles(struct lyd_node *row, const char *leaf_list, json_t *roles)
 {
     const char *name;
     json_t *value;
     json_object_foreach(roles, name, value)
     {
-        state_write(writer, row, leaf_list, name);
+        state_put(row, leaf_list, name);
     }
 }
 
 /*
  * Add the leaves from a member's status summary. A value that is invalid for its leaf is left out.
  */
-static void add_summary(struct state_writer *writer, struct lyd_node *row,
-                        const struct group_peer *peer)
+static void add_summary(struct lyd_node *row, const struct group_peer *peer)
 {
     static const char *const leaves[] = {"version", "verdict", "summary", "alarms",
                                          "virtual-servers"};
@@ -49,34 +47,34 @@ static void add_summary(struct state_writer *writer, struct lyd_node *row,
     if (!peer->present)
         return;
     if (!summary && clock_restated(peer->heard) > clock_restated(peer->since))
-        state_write(writer, row, "summary", "Its agent has stopped answering.");
+        state_put(row, "summary", "Its agent has stopped answering.");
     for (size_t i = 0; i < COUNT(leaves); i++) {
         const json_t *value = json_object_get(summary, leaves[i]);
         if (json_is_integer(value))
-            state_write_number(writer, row, leaves[i], (uint64_t)json_integer_value(value));
+            state_put_number(row, leaves[i], (uint64_t)json_integer_value(value));
         else
-            state_write(writer, row, leaves[i], json_string_value(value));
+            state_put(row, leaves[i], json_string_value(value));
     }
-    state_write_time(writer, row, "last-heard", peer->heard);
-    add_roles(writer, row, "master-of", group_roles(peer, GROUP_MASTER));
-    add_roles(writer, row, "primary-of", group_roles(peer, GROUP_PRIMARY));
+    state_put_time(row, "last-heard", peer->heard);
+    add_roles(row, "master-of", group_roles(peer, GROUP_MASTER));
+    add_roles(row, "primary-of", group_roles(peer, GROUP_PRIMARY));
 }
 
-static void add_member(struct state_writer *writer, struct lyd_node *status,
-                       const struct group *group, const struct group_peer *peer)
+static void add_member(struct lyd_node *status, const struct group *group,
+                       const struct group_peer *peer)
 {
-    struct lyd_node *row = state_write_row(writer, status, "member", peer->name, NULL);
-    state_write_number(writer, row, "id", peer->id);
-    state_write_flag(writer, row, "local", peer->id == group->membership.self);
-    state_write(writer, row, "state",
-                !peer->present      ? "away"
-                : *peer->sync_state ? peer->sync_state
-                                    : "present");
+    struct lyd_node *row = state_put_row(status, "member", peer->name, NULL);
+    state_put_number(row, "id", peer->id);
+    state_put_flag(row, "local", peer->id == group->membership.self);
+    state_put(row, "state",
+              !peer->present      ? "away"
+              : *peer->sync_state ? peer->sync_state
+                                  : "present");
     if (peer->present && *peer->sync_reason)
-        state_write(writer, row, "reason", peer->sync_reason);
-    state_write_time(writer, row, "since", peer->since);
-    add_links(writer, row, group, peer);
-    add_summary(writer, row, peer);
+        state_put(row, "reason", peer->sync_reason);
+    state_put_time(row, "since", peer->since);
+    add_links(row, group, peer);
+    add_summary(row, peer);
 }
 
 static int by_name(const void *a, const void *b)
@@ -85,40 +83,39 @@ static int by_name(const void *a, const void *b)
                   (*(const struct group_peer *const *)b)->name);
 }
 
-static void add_status(struct state_writer *writer, struct lyd_node *top, const struct group *group)
+static void add_status(struct lyd_node *top, const struct group *group)
 {
     const struct membership *membership = &group->membership;
-    struct lyd_node *status = state_write_container(writer, top, "status");
+    struct lyd_node *status = state_put_container(top, "status");
     struct utsname node = {0};
     uname(&node);
-    state_write(writer, status, "node-name", node.nodename);
-    state_write(writer, status, "ring-fault", *group->fault ? group->fault : NULL);
+    state_put(status, "node-name", node.nodename);
+    state_put(status, "ring-fault", *group->fault ? group->fault : NULL);
     if (!membership->self)
         return;
-    state_write_number(writer, status, "port", membership->port);
-    state_write_flag(writer, status, "ring-up", group->up);
-    state_write_flag(writer, status, "key-change-pending",
-                     *membership->spare.text ||
-                         membership->key.removals < membership->roster.removals);
+    state_put_number(status, "port", membership->port);
+    state_put_flag(status, "ring-up", group->up);
+    state_put_flag(status, "key-change-pending",
+                   *membership->spare.text ||
+                       membership->key.removals < membership->roster.removals);
     const struct group_peer *peers[GROUP_MEMBERS_MAX + 1];
     for (size_t i = 0; i < group->peer_count; i++)
         peers[i] = &group->peers[i];
     qsort(peers, group->peer_count, sizeof(const struct group_peer *), by_name);
     for (size_t i = 0; i < group->peer_count; i++)
-        add_member(writer, status, group, peers[i]);
+        add_member(status, group, peers[i]);
 }
 
 enum outcome group_operational(struct backend *backend, const struct state_request *request,
                                struct error *err)
 {
     struct group *group = backend->data;
-    struct state_writer writer = {.err = err};
     for (size_t i = 0; group && i < request->count; i++) {
         if (request->entries[i]->unit->list)
             continue;
         uv_mutex_lock(&group->lock);
-        add_status(&writer, request->nodes[i], group);
+        add_status(request->nodes[i], group);
         uv_mutex_unlock(&group->lock);
     }
-    return writer.outcome;
+    return DONE;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/orders/internal.h"
 #include "agent/orders/term.h"
 #include "agent/transaction/operations.h"
@@ -68,17 +69,12 @@ void orders_give_call(struct orders *orders, const char *target, const struct or
 enum outcome order_add_state(const struct order *order, const char *kind, struct lyd_node *node,
                              struct error *err)
 {
-    enum outcome outcome = DONE;
     if (order->kind == ORDER_NONE)
         return DONE;
-    outcome = state_add(node, "order/kind", kind, err);
-    if (outcome == DONE && *order->owner)
-        outcome = state_add(node, "order/owner", order->owner, err);
-    if (outcome == DONE && *order->reason)
-        outcome = state_add(node, "order/reason", order->reason, err);
-    if (outcome == DONE)
-        outcome = state_add_time(node, "order/since", order->since, err);
-    if (outcome == DONE && order->until)
-        outcome = state_add_time(node, "order/until", term_end(order->since, order->until), err);
-    return outcome;
+    state_put(node, "order/kind", kind);
+    state_put(node, "order/owner", *order->owner ? order->owner : NULL);
+    state_put(node, "order/reason", *order->reason ? order->reason : NULL);
+    state_put_time(node, "order/since", order->since);
+    state_put_time(node, "order/until", term_end(order->since, order->until));
+    return DONE;
 }

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
 #include "base/clock.h"
@@ -19,7 +19,6 @@
 
 /* The context of one read of the state. */
 struct listing {
-    struct state_writer writer;
     const struct reports *reports;
     struct lyd_node *status;
     /*
@@ -30,8 +29,7 @@ struct listing {
     size_t listed, omitted;
 };
 
-static void add_remaining(struct state_writer *writer, struct lyd_node *maintenance,
-                          const json_t *report)
+static void add_remaining(struct lyd_node *maintenance, const json_t *report)
 {
     const enum duty duty = report_duty(report);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
@@ -43,32 +41,31 @@ static void add_remaining(struct state_writer *writer, struct lyd_node *maintena
             snprintf(more, sizeof(more), " and %zu more", json_object_size(served) - 1);
         snprintf(text, sizeof(text), "%s %.128s%s", service_nouns[kind],
                  json_object_iter_key(json_object_iter(served)), more);
-        state_write(writer, maintenance, "remaining", text);
+        state_put(maintenance, "remaining", text);
     }
     json_t *what,
         *all = duty == DUTY_MAINTENANCE ? json_object_get(report, REPORT_REMAINING) : NULL;
     const char *engine;
     json_object_foreach(all, engine, what)
     {
-        state_write(writer, maintenance, "remaining", json_string_value(what));
+        state_put(maintenance, "remaining", json_string_value(what));
     }
 }
 
-static void add_duty(struct state_writer *writer, struct lyd_node *node, const json_t *report)
+static void add_duty(struct lyd_node *node, const json_t *report)
 {
     static const char *const names[] = {"in-service", "handed-over", "maintenance"};
     if (!node || !report)
         return;
-    state_write(writer, node, "duty", names[report_duty(report)]);
+    state_put(node, "duty", names[report_duty(report)]);
     if (report_duty(report) == DUTY_IN_SERVICE)
         return;
-    struct lyd_node *maintenance = state_write_container(writer, node, "maintenance");
+    struct lyd_node *maintenance = state_put_container(node, "maintenance");
     const char *reason = json_string_value(json_object_get(report, "reason"));
-    state_write(writer, maintenance, "owner", json_string_value(json_object_get(report, "owner")));
-    state_write(writer, maintenance, "reason", reason && *reason ? reason : NULL);
-    state_write_time(writer, maintenance, "since",
-                     json_integer_value(json_object_get(report, "since")));
-    add_remaining(writer, maintenance, report);
+    state_put(maintenance, "owner", json_string_value(json_object_get(report, "owner")));
+    state_put(maintenance, "reason", reason && *reason ? reason : NULL);
+    state_put_time(maintenance, "since", json_integer_value(json_object_get(report, "since")));
+    add_remaining(maintenance, report);
 }
 
 static const char *find_state(const struct reports *reports, enum service_kind kind,
@@ -103,7 +100,6 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
 {
     static const char *const names[] = {"ready", "not-yet", "not-ready", "unknown"};
     struct listing *listing = arg;
-    struct state_writer *writer = &listing->writer;
     const char *overall = find_state(listing->reports, kind, name);
     if ((strcmp(overall, "redundant") != 0) != listing->troubled)
         return;
@@ -111,9 +107,8 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
         listing->omitted++;
         return;
     }
-    struct lyd_node *service =
-        state_write_row(writer, listing->status, "service", service_keys[kind], name);
-    state_write(writer, service, "state", overall);
+    struct lyd_node *service = state_put_row(listing->status, "service", service_keys[kind], name);
+    state_put(service, "state", overall);
     /* sorted by name, so that all members show the same order */
     struct reports sorted = *listing->reports;
     qsort(sorted.members, sorted.count, sizeof(*sorted.members), compare_names);
@@ -122,23 +117,22 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
         const struct service_state state = report_state(member->report, kind, name);
         if (member->report && state.readiness == READINESS_UNKNOWN)
             continue;
-        struct lyd_node *row = state_write_row(writer, service, "member", member->name, NULL);
+        struct lyd_node *row = state_put_row(service, "member", member->name, NULL);
         if (member->report)
-            state_write_flag(writer, row, "serves", state.serves);
-        state_write(writer, row, "readiness", names[state.readiness]);
-        state_write(writer, row, "reason", *state.reason ? state.reason : NULL);
+            state_put_flag(row, "serves", state.serves);
+        state_put(row, "readiness", names[state.readiness]);
+        state_put(row, "reason", *state.reason ? state.reason : NULL);
     }
 }
 
 static void add_status(struct listing *listing)
 {
     const struct reports *reports = listing->reports;
-    add_duty(&listing->writer, listing->status, reports->members->report);
+    add_duty(listing->status, reports->members->report);
     if (!*reports->members->name)
         return;
     for (size_t i = 0; i < reports->count; i++)
         add_duty(
-            &listing->writer,
             (struct lyd_node *)lookup_child(listing->status, "member", reports->members[i].name),
             reports->members[i].report);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
@@ -149,7 +143,7 @@ static void add_status(struct listing *listing)
         reports_each_service(reports, kind, add_service, listing);
     }
     if (listing->omitted)
-        state_write_number(&listing->writer, listing->status, "services-omitted", listing->omitted);
+        state_put_number(listing->status, "services-omitted", listing->omitted);
 }
 
 /*
@@ -161,14 +155,14 @@ static void add_last_duties(struct listing *listing, struct group *group)
     CHILDREN(listing->status, "member", member)
         if (!child_node(member, "duty") &&
             group_duty_of(group, leaf_value(member, "name")) == GROUP_IN_MAINTENANCE)
-            state_write(&listing->writer, (struct lyd_node *)member, "duty", "maintenance");
+            state_put((struct lyd_node *)member, "duty", "maintenance");
 }
 
 enum outcome services_operational(struct backend *backend, const struct state_request *request,
                                   struct error *err)
 {
     struct services *services = backend->agent->services;
-    struct listing listing = {.writer = {.err = err}};
+    struct listing listing = {0};
     for (size_t i = 0; services && i < request->count; i++) {
         listing.reports = &services->reports;
         listing.status = (struct lyd_node *)child_node(request->nodes[i], "status");
@@ -179,7 +173,7 @@ enum outcome services_operational(struct backend *backend, const struct state_re
         uv_mutex_unlock(&services->lock);
         add_last_duties(&listing, backend->agent->group);
     }
-    return listing.writer.outcome;
+    return DONE;
 }
 
 static enum outcome read_duty(struct backend *backend, const struct snapshot *running,

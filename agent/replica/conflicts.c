@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
@@ -28,45 +29,20 @@ void replica_conflicts_write(const struct open_conflicts *open, struct text *out
 
 /* Building the operational state. This code runs on the thread of whoever reads the state. */
 
-struct state_builder {
-    const char *members[SIDE_BOTH + 1]; /* a member's name for each side; NULL for SIDE_BOTH */
-    enum outcome outcome;
-    struct error *err;
-};
-
-static void add_leaf(struct state_builder *builder, struct lyd_node *parent, const char *name,
-                     const char *value)
+static void add_path(struct lyd_node *parent, const char *name, const char *path, size_t length)
 {
-    if (builder->outcome == DONE && value)
-        builder->outcome = state_add(parent, name, value, builder->err);
-}
-
-static void add_path(struct state_builder *builder, struct lyd_node *parent, const char *name,
-                     const char *path, size_t length)
-{
-    char *copy = strndup(path, length);
-    if (!copy)
-        builder->outcome = fail_memory(builder->err);
+    AUTO_FREE char *copy = xstrndup(path, length);
     secret_keys_remove(copy);
-    add_leaf(builder, parent, name, copy);
-    free(copy);
-}
-
-static struct lyd_node *add_instance(struct state_builder *builder, struct lyd_node *parent,
-                                     const char *list, const char *key)
-{
-    struct lyd_node *instance = NULL;
-    if (builder->outcome == DONE && lyd_new_list(parent, NULL, list, 0, &instance, key))
-        builder->outcome = fail_memory(builder->err);
-    return instance;
+    state_put(parent, name, copy);
 }
 
 /*
  * Add to the YANG list `list` an instance that shows one setting with its values on both sides of
  * the merge.
+ * @param members A member's name for each side.
  * @param notes Each side's text for the leaf changed-by, or NULL.
  */
-static struct lyd_node *add_setting(struct state_builder *builder, struct lyd_node *parent,
+static struct lyd_node *add_setting(const char *const *members, struct lyd_node *parent,
                                     const char *list, size_t place,
                                     const struct shown_setting *setting, char *const *notes)
 {
@@ -74,67 +50,62 @@ static struct lyd_node *add_setting(struct state_builder *builder, struct lyd_no
     size_t length = 0;
     const char *target = member_row_target(setting->path, &length);
     snprintf(number, sizeof(number), "%zu", place + 1);
-    struct lyd_node *node = add_instance(builder, parent, list, number);
-    add_path(builder, node, target ? "row" : "path", setting->path, strlen(setting->path));
+    struct lyd_node *node = state_put_row(parent, list, number, NULL);
+    add_path(node, target ? "row" : "path", setting->path, strlen(setting->path));
     if (target)
-        add_path(builder, node, "path", target, length);
+        add_path(node, "path", target, length);
     /*
      * Show the sides in the order of their names, so the result does not depend on which side found
      * the conflicts.
      */
-    const size_t first = strcmp(builder->members[SIDE_OURS], builder->members[SIDE_THEIRS]) > 0;
+    const size_t first = strcmp(members[SIDE_OURS], members[SIDE_THEIRS]) > 0;
     for (size_t i = 0; i < 2; i++) {
-        struct lyd_node *side = add_instance(builder, node, "side", builder->members[i ^ first]);
-        add_leaf(builder, side, "value", setting->values[i ^ first]);
-        add_leaf(builder, side, "changed-by", notes ? notes[i ^ first] : NULL);
+        struct lyd_node *side = state_put_row(node, "side", members[i ^ first], NULL);
+        state_put(side, "value", setting->values[i ^ first]);
+        state_put(side, "changed-by", notes ? notes[i ^ first] : NULL);
     }
     return node;
 }
 
-static void add_conflicts(struct state_builder *builder, const struct conflicts *conflicts,
+static void add_conflicts(const char *const *members, const struct conflicts *conflicts,
                           struct lyd_node *status)
 {
     for (size_t i = 0; i < conflicts->count; i++) {
         const struct conflict *conflict = &conflicts->list[i];
         const struct shown_settings *settings = &conflict->settings;
         struct lyd_node *node =
-            add_setting(builder, status, "conflict", i, settings->list, conflict->notes);
-        add_path(builder, node, "entry", conflict->name, strlen(conflict->name));
-        add_leaf(builder, node, "advised", builder->members[conflict->advised]);
+            add_setting(members, status, "conflict", i, settings->list, conflict->notes);
+        add_path(node, "entry", conflict->name, strlen(conflict->name));
+        state_put(node, "advised", members[conflict->advised]);
         for (size_t s = 0; conflicts->detailed && s < settings->count; s++)
-            add_setting(builder, node, "setting", s, &settings->list[s], NULL);
+            add_setting(members, node, "setting", s, &settings->list[s], NULL);
     }
     for (size_t i = 0; i < conflicts->merged.count; i++) {
         const struct shown_setting *setting = &conflicts->merged.list[i];
-        add_leaf(builder, add_setting(builder, status, "merged-setting", i, setting, NULL),
-                 "taken-from", builder->members[setting->taken]);
+        state_put(add_setting(members, status, "merged-setting", i, setting, NULL), "taken-from",
+                  members[setting->taken]);
     }
-    if (builder->outcome == DONE && conflicts->detailed)
-        builder->outcome =
-            state_add_number(status, "merged-settings", conflicts->merged_total, builder->err);
+    if (conflicts->detailed)
+        state_put_number(status, "merged-settings", conflicts->merged_total);
 }
 
 enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *status,
                                    struct error *err)
 {
-    struct wire_reader reader = wire_open(written->data, written->length);
-    struct conflicts conflicts = {0};
-    struct state_builder builder = {
-        .outcome = state_add_number(status, "conflicts", wire_number(&reader), err), .err = err};
-    if (builder.outcome == DONE)
-        builder.outcome = state_add_number(status, "edition", wire_number(&reader), err);
-    add_leaf(&builder, status, "invalid-merge", wire_string(&reader));
-    builder.members[SIDE_OURS] = wire_word(&reader);
-    builder.members[SIDE_THEIRS] = wire_word(&reader);
+    CLEANUP(wire_close) struct wire_reader reader = wire_open(written->data, written->length);
+    CLEANUP(conflicts_clear) struct conflicts conflicts = {0};
+    const char *members[SIDE_BOTH + 1] = {0}; /* SIDE_BOTH has no name */
+    state_put_number(status, "conflicts", wire_number(&reader));
+    state_put_number(status, "edition", wire_number(&reader));
+    state_put(status, "invalid-merge", wire_string(&reader));
+    members[SIDE_OURS] = wire_word(&reader);
+    members[SIDE_THEIRS] = wire_word(&reader);
     conflicts_read(&reader, &conflicts);
     conflicts_read_details(&reader, &conflicts);
-    if (!reader.bad)
-        add_conflicts(&builder, &conflicts, status);
-    else if (written->length)
-        builder.outcome = fail_memory(err);
-    conflicts_clear(&conflicts);
-    wire_close(&reader);
-    return builder.outcome;
+    if (reader.bad)
+        return written->length ? fail_memory(err) : DONE;
+    add_conflicts(members, &conflicts, status);
+    return DONE;
 }
 
 /* Resolving conflicts. */

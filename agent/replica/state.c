@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/event/conditions.h"
 #include "agent/replica/internal.h"
 #include "agent/replica/judge.h"
@@ -125,17 +126,12 @@ void replica_state_show(struct replica *replica)
 
 /* Building the operational state. This code runs on the thread of whoever reads the state. */
 
-static enum outcome add_names(struct lyd_node *status, const char *leaf, const char *names,
-                              struct error *err)
+static void add_names(struct lyd_node *status, const char *leaf, const char *names)
 {
-    enum outcome outcome = DONE;
-    for (size_t length; outcome == DONE && (length = strcspn(names, " "));
-         names += length + (names[length] == ' ')) {
-        char name[66];
-        snprintf(name, sizeof(name), "%.*s", (int)length, names);
-        outcome = state_add(status, leaf, name, err);
+    for (size_t length; (length = strcspn(names, " ")); names += length + (names[length] == ' ')) {
+        AUTO_FREE char *name = xstrndup(names, length);
+        state_put(status, leaf, name);
     }
-    return outcome;
 }
 
 /*
@@ -144,24 +140,18 @@ static enum outcome add_names(struct lyd_node *status, const char *leaf, const c
  */
 static enum outcome add_status(struct shown_state *shown, struct lyd_node *top, struct error *err)
 {
-    struct text conflicts = {.may_fail = true};
-    enum outcome outcome = DONE;
+    CLEANUP(text_free) struct text conflicts = {.may_fail = true};
     uv_mutex_lock(&shown->lock);
     if (shown->grouped)
-        outcome = state_add(top, "status/writable", shown->writable ? "true" : "false", err);
+        state_put_flag(top, "status/writable", shown->writable);
     struct lyd_node *status = shown->grouped ? (struct lyd_node *)child_node(top, "status") : NULL;
-    if (outcome == DONE && status)
-        outcome = add_names(status, "committed-on", shown->holders, err);
-    if (outcome == DONE && status)
-        outcome = add_names(status, "not-committed-on", shown->lacking, err);
-    if (shown->conflicts.length)
-        text_add(&conflicts, shown->conflicts.data, shown->conflicts.length);
+    add_names(status, "committed-on", shown->holders);
+    add_names(status, "not-committed-on", shown->lacking);
+    text_add(&conflicts, shown->conflicts.data, shown->conflicts.length);
     uv_mutex_unlock(&shown->lock);
-    if (outcome == DONE && status)
-        outcome =
-            conflicts.failed ? fail_memory(err) : replica_conflicts_add(&conflicts, status, err);
-    text_free(&conflicts);
-    return outcome;
+    if (!status)
+        return DONE;
+    return conflicts.failed ? fail_memory(err) : replica_conflicts_add(&conflicts, status, err);
 }
 
 enum outcome replica_state_operational(struct backend *backend, const struct state_request *request,

@@ -2,6 +2,7 @@
  * Steering as operators see it.
  */
 #include "agent/steering/backend.h"
+#include "agent/core/state.h"
 #include "agent/event/mail_topic.h"
 
 #include <inttypes.h>
@@ -22,48 +23,15 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* The state of one entry. The first thing that fails ends it. */
-struct reading {
-    struct steering *steering;
-    struct lyd_node *node;
-    const struct lys_module *module;
-    struct steering_row *rows;
-    size_t count;
-    bool failed;
-};
-
-static void add(struct reading *reading, struct lyd_node *parent, const char *name,
-                const char *value)
-{
-    struct error err = {0};
-    reading->failed = reading->failed || state_add(parent, name, value, &err) != DONE;
-    error_clear(&err);
-}
-
-static void add_number(struct reading *reading, struct lyd_node *parent, const char *name,
-                       int64_t value)
-{
-    char text[24];
-    snprintf(text, sizeof(text), "%" PRId64, value);
-    add(reading, parent, name, text);
-}
-
-static void add_time(struct reading *reading, struct lyd_node *parent, const char *name,
-                     int64_t time)
+/* The grouping drain-state. */
+static void add_drain_state(struct lyd_node *parent, const struct steering_server *server)
 {
     char text[CLOCK_TEXT_SIZE];
-    if (time)
-        add(reading, parent, name, clock_text(time, text));
-}
-
-/* The grouping drain-state. */
-static void add_drain_state(struct reading *reading, struct lyd_node *parent,
-                            const struct steering_server *server)
-{
-    add_time(reading, parent, "since", clock_restated(server->order.since));
-    add_time(reading, parent, "until", term_end(server->order.since, server->order.until));
+    const int64_t until = term_end(server->order.since, server->order.until);
+    state_put_time(parent, "since", server->order.since);
+    state_put(parent, "until", until ? clock_text(until, text) : NULL);
     if (server->order.kind == STEERING_ORDER_LEAVE && server->connections >= 0)
-        add_number(reading, parent, "connections-left", server->connections);
+        state_put_number(parent, "connections-left", (uint64_t)server->connections);
 }
 
 /* Return how far a real server's drain has come on all members. The caller holds the lock. */
@@ -76,76 +44,63 @@ static struct drain_progress find_progress(const struct steering *steering,
     return (struct drain_progress){.connections = -1};
 }
 
-static void add_progress(struct reading *reading, struct lyd_node *parent,
-                         const struct steering_row *row)
+static void add_progress(struct steering *steering, const struct steering_key *key,
+                         struct lyd_node *parent)
 {
-    struct steering *steering = reading->steering;
-    const struct steering_key key = {leaf_value(reading->node, "name"), row->address, row->port};
     uv_mutex_lock(&steering->lock);
-    const struct drain_progress progress = find_progress(steering, &key);
-    reading->failed |= progress_add_members(steering, &progress, parent, NULL) != DONE;
+    const struct drain_progress progress = find_progress(steering, key);
+    progress_add_members(steering, &progress, parent);
     uv_mutex_unlock(&steering->lock);
-    add(reading, parent, "drained", progress.drained ? "true" : "false");
+    state_put_flag(parent, "drained", progress.drained);
     if (progress.connections >= 0)
-        add_number(reading, parent, "connections-left", progress.connections);
+        state_put_number(parent, "connections-left", (uint64_t)progress.connections);
 }
 
-static void add_order(struct reading *reading, struct lyd_node *real,
-                      const struct steering_row *row)
+/* Fill a real server's container "order". */
+static void add_order(struct steering *steering, const struct steering_key *key,
+                      const struct steering_server *server, struct lyd_node *node)
 {
-    const struct steering_server *server = &row->server;
     const struct steering_order *order = &server->order;
-    struct lyd_node *node;
-    if (lyd_new_inner(real, reading->module, "order", 0, &node)) {
-        reading->failed = true;
-        return;
-    }
-    add(reading, node, "kind", steering_order_name(order->kind));
+    state_put(node, "kind", steering_order_name(order->kind));
     if (order->kind == STEERING_ORDER_WEIGHT)
-        add_number(reading, node, "weight", order->weight);
-    if (*order->owner)
-        add(reading, node, "owner", order->owner);
-    if (*order->reason)
-        add(reading, node, "reason", order->reason);
-    add(reading, node, "configured", order->configured ? "true" : "false");
+        state_put_number(node, "weight", (uint64_t)order->weight);
+    state_put(node, "owner", *order->owner ? order->owner : NULL);
+    state_put(node, "reason", *order->reason ? order->reason : NULL);
+    state_put_flag(node, "configured", order->configured);
     if (order->kind == STEERING_ORDER_DRAIN) {
-        add_progress(reading, node, row);
-        add(reading, node, "waits-for-persistence", order->ties ? "true" : "false");
+        add_progress(steering, key, node);
+        state_put_flag(node, "waits-for-persistence", order->ties);
     }
-    add_drain_state(reading, node, server);
+    add_drain_state(node, server);
 }
 
-static void add_leaving(struct reading *reading, const struct steering_row *row)
+static enum outcome add_server_orders(struct agent *agent, const struct entry *entry,
+                                      struct lyd_node *node, struct error *err)
 {
-    struct lyd_node *node;
-    char port[8];
-    snprintf(port, sizeof(port), "%u", (unsigned)row->port);
-    if (lyd_new_list(reading->node, reading->module, "leaving", 0, &node, row->address, port))
-        reading->failed = true;
-    else
-        add_drain_state(reading, node, &row->server);
-}
-
-static enum outcome fill(struct backend *backend, const struct entry *entry, struct lyd_node *node,
-                         struct error *err)
-{
-    struct reading reading = {.steering = backend->agent->steering, .node = node};
-    reading.module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-operations");
-    reading.failed =
-        !steering_orders(backend->agent, leaf_value(node, "name"), &reading.rows, &reading.count);
-    for (size_t i = 0; i < reading.count && !reading.failed; i++) {
-        const struct steering_row *row = &reading.rows[i];
-        const struct lyd_node *real = steering_configured_in(
-            entry->node, &(struct steering_key){.address = row->address, .port = row->port});
-        struct lyd_node *copy = real ? edit_twin(real, node) : NULL;
-        if (copy)
-            add_order(&reading, copy, row);
-        else if (!real && row->server.order.kind == STEERING_ORDER_LEAVE)
-            add_leaving(&reading, row);
+    /* The nodes "order" and "leaving" are of another module than their parents. */
+    const struct lys_module *module =
+        ly_ctx_get_module_implemented(LYD_CTX(node), "noria-operations");
+    const char *name = leaf_value(node, "name");
+    AUTO_FREE struct steering_row *rows = NULL;
+    size_t count;
+    steering_orders(agent, name, &rows, &count);
+    for (size_t i = 0; i < count; i++) {
+        const struct steering_key key = {name, rows[i].address, rows[i].port};
+        const struct lyd_node *real = steering_configured_in(entry->node, &key);
+        struct lyd_node *added, *copy = real ? edit_twin(real, node) : NULL;
+        if (copy) {
+            if (lyd_new_inner(copy, module, "order", 0, &added))
+                return fail_memory(err);
+            add_order(agent->steering, &key, &rows[i].server, added);
+        } else if (!real && rows[i].server.order.kind == STEERING_ORDER_LEAVE) {
+            AUTO_FREE char *port = xformat("%u", (unsigned)key.port);
+            if (lyd_new_list(node, module, "leaving", 0, &added, key.address, port))
+                return fail_memory(err);
+            add_drain_state(added, &rows[i].server);
+        }
     }
-    free(reading.rows);
-    return reading.failed ? fail_memory(err)
-                          : serving_add_state(backend->agent->steering, node, err);
+    serving_add_state(agent->steering, node);
+    return DONE;
 }
 
 static enum outcome steering_operational(struct backend *backend,
@@ -155,9 +110,10 @@ static enum outcome steering_operational(struct backend *backend,
     for (size_t i = 0; i < request->count && outcome == DONE; i++) {
         const struct lysc_node *list = request->entries[i]->unit->list;
         if (!strcmp(request->entries[i]->unit->top->name, "host-orders"))
-            outcome = hosts_read(backend->agent->steering, request->nodes[i], err);
+            hosts_read(backend->agent->steering, request->nodes[i]);
         if (list && !strcmp(list->name, "virtual-server"))
-            outcome = fill(backend, request->entries[i], request->nodes[i], err);
+            outcome =
+                add_server_orders(backend->agent, request->entries[i], request->nodes[i], err);
     }
     return outcome;
 }
@@ -166,7 +122,7 @@ static void judge_reals(struct agent *agent, const char *name, struct judgement 
 {
     struct steering_row *rows;
     size_t count;
-    judgement->failed |= !steering_orders(agent, name, &rows, &count);
+    steering_orders(agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++) {
         const struct steering_key key = {name, rows[i].address, rows[i].port};
         struct steering_order *order = &rows[i].server.order;
@@ -189,7 +145,7 @@ static void judge_orders(struct backend *backend, const struct snapshot *running
         EACH_ENTRY(backend->schema, running, SERVERS, entry)
             if (serving_stands_by(agent->steering, leaf_value(entry->node, "name"), &order))
                 steering_judge_stand_by(entry->node, &order, judgement);
-    judgement->failed |= !steering_ordered(agent, STEERING_ORDER_NONE, &names, &count);
+    steering_ordered(agent, STEERING_ORDER_NONE, &names, &count);
     for (size_t i = 0; i < count; i++)
         judge_reals(agent, names[i], judgement);
     steering_names_free(names, count);

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "agent/group/group.h"
@@ -266,44 +267,28 @@ void hosts_check(struct steering *steering)
     }
 }
 
-static enum outcome add_host(const struct steering *steering, const struct host *host,
-                             struct lyd_node *node, struct error *err)
+static void add_host(const struct steering *steering, const struct host *host,
+                     struct lyd_node *node)
 {
-    struct progress progress = look_at_group(steering, host);
-    struct lyd_node *entry;
-    if (lyd_new_list(node, NULL, "host", 0, &entry, host->address))
-        return fail_memory(err);
-    enum outcome outcome =
-        state_add(entry, "drained", progress.sum.drained ? "true" : "false", err);
-    if (outcome == DONE)
-        outcome = progress_add_members(steering, &progress.sum, entry, err);
-    if (outcome == DONE && *host->order.owner)
-        outcome = state_add(entry, "owner", host->order.owner, err);
-    if (outcome == DONE && *host->order.reason)
-        outcome = state_add(entry, "reason", host->order.reason, err);
-    if (outcome == DONE)
-        outcome = state_add_number(entry, "real-servers", progress.all, err);
-    if (outcome == DONE)
-        outcome = state_add_number(entry, "drained-real-servers", progress.drained, err);
-    if (outcome == DONE)
-        outcome = state_add_time(entry, "since", host->order.since, err);
-    if (outcome == DONE && host->order.until)
-        outcome =
-            state_add_time(entry, "until", term_end(host->order.since, host->order.until), err);
-    if (outcome == DONE)
-        outcome =
-            state_add_number(entry, "connections-left", (uint64_t)progress.sum.connections, err);
-    return outcome;
+    const struct progress progress = look_at_group(steering, host);
+    struct lyd_node *entry = state_put_row(node, "host", host->address, NULL);
+    state_put_flag(entry, "drained", progress.sum.drained);
+    progress_add_members(steering, &progress.sum, entry);
+    state_put(entry, "owner", *host->order.owner ? host->order.owner : NULL);
+    state_put(entry, "reason", *host->order.reason ? host->order.reason : NULL);
+    state_put_number(entry, "real-servers", progress.all);
+    state_put_number(entry, "drained-real-servers", progress.drained);
+    state_put_time(entry, "since", host->order.since);
+    state_put_time(entry, "until", term_end(host->order.since, host->order.until));
+    state_put_number(entry, "connections-left", (uint64_t)progress.sum.connections);
 }
 
-enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct error *err)
+void hosts_read(struct steering *steering, struct lyd_node *node)
 {
-    enum outcome outcome = DONE;
     uv_mutex_lock(&steering->lock);
-    for (size_t i = 0; i < steering->hosts.count && outcome == DONE; i++)
-        outcome = add_host(steering, &steering->hosts.hosts[i], node, err);
+    for (size_t i = 0; i < steering->hosts.count; i++)
+        add_host(steering, &steering->hosts.hosts[i], node);
     uv_mutex_unlock(&steering->lock);
-    return outcome;
 }
 
 /* Callbacks for sharing host drains with the other members of the device group (shared.h). */

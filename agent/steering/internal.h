@@ -266,7 +266,7 @@ void hosts_check(struct steering *steering);
 json_t *hosts_list_draining(const struct steering *steering);
 
 /** Add the state of all host drains to the YANG container host-orders. Any thread. */
-enum outcome hosts_read(struct steering *steering, struct lyd_node *node, struct error *err);
+void hosts_read(struct steering *steering, struct lyd_node *node);
 
 /** The handlers of the rpcs that drain and resume a host. */
 void hosts_drain(struct backend *backend, struct backend_call *call);
@@ -320,8 +320,7 @@ bool serving_has_orders(struct steering *steering);
  * Add the operator's order for a virtual server, such as stand-by, as state data to `server`, which
  * is a copy of the configuration node. Any thread.
  */
-enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
-                               struct error *err);
+void serving_add_state(struct steering *steering, struct lyd_node *server);
 
 /* The following functions are in maintenance.c. */
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/steering/steering.h"
@@ -29,16 +30,6 @@ struct giving {
     enum outcome outcome;
 };
 
-static enum outcome answer(struct giving *giving)
-{
-    char count[24];
-    snprintf(count, sizeof(count), "%zu", giving->given);
-    if (giving->outcome == DONE && giving->all &&
-        lyd_new_term(giving->call->reply, NULL, "real-servers", count, 1, NULL))
-        return fail_memory(&giving->call->error);
-    return giving->outcome;
-}
-
 /* All at once of a virtual server. */
 static void tell(const struct giving *giving)
 {
@@ -56,13 +47,14 @@ static void end_one(struct giving *giving)
         return;
     if (giving->outcome == DONE && giving->given)
         tell(giving);
-    enum outcome outcome = answer(giving);
+    if (giving->outcome == DONE && giving->all)
+        state_put_number(giving->call->reply, "real-servers", giving->given);
     const struct order order = steering_general_order(&giving->order);
-    if (outcome == DONE)
+    if (giving->outcome == DONE)
         shared_orders_give(giving->call->backend->agent->steering, giving->call, ORDER_ON_REAL,
                            giving->targets.data, giving->targets.length, &order);
     else
-        call_done(giving->call, outcome);
+        call_done(giving->call, giving->outcome);
     text_free(&giving->targets);
     free(giving);
 }

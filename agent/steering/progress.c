@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/orders/term.h"
 #include "agent/steering/internal.h"
 
@@ -202,17 +203,13 @@ struct drain_progress progress_of_real(const struct steering *steering,
     return progress;
 }
 
-enum outcome progress_add_members(const struct steering *steering,
-                                  const struct drain_progress *progress, struct lyd_node *parent,
-                                  struct error *err)
+void progress_add_members(const struct steering *steering, const struct drain_progress *progress,
+                          struct lyd_node *parent)
 {
-    enum outcome outcome = progress->draining_here
-                               ? state_add(parent, "draining-member", steering->progress.self, err)
-                               : DONE;
-    for (size_t i = 0; i < steering->progress.peer_count && outcome == DONE; i++)
+    if (progress->draining_here)
+        state_put(parent, "draining-member", steering->progress.self);
+    for (size_t i = 0; i < steering->progress.peer_count; i++)
         if ((progress->draining | progress->unheard) >> i & 1)
-            outcome =
-                state_add(parent, progress->unheard >> i & 1 ? "unheard-member" : "draining-member",
-                          steering->progress.peers[i].member.name, err);
-    return outcome;
+            state_put(parent, progress->unheard >> i & 1 ? "unheard-member" : "draining-member",
+                      steering->progress.peers[i].member.name);
 }

@@ -81,9 +81,8 @@ struct drain_progress progress_of_real(const struct steering *steering,
                                        const struct steering_record *record);
 
 /** Add the leaves of the grouping drain-members. Any thread, with steering->lock held. */
-enum outcome progress_add_members(const struct steering *steering,
-                                  const struct drain_progress *progress, struct lyd_node *parent,
-                                  struct error *err);
+void progress_add_members(const struct steering *steering, const struct drain_progress *progress,
+                          struct lyd_node *parent);
 
 /** Free what the struct owns. */
 void progress_clear(struct group_progress *progress);

@@ -343,12 +343,11 @@ bool serving_stands_by(struct steering *steering, const char *name, struct order
     return order->kind == STAND_BY;
 }
 
-enum outcome serving_add_state(struct steering *steering, struct lyd_node *server,
-                               struct error *err)
+void serving_add_state(struct steering *steering, struct lyd_node *server)
 {
     struct order order;
     orders_read(steering->serving->orders, leaf_value(server, "name"), &order);
-    return order_add_state(&order, kinds[order.kind].name, server, err);
+    order_add_state(&order, kinds[order.kind].name, server, NULL);
 }
 
 /* Registering the backends' callbacks. */

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "agent/core/origin.h"
+#include "agent/core/state.h"
 #include "agent/group/group.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
@@ -303,7 +304,6 @@ static bool try_to_answer(struct sharing *sharing)
     struct agent *agent = sharing->shared->steering->agent;
     struct group_member members[GROUP_MEMBERS_MAX];
     const size_t count = agent->group ? group_members(agent->group, members) : 0;
-    enum outcome outcome = DONE;
     if (!sharing->stored)
         return false;
     for (size_t i = 0; i < count; i++)
@@ -311,13 +311,9 @@ static bool try_to_answer(struct sharing *sharing)
             uv_now(&agent->loop) < sharing->due)
             return false;
     for (size_t i = 0; i < count; i++)
-        if (!is_holder(sharing, members[i].id) &&
-            lyd_new_term(sharing->call->reply, NULL, "lacking-member", members[i].name, 1, NULL))
-            outcome = fail_memory(&sharing->call->error);
-    if (outcome == DONE)
-        replies_add(sharing->shared->steering, sharing->call);
-    else
-        call_done(sharing->call, outcome);
+        if (!is_holder(sharing, members[i].id))
+            state_put(sharing->call->reply, "lacking-member", members[i].name);
+    replies_add(sharing->shared->steering, sharing->call);
     return true;
 }
 
@@ -378,8 +374,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
     struct shared_orders *shared = steering->shared;
     const char *why =
         orders_why_unstored(scope == ORDER_ON_HOST ? steering->hosts.orders : steering->orders);
-    if (why) /* If there is no memory for this leaf, an alarm still reports the storage problem. */
-        lyd_new_term(call->reply, NULL, "not-stored", why, 1, NULL);
+    state_put(call->reply, "not-stored", why);
     if (!shared || !shared->member || !steering->agent->group || !size) {
         replies_add(steering, call);
         return;
