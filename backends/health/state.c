@@ -1,13 +1,13 @@
 #include "backends/health/state.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
 
 /* The container health of a node, which configuration may have left out. */
-static struct lyd_node *health_of(struct state_writer *writer, struct lyd_node *node)
+static struct lyd_node *health_of(struct lyd_node *node)
 {
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(node), child)
@@ -16,99 +16,88 @@ static struct lyd_node *health_of(struct state_writer *writer, struct lyd_node *
             return child;
     }
     const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-health");
-    if (writer->outcome == DONE && lyd_new_inner(node, module, "health", 0, &child))
-        writer->outcome = fail_memory(writer->err);
-    return writer->outcome == DONE ? child : NULL;
+    return lyd_new_inner(node, module, "health", 0, &child) ? NULL : child;
 }
 
-static void add_latency(struct state_writer *writer, struct lyd_node *node,
-                        const struct latency *latency)
+static void add_latency(struct lyd_node *node, const struct latency *latency)
 {
     if (!latency)
         return;
-    state_write_number(writer, node, "latency", latency->last);
-    state_write_number(writer, node, "average-latency", latency->average);
-    state_write_number(writer, node, "minimum-latency", latency->least);
-    state_write_number(writer, node, "maximum-latency", latency->most);
-    state_write_number(writer, node, "median-latency", latency_percentile(latency, 50));
-    state_write_number(writer, node, "p99-latency", latency_percentile(latency, 99));
+    state_put_number(node, "latency", latency->last);
+    state_put_number(node, "average-latency", latency->average);
+    state_put_number(node, "minimum-latency", latency->least);
+    state_put_number(node, "maximum-latency", latency->most);
+    state_put_number(node, "median-latency", latency_percentile(latency, 50));
+    state_put_number(node, "p99-latency", latency_percentile(latency, 99));
 }
 
-static void add_check(struct state_writer *writer, struct lyd_node *status,
-                      const struct health_check *check)
+static void add_check(struct lyd_node *status, const struct health_check *check)
 {
     const struct probe_status *probe = probe_status(check->subscriber.probe);
-    struct lyd_node *node = state_write_row(writer, status, "check", check->name, NULL);
+    struct lyd_node *node = state_put_row(status, "check", check->name, NULL);
     if (check->number)
-        state_write_number(writer, node, "number", check->number);
-    state_write(writer, node, "state", health_state_name(check->verdict.state));
+        state_put_number(node, "number", check->number);
+    state_put(node, "state", health_state_name(check->verdict.state));
     if (check->by_way)
-        state_write(writer, node, "via", "virtual-address");
-    state_write_time(writer, node, "last-run", probe->last_run);
-    add_latency(writer, node, probe->latency);
-    state_write(writer, node, "last-error", probe->error);
-    state_write_time(writer, node, "since", check->since);
-    state_write_time(writer, node, "discontinuity-time", probe->counting_since);
-    state_write_number(writer, node, "runs", probe->runs);
-    state_write_number(writer, node, "failures", probe->failures);
+        state_put(node, "via", "virtual-address");
+    state_put_time(node, "last-run", probe->last_run);
+    add_latency(node, probe->latency);
+    state_put(node, "last-error", probe->error);
+    state_put_time(node, "since", check->since);
+    state_put_time(node, "discontinuity-time", probe->counting_since);
+    state_put_number(node, "runs", probe->runs);
+    state_put_number(node, "failures", probe->failures);
 }
 
-static void add_change(struct state_writer *writer, struct lyd_node *status,
-                       const struct health_change *change)
+static void add_change(struct lyd_node *status, const struct health_change *change)
 {
-    struct lyd_node *node = state_write_row(writer, status, "change", NULL, NULL);
-    state_write_time(writer, node, "time", change->time);
-    state_write(writer, node, "state", health_state_name(change->health));
-    state_write(writer, node, "cause", health_cause_name(change->cause));
-    state_write(writer, node, "check", change->check);
-    state_write(writer, node, "error", change->error);
+    struct lyd_node *node = state_put_row(status, "change", NULL, NULL);
+    state_put_time(node, "time", change->time);
+    state_put(node, "state", health_state_name(change->health));
+    state_put(node, "cause", health_cause_name(change->cause));
+    state_put(node, "check", change->check);
+    state_put(node, "error", change->error);
     if (change->latency)
-        state_write_number(writer, node, "latency", change->latency);
+        state_put_number(node, "latency", change->latency);
 }
 
-static struct lyd_node *status_of(struct state_writer *writer, struct lyd_node *node)
+static struct lyd_node *status_of(struct lyd_node *node)
 {
-    return state_write_container(writer, health_of(writer, node), "status");
+    return state_put_container(health_of(node), "status");
 }
 
-static void add_server(struct state_writer *writer, struct lyd_node *real,
-                       const struct health_server *server)
+static void add_server(struct lyd_node *real, const struct health_server *server)
 {
-    struct lyd_node *status = status_of(writer, real);
-    state_write(writer, status, "state", health_state_name(server->health));
-    state_write_time(writer, status, "since", server->since);
+    struct lyd_node *status = status_of(real);
+    state_put(status, "state", health_state_name(server->health));
+    state_put_time(status, "since", server->since);
     if (server->flap)
-        state_write_flag(writer, status, "flapping", server->flap->flapping);
+        state_put_flag(status, "flapping", server->flap->flapping);
     for (size_t i = 0; i < server->check_count; i++)
-        add_check(writer, status, &server->checks[i]);
+        add_check(status, &server->checks[i]);
     for (size_t i = 0; server->history && server->history[i].time; i++)
-        add_change(writer, status, &server->history[i]);
+        add_change(status, &server->history[i]);
 }
 
-static void add_service(struct state_writer *writer, struct lyd_node *virtual,
-                        const struct health_service *service)
+static void add_service(struct lyd_node *virtual, const struct health_service *service)
 {
-    struct lyd_node *child, *status = status_of(writer, virtual);
-    state_write(writer, status, "quorum-state", service->lost ? "lost" : "met");
-    state_write_time(writer, status, "since", service->lost_since);
+    struct lyd_node *status = status_of(virtual);
+    state_put(status, "quorum-state", service->lost ? "lost" : "met");
+    state_put_time(status, "since", service->lost_since);
     if (service->ha_suspend)
-        state_write_flag(writer, status, "suspended", service->suspended);
-    state_write_number(writer, status, "servers-up", service->server_count - service->down);
-    state_write_number(writer, status, "servers-down", service->down);
+        state_put_flag(status, "suspended", service->suspended);
+    state_put_number(status, "servers-up", service->server_count - service->down);
+    state_put_number(status, "servers-down", service->down);
     size_t unchecked = 0;
     for (size_t i = 0; i < service->server_count; i++)
         unchecked += service->servers[i].health == STEERING_UNCHECKED;
-    state_write_number(writer, status, "servers-unchecked", unchecked);
-    state_write_number(writer, status, "weight-up", service->weight_up);
-    LY_LIST_FOR(lyd_child(virtual), child)
-    {
-        if (writer->outcome != DONE || !child->schema ||
-            strcmp(child->schema->name, "real-server") != 0)
-            continue;
+    state_put_number(status, "servers-unchecked", unchecked);
+    state_put_number(status, "weight-up", service->weight_up);
+    CHILDREN(virtual, "real-server", child) {
         const struct health_server *server = service_find_server(
-            service, leaf_value(child, "address"), (uint16_t)atoi(leaf_value(child, "port")));
+            service, leaf_value(child, "address"), (uint16_t)leaf_number(child, "port"));
         if (server)
-            add_server(writer, child, server);
+            add_server((struct lyd_node *)child, server);
     }
 }
 
@@ -127,54 +116,43 @@ static uint64_t lateness_p99(const struct health_figures *figures)
     return 0;
 }
 
-static void add_engine(struct state_writer *writer, struct lyd_node *node,
-                       const struct health_figures *figures)
+static void add_engine(struct lyd_node *node, const struct health_figures *figures)
 {
-    state_write_number(writer, node, "checks", figures->probes);
-    state_write_number(writer, node, "running", figures->running);
-    state_write_number(writer, node, "runs", figures->runs);
-    state_write_number(writer, node, "failures", figures->failures);
-    state_write_number(writer, node, "unable", figures->unable);
-    state_write_number(writer, node, "lateness-p99", lateness_p99(figures));
-    state_write_number(writer, node, "lateness-max", figures->late_max);
+    state_put_number(node, "checks", figures->probes);
+    state_put_number(node, "running", figures->running);
+    state_put_number(node, "runs", figures->runs);
+    state_put_number(node, "failures", figures->failures);
+    state_put_number(node, "unable", figures->unable);
+    state_put_number(node, "lateness-p99", lateness_p99(figures));
+    state_put_number(node, "lateness-max", figures->late_max);
 }
 
 /* Numbers of the checks that a virtual server or a real server has of its own. */
-static void number_checks(struct state_writer *writer, const struct entry *entry,
-                          const struct lyd_node *node)
+static void number_checks(const struct entry *entry, const struct lyd_node *node)
 {
-    struct lyd_node *check;
-    LY_LIST_FOR(lyd_child(child_node(node, "health")), check)
-    {
-        uint32_t number = check->schema && !strcmp(check->schema->name, "check")
-                              ? entry_row_number(entry, check)
-                              : 0;
+    CHILDREN(child_node(node, "health"), "check", check) {
+        uint32_t number = entry_row_number(entry, check);
         if (number)
-            state_write_number(writer, check, "number", number);
+            state_put_number((struct lyd_node *)check, "number", number);
     }
 }
 
-static void number_all_checks(struct state_writer *writer, const struct entry *entry,
-                              const struct lyd_node *node)
+static void number_all_checks(const struct entry *entry, const struct lyd_node *node)
 {
-    const struct lyd_node *child;
-    number_checks(writer, entry, node);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (child->schema && !strcmp(child->schema->name, "real-server"))
-            number_checks(writer, entry, child);
-    }
+    number_checks(entry, node);
+    CHILDREN(node, "real-server", real)
+        number_checks(entry, real);
 }
 
 /* The lock is held for one entry at a time, so that a long reading does not keep checks waiting. */
-static void add_entry(struct health_engine *engine, struct state_writer *writer,
-                      const struct entry *entry, struct lyd_node *node)
+static void add_entry(struct health_engine *engine, const struct entry *entry,
+                      struct lyd_node *node)
 {
     if (entry->unit->list)
-        number_all_checks(writer, entry, node);
+        number_all_checks(entry, node);
     uv_mutex_lock(&engine->lock);
     if (!entry->unit->list && !strcmp(entry->unit->top->name, "health-engine")) {
-        add_engine(writer, node, &engine->figures);
+        add_engine(node, &engine->figures);
         uv_mutex_unlock(&engine->lock);
         return;
     }
@@ -183,7 +161,7 @@ static void add_entry(struct health_engine *engine, struct state_writer *writer,
             ? hash_table_find_text(&engine->services, leaf_value(entry->node, "name"))
             : NULL;
     if (service)
-        add_service(writer, node, service);
+        add_service(node, service);
     uv_mutex_unlock(&engine->lock);
 }
 
@@ -191,8 +169,7 @@ enum outcome health_operational(struct backend *backend, const struct state_requ
                                 struct error *err)
 {
     struct health_engine *engine = backend->data;
-    struct state_writer writer = {.err = err};
-    for (size_t i = 0; engine && i < request->count && writer.outcome == DONE; i++)
-        add_entry(engine, &writer, request->entries[i], request->nodes[i]);
-    return writer.outcome;
+    for (size_t i = 0; engine && i < request->count; i++)
+        add_entry(engine, request->entries[i], request->nodes[i]);
+    return DONE;
 }

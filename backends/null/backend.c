@@ -2,6 +2,7 @@
  * The null backend.
  */
 #include "backends/null/backend.h"
+#include "agent/core/state.h"
 #include "backends/null/area.h"
 
 #include <stdlib.h>
@@ -226,17 +227,16 @@ static enum outcome null_operational(struct backend *backend, const struct state
                                      struct error *err)
 {
     struct null_backend *null = backend->data;
-    enum outcome outcome = DONE;
     uv_mutex_lock(&null->lock);
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         const struct held *item = is_item(request->entries[i]->unit) ? null->items : NULL;
         while (item && strcmp(item->key, request->entries[i]->key) != 0)
             item = item->next;
         if (item)
-            outcome = state_add(request->nodes[i], "held", item->value, err);
+            state_put(request->nodes[i], "held", item->value);
     }
     uv_mutex_unlock(&null->lock);
-    return outcome;
+    return DONE;
 }
 
 static const char *const null_claims[] = {"/noria-null:null", NULL};

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 
 /* A call that ends later. */
@@ -16,23 +17,16 @@ struct null_call {
     struct null_call *next;
 };
 
-static bool put(struct lyd_node *parent, const char *name, const char *value)
-{
-    return !lyd_new_term(parent, NULL, name, value, 1, NULL);
-}
-
 /* The value that is held of the item that an action was asked of. */
-static bool put_held(struct null_backend *null, struct backend_call *call)
+static void put_held(struct null_backend *null, struct backend_call *call)
 {
     char *key = lyd_parent(call->request) ? entry_key_of(lyd_parent(call->request)) : NULL;
-    bool well = true;
     uv_mutex_lock(&null->lock);
     for (const struct held *item = null->items; key && item; item = item->next)
         if (!strcmp(item->key, key))
-            well = put(call->reply, "held", item->value);
+            state_put(call->reply, "held", item->value);
     uv_mutex_unlock(&null->lock);
     free(key);
-    return well;
 }
 
 static enum outcome perform(struct backend_call *call)
@@ -42,10 +36,9 @@ static enum outcome perform(struct backend_call *call)
         return refuse(&call->error, TAG_IN_USE, NULL, "The null backend was told to refuse.");
     if (!strcmp(outcome, "fail"))
         return fail(&call->error, TAG_OPERATION_FAILED, NULL, "The null backend was told to fail.");
-    bool spoil = leaf_flag(call->request, "spoil");
-    if ((!spoil && !put(call->reply, "said", leaf_value(call->request, "say"))) ||
-        !put_held(call->backend->data, call))
-        return fail_memory(&call->error);
+    if (!leaf_flag(call->request, "spoil"))
+        state_put(call->reply, "said", leaf_value(call->request, "say"));
+    put_held(call->backend->data, call);
     return DONE;
 }
 
@@ -94,15 +87,14 @@ void null_operations_stop(struct null_backend *null)
 static void run_list_held(struct backend *backend, struct backend_call *call)
 {
     struct null_backend *null = backend->data;
-    bool well = true;
     uv_mutex_lock(&null->lock);
-    for (const struct held *item = null->items; item && well; item = item->next) {
-        struct lyd_node *node;
-        well = !lyd_new_list(call->reply, NULL, "item", 1, &node) && put(node, "name", item->key) &&
-               put(node, "value", item->value);
+    for (const struct held *item = null->items; item; item = item->next) {
+        struct lyd_node *node = state_put_row(call->reply, "item", NULL, NULL);
+        state_put(node, "name", item->key);
+        state_put(node, "value", item->value);
     }
     uv_mutex_unlock(&null->lock);
-    call_done(call, well ? DONE : fail_memory(&call->error));
+    call_done(call, DONE);
 }
 
 const struct backend_operation null_operations[] = {

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/null/operations.h"
 #include "base/clock.h"
@@ -59,9 +60,8 @@ void null_sum(struct backend *backend, struct backend_call *call)
     bool lost = steering_quorum_lost(backend->agent, key.virtual_server);
     char weight[16];
     snprintf(weight, sizeof(weight), "%d", (int)sum.weight);
-    bool well =
-        !lyd_new_term(call->reply, NULL, "present", sum.present ? "true" : "false", 1, NULL) &&
-        !lyd_new_term(call->reply, NULL, "weight", weight, 1, NULL) &&
-        !lyd_new_term(call->reply, NULL, "quorum-lost", lost ? "true" : "false", 1, NULL);
-    call_done(call, well ? DONE : fail_memory(&call->error));
+    state_put_flag(call->reply, "present", sum.present);
+    state_put(call->reply, "weight", weight);
+    state_put_flag(call->reply, "quorum-lost", lost);
+    call_done(call, DONE);
 }
