@@ -12,6 +12,7 @@
 
 #include "backends/storage/storage.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 
 #define FSTAB "/etc/fstab"
 
@@ -62,7 +63,7 @@ static bool is_device(const char *name, const struct kernel_device *device)
     struct stat status;
     snprintf(path, sizeof(path), "%s", name);
     for (size_t i = 0; i < COUNT(tags); i++)
-        if (!strncmp(name, tags[i][0], strlen(tags[i][0])))
+        if (starts_with(name, tags[i][0]))
             make_path(path, tags[i][1], name + strlen(tags[i][0]));
     return device && *path == '/' && !stat(path, &status) && S_ISBLK(status.st_mode) &&
            status.st_rdev == makedev(device->major, device->minor);

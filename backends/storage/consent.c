@@ -4,6 +4,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/string_match.h"
+
 /*
  * Return the reason why the leaf 'overwrite' is ignored in this transaction, or NULL if the leaf
  * applies.
@@ -51,7 +53,7 @@ bool storage_may_take_disk(const struct storage_terms *terms, const struct stora
 bool storage_has_file_system(const struct storage_volume *volume,
                              const struct disk_content *content)
 {
-    const char *name = content->name + (strncmp(content->name, "dos-", 4) ? 0 : 4);
+    const char *name = content->name + (starts_with(content->name, "dos-") ? 4 : 0);
     return content->state == DISK_HOLDS && !strcmp(name, storage_type_name(volume->type));
 }
 

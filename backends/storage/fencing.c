@@ -28,12 +28,6 @@
  */
 #define BEGUN "dlm.conf"
 
-static const char *read_fencing(const struct schema *schema, const struct snapshot *running)
-{
-    const struct lyd_node *node = storage_lock_manager(schema, running);
-    return node ? leaf_value(node, "fencing") : NULL;
-}
-
 /* Return whether the cluster's configuration turns pacemaker's fencing off. */
 static bool is_fencing_off(const struct schema *schema, const struct snapshot *running)
 {
@@ -45,8 +39,8 @@ static bool is_fencing_off(const struct schema *schema, const struct snapshot *r
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,
                                    struct error *err)
 {
-    const char *fencing = read_fencing(schema, running);
     const struct lyd_node *node = storage_lock_manager(schema, running);
+    const char *fencing = leaf_value(node, "fencing");
     if (!storage_is_shared(schema, running))
         return DONE;
     if (storage_has_sanlock(schema, running))
@@ -81,13 +75,13 @@ enum outcome storage_check_fencing(const struct schema *schema, const struct sna
  */
 static char *make_conf(const struct lyd_node *node)
 {
-    const char *fencing = node ? leaf_value(node, "fencing") : NULL;
+    const char *fencing = leaf_value(node, "fencing");
     struct text conf = {0};
 
     text_printf(&conf,
                 DLM_CONF_MARK "enable_helper=1\nenable_startup_fencing=0\nenable_fencing=%d\n",
                 fencing && strcmp(fencing, "none") != 0);
-    if (fencing && !strcmp(fencing, "agent")) {
+    if (same_string(fencing, "agent")) {
         text_printf(&conf, "fence_all %s", leaf_value(node, "fence-agent"));
         for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
             if (!strcmp(LYD_NAME(child), "fence-parameter") ||
@@ -186,7 +180,7 @@ bool storage_fencing_write(struct storage *storage, char text[512])
 {
     char *wanted = copy_conf(storage);
     char *present = file_read_at(AT_FDCWD, DLM_CONF, DLM_CONF_MAX, NULL);
-    bool ours = !present || !*present || !strncmp(present, "# Noria", 7), fine = true;
+    bool ours = !present || !*present || starts_with(present, "# Noria"), fine = true;
     if (!ours)
         log_warning(AREA_STORAGE, "%s is not Noria's: it says how nodes are fenced", DLM_CONF);
     if (ours && (!present || strcmp(present, wanted) != 0)) {

@@ -9,6 +9,7 @@
 
 #include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
+#include "base/string_match.h"
 
 /* The smallest journal that gfs2_jadd makes, in MiB. */
 #define LEAST_JOURNAL 32
@@ -219,10 +220,7 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
 bool storage_is_system(const char *point)
 {
     static const char *const own[] = {"/", "/usr", "/var", "/boot"};
-    for (size_t i = 0; i < COUNT(own); i++)
-        if (!strcmp(point, own[i]))
-            return true;
-    return false;
+    return string_index(point, own, COUNT(own)) >= 0;
 }
 
 bool storage_unmount(struct storage *storage, const char *device, const char *point, char text[512])

@@ -49,7 +49,7 @@ static void add_device(struct kernel_view *view, const char *name)
     static const char prefix[] = "LVM-";
     char path[300], uuid[160], number[32];
     snprintf(path, sizeof(path), "/sys/block/%s/dm/uuid", name);
-    if (!read_line(path, uuid, sizeof(uuid)) || strncmp(uuid, prefix, sizeof(prefix) - 1) != 0)
+    if (!read_line(path, uuid, sizeof(uuid)) || !starts_with(uuid, prefix))
         return;
     array_grow(&view->devices, view->device_count, &view->device_room, sizeof(*view->devices));
     struct kernel_device *device = &view->devices[view->device_count++];
@@ -180,6 +180,13 @@ dev_t kernel_device_number(const char *path)
 {
     struct stat status;
     return !stat(path, &status) && S_ISBLK(status.st_mode) ? status.st_rdev : 0;
+}
+
+uint64_t kernel_device_size(dev_t number)
+{
+    char path[64];
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/size", major(number), minor(number));
+    return read_number(path) * SECTOR;
 }
 
 /* The number of sectors written is the seventh field of the device's stat file. */

@@ -60,6 +60,9 @@ dev_t kernel_device_number(const char *path);
 /** Return how many sectors were written to the block device at a path, or UINT64_MAX if unknown. */
 uint64_t kernel_sectors_written(const char *path);
 
+/** Return the size of a block device in bytes, or 0 if there is no such device. */
+uint64_t kernel_device_size(dev_t number);
+
 /** Return whether the mount belongs to the device. Either may be NULL. */
 bool kernel_mount_is_of(const struct kernel_mount *mount, const struct kernel_device *device);
 

@@ -4,7 +4,6 @@
 #include "backends/storage/metrics.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
@@ -44,17 +43,6 @@ static void add_group(struct storage *storage, struct metric_table *table,
     row[2] = metric_whole(there->missing);
 }
 
-static void add_usage(struct storage *storage, const char *point, double *row)
-{
-    uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; i < storage->usage_count; i++)
-        if (!strcmp(storage->usages[i].point, point)) {
-            row[2] = metric_whole(storage->usages[i].capacity);
-            row[3] = metric_whole(storage->usages[i].used);
-        }
-    uv_mutex_unlock(&storage->lock);
-}
-
 static void add_volumes(struct storage *storage, struct metric_table *table,
                         const struct storage_group *group, const struct lvm_group *there,
                         const struct kernel_view *view)
@@ -71,7 +59,11 @@ static void add_volumes(struct storage *storage, struct metric_table *table,
         row[1] = metric_whole(device != NULL);
         if (!mount)
             continue;
-        add_usage(storage, mount->point, row);
+        struct storage_usage usage;
+        if (storage_usage_read(storage, mount->point, &usage)) {
+            row[2] = metric_whole(usage.capacity);
+            row[3] = metric_whole(usage.used);
+        }
         row[4] = metric_whole(storage_has_stopped(storage, mount));
     }
 }

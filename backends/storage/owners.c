@@ -9,6 +9,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/storage/lvm/commands.h"
 #include "backends/storage/storage.h"
+#include "base/string_match.h"
 
 static const char *parameter_of(const struct lyd_node *resource, const char *name)
 {
@@ -18,18 +19,17 @@ static const char *parameter_of(const struct lyd_node *resource, const char *nam
 /* Return whether a cluster resource activates the volume group, or mounts one of its volumes. */
 static bool has_group(const struct lyd_node *resource, const char *group)
 {
-    const char *type = leaf_value(resource, "type");
-    const char *name = parameter_of(resource, "vgname"), *device = parameter_of(resource, "device");
-    if (type && !strcmp(type, "LVM-activate"))
-        return name && !strcmp(name, group);
-    return type && !strcmp(type, "Filesystem") && device && storage_is_volume(device, group, NULL);
+    const char *device = parameter_of(resource, "device");
+    if (leaf_is(resource, "type", "LVM-activate"))
+        return same_string(parameter_of(resource, "vgname"), group);
+    return leaf_is(resource, "type", "Filesystem") && device &&
+           storage_is_volume(device, group, NULL);
 }
 
 /* Return whether a cluster resource starts lvmlockd, the lock manager of shared volume groups. */
 static bool has_locks(const struct lyd_node *resource, const char *group)
 {
-    const char *type = leaf_value(resource, "type");
-    return type && !strcmp(type, "lvmlockd");
+    return leaf_is(resource, "type", "lvmlockd");
 }
 
 /*
@@ -45,14 +45,11 @@ static const struct lyd_node *find_resource(const struct schema *schema,
         char path[64];
         snprintf(path, sizeof(path), STORAGE_CLUSTER "%s", lists[i]);
         EACH_ENTRY(schema, running, path, entry) {
-            const struct lyd_node *resource = entry->node, *child;
-            if (has(resource, group))
-                return resource;
-            LY_LIST_FOR(lyd_child(resource), child)
-            {
-                if (!strcmp(LYD_NAME(child), "member") && has(child, group))
-                    return child;
-            }
+            if (has(entry->node, group))
+                return entry->node;
+            CHILDREN(entry->node, "member", member)
+                if (has(member, group))
+                    return member;
         }
     }
     return NULL;
@@ -128,13 +125,10 @@ static bool names_volume(const char *path, const char *group, const char *volume
  */
 static const char *value_on(const struct lyd_node *replicated, const char *host, const char *leaf)
 {
-    const struct lyd_node *child;
     const size_t length = strcspn(host, ".");
-    LY_LIST_FOR(lyd_child(replicated), child)
-    {
-        const char *name = strcmp(LYD_NAME(child), "on-node") ? NULL : leaf_value(child, "name");
-        if (name && strcspn(name, ".") == length && !strncmp(name, host, length) &&
-            leaf_value(child, leaf))
+    CHILDREN(replicated, "on-node", child) {
+        const char *name = leaf_value(child, "name");
+        if (strcspn(name, ".") == length && !strncmp(name, host, length) && leaf_value(child, leaf))
             return leaf_value(child, leaf);
     }
     return leaf_value(replicated, leaf);
@@ -143,17 +137,13 @@ static const char *value_on(const struct lyd_node *replicated, const char *host,
 static bool lies_on(const struct lyd_node *entry, const char *host, const char *group,
                     const char *volume)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(entry), child)
-    {
-        if (!strcmp(LYD_NAME(child), "physical-volume") &&
-            names_volume(leaf_value(child, "device"), group, volume))
+    CHILDREN(entry, "physical-volume", child)
+        if (names_volume(leaf_value(child, "device"), group, volume))
             return true;
-        if (!strcmp(LYD_NAME(child), "volume") &&
-            (names_volume(value_on(child, host, "disk"), group, volume) ||
-             names_volume(value_on(child, host, "meta-disk"), group, volume)))
+    CHILDREN(entry, "volume", child)
+        if (names_volume(value_on(child, host, "disk"), group, volume) ||
+            names_volume(value_on(child, host, "meta-disk"), group, volume))
             return true;
-    }
     return false;
 }
 
@@ -163,15 +153,13 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
     static const char *const kinds[][2] = {{STORAGE_RESOURCE, "replicated resource"},
                                            {STORAGE_GROUP, "volume group"}};
     for (size_t i = 0; i < COUNT(kinds); i++) {
-        const struct entry_list list = lookup_list(storage->backend->schema, running, kinds[i][0]);
-        for (size_t j = 0; j < list.count; j++) {
-            const struct lyd_node *entry = list.entries[j]->node;
-            if (!lies_on(entry, storage->host, group, volume))
+        EACH_ENTRY(storage->backend->schema, running, kinds[i][0], entry) {
+            if (!lies_on(entry->node, storage->host, group, volume))
                 continue;
             snprintf(text, 512,
                      "%s/%s is a disk of the %s %s, whose data would be lost. Remove that, too, or "
                      "give it another disk.",
-                     group, volume, kinds[i][1], leaf_value(entry, "name"));
+                     group, volume, kinds[i][1], leaf_value(entry->node, "name"));
             return true;
         }
     }
@@ -180,8 +168,7 @@ bool storage_find_user(const struct storage *storage, const struct snapshot *run
 
 bool storage_is_lent(const struct schema *schema, const struct snapshot *running)
 {
-    const struct lyd_node *top = lookup_container(schema, running, STORAGE_TOP);
-    return top && child_node(top, "cluster-resources");
+    return child_node(lookup_container(schema, running, STORAGE_TOP), "cluster-resources");
 }
 
 struct storage_group *storage_group_read(const struct storage *storage,

@@ -5,19 +5,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/sysmacros.h>
 
 #include "backends/storage/storage.h"
 #include "base/clock.h"
 #include "base/mount_line.h"
 
-/*
- * HEADER is the size of LVM's header on each disk. LOCKS is the space for sanlock's locks. EXTENT
- * is LVM's default extent size.
- */
+/* HEADER is the size of LVM's header on each disk. LOCKS is the space for sanlock's locks. */
 #define HEADER MEBIBYTE
 #define LOCKS (256 * MEBIBYTE)
-#define EXTENT (4 * MEBIBYTE)
 
 void storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after)
@@ -47,29 +42,17 @@ void storage_part_end(struct storage_part *part)
 
 /* Examining the node. */
 
-static uint64_t read_size(dev_t number)
-{
-    char path[64];
-    unsigned long long sectors = 0;
-    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/size", major(number), minor(number));
-    FILE *file = fopen(path, "re");
-    bool known = file && fscanf(file, "%llu", &sectors) == 1;
-    if (file)
-        fclose(file);
-    return known ? sectors * 512 : 0;
-}
-
 /* Return how many bytes of a disk are available for logical volumes. */
 static uint64_t space_of(const struct storage_disk *disk)
 {
-    return disk->size > HEADER ? (disk->size - HEADER) / EXTENT * EXTENT : 0;
+    return disk->size > HEADER ? (disk->size - HEADER) / STORAGE_EXTENT * STORAGE_EXTENT : 0;
 }
 
 static void look_at_disks(struct storage_group *group)
 {
     for (size_t i = 0; group && i < group->disk_count; i++) {
         group->disks[i].number = kernel_device_number(group->disks[i].device);
-        group->disks[i].size = read_size(group->disks[i].number);
+        group->disks[i].size = kernel_device_size(group->disks[i].number);
     }
 }
 

@@ -7,9 +7,6 @@
 
 #include "base/array.h"
 
-/* LVM's default extent size, assumed for groups that do not exist yet. */
-#define EXTENT (4 * MEBIBYTE)
-
 uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, uint64_t size)
 {
     if (!volume->size)
@@ -165,7 +162,7 @@ static void plan_activation(struct way *way, const struct storage_volume *volume
 static bool plan_size(struct way *way)
 {
     const struct lvm_group *group = way->of->there;
-    const uint64_t extent = group ? group->extent : EXTENT;
+    const uint64_t extent = group ? group->extent : STORAGE_EXTENT;
     const uint64_t extents =
         way->after->size || group
             ? storage_extents(way->after, extent, group ? group->size : way->of->capacity)

@@ -11,6 +11,9 @@
 #include "backends/storage/lvm/report.h"
 #include "base/outcome.h"
 
+/** LVM's default extent size, which is assumed for groups that do not exist yet. */
+#define STORAGE_EXTENT (4 * MEBIBYTE)
+
 /** The advice for a configured group or volume that is missing. Its %s takes the group's name. */
 #define STORAGE_CREATE_ADVICE                                                                      \
     "If it is lost, 'noria call storage volume-group %s create' makes an empty one."

@@ -38,14 +38,9 @@ static const char *condition_of(struct storage *storage, const struct kernel_mou
 static void add_usage(struct reading *reading, struct lyd_node *node,
                       const struct kernel_mount *mount)
 {
-    struct storage *storage = reading->storage;
-    struct storage_usage usage = {.capacity = 0};
-    uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; i < storage->usage_count; i++)
-        if (!strcmp(storage->usages[i].point, mount->point))
-            usage = storage->usages[i];
-    uv_mutex_unlock(&storage->lock);
-    if (!usage.capacity)
+    struct storage_usage usage;
+
+    if (!storage_usage_read(reading->storage, mount->point, &usage) || !usage.capacity)
         return;
     state_write_number(&reading->writer, node, "capacity", usage.capacity / MEBIBYTE);
     state_write_number(&reading->writer, node, "used", usage.used / MEBIBYTE);
@@ -132,7 +127,6 @@ static void add_group(struct reading *reading, struct lyd_node *node)
     struct state_writer *writer = &reading->writer;
     struct storage_group *group = storage_group_new(node, reading->storage->host);
     const struct lvm_group *there = lvm_group_find(reading->report, group->name);
-    struct lyd_node *child;
     struct storage_runtime runtime;
     storage_runtime_read(reading->storage, group->name, &runtime);
     write_text(reading, node, "fault", runtime.fault);
@@ -145,11 +139,8 @@ static void add_group(struct reading *reading, struct lyd_node *node)
         state_write_time(writer, node, "last-seen", reading->report->read);
     }
     size_t next = 0;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(LYD_NAME(child), "logical-volume") && next < group->volume_count)
-            add_volume(reading, child, group, &group->volumes[next++]);
-    }
+    CHILDREN(node, "logical-volume", child)
+        add_volume(reading, (struct lyd_node *)child, group, &group->volumes[next++]);
     storage_group_free(group);
 }
 

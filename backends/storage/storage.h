@@ -661,6 +661,12 @@ bool storage_watch_begin(struct storage *storage);
 /** Stop the watcher thread. */
 void storage_watch_end(struct storage *storage);
 
+/**
+ * Copy the last known usage of the file system at a mount point. If there is none, return false and
+ * leave `usage` all zero. Any thread.
+ */
+bool storage_usage_read(struct storage *storage, const char *point, struct storage_usage *usage);
+
 /** Return whether a file system has shut down after an error. `mount` may be NULL. Any thread. */
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount);
 

@@ -9,6 +9,7 @@
 
 #include "backends/storage/storage.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 void storage_strays_list(struct storage *storage, void (*add)(void *arg, const char *device),
                          void *arg)
@@ -42,7 +43,7 @@ static bool is_below_drbd(struct storage *storage, const char *device)
     struct disk_content content;
     disk_judge(device, &storage->ending, &content);
     return content.state != DISK_HOLDS || strstr(content.name, "drbd") ||
-           !strncmp(content.user, "drbd", 4);
+           starts_with(content.user, "drbd");
 }
 
 static void remember(struct storage *storage, const char *device)

@@ -10,19 +10,13 @@
 
 #include "backends/storage/plan.h"
 
-/* LVM's default extent. */
-#define EXTENT (4 * MEBIBYTE)
-
 /*
  * Refuse the change. The error has the path of `volume`, or of the volume group if `volume` is
  * NULL.
  */
-static enum outcome refuse_at(struct error *err, const struct storage_case *of,
-                              const struct storage_volume *volume, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-
-static enum outcome refuse_at(struct error *err, const struct storage_case *of,
-                              const struct storage_volume *volume, const char *format, ...)
+__attribute__((format(printf, 4, 5))) static enum outcome
+refuse_at(struct error *err, const struct storage_case *of, const struct storage_volume *volume,
+          const char *format, ...)
 {
     char path[400], text[1024];
     const char *group = (of->after ? of->after : of->before)->name;
@@ -221,7 +215,7 @@ static uint64_t count_free(const struct storage_case *of, uint64_t extent)
 
 static enum outcome check_sizes(const struct storage_case *of, struct error *err)
 {
-    const uint64_t extent = of->there ? of->there->extent : EXTENT;
+    const uint64_t extent = of->there ? of->there->extent : STORAGE_EXTENT;
     const uint64_t size = of->there ? of->there->size : of->capacity;
     uint64_t space = count_free(of, extent);
     for (size_t i = 0; i < of->after->volume_count; i++) {

@@ -12,6 +12,7 @@
 #include "backends/storage/storage.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 
 #define SECOND INT64_C(1000000000)
 
@@ -160,20 +161,27 @@ static void look_at_file_systems(struct storage *storage, const struct snapshot 
     free(mounts.list);
 }
 
+bool storage_usage_read(struct storage *storage, const char *point, struct storage_usage *usage)
+{
+    *usage = (struct storage_usage){0};
+    uv_mutex_lock(&storage->lock);
+    for (size_t i = 0; i < storage->usage_count; i++)
+        if (!strcmp(storage->usages[i].point, point))
+            *usage = storage->usages[i];
+    uv_mutex_unlock(&storage->lock);
+    return *usage->point;
+}
+
 bool storage_has_stopped(struct storage *storage, const struct kernel_mount *mount)
 {
+    struct storage_usage usage;
     struct kernel_gfs2 gfs2 = {0};
     if (!mount)
         return false;
     if (!strcmp(mount->type, "gfs2"))
         kernel_gfs2_read(mount, &gfs2);
-    bool stopped = gfs2.withdrawn || mount->stopped;
-    uv_mutex_lock(&storage->lock);
-    for (size_t i = 0; i < storage->usage_count; i++)
-        if (!strcmp(storage->usages[i].point, mount->point))
-            stopped = stopped || storage->usages[i].stopped;
-    uv_mutex_unlock(&storage->lock);
-    return stopped;
+    storage_usage_read(storage, mount->point, &usage);
+    return gfs2.withdrawn || mount->stopped || usage.stopped;
 }
 
 /* Locks. */
@@ -218,9 +226,9 @@ static void note_waits(struct storage *storage, char *output)
     for (char *line = output ? strtok_r(output, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest)) {
         sscanf(line, "name %64s", wait.lockspace);
-        if (!strncmp(line, "members ", 8))
+        if (starts_with(line, "members "))
             members = line + 8;
-        if (!strncmp(line, "new members ", 12) && count &&
+        if (starts_with(line, "new members ") && count &&
             !strcmp(waits[count - 1].lockspace, wait.lockspace))
             waits[count - 1].lost = find_lost(members, line + 12);
         if (sscanf(line, "new status wait %64s", wait.what) != 1)

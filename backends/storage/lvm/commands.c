@@ -6,6 +6,7 @@
 
 #include "backends/storage/model/area.h"
 #include "base/array.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "distribution.h"
 
@@ -30,7 +31,7 @@ static char *keep_line(char *line)
     static const char *const noise[] = {"WARNING: ", "File descriptor ", "Rounding ",
                                         "Do you really ", "Refreshing "};
     for (size_t i = 0; i < COUNT(noise); i++)
-        if (!strncmp(line, noise[i], strlen(noise[i])))
+        if (starts_with(line, noise[i]))
             return NULL;
     return line;
 }

@@ -7,6 +7,7 @@
 #include <sys/sysmacros.h>
 
 #include "base/alloc.h"
+#include "base/string_match.h"
 
 /* The sections pvseg and seg are not needed, so each gets a selection (-S) that matches nothing. */
 const char *const lvm_report_options[] = {
@@ -100,8 +101,8 @@ static bool read_group(struct lvm_group *group, const json_t *report)
     group->free = read_number(row, "vg_free");
     group->extent = read_number(row, "vg_extent_size");
     group->missing = (unsigned)read_number(row, "vg_missing_pv_count");
-    group->sanlock = lock && !strcmp(lock, "sanlock");
-    group->shared = group->sanlock || (lock && !strcmp(lock, "dlm"));
+    group->sanlock = same_string(lock, "sanlock");
+    group->shared = group->sanlock || same_string(lock, "dlm");
     group->other_locks = !group->shared && lock && *lock && strcmp(lock, "none") != 0;
     group->disks = calloc(json_array_size(disks) + 1, sizeof(*group->disks));
     group->volumes = calloc(json_array_size(volumes) + 1, sizeof(*group->volumes));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "base/string_match.h"
 
 static const char *const types[] = {"", "ext4", "xfs", "gfs2"};
 
@@ -17,11 +18,8 @@ const char *storage_type_name(enum storage_type type)
 static unsigned read_word(const struct lyd_node *node, const char *leaf, const char *const *words,
                           unsigned count)
 {
-    const char *value = leaf_value(node, leaf);
-    for (unsigned i = 0; value && i < count; i++)
-        if (!strcmp(words[i], value))
-            return i;
-    return 0;
+    const int index = string_index(leaf_value(node, leaf), words, count);
+    return index < 0 ? 0 : index;
 }
 
 static enum storage_activation read_activation(const struct lyd_node *node)
@@ -79,47 +77,40 @@ static void read_file_system(struct storage_volume *volume, const struct lyd_nod
 static void read_volume(struct storage_volume *volume, const struct lyd_node *node,
                         const char *group, const char *host)
 {
-    const struct lyd_node *child;
+    const struct lyd_node *file_system = child_node(node, "file-system");
+
     read_text(node, "name", volume->name, sizeof(volume->name));
     volume->size = leaf_number(node, "size") * MEBIBYTE;
     volume->share = (unsigned)leaf_number(node, "share");
     volume->activation = read_activation(node);
     volume->removal = read_removal(node);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        volume->without +=
-            !strcmp(LYD_NAME(child), "node") && !strcmp(leaf_value(child, "activation"), "none");
-        if (!strcmp(LYD_NAME(child), "node") && !strcmp(leaf_value(child, "name"), host))
+    CHILDREN(node, "node", child) {
+        volume->without += leaf_is(child, "activation", "none");
+        if (leaf_is(child, "name", host))
             volume->activation = read_activation(child);
-        if (!strcmp(LYD_NAME(child), "file-system"))
-            read_file_system(volume, child, group);
     }
+    if (file_system)
+        read_file_system(volume, file_system, group);
 }
 
 struct storage_group *storage_group_new(const struct lyd_node *node, const char *host)
 {
-    const struct lyd_node *child;
-    const char *lock_type = leaf_value(node, "lock-type");
-
     if (!node)
         return NULL;
     struct storage_group *group = xcalloc(1, sizeof(*group));
     group->disks = xcalloc(lookup_count(node, "physical-volume"), sizeof(*group->disks));
     group->volumes = xcalloc(lookup_count(node, "logical-volume"), sizeof(*group->volumes));
     read_text(node, "name", group->name, sizeof(group->name));
-    group->sanlock = lock_type && !strcmp(lock_type, "sanlock");
-    group->shared = group->sanlock || (lock_type && !strcmp(lock_type, "dlm"));
+    group->sanlock = leaf_is(node, "lock-type", "sanlock");
+    group->shared = group->sanlock || leaf_is(node, "lock-type", "dlm");
     group->removal = read_removal(node);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(LYD_NAME(child), "physical-volume")) {
-            struct storage_disk *disk = &group->disks[group->disk_count++];
-            read_text(child, "device", disk->device, sizeof(disk->device));
-            read_text(child, "overwrite", disk->overwrite, sizeof(disk->overwrite));
-        } else if (!strcmp(LYD_NAME(child), "logical-volume")) {
-            read_volume(&group->volumes[group->volume_count++], child, group->name, host);
-        }
+    CHILDREN(node, "physical-volume", child) {
+        struct storage_disk *disk = &group->disks[group->disk_count++];
+        read_text(child, "device", disk->device, sizeof(disk->device));
+        read_text(child, "overwrite", disk->overwrite, sizeof(disk->overwrite));
     }
+    CHILDREN(node, "logical-volume", child)
+        read_volume(&group->volumes[group->volume_count++], child, group->name, host);
     return group;
 }
 
@@ -184,8 +175,8 @@ static const char *skip_name(const char *path, const char *name, bool doubled)
 bool storage_is_volume(const char *path, const char *group, const char *volume)
 {
     static const char mapper[] = "/dev/mapper/", dev[] = "/dev/";
-    const bool mapped = !strncmp(path, mapper, strlen(mapper));
-    if (strncmp(path, dev, strlen(dev)) != 0)
+    const bool mapped = starts_with(path, mapper);
+    if (!starts_with(path, dev))
         return false;
     const char *rest = skip_name(path + strlen(mapped ? mapper : dev), group, mapped);
     if (!rest || *rest++ != (mapped ? '-' : '/') || !*rest || (mapped && *rest == '-'))
