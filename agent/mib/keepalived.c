@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "base/command_line.h"
+#include "base/string_match.h"
 
 const oid keepalived_mib[KEEPALIVED_MIB_LENGTH] = {1, 3, 6, 1, 4, 1, 9586, 100, 5};
 
@@ -60,8 +62,7 @@ static const struct lyd_node *health_of(const struct lyd_node *row)
 static bool time_of(const struct lyd_node *row, const char *leaf, double without, double scale,
                     struct snmp_value *value)
 {
-    const struct lyd_node *health = health_of(row);
-    const char *text = health ? leaf_value(health, leaf) : NULL;
+    const char *text = leaf_value(health_of(row), leaf);
     double seconds = is_sorry_server(row) ? 0 : text ? strtod(text, NULL) : without;
 
     value->number = (uint64_t)(scale > 1 ? seconds * scale + 0.5 : seconds);
@@ -111,17 +112,13 @@ bool keepalived_timeout_usec(const struct lyd_node *row, struct snmp_value *valu
 /* What a row says itself, or else its virtual server. */
 static const char *said_of(const struct lyd_node *row, const char *leaf)
 {
-    const struct lyd_node *own = child_node(row, "health"), *health = health_of(row);
-    const char *text = own ? leaf_value(own, leaf) : NULL;
-
-    return text || !health ? text : leaf_value(health, leaf);
+    const char *text = leaf_value(child_node(row, "health"), leaf);
+    return text ? text : leaf_value(health_of(row), leaf);
 }
 
 static bool is_set_to(const struct lyd_node *row, const char *leaf, const char *wanted)
 {
-    const char *text = said_of(row, leaf);
-
-    return text && !strcmp(text, wanted);
+    return same_string(said_of(row, leaf), wanted);
 }
 
 bool keepalived_alpha(const struct lyd_node *row, struct snmp_value *value)
@@ -168,30 +165,21 @@ bool keepalived_action(const struct lyd_node *row, struct snmp_value *value)
 
 bool keepalived_virtual_host(const struct lyd_node *row, struct snmp_value *value)
 {
-    const struct lyd_node *health = child_node(row, "health");
-    const struct lyd_node *check = health ? lyd_child(health) : NULL;
-    const char *host = NULL;
-
-    for (; check && !host; check = check->next) {
-        if (!check->schema || strcmp(check->schema->name, "check"))
-            continue;
-        host = leaf_value(check, "http/virtual-host");
+    CHILDREN(child_node(row, "health"), "check", check) {
+        const char *host = leaf_value(check, "http/virtual-host");
         if (!host)
             host = leaf_value(check, "https/virtual-host");
+        if (host)
+            return snmp_value_set_text(value, host);
     }
-    if (!host)
-        return false;
-    value->length = strlen(host);
-    memcpy(value->text, host, value->length); /* at most 253, says the model */
-    return true;
+    return false;
 }
 
 bool keepalived_is_alive(const struct lyd_node *real_server)
 {
-    const char *health = leaf_value(real_server, "health/status/state");
     const char *status = leaf_value(real_server, "oper-status");
 
-    if (health && !strcmp(health, "down"))
+    if (leaf_is(real_server, "health/status/state", "down"))
         return false;
     return !status || !strcmp(status, "active") || !strcmp(status, "drained");
 }
@@ -207,8 +195,7 @@ static const char *tunnel_of(const struct lyd_node *row)
         method = leaf_value(lyd_parent(row), "forwarding-method");
     if (!method || strcmp(method, "tun"))
         return NULL;
-    const char *type = leaf_value(row, "tunnel/type");
-    return type ? type : "ipip";
+    return leaf_value_or(row, "tunnel/type", "ipip");
 }
 
 bool keepalived_tunnel_type(const struct lyd_node *row, struct snmp_value *value)

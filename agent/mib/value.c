@@ -70,7 +70,7 @@ unsigned char snmp_kind_type(enum snmp_kind kind)
     return ASN_GAUGE;
 }
 
-static bool set_text(struct snmp_value *value, const char *text)
+bool snmp_value_set_text(struct snmp_value *value, const char *text)
 {
     size_t length = strlen(text);
 
@@ -90,18 +90,18 @@ static bool endpoint_of(const struct lyd_node *leaf, struct snmp_value *value)
     char text[SNMP_TEXT_MAX + 1];
 
     if (!port)
-        return set_text(value, address);
+        return snmp_value_set_text(value, address);
     snprintf(text, sizeof(text), strchr(address, ':') ? "[%s]:%s" : "%s:%s", address, port);
-    return set_text(value, text);
+    return snmp_value_set_text(value, text);
 }
 
 /* An instance path begins with "/module:"; a resource may also be a file or any other text. */
 static bool path_name_of(const char *text, struct snmp_value *value)
 {
     if (*text != '/' || text[1 + strcspn(text + 1, ":/")] != ':')
-        return set_text(value, text);
+        return snmp_value_set_text(value, text);
     AUTO_FREE char *name = path_name(text, false);
-    return set_text(value, name);
+    return snmp_value_set_text(value, name);
 }
 
 static bool number_of(const struct lyd_value *from, uint64_t *number)
@@ -240,13 +240,14 @@ bool snmp_value_of(enum snmp_kind kind, const struct lyd_node *leaf, struct snmp
     case KIND_ACTION:
         return false;
     case KIND_STRING:
-        return set_text(value, lyd_get_value(leaf));
+        return snmp_value_set_text(value, lyd_get_value(leaf));
     case KIND_ENDPOINT:
         return endpoint_of(leaf, value);
     case KIND_PATH_NAME:
         return path_name_of(lyd_get_value(leaf), value);
     case KIND_IDENTITY:
-        return from->realtype->basetype == LY_TYPE_IDENT && set_text(value, from->ident->name);
+        return from->realtype->basetype == LY_TYPE_IDENT &&
+               snmp_value_set_text(value, from->ident->name);
     case KIND_UNSIGNED:
     case KIND_GAUGE:
     case KIND_INTEGER:

@@ -83,6 +83,9 @@ unsigned char snmp_kind_type(enum snmp_kind kind);
  */
 bool snmp_value_of(enum snmp_kind kind, const struct lyd_node *leaf, struct snmp_value *value);
 
+/** Set a value to a string, which is cut between two characters if it is too long. Return true. */
+bool snmp_value_set_text(struct snmp_value *value, const char *text);
+
 /**
  * Parse an IP address into its bytes.
  * @param[out] value Receives the bytes in text, and the InetAddressType in number.

@@ -4,13 +4,13 @@
 
 #include <net-snmp/net-snmp-includes.h>
 
-#include <arpa/inet.h>
 #include <net-snmp/agent/agent_callbacks.h>
 #include <net-snmp/agent/net-snmp-agent-includes.h>
 
 #include "agent/mib/keepalived.h"
 #include "agent/snmp/library/host.h"
 #include "arc.h"
+#include "base/ip_address.h"
 
 /* The longest name of a context (RFC 3411). */
 #define CONTEXT_MAX 32
@@ -80,17 +80,9 @@ bool snmp_access_sees_all(const struct snmp_settings *settings, const netsnmp_pd
            snmp_view_sight(manager.view, root, length) == SIGHT_ALL;
 }
 
-void snmp_access_host(const netsnmp_pdu *pdu, char *host, size_t size)
+void snmp_access_host(const netsnmp_pdu *pdu, char host[INET6_ADDRSTRLEN])
 {
-    const struct sockaddr *peer = peer_of(pdu);
-    *host = '\0';
-    if (!peer)
-        return;
-    const void *address = peer->sa_family == AF_INET6
-                              ? (const void *)&((const struct sockaddr_in6 *)peer)->sin6_addr
-                              : (const void *)&((const struct sockaddr_in *)peer)->sin_addr;
-    if (!inet_ntop(peer->sa_family, address, host, (socklen_t)size))
-        *host = '\0';
+    ip_text(ip_of_socket(peer_of(pdu)), host);
 }
 
 static bool is_below(const struct view_parameters *view, const oid *root, size_t length)

@@ -11,6 +11,7 @@
 #include <net-snmp/net-snmp-config.h>
 
 #include <net-snmp/net-snmp-includes.h>
+#include <netinet/in.h>
 
 #include "agent/snmp/settings.h"
 
@@ -47,6 +48,6 @@ bool snmp_access_sees_all(const struct snmp_settings *settings, const netsnmp_pd
                           const oid *root, size_t length);
 
 /** Write the source address of a request to `host` as text, or "" if the request has none. */
-void snmp_access_host(const netsnmp_pdu *pdu, char *host, size_t size);
+void snmp_access_host(const netsnmp_pdu *pdu, char host[INET6_ADDRSTRLEN]);
 
 #endif

@@ -2,9 +2,7 @@
 
 #include <net-snmp/agent/net-snmp-agent-includes.h>
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -16,6 +14,7 @@
 #include "agent/snmp/start.h"
 #include "agent/snmp/table.h"
 #include "agent/snmp/wire/pdu.h"
+#include "base/ip_address.h"
 #include "base/log.h"
 #include "base/stall.h"
 
@@ -111,14 +110,9 @@ static int forget_socket(netsnmp_transport *transport)
 /* Format the peer's address as Net-SNMP's own transports do, for TCP wrappers. */
 static char *write_address(netsnmp_transport *transport, const void *ends, int length)
 {
-    const struct sockaddr *peer = ends;
-    char address[INET6_ADDRSTRLEN] = "", *text;
-    if (peer && peer->sa_family == AF_INET6)
-        inet_ntop(AF_INET6, &((const struct sockaddr_in6 *)ends)->sin6_addr, address,
-                  sizeof(address));
-    else if (peer)
-        inet_ntop(AF_INET, &((const struct sockaddr_in *)ends)->sin_addr, address, sizeof(address));
-    return asprintf(&text, "noria-snmp: [%s]", address) < 0 ? NULL : text;
+    char address[INET6_ADDRSTRLEN];
+
+    return xformat("noria-snmp: [%s]", ip_text(ip_of_socket(ends), address));
 }
 
 static netsnmp_transport *make_transport(struct snmp_child *child)
@@ -255,10 +249,7 @@ static void answer_fetch(struct snmp_child *child)
 static void answer_admit(struct snmp_child *child)
 {
     size_t length;
-    union {
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-    } peer = {0};
+    union socket_address peer = {0};
     const unsigned char *data = octets_get_data(&child->question, &length);
     bool may = data && length <= sizeof(peer);
     if (may) {
@@ -374,11 +365,6 @@ enum outcome snmp_child_settle(struct snmp_child *child, unsigned milliseconds, 
 }
 
 /* --- accessors, creation and destruction --- */
-
-int snmp_child_socket(const struct snmp_child *child)
-{
-    return child->socket;
-}
 
 const struct snmp_clock *snmp_child_clock(const struct snmp_child *child)
 {

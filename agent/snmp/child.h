@@ -76,9 +76,6 @@ void snmp_child_notify(struct snmp_child *child, const netsnmp_variable_list *va
  */
 enum outcome snmp_child_settle(struct snmp_child *child, unsigned milliseconds, struct error *err);
 
-/** Return the socket to poll for messages from noria-snmp. */
-int snmp_child_socket(const struct snmp_child *child);
-
 /**
  * Wait a few milliseconds for a message from noria-snmp, and answer it.
  * @return Whether the message was a manager's request.

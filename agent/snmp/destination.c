@@ -8,6 +8,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/snmp/settings.h"
+#include "base/string_match.h"
 
 void snmp_destination_read(struct snmp_destination *destination, const struct lyd_node *node)
 {
@@ -34,12 +35,10 @@ static bool is_same_key(const struct snmp_key *a, const struct snmp_key *b)
 /* Whether two are one user for Net-SNMP, which has room for the keys of one alone. */
 static bool is_at_odds(const struct snmp_destination *a, const struct snmp_destination *b)
 {
-    const char *one = a->remote.hash ? a->remote.hash : "";
-    const char *other = b->remote.hash ? b->remote.hash : "";
-
     return a->remote.name && b->remote.name && !strcmp(a->remote.name, b->remote.name) &&
            snmp_engine_id_is(&a->engine, &b->engine) &&
-           (strcmp(one, other) != 0 || !is_same_key(&a->remote.auth, &b->remote.auth) ||
+           (!same_string(a->remote.hash, b->remote.hash) ||
+            !is_same_key(&a->remote.auth, &b->remote.auth) ||
             !is_same_key(&a->remote.privacy, &b->remote.privacy));
 }
 

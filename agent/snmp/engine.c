@@ -22,6 +22,7 @@
 #include "agent/snmp/system.h"
 #include "agent/snmp/tables.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 #include "base/log.h"
 #include "base/path_name.h"
 #include "base/state_folder.h"
@@ -208,7 +209,7 @@ static void tell_overlap(const struct snmp_settings *settings, const struct snmp
         const struct snmp_address *other = &settings->addresses[i];
         if (other->socktype != address->socktype ||
             other->socket.any.sa_family != address->socket.any.sa_family ||
-            other->socket.v4.sin_port != address->socket.v4.sin_port || /* IPv6 has it there, too */
+            socket_address_port(&other->socket) != socket_address_port(&address->socket) ||
             is_wildcard(other) == is_wildcard(address))
             continue;
         const struct snmp_address *all = is_wildcard(other) ? other : address;

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/ip_address.h"
 #include "base/log.h"
 #include "privilege/privilege.h"
 
@@ -147,7 +148,7 @@ static int open_socket(const struct snmp_address *address)
     if (made < 0)
         return -1;
     set_options(made, address);
-    if (!privilege_bind(made, &address->socket.any, address->length) &&
+    if (!privilege_bind(made, &address->socket.any, socket_address_size(&address->socket)) &&
         (address->socktype != SOCK_STREAM || !listen(made, BACKLOG)))
         return made;
     int number = errno;

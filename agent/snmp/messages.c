@@ -8,35 +8,33 @@
 
 /* --- users and targets --- */
 
-static void put_key(struct octets *octets, const struct snmp_key *key)
-{
-    octets_put_data(octets, key->octets, key->length);
-}
-
-static void get_key(struct octets *octets, struct snmp_key *key)
+/* Read at most `room` bytes into `to`, and return their number. More mark `octets` as bad. */
+static size_t get_bytes(struct octets *octets, unsigned char *to, size_t room)
 {
     size_t length;
     const unsigned char *data = octets_get_data(octets, &length);
-    octets->bad = octets->bad || length > sizeof(key->octets);
-    key->length = octets->bad ? 0 : length;
-    if (key->length)
-        memcpy(key->octets, data, length);
+
+    octets->bad = octets->bad || length > room;
+    if (octets->bad || !length)
+        return 0;
+    memcpy(to, data, length);
+    return length;
 }
 
 static void put_user(struct octets *octets, const struct snmp_user *user)
 {
     octets_put_text(octets, user->name);
     octets_put_text(octets, user->hash);
-    put_key(octets, &user->auth);
-    put_key(octets, &user->privacy);
+    octets_put_data(octets, user->auth.octets, user->auth.length);
+    octets_put_data(octets, user->privacy.octets, user->privacy.length);
 }
 
 static void get_user(struct octets *octets, struct snmp_user *user)
 {
     user->name = octets_get_text(octets);
     user->hash = octets_get_text(octets);
-    get_key(octets, &user->auth);
-    get_key(octets, &user->privacy);
+    user->auth.length = get_bytes(octets, user->auth.octets, sizeof(user->auth.octets));
+    user->privacy.length = get_bytes(octets, user->privacy.octets, sizeof(user->privacy.octets));
 }
 
 static void put_destination(struct octets *octets, const struct snmp_destination *destination)
@@ -55,19 +53,15 @@ static void put_destination(struct octets *octets, const struct snmp_destination
 
 static void get_destination(struct octets *octets, struct snmp_destination *destination)
 {
-    size_t length;
     destination->name = octets_get_text(octets);
     destination->address = octets_get_text(octets);
     destination->port = (uint16_t)octets_get(octets);
     destination->community = octets_get_text(octets);
     destination->user = octets_get_text(octets);
     get_user(octets, &destination->remote);
-    const unsigned char *engine = octets_get_data(octets, &length);
-    octets->bad = octets->bad || length > sizeof(destination->engine.octets) ||
-                  !destination->name || !destination->address;
-    destination->engine.length = octets->bad ? 0 : length;
-    if (destination->engine.length)
-        memcpy(destination->engine.octets, engine, length);
+    octets->bad = octets->bad || !destination->name || !destination->address;
+    destination->engine.length =
+        get_bytes(octets, destination->engine.octets, sizeof(destination->engine.octets));
     destination->inform = octets_get(octets);
     destination->timeout = octets_get(octets);
     destination->retries = octets_get(octets);

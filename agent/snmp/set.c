@@ -91,7 +91,7 @@ static void begin(struct snmp_set *set, netsnmp_agent_request_info *info)
     set->asp = info->asp;
     set->stage = STAGE_RESERVED;
     set->user = xstrdup(user);
-    snmp_access_host(info->asp->pdu, set->host, sizeof(set->host));
+    snmp_access_host(info->asp->pdu, set->host);
     snmp_targets_begin(&set->targets, set->context.agent);
 }
 

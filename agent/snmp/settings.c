@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/mib/foreign_notification.h"
+#include "base/ip_address.h"
 
 #define TEXT_MAX 255
 #define TOP "/noria-agent:snmp-agent"
@@ -22,8 +23,7 @@ static unsigned foreign_of(const struct lyd_node *node)
 /* A DisplayString has 255 octets at most (RFC 2579); YANG can count characters alone. */
 static enum outcome check_text(const struct lyd_node *node, const char *name, struct error *err)
 {
-    const char *text = leaf_value(node, name);
-    size_t length = text ? strlen(text) : 0;
+    const size_t length = strlen(leaf_value_or(node, name, ""));
     if (length <= TEXT_MAX)
         return DONE;
     char path[64];
@@ -51,32 +51,17 @@ static enum outcome set_general(struct snmp_settings *settings, const struct lyd
     return DONE;
 }
 
-static void set_socket(struct snmp_address *address, const char *text, uint16_t port)
-{
-    if (inet_pton(AF_INET, text, &address->socket.v4.sin_addr) == 1) {
-        address->socket.v4.sin_family = AF_INET;
-        address->socket.v4.sin_port = htons(port);
-        address->length = sizeof(address->socket.v4);
-    } else if (inet_pton(AF_INET6, text, &address->socket.v6.sin6_addr) == 1) {
-        address->socket.v6.sin6_family = AF_INET6;
-        address->socket.v6.sin6_port = htons(port);
-        address->length = sizeof(address->socket.v6);
-    }
-}
-
 static enum outcome set_address(struct snmp_address *address, const struct entry *entry,
                                 struct error *err)
 {
     const char *text = leaf_value(entry->node, "address");
-    const char *port = leaf_value(entry->node, "port");
-    const char *transport = leaf_value(entry->node, "transport");
+    const char *port = leaf_value_or(entry->node, "port", "161");
     bool v6 = text && strchr(text, ':');
-    bool tcp = transport && !strcmp(transport, "tcp");
+    bool tcp = leaf_is(entry->node, "transport", "tcp");
 
     if (!text)
         return fail(err, TAG_OPERATION_FAILED, entry->unit->path, "an address is missing");
-    port = port ? port : "161";
-    set_socket(address, text, (uint16_t)strtoul(port, NULL, 10));
+    socket_address_parse(text, (uint16_t)strtoul(port, NULL, 10), &address->socket);
     address->socktype = tcp ? SOCK_STREAM : SOCK_DGRAM;
     address->path = xformat("%s%s/address", entry->unit->path, entry->key);
     address->spec = xformat("%s%s:%s%s%s:%s", tcp ? "tcp" : "udp", v6 ? "6" : "", v6 ? "[" : "",

@@ -11,6 +11,7 @@
 
 #include "agent/snmp/destination.h"
 #include "agent/snmp/manager.h"
+#include "base/ip_address.h"
 
 /** How SNMP is served: not at all, as a master agent, or as an AgentX subagent. */
 enum snmp_mode { SNMP_OFF, SNMP_MASTER, SNMP_AGENTX };
@@ -20,12 +21,7 @@ struct snmp_address {
     char *path; /**< The path of the address's configuration entry, for errors. Owned. */
     char *spec; /**< The address in Net-SNMP's notation, such as "udp6:[::1]:161". Owned. */
     int socktype;
-    socklen_t length;
-    union {
-        struct sockaddr any;
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-    } socket;
+    union socket_address socket;
 };
 
 /** A network from which managers may send requests. */

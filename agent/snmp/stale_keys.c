@@ -3,10 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 static bool stays(const struct lyd_node *before, const struct lyd_node *after, const char *leaf)
 {
-    const char *old = leaf_value(before, leaf), *now = leaf_value(after, leaf);
-    return old && now ? !strcmp(old, now) : old == now;
+    return same_string(leaf_value(before, leaf), leaf_value(after, leaf));
 }
 
 static enum outcome check_key(const struct lyd_node *before, const struct lyd_node *after,

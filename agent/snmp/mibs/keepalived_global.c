@@ -3,22 +3,14 @@
  *
  * What keepalived's configuration has and ours has not is as keepalived gives it unconfigured.
  */
-#include <string.h>
 #include <unistd.h>
 
 #include "agent/mib/keepalived.h"
 #include "agent/snmp/mibs/tables.h"
 
-static bool take_text(struct snmp_value *value, const char *text)
-{
-    value->length = strnlen(text, SNMP_TEXT_MAX);
-    memcpy(value->text, text, value->length);
-    return true;
-}
-
 static bool version(const struct lyd_node *row, struct snmp_value *value)
 {
-    return take_text(value, "Noria v" NORIA_VERSION);
+    return snmp_value_set_text(value, "Noria v" NORIA_VERSION);
 }
 
 static bool router_id(const struct lyd_node *row, struct snmp_value *value)
@@ -26,7 +18,7 @@ static bool router_id(const struct lyd_node *row, struct snmp_value *value)
     char name[SNMP_TEXT_MAX + 1] = "";
 
     gethostname(name, sizeof(name) - 1);
-    return take_text(value, name);
+    return snmp_value_set_text(value, name);
 }
 
 static const struct snmp_column globals[] = {

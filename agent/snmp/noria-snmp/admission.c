@@ -7,6 +7,7 @@
 #include "agent/snmp/noria-snmp/link.h"
 #include "agent/snmp/noria-snmp/transport.h"
 #include "agent/snmp/wire/pdu.h"
+#include "base/ip_address.h"
 
 /* A host's address. The struct has no padding, so memcmp() can compare two of them. */
 struct host {
@@ -22,7 +23,7 @@ static struct {
     bool allowed;
 } last;
 
-static void read_host(const union transport_address *peer, struct host *host)
+static void read_host(const union socket_address *peer, struct host *host)
 {
     *host = (struct host){.family = peer->any.sa_family};
     if (host->family == AF_INET) {

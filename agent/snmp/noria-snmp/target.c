@@ -1,6 +1,5 @@
 #include "agent/snmp/noria-snmp/target.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <net-snmp/library/large_fd_set.h>
 #include <stdio.h>
@@ -11,6 +10,7 @@
 #include "agent/snmp/noria-snmp/link.h"
 #include "agent/snmp/noria-snmp/report.h"
 #include "agent/snmp/noria-snmp/transport.h"
+#include "base/ip_address.h"
 #include "base/log.h"
 
 /*
@@ -168,14 +168,9 @@ static void set_user(netsnmp_session *session, const struct snmp_user *user,
 
 static netsnmp_transport *open_transport(const struct snmp_destination *destination)
 {
-    union transport_address to = {0};
-    if (inet_pton(AF_INET, destination->address, &to.v4.sin_addr) == 1) {
-        to.v4.sin_family = AF_INET;
-        to.v4.sin_port = htons(destination->port);
-    } else if (inet_pton(AF_INET6, destination->address, &to.v6.sin6_addr) == 1) {
-        to.v6.sin6_family = AF_INET6;
-        to.v6.sin6_port = htons(destination->port);
-    }
+    union socket_address to;
+
+    socket_address_parse(destination->address, destination->port, &to);
     int file = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     return file < 0 ? NULL : transport_new(file, &to);
 }

@@ -9,6 +9,7 @@
 
 #include "agent/snmp/noria-snmp/unsent.h"
 #include "base/alloc.h"
+#include "base/ip_address.h"
 
 /* The timeout of a blocking read, in microseconds. */
 #define WAIT 5000
@@ -165,9 +166,7 @@ static int answer(netsnmp_transport *transport, const void *octets, int length, 
         return send_stream(transport, octets, (size_t)length);
     struct iovec part = {(void *)octets, (size_t)length};
     struct msghdr message = {.msg_name = (void *)&ends->peer,
-                             .msg_namelen = ends->peer.any.sa_family == AF_INET6
-                                                ? sizeof(ends->peer.v6)
-                                                : sizeof(ends->peer.v4),
+                             .msg_namelen = socket_address_size(&ends->peer),
                              .msg_iov = &part,
                              .msg_iovlen = 1};
     if (ends != &own->to)
@@ -204,7 +203,7 @@ static char *describe(netsnmp_transport *transport, const void *opaque, int leng
  * Get a socket's type and family, and its peer if it is a connection. Return false if it is neither
  * UDP nor TCP.
  */
-static bool look_at(int socket, int *type, int *family, union transport_address *peer)
+static bool look_at(int socket, int *type, int *family, union socket_address *peer)
 {
     socklen_t length = sizeof(*type), peer_length = sizeof(*peer);
     if (getsockopt(socket, SOL_SOCKET, SO_TYPE, type, &length) < 0 ||
@@ -215,7 +214,7 @@ static bool look_at(int socket, int *type, int *family, union transport_address 
     return *type == SOCK_STREAM || *type == SOCK_DGRAM;
 }
 
-netsnmp_transport *transport_new(int socket, const union transport_address *to)
+netsnmp_transport *transport_new(int socket, const union socket_address *to)
 {
     const struct timeval wait = {.tv_usec = WAIT};
     int type = 0, family = 0;

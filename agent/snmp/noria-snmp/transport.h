@@ -10,19 +10,14 @@
 #include <netinet/in.h>
 #include <stdbool.h>
 
-/** An IPv4 or IPv6 socket address. */
-union transport_address {
-    struct sockaddr any;
-    struct sockaddr_in v4;
-    struct sockaddr_in6 v6;
-};
+#include "base/ip_address.h"
 
 /**
  * The source and destination addresses of a message. Net-SNMP keeps them with each request, so that
  * the reply is sent from the address that the request went to.
  */
 struct transport_ends {
-    union transport_address peer;
+    union socket_address peer;
     union {
         struct in_pktinfo v4;
         struct in6_pktinfo v6;
@@ -43,7 +38,7 @@ struct transport_datagram {
  * @return The transport, which Net-SNMP closes with its session. NULL if the socket is neither UDP
  *     nor TCP.
  */
-netsnmp_transport *transport_new(int socket, const union transport_address *to);
+netsnmp_transport *transport_new(int socket, const union socket_address *to);
 
 /**
  * Set whether reads block for a few milliseconds until a datagram arrives. This has no effect on
