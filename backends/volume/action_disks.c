@@ -6,7 +6,6 @@
  * call with "confirm" erases only that disk.
  */
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -52,8 +51,6 @@ struct creation {
     bool peer_has_data;
     bool up;    /* The DRBD device exists in the kernel. */
     bool apart; /* Attach the disk while the peers are disconnected. */
-    char file[PATH_MAX];
-
     struct disk_content data, meta;
     bool valid; /* DRBD metadata already exist. */
     bool keeps, erased;
@@ -196,15 +193,15 @@ static bool settle(struct creation *creation)
 static bool renew_device(struct creation *creation)
 {
     struct command tool = {.hurry = creation->place.hurry};
-    volume_tool_run(
-        &tool, ARGUMENTS("drbdadm", "-c", creation->file, "disconnect", creation->action->name));
+    volume_tool_run(&tool, ARGUMENTS("drbdadm", "-c", creation->action->volume->file, "disconnect",
+                                     creation->action->name));
     return volume_tool_run(&tool, ARGUMENTS("drbdsetup", "del-minor", creation->place.minor)) ||
            volume_fail(creation->fault, "%s", tool.text);
 }
 
 static bool create_md(const struct creation *creation, unsigned slots, struct command *tool)
 {
-    command_add(tool, "drbdadm", "-c", creation->file, "create-md", "--force");
+    command_add(tool, "drbdadm", "-c", creation->action->volume->file, "create-md", "--force");
     if (slots)
         command_format(tool, "--max-peers=%u", slots);
     return volume_tool_run(tool, ARGUMENTS(creation->action->target));
@@ -473,7 +470,6 @@ static void begin_creation(struct action *action, void (*job)(struct volume_job 
     CHILDREN(action->node, "node", node)
         creation->peers += strcmp(leaf_value(node, "name"), action->volume->node) != 0;
     choose_slots(creation);
-    snprintf(creation->file, sizeof(creation->file), "%s/" VOLUME_FILE, action->volume->folder);
     volume_job_start(action->volume, &creation->job);
 }
 

@@ -28,7 +28,8 @@ struct peer {
 static bool next_peer(const struct action *action, struct peer *peer)
 {
     const char *own = action->volume->node, *chosen = action_input(action, "peer");
-    while ((peer->node = volume_next(action->node, "node", peer->node))) {
+    peer->node = peer->node ? next_of_name(peer->node) : child_node(action->node, "node");
+    for (; peer->node; peer->node = next_of_name(peer->node)) {
         peer->name = leaf_value(peer->node, "name");
         peer->connection = NULL;
         for (size_t i = 0; action->resource && i < action->resource->connection_count; i++) {
@@ -52,7 +53,7 @@ static bool is_fit(struct action *action)
     if (next_peer(action, &peer))
         return action_is_up(action);
     action_refuse(action, TAG_INVALID_VALUE, "%s has no peer %s.", action->name,
-                  action_input(action, "peer") ? action_input(action, "peer") : "at all");
+                  leaf_value_or(action->call->request, "peer", "at all"));
     return false;
 }
 
@@ -183,11 +184,11 @@ static void add_create_md(const struct action *action, struct command_queue *com
 {
     const struct lyd_node *place = volume_place_of(action->node, number);
     const unsigned slots = place ? action_spare_slots(action, place, false) : 0;
-    char file[PATH_MAX], option[32];
-    snprintf(file, sizeof(file), "%s/" VOLUME_FILE, action->volume->folder);
+    char option[32];
+
     snprintf(option, sizeof(option), "--max-peers=%u", slots);
     command_queue_add(commands, target,
-                      ARGUMENTS("drbdadm", "-c", file, "create-md", "--force",
+                      ARGUMENTS("drbdadm", "-c", action->volume->file, "create-md", "--force",
                                 slots ? option : target, slots ? target : NULL));
 }
 

@@ -100,14 +100,6 @@ static void refuse_for_instance(struct action *action)
                   leaf_value(action->node, "vrrp-instance"));
 }
 
-static bool has_file_system(const struct lyd_node *node)
-{
-    const struct lyd_node *place = NULL;
-    while ((place = volume_next(node, "volume", place)) && !child_node(place, "file-system"))
-        continue;
-    return place;
-}
-
 /*
  * The action "primary". With the input "confirm", it is allowed even if VRRP decides the role. The
  * reason is that only an operator can declare which node holds a new resource's first data.
@@ -126,7 +118,7 @@ static void primary(struct action *action)
         volume_wanted_role(action->volume, action->node) != STANDING_MASTER)
         refuse_for_instance(action);
     else if (!drbd_is_primary(action->resource) && drbd_has_primary_peer(action->resource) &&
-             has_file_system(action->node))
+             volume_has_file_system(action->node))
         action_refuse(action, TAG_IN_USE,
                       "%s is primary on its peer, and one node at a time can mount its file "
                       "systems. Call secondary there first.",

@@ -16,6 +16,7 @@
 #include "backends/volume/metrics.h"
 #include "backends/volume/mib/tables.h"
 #include "backends/volume/volume.h"
+#include "base/timer.h"
 
 #define TICK_MS 1000
 
@@ -26,12 +27,14 @@ static void volume_free(struct volume *volume)
     volume_runtimes_free(volume);
     uv_mutex_destroy(&volume->lock);
     free(volume->folder);
+    free(volume->file);
     free(volume);
 }
 
 static enum outcome make_folder(struct volume *volume, struct error *err)
 {
     volume->folder = xformat("%s/volumes", volume->backend->agent->options.run_dir);
+    volume->file = xformat("%s/" VOLUME_FILE, volume->folder);
     if (mkdir(volume->folder, 0700) && errno != EEXIST)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot use the folder %s: %s.",
                     volume->folder, strerror(errno));
@@ -70,12 +73,11 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
         return outcome;
     }
     backend->data = volume;
-    uv_timer_init(backend->loop, &volume->tick);
-    volume->tick.data = volume;
-    uv_timer_start(&volume->tick, volume_tick, TICK_MS, TICK_MS);
-    uv_timer_init(backend->loop, &volume->refresh.timer);
+    volume->tick = timer_new(backend->loop, volume);
+    uv_timer_start(volume->tick, volume_tick, TICK_MS, TICK_MS);
+    volume->refresh.timer = timer_new(backend->loop, volume);
     uv_async_init(backend->loop, &volume->job_ended, volume_jobs_collect);
-    volume->refresh.timer.data = volume->job_ended.data = volume;
+    volume->job_ended.data = volume;
     volume_runtimes_set(volume, false);
     volume_stored_state_open(volume);
     volume_verifications_open(volume);
@@ -92,9 +94,7 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct volume *volume = handle->data;
-    if (!--volume->handles)
-        volume_free(volume);
+    volume_free(handle->data);
 }
 
 /* Stop the backend. The volumes keep running in the kernel, unless the node shuts down. */
@@ -112,15 +112,11 @@ static void volume_stop(struct backend *backend)
     orders_close(volume->orders);
     state_file_close(volume->verifications);
     state_file_close(volume->stored_state);
-    uv_timer_stop(&volume->tick);
+    timer_free(volume->tick);
     volume_leave(volume, leaving);
     backend->data = NULL;
-    uv_handle_t *const handles[] = {(uv_handle_t *)&volume->tick,
-                                    (uv_handle_t *)&volume->refresh.timer,
-                                    (uv_handle_t *)&volume->job_ended};
-    volume->handles = COUNT(handles);
-    for (unsigned i = 0; i < COUNT(handles); i++)
-        uv_close(handles[i], on_closed);
+    timer_free(volume->refresh.timer);
+    uv_close((uv_handle_t *)&volume->job_ended, on_closed);
 }
 
 static const char *const claims[] = {VOLUME_TOP, NULL};

@@ -8,9 +8,9 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 #include "base/text.h"
 
@@ -27,11 +27,8 @@ static void warn_of_ports(const struct change_set *changes)
         fclose(file);
     for (size_t i = 0; known && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
-        const struct lyd_node *node;
-        LY_LIST_FOR(change->after ? lyd_child(change->after->node) : NULL, node)
-        {
-            const char *port = strcmp(LYD_NAME(node), "node") ? NULL : leaf_value(node, "port");
-            unsigned number = port ? (unsigned)strtoul(port, NULL, 10) : 0;
+        CHILDREN(change->after ? change->after->node : NULL, "node", node) {
+            const unsigned number = leaf_number(node, "port");
             if (number >= first && number <= last)
                 log_warning(AREA_VOLUME,
                             "port %u of %s is one that the kernel gives to connections (%u to %u): "
@@ -257,8 +254,7 @@ static void apply_snapshot(struct volume_plan *plan)
      * down without the file.
      */
     if (!volume_file_put(volume, plan->undoing ? NULL : plan->text) && !goes_back(plan)) {
-        volume_fail(plan->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
-                    strerror(errno));
+        volume_fail(plan->fault, "Cannot write %s: %s.", volume->file, strerror(errno));
         set_running(volume, changes->before);
         finish(plan);
         return;

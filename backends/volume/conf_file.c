@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
 #include "backends/volume/volume.h"
 #include "base/file.h"
@@ -21,14 +22,15 @@
 char *volume_file_text(const struct volume *volume, const struct snapshot *running,
                        struct error *err)
 {
-    const struct unit *unit = schema_unit_find(volume->backend->schema, VOLUME_RESOURCE);
-    size_t size, count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
+    size_t size;
     char *text = NULL;
     FILE *out = open_memstream(&text, &size);
-    if (out)
+
+    if (out) {
         fputs(VOLUME_FILE_HEAD, out);
-    for (size_t i = first; out && i < first + count; i++)
-        volume_resource_write(out, running->entries[i]->node, volume->version);
+        EACH_ENTRY(volume->backend->schema, running, VOLUME_RESOURCE, entry)
+            volume_resource_write(out, entry->node, volume->version);
+    }
     if (out && !fclose(out))
         return text;
     free(text);
@@ -38,24 +40,18 @@ char *volume_file_text(const struct volume *volume, const struct snapshot *runni
 
 bool volume_file_put(struct volume *volume, const char *text)
 {
-    char to[PATH_MAX];
     char *made = text ? NULL : volume_file_text(volume, volume->running, NULL);
     struct text all = {.may_fail = true, .failed = !text && !made};
     text_add_string(&all, text ? text : made ? made : "");
-    for (size_t i = 0; i < volume->runtime_count; i++) {
-        if (!volume->runtimes[i].pending)
-            continue;
-        text_add_string(&all, PENDING);
-        text_add_string(&all, volume->runtimes[i].name);
-        text_add_string(&all, "\n");
-    }
-    snprintf(to, sizeof(to), "%s/" VOLUME_FILE, volume->folder);
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        if (volume->runtimes[i].pending)
+            text_printf(&all, PENDING "%s\n", volume->runtimes[i].name);
     errno = ENOMEM;
-    const bool put = !all.failed && generated_text_put(GENERATED_RUN, to, all.data);
+    const bool put = !all.failed && generated_text_put(GENERATED_RUN, volume->file, all.data);
     const int error = errno;
     volume->unwritten = !put;
     if (!put)
-        log_error(AREA_VOLUME, "cannot write %s: %s", to, strerror(error));
+        log_error(AREA_VOLUME, "cannot write %s: %s", volume->file, strerror(error));
     text_free(&all);
     free(made);
     errno = error;
@@ -64,9 +60,7 @@ bool volume_file_put(struct volume *volume, const char *text)
 
 static char *read_file(const struct volume *volume)
 {
-    char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/" VOLUME_FILE, volume->folder);
-    return file_read_at(AT_FDCWD, path, FILE_MAX, NULL);
+    return file_read_at(AT_FDCWD, volume->file, FILE_MAX, NULL);
 }
 
 /*

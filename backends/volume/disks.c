@@ -14,6 +14,7 @@
 #include "backends/volume/owners.h"
 #include "backends/volume/volume.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define NO_METADATA                                                                                \
     "A disk of this node has no metadata: call the action create-metadata of the volume."
@@ -197,10 +198,7 @@ void volume_disk_lose(struct volume *volume, struct volume_disk *disk)
 static bool is_attached(const struct drbd_device *device)
 {
     static const char *const states[] = {"Inconsistent", "Outdated", "Consistent", "UpToDate"};
-    for (size_t i = 0; device && i < COUNT(states); i++)
-        if (!strcmp(device->disk, states[i]))
-            return true;
-    return false;
+    return device && string_index(device->disk, states, COUNT(states)) >= 0;
 }
 
 /*

@@ -516,7 +516,7 @@ static bool is_unserved(const struct volume_observation *seen, const struct judg
 static void judge_peers(const struct volume_observation *seen, struct judgement *judgement)
 {
     const struct volume_runtime *runtime = seen->runtime;
-    if (!volume_next(seen->node, "node", child_node(seen->node, "node")))
+    if (lookup_count(seen->node, "node") < 2)
         judgement_add(judgement, PEER_BEHIND, seen->path, "No peer is configured.");
     CHILDREN(seen->node, "node", node)
         if (!leaf_is(node, "name", seen->own))

@@ -8,6 +8,7 @@
 
 #include "backends/volume/volume.h"
 #include "base/file.h"
+#include "base/string_match.h"
 
 #define VERSION_FILE "/sys/module/drbd/version"
 
@@ -17,7 +18,7 @@ bool volume_module_look(struct volume *volume)
     uv_mutex_lock(&volume->lock);
     snprintf(volume->module, sizeof(volume->module), "%.*s", text ? (int)strcspn(text, "\n") : 0,
              text ? text : "");
-    volume->version = !text ? DRBD_NONE : !strncmp(text, "8.", 2) ? DRBD_8_4 : DRBD_9;
+    volume->version = !text ? DRBD_NONE : starts_with(text, "8.") ? DRBD_8_4 : DRBD_9;
     uv_mutex_unlock(&volume->lock);
     bool found = text;
     free(text);

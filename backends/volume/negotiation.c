@@ -41,12 +41,6 @@ static bool negotiates(const struct drbd_resource *resource)
     return false;
 }
 
-static void on_reconnected(void *arg, const struct command_fault *fault)
-{
-    if (fault)
-        log_warning(AREA_VOLUME, "%s: %s", fault->subject, fault->text);
-}
-
 /*
  * Disconnect and reconnect all peers. This does not take the resource's lock (turn.h), because the
  * blocked attach holds it.
@@ -68,7 +62,7 @@ static void reconnect(struct volume *volume, const struct drbd_resource *resourc
         command_queue_allow_failure(commands);
     }
     command_queue_run(&volume->runner, commands,
-                      &(struct command_callbacks){.done = on_reconnected});
+                      &(struct command_callbacks){.done = volume_log_failure});
 }
 
 void volume_negotiations_watch(struct volume *volume)

@@ -14,6 +14,7 @@
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/use/services.h"
 #include "backends/volume/volume.h"
+#include "base/string_match.h"
 
 const char *volume_change_name(const struct change *change)
 {
@@ -25,7 +26,7 @@ const char *volume_change_name(const struct change *change)
 bool volume_is_concerned(const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count; i++)
-        if (!strncmp(changes->changes[i].unit->path, VOLUME_TOP, strlen(VOLUME_TOP)))
+        if (starts_with(changes->changes[i].unit->path, VOLUME_TOP))
             return true;
     return false;
 }
@@ -135,9 +136,9 @@ static enum outcome check_use(const struct volume *volume, const struct change_s
 static enum outcome check_unknown(const struct volume *volume, const struct change *change,
                                   struct error *err)
 {
-    const struct lyd_node *place = NULL;
-    while (volume->version && change->before && change->after &&
-           (place = volume_next(change->before->node, "volume", place))) {
+    if (!volume->version || !change->before || !change->after)
+        return DONE;
+    CHILDREN(change->before->node, "volume", place) {
         const struct lyd_node *after =
             volume_place_of(change->after->node, leaf_number(place, "number"));
         if (!after || volume_disks_differ(place, after, volume->node))
@@ -168,13 +169,12 @@ static const char *find_owner(const struct volume *volume, const struct snapshot
 {
     char point[PATH_MAX];
     EACH_ENTRY(volume->backend->schema, running, VOLUME_RESOURCE, entry) {
-        const struct lyd_node *node = entry->node, *place = NULL;
-        while (node != resource && (place = volume_next(node, "volume", place))) {
-            if (!child_node(place, "file-system"))
+        CHILDREN(entry->node, "volume", place) {
+            if (entry->node == resource || !child_node(place, "file-system"))
                 continue;
             mount_point_resolve(leaf_value(place, "file-system/mount-point"), point);
             if (!strncmp(folder, point, strlen(point)) && folder[strlen(point)] == '/')
-                return leaf_value(node, "name");
+                return leaf_value(entry->node, "name");
         }
     }
     return NULL;
@@ -193,9 +193,8 @@ static bool can_mount(const struct volume *volume, const struct snapshot *runnin
     const bool taken = volume_mount_find_other(mounts, where, &other);
     free(mounts);
     mount_point_resolve(where, point);
-    for (size_t i = 0; i < COUNT(system); i++)
-        if (!strcmp(point, system[i]))
-            return volume_fail(why, "The system runs from %s. Choose another folder.", point);
+    if (string_index(point, system, COUNT(system)) >= 0)
+        return volume_fail(why, "The system runs from %s. Choose another folder.", point);
     const char *owner = find_owner(volume, running, resource, point);
     if (owner)
         return volume_fail(why,
@@ -212,15 +211,14 @@ static enum outcome check_mount_points(const struct volume *volume, const struct
                                        const struct change *change, struct error *err)
 {
     char why[VOLUME_FAULT_SIZE];
-    const struct lyd_node *node = change->after->node, *place = NULL;
-    while ((place = volume_next(node, "volume", place))) {
+    const struct lyd_node *node = change->after->node;
+    CHILDREN(node, "volume", place) {
         const char *point = leaf_value(place, "file-system/mount-point");
         const char *former =
             leaf_value(volume_place_of(change->before ? change->before->node : NULL,
                                        leaf_number(place, "number")),
                        "file-system/mount-point");
-        if (point && (!former || strcmp(former, point) != 0) &&
-            !can_mount(volume, running, node, point, why))
+        if (point && !same_string(former, point) && !can_mount(volume, running, node, point, why))
             return refuse_at(place, TAG_INVALID_VALUE, why, err);
     }
     return DONE;
@@ -291,8 +289,7 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
                                          "status-command"};
     for (size_t i = 0; i < COUNT(leaves); i++) {
         const char *value = leaf_value(service, leaves[i]), *lack = NULL;
-        const char *former = leaf_value(before, leaves[i]);
-        if (!value || (former && !strcmp(former, value)))
+        if (!value || leaf_is(before, leaves[i], value))
             continue;
         if (!strcmp(leaves[i], "unit"))
             command_queue_add(commands, value, ARGUMENTS("systemctl", "cat", "--", value));
@@ -312,15 +309,15 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
 static enum outcome check_services(const struct change *change, struct command_queue *commands,
                                    struct error *err)
 {
-    const struct lyd_node *service = NULL;
-    enum outcome outcome = DONE;
-    while (outcome == DONE && change->after && volume_change_name(change) &&
-           (service = volume_next(change->after->node, "service", service))) {
+    if (!change->after || !volume_change_name(change))
+        return DONE;
+    CHILDREN(change->after->node, "service", service) {
         const struct lyd_node *before = lookup_child(change->before ? change->before->node : NULL,
                                                      "service", leaf_value(service, "name"));
-        outcome = check_service(service, before, commands, err);
+        if (check_service(service, before, commands, err) != DONE)
+            return REFUSED;
     }
-    return outcome;
+    return DONE;
 }
 
 /*

@@ -55,7 +55,6 @@ struct batch {
     struct volume_waiter waiter;
     struct volume_callback callback;
     struct snapshot *running;
-    char file[PATH_MAX];
     bool broken_off; /* The batch was aborted before all commands had run. */
     size_t count;
     struct task tasks[];
@@ -64,11 +63,9 @@ struct batch {
 void volume_drbdadm(struct volume *volume, struct command_queue *commands, const char *verb,
                     const char *option, const char *name)
 {
-    char file[PATH_MAX];
-    snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
-    command_queue_add(
-        commands, name,
-        ARGUMENTS("drbdadm", "-c", file, verb, option ? option : name, option ? name : NULL));
+    command_queue_add(commands, name,
+                      ARGUMENTS("drbdadm", "-c", volume->file, verb, option ? option : name,
+                                option ? name : NULL));
 }
 
 bool volume_is_to_be_up(const struct lyd_node *node, const struct volume_runtime *runtime)
@@ -111,8 +108,7 @@ static void plan(struct volume *volume, struct task *task, struct volume_runtime
     if (task->up)
         plan_disks(volume, task, runtime, resource);
     if (task->up && volume->unwritten && !volume_file_put(volume, NULL))
-        volume_fail(task->fault, "Cannot write %s/" VOLUME_FILE ": %s.", volume->folder,
-                    strerror(errno));
+        volume_fail(task->fault, "Cannot write %s: %s.", volume->file, strerror(errno));
     task->use.whole = !task->up;
     task->releases = !task->up && volume->table.complete &&
                      (task->use.primary || !ledger_is_empty(runtime->ledger));
@@ -147,8 +143,8 @@ static void prepare(const struct batch *batch, struct task *task)
         }
         partly = partly || candidate->disk.state != VOLUME_DISK_FINE;
     }
-    if (partly && !volume_tool_run(
-                      &tool, ARGUMENTS("drbdadm", "-d", "-c", batch->file, "adjust", task->name)))
+    if (partly && !volume_tool_run(&tool, ARGUMENTS("drbdadm", "-d", "-c", batch->job.volume->file,
+                                                    "adjust", task->name)))
         volume_fail(task->fault, "%s", tool.text);
     task->script = tool.output;
 }
@@ -186,8 +182,6 @@ static bool is_left_out(const struct task *task, char *const *arguments)
 static void add_line(struct volume *volume, const struct task *task, char *const *arguments,
                      struct command_queue *commands)
 {
-    char file[PATH_MAX];
-    snprintf(file, sizeof(file), "%s/" VOLUME_FILE, volume->folder);
     if (!strcmp(arguments[1], "new-resource") || !strcmp(arguments[1], "new-minor")) {
         char target[DRBD_NAME_SIZE + 8];
         const char *number =
@@ -195,7 +189,7 @@ static void add_line(struct volume *volume, const struct task *task, char *const
         snprintf(target, sizeof(target), "%s%s%s", task->name, number ? "/" : "",
                  number ? number : "");
         command_queue_add(commands, task->name,
-                          ARGUMENTS("drbdadm", "-c", file, arguments[1], target));
+                          ARGUMENTS("drbdadm", "-c", volume->file, arguments[1], target));
     } else if (!is_left_out(task, arguments)) {
         command_queue_add(commands, task->name, (const char *const *)arguments);
     }
@@ -303,7 +297,7 @@ static void add_options(struct volume *volume, const struct task *task,
  * Return whether the configuration file that drbdadm has recorded for a resource differs from the
  * agent's. That is the case for a resource that was set up before the agent managed it.
  */
-static bool is_of_other_file(const struct batch *batch, const struct drbd_resource *resource)
+static bool is_of_other_file(const struct volume *volume, const struct drbd_resource *resource)
 {
     char link[64], file[PATH_MAX];
     if (!resource || !resource->device_count)
@@ -311,7 +305,7 @@ static bool is_of_other_file(const struct batch *batch, const struct drbd_resour
     snprintf(link, sizeof(link), "/run/drbd/drbd-minor-%u.conf", resource->devices->minor);
     const ssize_t length = readlink(link, file, sizeof(file) - 1);
     file[length > 0 ? length : 0] = 0;
-    return strcmp(file, batch->file) != 0;
+    return strcmp(file, volume->file) != 0;
 }
 
 /*
@@ -326,12 +320,10 @@ static void add_departures(const struct task *task, const struct drbd_resource *
         const struct drbd_connection *link = &resource->connections[i];
         snprintf(id, sizeof(id), "%u", link->peer);
         bool stays = false;
+        /* A node without a node-id may be this peer under another name. */
         CHILDREN(task->node, "node", node)
-            stays =
-                stays || leaf_is(node, "name", link->name) || leaf_is(node, "node-id", id) ||
-                !child_node(
-                    node,
-                    "node-id"); /* A node without a node-id may be this peer under another name. */
+            stays = stays || leaf_is(node, "name", link->name) || leaf_is(node, "node-id", id) ||
+                    !child_node(node, "node-id");
         if (stays)
             continue;
         command_queue_add(commands, task->name, ARGUMENTS("drbdsetup", "del-peer", task->name, id));
@@ -357,12 +349,12 @@ static void add_commands(struct batch *batch, struct task *task, struct command_
         add_script(volume, task, commands);
     else
         command_queue_join(commands, task->name,
-                           ARGUMENTS("drbdadm", "-v", "-c", batch->file, "adjust"));
+                           ARGUMENTS("drbdadm", "-v", "-c", volume->file, "adjust"));
     if (needs_reconnect(volume, task, resource)) {
         volume_drbdadm(volume, commands, "disconnect", NULL, task->name);
         volume_drbdadm(volume, commands, "connect", NULL, task->name);
     }
-    if (is_of_other_file(batch, resource)) { /* Have drbdadm record our file; see add_line(). */
+    if (is_of_other_file(volume, resource)) { /* Have drbdadm record our file; see add_line(). */
         volume_drbdadm(volume, commands, "new-resource", NULL, task->name);
         command_queue_allow_failure(commands);
         volume_drbdadm(volume, commands, "new-minor", NULL, task->name);
@@ -536,7 +528,6 @@ void volume_reconcile(struct volume_turn *turn, const struct volume_callback *ca
     batch->waiter.fresh = on_fresh;
     batch->callback = *callback;
     batch->running = snapshot_ref(volume->running);
-    snprintf(batch->file, sizeof(batch->file), "%s/" VOLUME_FILE, volume->folder);
     for (size_t i = 0; i < batch->count; i++) {
         plan(volume, &batch->tasks[i], volume_runtime_find(volume, batch->tasks[i].name));
         job = job || needs_job(&batch->tasks[i]);
@@ -553,20 +544,14 @@ void volume_reconcile(struct volume_turn *turn, const struct volume_callback *ca
  * retry after a failure.
  */
 
-static void on_caught_up(void *arg, const char *name, const char *fault)
-{
-    volume_turn_end(arg);
-    free(arg);
-}
-
 static void catch_up(void *arg)
 {
-    const struct volume_callback callback = {.done = on_caught_up, .arg = arg};
+    const struct volume_callback callback = {.done = volume_turn_free, .arg = arg};
     const struct volume_turn *turn = arg;
     if (turn->volume->table.complete)
         volume_reconcile(arg, &callback);
     else
-        on_caught_up(arg, NULL, NULL);
+        volume_turn_free(arg, NULL, NULL);
 }
 
 static bool has_got_disk(struct volume *volume, const struct volume_runtime *runtime)

@@ -131,7 +131,7 @@ static void begin(struct volume *volume)
     refresh->compared = 0;
     refresh->anew = false;
     look(volume);
-    uv_timer_start(&refresh->timer, on_timer, AGAIN_MS, AGAIN_MS);
+    uv_timer_start(refresh->timer, on_timer, AGAIN_MS, AGAIN_MS);
 }
 
 static void wake_waiters(struct volume_waiter *waiters)
@@ -147,7 +147,7 @@ static void finish(struct volume *volume)
     struct volume_refresh *refresh = &volume->refresh;
     struct volume_waiter *waiters = refresh->served;
     refresh->served = NULL;
-    uv_timer_stop(&refresh->timer);
+    uv_timer_stop(refresh->timer);
     forget_look(refresh);
     if (refresh->next)
         begin(volume);
@@ -195,7 +195,7 @@ void volume_refresh(struct volume *volume, struct volume_waiter *waiter)
 void volume_refresh_wake(struct volume *volume)
 {
     if (volume->refresh.served)
-        uv_timer_start(&volume->refresh.timer, on_timer, 0, AGAIN_MS);
+        uv_timer_start(volume->refresh.timer, on_timer, 0, AGAIN_MS);
 }
 
 void volume_refresh_end(struct volume *volume)

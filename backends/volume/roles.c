@@ -317,22 +317,10 @@ static enum need find_need(struct volume *volume, struct volume_runtime *runtime
     return need != NEEDS_NOTHING ? need : find_guard_need(volume, runtime, node, &facts);
 }
 
-static void on_followed(void *arg, const char *name, const char *fault)
-{
-    volume_turn_end(arg);
-    free(arg);
-}
-
-static void log_failure(void *arg, const struct command_fault *fault)
-{
-    if (fault)
-        log_warning(AREA_VOLUME, "%s: %s", fault->subject, fault->text);
-}
-
 static void on_commands_done(void *arg, const struct command_fault *fault)
 {
-    log_failure(NULL, fault);
-    on_followed(arg, NULL, NULL);
+    volume_log_failure(NULL, fault);
+    volume_turn_free(arg, NULL, NULL);
 }
 
 static void add_reconnects(struct volume *volume, struct volume_runtime *runtime,
@@ -405,7 +393,7 @@ static void follow(void *arg)
     struct volume_turn *turn = arg;
     struct volume *volume = turn->volume;
     struct volume_runtime *runtime = volume_runtime_find(volume, turn->names[0]);
-    const struct volume_callback callback = {.done = on_followed, .arg = turn};
+    const struct volume_callback callback = {.done = volume_turn_free, .arg = turn};
     const enum need need = runtime ? find_need(volume, runtime) : NEEDS_NOTHING;
     if (need == NEEDS_SERVING || need == NEEDS_RELEASING)
         volume_move(volume, runtime->name, need == NEEDS_SERVING ? VOLUME_SERVE : VOLUME_RELEASE,
@@ -414,7 +402,7 @@ static void follow(void *arg)
         command_queue_run(&volume->runner, plan_commands(volume, runtime, need),
                           &(struct command_callbacks){.done = on_commands_done, .arg = turn});
     else
-        on_followed(turn, NULL, NULL);
+        volume_turn_free(turn, NULL, NULL);
 }
 
 /*
@@ -437,7 +425,8 @@ static void break_frozen_io(struct volume *volume, struct volume_runtime *runtim
     log_warning(AREA_VOLUME, "%s: I/O is frozen, so the demotion is forced", runtime->name);
     command_queue_add(commands, runtime->name,
                       ARGUMENTS("drbdsetup", "secondary", runtime->name, "--force"));
-    command_queue_run(&volume->runner, commands, &(struct command_callbacks){.done = log_failure});
+    command_queue_run(&volume->runner, commands,
+                      &(struct command_callbacks){.done = volume_log_failure});
 }
 
 void volume_roles_follow(struct volume *volume, const char *name)

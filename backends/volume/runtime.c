@@ -9,6 +9,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/volume/volume.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 /* The maximum number of removed resources whose state is kept, in case a rollback restores them. */
 #define RETIRED_MOST 256
@@ -122,8 +123,7 @@ void volume_runtimes_set(struct volume *volume, bool goes_back)
 void volume_runtime_set_fault(struct volume *volume, struct volume_runtime *runtime,
                               enum volume_fault kind, const char *fault)
 {
-    const char *former = runtime->faults[kind];
-    if (former && fault ? !strcmp(former, fault) : former == fault)
+    if (same_string(runtime->faults[kind], fault))
         return;
     if (fault)
         log_warning(AREA_VOLUME, "%s: %s", runtime->name, fault);
@@ -158,20 +158,13 @@ const struct lyd_node *volume_node_of(const struct volume *volume, const char *n
 static bool has_object(const struct volume *volume, const struct lyd_node *resource,
                        const char *object)
 {
-    const struct lyd_node *child;
     const char *port = strrchr(object, ':');
-    LY_LIST_FOR(lyd_child(resource), child)
-    {
-        const char *minor = strcmp(LYD_NAME(child), "volume") ? NULL : leaf_value(child, "minor");
-        if (minor && !strcmp(minor, object))
+    const struct lyd_node *own = lookup_child(resource, "node", volume->node);
+
+    CHILDREN(resource, "volume", place)
+        if (leaf_is(place, "minor", object))
             return true;
-        if (port && !strcmp(LYD_NAME(child), "node") &&
-            !strcmp(leaf_value(child, "name"), volume->node) &&
-            !strcmp(leaf_value(child, "port"), port + 1) &&
-            strstr(object, leaf_value(child, "address")))
-            return true;
-    }
-    return false;
+    return port && leaf_is(own, "port", port + 1) && strstr(object, leaf_value(own, "address"));
 }
 
 const char *volume_name_of(void *arg, const char *object)
@@ -188,18 +181,15 @@ const char *volume_name_of(void *arg, const char *object)
 
 const char *volume_peer_name(const struct lyd_node *resource, const char *own, const char *name)
 {
-    const struct lyd_node *node;
     /*
      * DRBD 8.4 has no name for its single peer, and calls it "peer". Any other name is a node's
      * real name.
      */
     if (strcmp(name, "peer") != 0)
         return name;
-    LY_LIST_FOR(lyd_child(resource), node)
-    {
-        if (!strcmp(LYD_NAME(node), "node") && strcmp(leaf_value(node, "name"), own) != 0)
+    CHILDREN(resource, "node", node)
+        if (!leaf_is(node, "name", own))
             return leaf_value(node, "name");
-    }
     return name;
 }
 
@@ -211,12 +201,4 @@ const struct drbd_connection *volume_connection_to(const struct drbd_resource *r
         if (!strcmp(volume_peer_name(node, own, resource->connections[i].name), peer))
             return &resource->connections[i];
     return NULL;
-}
-
-bool volume_has_file_system(const struct lyd_node *node)
-{
-    CHILDREN(node, "volume", place)
-        if (child_node(place, "file-system"))
-            return true;
-    return false;
 }

@@ -3,7 +3,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
@@ -76,11 +75,9 @@ static void add_peers(struct state_writer *writer, struct lyd_node *node,
                       const struct volume *volume, const struct drbd_resource *resource,
                       const struct lyd_node *configured)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(configured), child)
-    {
-        const char *name = strcmp(LYD_NAME(child), "node") ? NULL : leaf_value(child, "name");
-        if (!name || !strcmp(name, volume->node))
+    CHILDREN(configured, "node", child) {
+        const char *name = leaf_value(child, "name");
+        if (!strcmp(name, volume->node))
             continue;
         struct lyd_node *peer = state_write_row(writer, node, "peer", name, NULL);
         if (!resource)
@@ -157,12 +154,10 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
                         const struct volume *volume, const struct drbd_resource *resource,
                         const struct volume_runtime *runtime, const struct lyd_node *configured)
 {
-    struct lyd_node *child;
-    char *mounts = volume_has_file_system(configured) ? volume_mounts() : NULL;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (strcmp(LYD_NAME(child), "volume") != 0)
-            continue;
+    AUTO_FREE char *mounts = volume_has_file_system(configured) ? volume_mounts() : NULL;
+
+    CHILDREN(node, "volume", place) {
+        struct lyd_node *child = (struct lyd_node *)place;
         unsigned number = leaf_number(child, "number");
         const struct drbd_device *device = drbd_device_find(resource, number);
         if (device)
@@ -173,7 +168,6 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
                              volume_is_mounted(mounts, device->minor, NULL));
         add_volume_peers(writer, child, volume, resource, configured, number);
     }
-    free(mounts);
 }
 
 /* Resources. */
@@ -181,17 +175,14 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
 static void add_services(struct state_writer *writer, struct lyd_node *node,
                          const struct volume_runtime *runtime)
 {
-    struct lyd_node *child;
     struct ledger_service service;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (strcmp(LYD_NAME(child), "service") != 0)
-            continue;
+
+    CHILDREN(node, "service", child) {
         if (!ledger_service_get(runtime->ledger, leaf_value(child, "name"), &service))
             service.state = SERVICE_STOPPED;
         else if (service.state == SERVICE_RUNNING && runtime->on_trial)
             service.state = SERVICE_STARTING;
-        state_write(writer, child, "state", ledger_state_name(service.state));
+        state_write(writer, (struct lyd_node *)child, "state", ledger_state_name(service.state));
     }
 }
 

@@ -96,3 +96,9 @@ void volume_turn_end(struct volume_turn *turn)
     }
     free(ended.names);
 }
+
+void volume_turn_free(void *turn, const char *name, const char *fault)
+{
+    volume_turn_end(turn);
+    free(turn);
+}

@@ -31,7 +31,7 @@ struct volume_waiter {
 
 /** The state of the comparison between the state table and the kernel. Private to refresh.c. */
 struct volume_refresh {
-    uv_timer_t timer;
+    uv_timer_t *timer;
     /**
      * `served` lists the waiters of the current read. `next` lists those that arrived after that
      * read began.
@@ -91,6 +91,9 @@ void volume_turn_take(struct volume *volume, struct volume_turn *turn, void (*be
 
 /** Release the lock if it was taken, and empty its set of resources. */
 void volume_turn_end(struct volume_turn *turn);
+
+/** End and free a turn that was allocated by itself. It is a done() of struct volume_callback. */
+void volume_turn_free(void *turn, const char *name, const char *fault);
 
 /** Return whether any turn (lock) on a resource is held or queued. */
 bool volume_is_busy(const struct volume *volume, const char *name);

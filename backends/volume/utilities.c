@@ -9,13 +9,14 @@
 
 #include "agent/program/program.h"
 #include "backends/volume/volume.h"
+#include "base/string_match.h"
 
 #define VERSION "DRBDADM_VERSION="
 
 static void on_line(void *arg, const char *line)
 {
     struct volume *volume = arg;
-    if (strncmp(line, VERSION, strlen(VERSION)) != 0)
+    if (!starts_with(line, VERSION))
         return;
     uv_mutex_lock(&volume->lock);
     snprintf(volume->utilities, sizeof(volume->utilities), "%s", line + strlen(VERSION));

@@ -11,6 +11,7 @@
 #include "backends/volume/volume.h"
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 
 #define HOUR (3600 * INT64_C(1000000000))
 
@@ -19,7 +20,7 @@
 
 #define FILE_MAX ((size_t)1 << 24)
 
-static const char *const results[] = {"none", "running", "equal", "different", "interrupted", NULL};
+static const char *const results[] = {"none", "running", "equal", "different", "interrupted"};
 
 static struct volume_verification *verification_of(struct volume_runtime *runtime, unsigned number)
 {
@@ -201,12 +202,9 @@ void volume_verifications_begin(struct volume *volume)
     uint64_t now = uv_now(volume->backend->loop);
     for (size_t i = 0; i < volume->runtime_count; i++) {
         struct volume_runtime *runtime = &volume->runtimes[i];
-        const struct lyd_node *place, *node = volume_node_of(volume, runtime->name);
-        LY_LIST_FOR(node && now >= runtime->verify_again ? lyd_child(node) : NULL, place)
-        {
-            if (!strcmp(LYD_NAME(place), "volume"))
-                begin_if_due(volume, runtime, node, place);
-        }
+        const struct lyd_node *node = volume_node_of(volume, runtime->name);
+        CHILDREN(now >= runtime->verify_again ? node : NULL, "volume", place)
+            begin_if_due(volume, runtime, node, place);
     }
 }
 
@@ -230,17 +228,15 @@ static enum outcome read_verifications(void *arg, char *data, size_t size, struc
     char *rest = NULL, name[DRBD_NAME_SIZE], result[16];
     struct volume_verification read;
     for (char *line = strtok_r(data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
-        unsigned known = 0;
         if (sscanf(line, "%64s %u %" SCNd64 " %" SCNd64 " %" SCNd64 " %15s %" SCNu64, name,
                    &read.volume, &read.noted, &read.started, &read.ended, result,
                    &read.differences) != 7)
             return fail(err, TAG_OPERATION_FAILED, NULL, "A line of it is not understood.");
-        while (results[known] && strcmp(results[known], result) != 0)
-            known++;
+        const int known = string_index(result, results, COUNT(results));
         struct volume_runtime *runtime = volume_runtime_find(arg, name);
         read.result = (enum volume_result)known;
         read.before = 0;
-        if (runtime && results[known])
+        if (runtime && known >= 0)
             *verification_of(runtime, read.volume) = read;
     }
     return DONE;

@@ -233,8 +233,9 @@ struct volume_runtime {
 /** The private state of the volume backend. */
 struct volume {
     struct backend *backend;
-    struct snapshot *running;  /**< The configuration that is applied. */
-    char *folder;              /**< The folder that holds drbd.conf. Owned. */
+    struct snapshot *running; /**< The configuration that is applied. */
+    char *folder;             /**< The folder that holds drbd.conf. Owned. */
+    char *file; /**< The path of drbd.conf. Owned. It never changes, so jobs may read it. */
     char node[DRBD_NAME_SIZE]; /**< Name of this node. */
     struct orders *orders;
     struct state_file *verifications; /**< The file with the results of verifications. */
@@ -269,10 +270,9 @@ struct volume {
     uint64_t counted_at;   /**< When statistics were last requested. */
     struct standing_follower standing;
     struct readiness_follower readiness;
-    uv_timer_t tick;
+    uv_timer_t *tick;
     atomic_bool wanted; /**< A client has read the statistics, so they should be refreshed soon. */
     unsigned trials;
-    unsigned handles; /**< The number of libuv handles that are still to be closed. */
 
     uv_mutex_t lock; /**< Guards the fields below. Only the core thread changes them. */
     enum drbd_version version;
@@ -351,9 +351,6 @@ const char *volume_peer_name(const struct lyd_node *resource, const char *own, c
 const struct drbd_connection *volume_connection_to(const struct drbd_resource *resource,
                                                    const struct lyd_node *node, const char *own,
                                                    const char *peer);
-
-/** Whether a volume of a configured resource has a file system. Any thread. */
-bool volume_has_file_system(const struct lyd_node *node);
 
 /* disks.c */
 

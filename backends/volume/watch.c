@@ -78,12 +78,10 @@ static void on_line(void *arg, const char *line)
     const struct drbd_watcher watcher = {volume_notify_change, volume};
     struct drbd_event event;
     char copy[EVENT_MAX + 1];
-    size_t length = strnlen(line, EVENT_MAX);
     volume->ran_at = uv_now(volume->backend->loop);
     if (volume->stale)
         return;
-    memcpy(copy, line, length);
-    copy[length] = 0;
+    snprintf(copy, sizeof(copy), "%s", line);
     const bool first = !volume->table.complete, read = drbd_event_read(copy, &event);
     if (read)
         volume_staleness_event(volume, &event);
@@ -223,9 +221,7 @@ static void on_count_line(void *arg, const char *line)
     struct volume *volume = arg;
     struct drbd_event event;
     char copy[EVENT_MAX + 1];
-    size_t length = strnlen(line, EVENT_MAX);
-    memcpy(copy, line, length);
-    copy[length] = 0;
+    snprintf(copy, sizeof(copy), "%s", line);
     uv_mutex_lock(&volume->lock);
     if (drbd_event_read(copy, &event))
         drbd_table_count(&volume->table, &event, clock_now());

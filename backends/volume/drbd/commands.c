@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "backends/volume/drbd/diagnostics.h"
+#include "backends/volume/model/area.h"
 
 bool volume_fail(char fault[VOLUME_FAULT_SIZE], const char *format, ...)
 {
@@ -31,6 +32,12 @@ struct command_runner volume_runner(uv_loop_t *loop, struct log_area *area)
                                    .limit_ms = COMMAND_MS,
                                    .explain = explain_queued,
                                    .find_failures = drbd_failures_find};
+}
+
+void volume_log_failure(void *arg, const struct command_fault *fault)
+{
+    if (fault)
+        log_warning(AREA_VOLUME, "%s: %s", fault->subject, fault->text);
 }
 
 static void explain(struct command *tool, const char *name, const struct program_result *result)

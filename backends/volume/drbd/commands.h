@@ -39,4 +39,7 @@ bool volume_tool_run(struct command *tool, const char *const *arguments);
 bool volume_fail(char fault[VOLUME_FAULT_SIZE], const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/** Log a command's failure as a warning. It is a done() of struct command_callbacks. */
+void volume_log_failure(void *arg, const struct command_fault *fault);
+
 #endif

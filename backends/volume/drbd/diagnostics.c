@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define COMMAND "Command '"
 
@@ -18,8 +19,7 @@ static bool is_call(const char *line)
     while (name > line && name[-1] != '/')
         name--;
     return *end == ' ' && end > line && end[-1] != ':' &&
-           (!strncmp(name, "drbdsetup", strlen("drbdsetup")) ||
-            !strncmp(name, "drbdmeta", strlen("drbdmeta")));
+           (starts_with(name, "drbdsetup") || starts_with(name, "drbdmeta"));
 }
 
 /* Return whether a line of a tool's output is of no use to an operator. */
@@ -38,14 +38,14 @@ static bool is_noise(const char *line)
                                              "Operation canceled",
                                              "Operation refused"};
     for (size_t i = 0; i < COUNT(beginnings); i++)
-        if (!strncmp(line, beginnings[i], strlen(beginnings[i])))
+        if (starts_with(line, beginnings[i]))
             return true;
     return !*line || is_call(line) || strstr(line, "skipped due to earlier error");
 }
 
 static char *keep_line(char *line)
 {
-    line += strncmp(line, "??: ", 4) ? 0 : 4; /* Skip the "??: " printed in place of a minor. */
+    line += starts_with(line, "??: ") ? 4 : 0; /* Skip the "??: " printed in place of a minor. */
     return is_noise(line) ? NULL : line;
 }
 

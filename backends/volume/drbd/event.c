@@ -2,26 +2,20 @@
 
 #include <string.h>
 
-static const char *const actions[] = {"exists",  "create", "change",   "rename",
-                                      "destroy", "call",   "response", NULL};
-static const char *const objects[] = {"resource", "connection", "device", "peer-device",
-                                      "path",     "helper",     "-",      NULL};
+#include "base/array.h"
+#include "base/string_match.h"
 
-/* Return the index of a word in a NULL-terminated list, or -1. */
-static int place_of(const char *const *words, const char *word)
-{
-    for (int i = 0; word && words[i]; i++)
-        if (!strcmp(words[i], word))
-            return i;
-    return -1;
-}
+static const char *const actions[] = {"exists",  "create", "change",  "rename",
+                                      "destroy", "call",   "response"};
+static const char *const objects[] = {"resource", "connection", "device", "peer-device",
+                                      "path",     "helper",     "-"};
 
 bool drbd_event_read(char *line, struct drbd_event *event)
 {
     char *end = line + strlen(line), *rest = NULL;
-    int action = place_of(actions, strtok_r(line, " ", &rest));
+    int action = string_index(strtok_r(line, " ", &rest), actions, COUNT(actions));
     char *word = action < 0 ? NULL : strtok_r(NULL, " ", &rest);
-    int object = place_of(objects, word);
+    int object = string_index(word, objects, COUNT(objects));
     *event = (struct drbd_event){DRBD_CHANGE, DRBD_IGNORED, end, end};
     if (!word || object < 0 || (object == DRBD_ALL && action != DRBD_EXISTS))
         return true;

@@ -13,6 +13,7 @@
 #include "backends/volume/drbd/commands.h"
 #include "base/array.h"
 #include "base/file.h"
+#include "base/string_match.h"
 
 /* The current UUID of new metadata: UUID_JUST_CREATED of linux/drbd.h. */
 #define JUST_CREATED "0000000000000004:"
@@ -112,8 +113,8 @@ bool drbd_metadata_wipe_other(const struct drbd_place *place, char fault[VOLUME_
 bool drbd_metadata_are_new(const struct drbd_place *place)
 {
     struct command tool = {.output_max = VOLUME_OUTPUT_MAX};
-    const bool are = run(&tool, place, NULL, "get-gi", NULL) &&
-                     !strncmp(tool.output, JUST_CREATED, strlen(JUST_CREATED));
+    const bool are =
+        run(&tool, place, NULL, "get-gi", NULL) && starts_with(tool.output, JUST_CREATED);
     free(tool.output);
     return are;
 }

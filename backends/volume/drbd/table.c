@@ -1,6 +1,5 @@
 #include "backends/volume/drbd/table.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +7,8 @@
 
 #include "backends/volume/drbd/keywords.h"
 #include "base/array.h"
+#include "base/number.h"
+#include "base/string_match.h"
 
 #define SECOND INT64_C(1000000000)
 
@@ -115,17 +116,6 @@ void drbd_table_clear(struct drbd_table *table)
 
 /* Parsing fields and statistics. */
 
-static bool read_number(const char *text, uint64_t *number)
-{
-    char *end;
-    errno = 0;
-    unsigned long long value = *text >= '0' && *text <= '9' ? strtoull(text, &end, 10) : 0;
-    if (*text < '0' || *text > '9' || errno || *end)
-        return false;
-    *number = value;
-    return true;
-}
-
 /*
  * Parse the statistic `key` of an event. This function and the following take_*() functions leave
  * their output unchanged if the event lacks the field.
@@ -136,7 +126,8 @@ static void take_figure(const struct drbd_event *event, const char *key, uint64_
 {
     const char *text = drbd_event_get(event, key);
     if (text)
-        *unknown = read_number(text, number) ? *unknown & ~(unsigned)figure : *unknown | figure;
+        *unknown = number_parse(text, UINT64_MAX, number) ? *unknown & ~(unsigned)figure
+                                                          : *unknown | figure;
 }
 
 /* Parse a field as a number. Return false if the field is present but is not a valid number. */
@@ -144,7 +135,7 @@ static bool take_index(const struct drbd_event *event, const char *key, unsigned
 {
     const char *text = drbd_event_get(event, key);
     uint64_t value = *number;
-    if (text && (!read_number(text, &value) || value > INT_MAX))
+    if (text && !number_parse(text, INT_MAX, &value))
         return false;
     *number = (unsigned)value;
     return true;
@@ -250,10 +241,7 @@ static bool is_passing(const char *state)
         "StartingSyncS", "StartingSyncT",  "WFBitMapS",     "WFBitMapT",
         "WFSyncUUID",    "Disconnecting",  "Unconnected",   "Timeout",
         "BrokenPipe",    "NetworkFailure", "ProtocolError", "TearDown"};
-    for (size_t i = 0; i < COUNT(passing); i++)
-        if (!strcmp(passing[i], state))
-            return true;
-    return false;
+    return string_index(state, passing, COUNT(passing)) >= 0;
 }
 
 /*
@@ -288,8 +276,7 @@ static void take_resource(const struct take *take, struct drbd_resource *resourc
     take_word(event, "may_promote", drbd_answers, &resource->may_promote);
     take_word(event, "force-io-failures", drbd_answers, &resource->force_io_failures);
     if (score)
-        resource->promotion_score =
-            read_number(score, &number) && number <= INT32_MAX ? (int64_t)number : -1;
+        resource->promotion_score = number_parse(score, INT32_MAX, &number) ? (int64_t)number : -1;
     if (reported != resource->role && take->watcher)
         resource->changed = take->now;
     report_change(take, DRBD_NEWS_ROLE, (struct drbd_change){.resource = resource}, &reported,
@@ -510,13 +497,13 @@ void drbd_table_count(struct drbd_table *table, const struct drbd_event *event, 
 
 bool drbd_is_syncing(const char *replication)
 {
-    return strstr(replication, "Sync") && strncmp(replication, "Starting", 8) != 0 &&
+    return strstr(replication, "Sync") && !starts_with(replication, "Starting") &&
            strcmp(replication, "WFSyncUUID") != 0;
 }
 
 bool drbd_is_verifying(const char *replication)
 {
-    return !strncmp(replication, "Verify", 6);
+    return starts_with(replication, "Verify");
 }
 
 double drbd_done(const struct drbd_peer_device *device)

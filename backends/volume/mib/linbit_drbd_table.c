@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/volume/mib/tables.h"
 
 /* LINBIT's enterprise OID, { enterprises 23302 }. */
@@ -43,13 +44,6 @@ static size_t by_minor(const struct lyd_node *row, const uint32_t *numbers, uint
         return 0;
     index[0] = (uint32_t)strtoul(minor, NULL, 10);
     return 1;
-}
-
-static bool set_text(struct snmp_value *value, const char *text)
-{
-    value->length = strnlen(text, SNMP_TEXT_MAX);
-    memcpy(value->text, text, value->length);
-    return true;
 }
 
 /*
@@ -92,26 +86,19 @@ static bool suspended(const struct lyd_node *row, struct snmp_value *value)
 static bool backing_device(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *disk = leaf_value(row, "disk"), *state = leaf_value(row, "disk-state");
-    const struct lyd_node *child;
     struct utsname node;
 
-    LY_LIST_FOR(uname(&node) ? NULL : lyd_child(row), child)
-    {
-        const char *name = child->schema && !strcmp(child->schema->name, "on-node")
-                               ? leaf_value(child, "name")
-                               : NULL;
-        if (name && !strcmp(name, node.nodename) && leaf_value(child, "disk"))
-            disk = leaf_value(child, "disk");
-    }
-    return state && set_text(value, disk && strcmp(state, "Diskless") != 0 ? disk : "none");
+    CHILDREN(uname(&node) ? NULL : row, "on-node", child)
+        if (leaf_is(child, "name", node.nodename))
+            disk = leaf_value_or(child, "disk", disk);
+    return state &&
+           snmp_value_set_text(value, disk && strcmp(state, "Diskless") != 0 ? disk : "none");
 }
 
 /* Scale the size to a unit in which it fits into 32 bits, as hrStorageTable does. */
 static void measure(const struct lyd_node *row, uint64_t *size, uint64_t *unit)
 {
-    const char *text = leaf_value(row, "size");
-
-    *size = text ? strtoull(text, NULL, 10) : 0;
+    *size = leaf_number(row, "size");
     for (*unit = 1024; *size > UINT32_MAX; *unit *= 1024)
         *size /= 1024;
 }
@@ -136,16 +123,9 @@ static bool size_units(const struct lyd_node *row, struct snmp_value *value)
 static bool count_peers(const struct lyd_node *row, const char *leaf, const char *state,
                         struct snmp_value *value)
 {
-    const struct lyd_node *child;
-
     value->number = 0;
-    LY_LIST_FOR(lyd_child(row), child)
-    {
-        if (!child->schema || strcmp(child->schema->name, "peer") != 0)
-            continue;
-        const char *text = leaf ? leaf_value(child, leaf) : NULL;
-        value->number += !leaf || (text && !strcmp(text, state));
-    }
+    CHILDREN(row, "peer", peer)
+        value->number += !leaf || leaf_is(peer, leaf, state);
     return true;
 }
 

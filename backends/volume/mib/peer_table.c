@@ -2,7 +2,6 @@
  * NORIA-MIB: noriaVolumePeerTable.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/volume/mib/tables.h"
@@ -31,14 +30,8 @@ static uint32_t number(const struct entry *entry, const struct lyd_node *row)
 /* Get the value of an enumeration leaf of the connection to the peer. */
 static bool of_connection(const struct lyd_node *row, const char *leaf, struct snmp_value *value)
 {
-    const struct lyd_node *connection = of_resource(row, "peer"), *child;
-
-    LY_LIST_FOR(connection ? lyd_child(connection) : NULL, child)
-    {
-        if (child->schema && !strcmp(child->schema->name, leaf))
-            return snmp_value_of(KIND_ENUM, child, value);
-    }
-    return false;
+    const struct lyd_node *child = child_node(of_resource(row, "peer"), leaf);
+    return child && snmp_value_of(KIND_ENUM, child, value);
 }
 
 static bool connection_state(const struct lyd_node *row, struct snmp_value *value)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 /*
@@ -74,15 +75,6 @@ static enum outcome check_leaf(const struct lyd_node *leaf, enum drbd_version ve
     return DONE;
 }
 
-static size_t count_nodes(const struct lyd_node *resource)
-{
-    const struct lyd_node *child;
-    size_t count = 0;
-    LY_LIST_FOR(lyd_child(resource), child)
-    count += !strcmp(child->schema->name, "node");
-    return count;
-}
-
 enum outcome volume_resource_check(const struct lyd_node *resource, enum drbd_version version,
                                    struct error *err)
 {
@@ -93,32 +85,24 @@ enum outcome volume_resource_check(const struct lyd_node *resource, enum drbd_ve
             return REFUSED;
         LYD_TREE_DFS_END(resource, node);
     }
-    if (version == DRBD_8_4 && count_nodes(resource) > 2)
+    if (version == DRBD_8_4 && lookup_count(resource, "node") > 2)
         return refuse_at(resource, version, "resources on more than two nodes", err);
     return DONE;
 }
 
 const char *volume_on_node(const struct lyd_node *volume, const char *node, const char *leaf)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(volume), child)
-    {
-        if (strcmp(child->schema->name, "on-node") != 0 ||
-            strcmp(leaf_value(child, "name"), node) != 0)
+    CHILDREN(volume, "on-node", child) {
+        if (!leaf_is(child, "name", node))
             continue;
-        const char *diskless = leaf_value(child, "diskless"), *own = leaf_value(child, leaf);
-        if (diskless && !strcmp(diskless, "true"))
+        const char *own = leaf_value(child, leaf);
+        if (leaf_flag(child, "diskless"))
             return NULL;
         /* If the on-node entry has its own meta-disk, the volume's common index does not apply. */
         if (own || (!strcmp(leaf, "meta-disk-index") && leaf_value(child, "meta-disk")))
             return own;
     }
     return leaf_value(volume, leaf);
-}
-
-static bool differs(const char *a, const char *b)
-{
-    return a && b ? strcmp(a, b) != 0 : a != b;
 }
 
 const char *volume_meta_disk(const struct lyd_node *volume, const char *node)
@@ -130,28 +114,28 @@ const char *volume_meta_disk(const struct lyd_node *volume, const char *node)
 bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *after,
                          const char *node)
 {
-    return !before || differs(leaf_value(before, "minor"), leaf_value(after, "minor")) ||
-           differs(volume_on_node(before, node, "disk"), volume_on_node(after, node, "disk")) ||
-           differs(volume_meta_disk(before, node), volume_meta_disk(after, node)) ||
-           differs(volume_on_node(before, node, "meta-disk-index"),
-                   volume_on_node(after, node, "meta-disk-index"));
+    return !before || !same_string(leaf_value(before, "minor"), leaf_value(after, "minor")) ||
+           !same_string(volume_on_node(before, node, "disk"),
+                        volume_on_node(after, node, "disk")) ||
+           !same_string(volume_meta_disk(before, node), volume_meta_disk(after, node)) ||
+           !same_string(volume_on_node(before, node, "meta-disk-index"),
+                        volume_on_node(after, node, "meta-disk-index"));
 }
 
-const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
-                                   const struct lyd_node *after)
+bool volume_has_file_system(const struct lyd_node *resource)
 {
-    const struct lyd_node *node = after ? after->next : lyd_child(parent);
-    while (node && strcmp(LYD_NAME(node), list) != 0)
-        node = node->next;
-    return node;
+    CHILDREN(resource, "volume", place)
+        if (child_node(place, "file-system"))
+            return true;
+    return false;
 }
 
 const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned number)
 {
-    const struct lyd_node *place = child_node(resource, "volume");
-    while (place && leaf_number(place, "number") != number)
-        place = volume_next(resource, "volume", place);
-    return place;
+    CHILDREN(resource, "volume", place)
+        if (leaf_number(place, "number") == number)
+            return place;
+    return NULL;
 }
 
 bool volume_is_clustered(const struct lyd_node *resource)
@@ -174,11 +158,8 @@ bool volume_fences(const struct lyd_node *resource)
 
 bool volume_is_managed(const struct lyd_node *resource)
 {
-    CHILDREN(resource, "volume", place)
-        if (child_node(place, "file-system"))
-            return true;
-    return child_node(resource, "vrrp-instance") || child_node(resource, "service") ||
-           volume_is_clustered(resource);
+    return volume_has_file_system(resource) || child_node(resource, "vrrp-instance") ||
+           child_node(resource, "service") || volume_is_clustered(resource);
 }
 
 bool volume_auto_promotes(const struct lyd_node *resource)
@@ -249,7 +230,7 @@ enum outcome volume_values_check(const struct lyd_node *before, const struct lyd
 {
     const struct lyd_node *node;
     const char *name = leaf_value(resource, "name");
-    const char *digits = strncmp(name, "minor-", 6) ? name : name + 6;
+    const char *digits = starts_with(name, "minor-") ? name + 6 : name;
     if (!before && !digits[strspn(digits, "0123456789")]) {
         char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
         refuse(err, TAG_INVALID_VALUE, path,
@@ -330,35 +311,27 @@ static void write_node(FILE *out, const struct lyd_node *resource, const struct 
     const char *name = leaf_value(node, "name"), *address = leaf_value(node, "address");
     const char *id = version == DRBD_9 ? leaf_value(node, "node-id") : NULL;
     bool ipv6 = strchr(address, ':');
-    const struct lyd_node *volume;
+
     fprintf(out, "    on \"%s\" {\n", name);
     if (id)
         fprintf(out, "        node-id %s;\n", id);
     fprintf(out, ipv6 ? "        address ipv6 [%s]:%s;\n" : "        address ipv4 %s:%s;\n",
             address, leaf_value(node, "port"));
-    LY_LIST_FOR(lyd_child(resource), volume)
-    {
-        if (!strcmp(volume->schema->name, "volume"))
-            write_volume(out, volume, name);
-    }
+    CHILDREN(resource, "volume", volume)
+        write_volume(out, volume, name);
     fputs("    }\n", out);
 }
 
 static void write_mesh(FILE *out, const struct lyd_node *resource)
 {
-    const struct lyd_node *node;
     fputs("    connection-mesh { hosts", out);
-    LY_LIST_FOR(lyd_child(resource), node)
-    {
-        if (!strcmp(node->schema->name, "node"))
-            fprintf(out, " \"%s\"", leaf_value(node, "name"));
-    }
+    CHILDREN(resource, "node", node)
+        fprintf(out, " \"%s\"", leaf_value(node, "name"));
     fputs("; }\n", out);
 }
 
 void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd_version version)
 {
-    const struct lyd_node *node;
     /*
      * Do not quote the name for DRBD 8.4, so that drbdadm rejects a name that is a keyword. Its
      * 'adjust' reads the name back without quotes, and would fail on a keyword later.
@@ -386,12 +359,9 @@ void volume_resource_write(FILE *out, const struct lyd_node *resource, enum drbd
               "        unfence-peer \"" HANDLER " unfence-peer\";\n"
               "    }\n",
               out);
-    LY_LIST_FOR(lyd_child(resource), node)
-    {
-        if (!strcmp(node->schema->name, "node"))
-            write_node(out, resource, node, version);
-    }
-    if (count_nodes(resource) > 2)
+    CHILDREN(resource, "node", node)
+        write_node(out, resource, node, version);
+    if (lookup_count(resource, "node") > 2)
         write_mesh(out, resource);
     fputs("}\n", out);
 }

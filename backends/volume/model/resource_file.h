@@ -64,14 +64,8 @@ const char *volume_meta_disk(const struct lyd_node *volume, const char *node);
 bool volume_disks_differ(const struct lyd_node *before, const struct lyd_node *after,
                          const char *node);
 
-/**
- * Iterate over the entries of a list below a node.
- * @param parent May be NULL.
- * @param after The previous entry, or NULL to get the first.
- * @return The next entry, or NULL after the last.
- */
-const struct lyd_node *volume_next(const struct lyd_node *parent, const char *list,
-                                   const struct lyd_node *after);
+/** Return whether any volume of a resource has a file system. */
+bool volume_has_file_system(const struct lyd_node *resource);
 
 /**
  * Return the configuration of the volume `number` of a resource, or NULL. `resource` may be NULL.

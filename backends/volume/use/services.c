@@ -13,6 +13,7 @@
 #include "backends/volume/model/resource_file.h"
 #include "base/command_line.h"
 #include "base/path_probe.h"
+#include "base/string_match.h"
 
 #define STATUS_SECONDS 20
 
@@ -79,7 +80,7 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
 {
     CHILDREN(resource, "volume", place) {
         const char *point = leaf_value(place, "file-system/mount-point");
-        if (point && !strncmp(command, point, strlen(point)))
+        if (point && starts_with(command, point))
             return NULL;
     }
     char **words = command_line_split(command, NULL);
@@ -88,9 +89,9 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
      * checked.
      */
     const bool missing = *words && path_answers(*words) && access(*words, F_OK) &&
-                         errno == ENOENT && strncmp(command, "/tmp/", 5) != 0 &&
-                         strncmp(command, "/var/tmp/", 9) != 0 &&
-                         strncmp(command, "/home/", 6) != 0 && strncmp(command, "/root/", 6) != 0;
+                         errno == ENOENT && !starts_with(command, "/tmp/") &&
+                         !starts_with(command, "/var/tmp/") && !starts_with(command, "/home/") &&
+                         !starts_with(command, "/root/");
     free(words);
     return missing ? "program" : NULL;
 }
@@ -144,15 +145,16 @@ size_t services_count_right(const struct ledger *ledger, const struct lyd_node *
 {
     struct ledger_service wanted;
     size_t count = 0;
-    for (const struct lyd_node *node = NULL;
-         count < ledger->service_count && (node = volume_next(resource, "service", node));
-         count++) {
+    CHILDREN(resource, "service", node) {
+        if (count == ledger->service_count)
+            break;
         const struct ledger_service *service = &ledger->services[count];
         ledger_service_read(node, &wanted);
         if (service->state != SERVICE_RUNNING || strcmp(service->name, wanted.name) != 0 ||
             strcmp(service->unit, wanted.unit) != 0 || strcmp(service->start, wanted.start) != 0 ||
             strcmp(service->user, wanted.user) != 0)
             break;
+        count++;
     }
     return count;
 }
@@ -211,8 +213,7 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
 {
     struct ledger_service service;
     size_t index = 0;
-    for (const struct lyd_node *node = NULL; (node = volume_next(resource, "service", node));
-         index++) {
+    CHILDREN(resource, "service", node) {
         ledger_service_read(node, &service);
         service.state = SERVICE_RUNNING;
         /*
@@ -223,6 +224,7 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
             ledger_service_put(ledger, index, &service);
         else if (!start(ledger, &service, fault))
             return false;
+        index++;
     }
     return true;
 }

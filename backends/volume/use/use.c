@@ -41,7 +41,7 @@ static bool run(struct use *use, bool outside, const char *const *arguments)
 /* A value of when-busy that somebody has set always holds. */
 static bool ends_processes(const struct use *use)
 {
-    const struct lyd_node *when_busy = use->node ? child_node(use->node, "when-busy") : NULL;
+    const struct lyd_node *when_busy = child_node(use->node, "when-busy");
     if (!when_busy || when_busy->flags & LYD_DEFAULT)
         return use->compelled;
     return !strcmp(lyd_get_value(when_busy), "end-processes");
