@@ -1,6 +1,7 @@
 #include "backends/health/announcements.h"
 
 #include <stdlib.h>
+#include <sys/queue.h>
 
 #include "backends/health/fifo.h"
 #include "base/log.h"
@@ -11,7 +12,7 @@
 
 /* The verdict on a real server, or, without one, the quorum of a service. */
 struct announcement {
-    struct announcement *next, **at;      /* of all, in their order */
+    TAILQ_ENTRY(announcement) link;       /* of all, in their order */
     struct announcement *next_of_service; /* of service->untold, in theirs */
     struct health_service *service;
     const struct health_server *server;
@@ -21,7 +22,7 @@ struct announcement {
 };
 
 struct announcements {
-    struct announcement *first, **last;
+    TAILQ_HEAD(, announcement) all;
     uv_idle_t turn; /* until the loop has turned once, to those who steer */
     uv_timer_t pause;
     bool turned;
@@ -46,11 +47,7 @@ static void tell_first_of(struct announcements *announcements, struct health_ser
 {
     struct announcement *it = service->untold;
     service->untold = it->next_of_service;
-    *it->at = it->next;
-    if (it->next)
-        it->next->at = it->at;
-    else
-        announcements->last = it->at;
+    TAILQ_REMOVE(&announcements->all, it, link);
     tell(it);
     free((char *)it->result.error);
     free(it);
@@ -59,7 +56,7 @@ static void tell_first_of(struct announcements *announcements, struct health_ser
 /* The first of all is the first of its service, too. */
 static void tell_first(struct announcements *announcements)
 {
-    tell_first_of(announcements, announcements->first->service);
+    tell_first_of(announcements, TAILQ_FIRST(&announcements->all)->service);
 }
 
 static void tell_slice(uv_timer_t *pause)
@@ -67,11 +64,11 @@ static void tell_slice(uv_timer_t *pause)
     struct announcements *announcements = pause->data;
     uint64_t end = uv_hrtime() + SLICE;
     log_hold();
-    while (announcements->first && uv_hrtime() < end)
+    while (!TAILQ_EMPTY(&announcements->all) && uv_hrtime() < end)
         tell_first(announcements);
     log_release();
     uv_update_time(pause->loop);
-    if (announcements->first)
+    if (!TAILQ_EMPTY(&announcements->all))
         uv_timer_start(pause, tell_slice, PAUSE_MS, 0);
 }
 
@@ -95,14 +92,11 @@ static void announce(const struct announcement *what)
         it->result.error = xstrdup(it->result.error);
         it->occasion.result = &it->result;
     }
-    if (!announcements->first && !uv_is_active((uv_handle_t *)&announcements->pause)) {
+    if (TAILQ_EMPTY(&announcements->all) && !uv_is_active((uv_handle_t *)&announcements->pause)) {
         announcements->turned = false;
         uv_idle_start(&announcements->turn, on_turn);
     }
-    it->next = it->next_of_service = NULL;
-    it->at = announcements->last;
-    *it->at = it;
-    announcements->last = &it->next;
+    TAILQ_INSERT_TAIL(&announcements->all, it, link);
     if (it->service->untold)
         it->service->last_untold->next_of_service = it;
     else
@@ -131,7 +125,7 @@ void flush_service_reports(struct health_service *service)
 struct announcements *announcements_new(uv_loop_t *loop)
 {
     struct announcements *announcements = xcalloc(1, sizeof(*announcements));
-    announcements->last = &announcements->first;
+    TAILQ_INIT(&announcements->all);
     announcements->handles = 2;
     uv_idle_init(loop, &announcements->turn);
     uv_timer_init(loop, &announcements->pause);
@@ -148,7 +142,7 @@ static void closed(uv_handle_t *handle)
 
 void announcements_free(struct announcements *announcements)
 {
-    while (announcements->first)
+    while (!TAILQ_EMPTY(&announcements->all))
         tell_first(announcements);
     uv_close((uv_handle_t *)&announcements->turn, closed);
     uv_close((uv_handle_t *)&announcements->pause, closed);

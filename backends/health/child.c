@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "agent/core/agent.h"
 #include "agent/program/companion.h"
@@ -14,6 +15,7 @@
 #include "backends/health/service.h"
 #include "base/array.h"
 #include "base/ipc.h"
+#include "base/string_match.h"
 
 /* The lowest port that an unprivileged process can bind. */
 #define FIRST_FREE_PORT 1024
@@ -23,7 +25,7 @@
 
 /* A queued message that has not been sent to the child process yet. */
 struct waiting {
-    struct waiting *next;
+    STAILQ_ENTRY(waiting) link;
     struct ipc_message message; /* Only as much of `message.texts` is allocated as is in use. */
 };
 
@@ -45,7 +47,7 @@ struct health_child {
     uint32_t run;
     uint32_t *given_back;
     size_t back_count, back_room;
-    struct waiting *first, **last; /* The queue of unsent messages. */
+    STAILQ_HEAD(, waiting) unsent; /* The messages that wait for room in the socket. */
     /* The batch of checks to start, collected during this event loop iteration. */
     struct ipc_message runs;
     /* The receive buffer. It is separate, since handling a result may send messages. */
@@ -59,7 +61,7 @@ static void on_ready(uv_poll_t *poll, int status, int events);
 
 static void watch(struct health_child *child)
 {
-    int events = UV_READABLE | (child->first ? UV_WRITABLE : 0);
+    int events = UV_READABLE | (STAILQ_EMPTY(&child->unsent) ? 0 : UV_WRITABLE);
     if (events != child->events)
         uv_poll_start(&child->poll, events, on_ready);
     child->events = events;
@@ -70,25 +72,21 @@ static void keep(struct health_child *child, const struct ipc_message *message)
 {
     size_t size = offsetof(struct ipc_message, texts) + message->length;
     struct waiting *waiting = xmalloc(offsetof(struct waiting, message) + size);
-    waiting->next = NULL;
     memcpy(&waiting->message, message, size);
-    *child->last = waiting;
-    child->last = &waiting->next;
+    STAILQ_INSERT_TAIL(&child->unsent, waiting, link);
     watch(child);
 }
 
 static void send_message(struct health_child *child, const struct ipc_message *message)
 {
-    if (child->first || !ipc_send(child->socket, message))
+    if (!STAILQ_EMPTY(&child->unsent) || !ipc_send(child->socket, message))
         keep(child, message);
 }
 
 static void free_first(struct health_child *child)
 {
-    struct waiting *first = child->first;
-    child->first = first->next;
-    if (!child->first)
-        child->last = &child->first;
+    struct waiting *first = STAILQ_FIRST(&child->unsent);
+    STAILQ_REMOVE_HEAD(&child->unsent, link);
     explicit_bzero(first->message.texts, first->message.length); /* the texts may hold passwords */
     free(first);
 }
@@ -211,7 +209,8 @@ static void on_ready(uv_poll_t *poll, int status, int events)
         if (results->kind == CHILD_RESULTS)
             take_results(child, results);
     }
-    while (child->first && ipc_send(child->socket, &child->first->message))
+    while (!STAILQ_EMPTY(&child->unsent) &&
+           ipc_send(child->socket, &STAILQ_FIRST(&child->unsent)->message))
         free_first(child);
     if (status < 0)
         child->events = 0; /* libuv has stopped polling the socket */
@@ -260,7 +259,7 @@ struct health_child *health_child_new(struct backend *backend)
 {
     struct health_child *child = xcalloc(1, sizeof(*child));
     child->backend = backend;
-    child->last = &child->first;
+    STAILQ_INIT(&child->unsent);
     ARRAY_APPEND(child->checks, child->count, child->room, NULL);
     ipc_begin(&child->runs, CHILD_RUN, 0);
     uv_prepare_init(backend->loop, &child->turn);
@@ -281,7 +280,7 @@ static void on_closed(uv_handle_t *handle)
 
 void health_child_free(struct health_child *child)
 {
-    while (child->first)
+    while (!STAILQ_EMPTY(&child->unsent))
         free_first(child);
     uv_close((uv_handle_t *)&child->turn, on_closed);
     if (child->process)
@@ -293,12 +292,10 @@ void health_child_free(struct health_child *child)
 
 static bool names_file(const struct lyd_node *config)
 {
-    static const char ending[] = "-file";
     const struct lyd_node *node;
     LYD_TREE_DFS_BEGIN(config, node)
     {
-        size_t length = strlen(LYD_NAME(node));
-        if (length > strlen(ending) && !strcmp(LYD_NAME(node) + length - strlen(ending), ending))
+        if (ends_with(LYD_NAME(node), "-file"))
             return true;
         LYD_TREE_DFS_END(config, node);
     }

@@ -69,6 +69,7 @@ struct health_engine *health_engine_new(struct backend *backend)
     engine->poller = poller;
     engine->timers = health_timers_new(backend->loop, take_in, poller);
     engine->relief.run = on_relief;
+    STAILQ_INIT(&engine->queue.waiting);
     engine->silences = silences_new();
     engine->child = health_child_new(backend);
     engine->hooks = hooks_new(backend->agent, backend->loop);

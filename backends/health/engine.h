@@ -21,6 +21,8 @@
 #ifndef NORIA_HEALTH_ENGINE_H
 #define NORIA_HEALTH_ENGINE_H
 
+#include <sys/queue.h>
+
 #include "agent/core/backend.h"
 #include "agent/readiness/readiness.h"
 #include "agent/steering/serving.h"
@@ -61,7 +63,7 @@ struct health_probe;
 
 /** The FIFO queue of probes that are due, but must wait until other runs have ended. */
 struct health_queue {
-    struct health_probe *first, *last;
+    STAILQ_HEAD(, health_probe) waiting;
     unsigned admitted; /**< Probes that have left the queue but not started yet. */
 };
 

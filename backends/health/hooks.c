@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "agent/event/hook_alarm.h"
 #include "backends/health/io/area.h"
@@ -19,8 +20,8 @@
 /* One run of a command. */
 struct hook {
     struct hooks *hooks;
-    struct hook *next; /* of those that wait */
-    char *leaf;        /* the path of its leaf; owned */
+    STAILQ_ENTRY(hook) link; /* of those that wait */
+    char *leaf;              /* the path of its leaf; owned */
     struct program *program;
     struct program_user *user;               /* NULL: the agent's */
     char **own;                              /* the operator's words; owned */
@@ -32,7 +33,7 @@ struct hook {
 struct hooks {
     struct agent *agent;
     uv_loop_t *loop;
-    struct hook *first, **last; /* those that wait */
+    STAILQ_HEAD(, hook) queue; /* those that wait */
     struct hook *at_work[RUNNING_MAX];
     size_t waiting, running;
     bool ended;     /* hooks_free() was called: the last hook frees it */
@@ -114,16 +115,19 @@ static void start(struct hook *hook)
     hooks->running++;
 }
 
+/* Take the first hook out of the queue, which must not be empty. */
+static struct hook *take_waiting(struct hooks *hooks)
+{
+    struct hook *hook = STAILQ_FIRST(&hooks->queue);
+    STAILQ_REMOVE_HEAD(&hooks->queue, link);
+    hooks->waiting--;
+    return hook;
+}
+
 static void start_more(struct hooks *hooks)
 {
-    while (hooks->first && hooks->running < RUNNING_MAX) {
-        struct hook *hook = hooks->first;
-        hooks->first = hook->next;
-        if (!hooks->first)
-            hooks->last = &hooks->first;
-        hooks->waiting--;
-        start(hook);
-    }
+    while (hooks->waiting && hooks->running < RUNNING_MAX)
+        start(take_waiting(hooks));
 }
 
 struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop)
@@ -131,7 +135,7 @@ struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop)
     struct hooks *hooks = xcalloc(1, sizeof(*hooks));
     hooks->agent = agent;
     hooks->loop = loop;
-    hooks->last = &hooks->first;
+    STAILQ_INIT(&hooks->queue);
     uv_timer_init(loop, &hooks->end);
     hooks->end.data = hooks;
     return hooks;
@@ -141,16 +145,11 @@ struct hooks *hooks_new(struct agent *agent, uv_loop_t *loop)
 static void give_up(uv_timer_t *end)
 {
     struct hooks *hooks = end->data;
-    struct hook *hook;
     log_warning(AREA_HEALTH,
                 "the agent ends: %zu commands that run are ended, %zu that wait are not run",
                 hooks->running, hooks->waiting);
-    while ((hook = hooks->first)) {
-        hooks->first = hook->next;
-        free_hook(hook);
-    }
-    hooks->last = &hooks->first;
-    hooks->waiting = 0;
+    while (hooks->waiting)
+        free_hook(take_waiting(hooks));
     for (size_t i = 0; i < RUNNING_MAX; i++)
         if (hooks->at_work[i])
             program_hasten(hooks->at_work[i]->program, 0);
@@ -215,8 +214,7 @@ void hook_run(struct hooks *hooks, const struct hook_order *order)
         free_hook(hook);
         return;
     }
-    *hooks->last = hook;
-    hooks->last = &hook->next;
+    STAILQ_INSERT_TAIL(&hooks->queue, hook, link);
     hooks->waiting++;
     start_more(hooks);
 }

@@ -74,20 +74,18 @@ static uint64_t next_due(const struct health_probe *probe, uint64_t now, bool so
  */
 static void wait_turn(struct health_probe *probe)
 {
-    struct health_queue *queue = &probe->settings->engine->queue;
     probe->turn = PROBE_WAITS;
-    probe->next_waiting = NULL;
-    *(queue->first ? &queue->last->next_waiting : &queue->first) = probe;
-    queue->last = probe;
+    STAILQ_INSERT_TAIL(&probe->settings->engine->queue.waiting, probe, in_queue);
 }
 
 /* Let those that wait begin, as far as there is room; from the timers, not from here. */
 static void admit(struct health_engine *engine)
 {
     struct health_queue *queue = &engine->queue;
-    while (queue->first && engine->figures.running + queue->admitted < engine->running_max) {
-        struct health_probe *probe = queue->first;
-        queue->first = probe->next_waiting;
+    struct health_probe *probe;
+    while ((probe = STAILQ_FIRST(&queue->waiting)) &&
+           engine->figures.running + queue->admitted < engine->running_max) {
+        STAILQ_REMOVE_HEAD(&queue->waiting, in_queue);
         queue->admitted++;
         probe->turn = PROBE_ADMITTED;
         health_timer_set(engine->timers, &probe->timer, probe->due);
@@ -98,16 +96,10 @@ static void admit(struct health_engine *engine)
 static void leave_queue(struct health_probe *probe)
 {
     struct health_queue *queue = &probe->settings->engine->queue;
-    struct health_probe **at = &queue->first, *before = NULL;
     if (probe->turn == PROBE_ADMITTED)
         queue->admitted--;
-    for (; probe->turn == PROBE_WAITS && *at != probe; at = &(*at)->next_waiting)
-        before = *at;
-    if (probe->turn == PROBE_WAITS) {
-        *at = probe->next_waiting;
-        if (queue->last == probe)
-            queue->last = before;
-    }
+    if (probe->turn == PROBE_WAITS)
+        STAILQ_REMOVE(&queue->waiting, probe, health_probe, in_queue);
     probe->turn = PROBE_FREE;
 }
 
@@ -170,6 +162,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
 {
     struct probe_run *run = probe->run;
     uint64_t now = uv_hrtime(), took = now - run->started;
+    struct probe_subscriber *one;
     bool soon = false;
     char of_source[CHECK_ERROR_SIZE], of_way[CHECK_ERROR_SIZE];
     bool told = probe->child.latency && probe->child.latency < took;
@@ -186,7 +179,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
     note_result(probe, &result, took - result.latency);
     tell_lack(run, &result);
     if (result.ending == CHECK_PASSED || result.ending == CHECK_FAILED)
-        for (struct probe_subscriber *one = probe->subscribers; one; one = one->next)
+        LIST_FOREACH(one, &probe->subscribers, link)
             soon = one->noted(one, &result) || soon;
     probe->due = next_due(probe, now, soon);
     probe->decided |= result.ending == CHECK_PASSED || result.ending == CHECK_FAILED;
@@ -194,8 +187,7 @@ static void finish(struct health_probe *probe, struct probe_result result)
         expect_result(probe);
     probe->child.awaited = soon || result.ending != CHECK_PASSED;
     schedule(probe);
-    if (probe->settings->engine->queue.first)
-        admit(probe->settings->engine);
+    admit(probe->settings->engine);
 }
 
 static struct health_probe *probe_of(struct check_job *job)
@@ -213,7 +205,7 @@ static void on_ended(struct check_job *job, const struct check_result *result)
 
 static void run_soon(struct health_probe *probe)
 {
-    if (probe->running || probe->turn != PROBE_FREE || !probe->subscribers)
+    if (probe->running || probe->turn != PROBE_FREE || LIST_EMPTY(&probe->subscribers))
         return;
     probe->due = uv_hrtime();
     schedule(probe);
@@ -391,7 +383,7 @@ static void on_timer(struct health_timer *timer)
         return;
     }
     if (probe->turn == PROBE_FREE &&
-        (engine->queue.first ||
+        (!STAILQ_EMPTY(&engine->queue.waiting) ||
          engine->figures.running + engine->queue.admitted >= engine->running_max)) {
         health_engine_lacks(engine, "more checks are due than descriptors allow at once");
         wait_turn(probe);
@@ -427,12 +419,10 @@ static uint64_t first_due(struct health_engine *engine, uint64_t warmup)
 void probe_subscribe(struct probe_subscriber *subscriber)
 {
     struct health_probe *probe = subscriber->probe;
-    bool idle = !probe->subscribers;
-    subscriber->next = probe->subscribers;
-    subscriber->link = &probe->subscribers;
-    if (subscriber->next)
-        subscriber->next->link = &subscriber->next;
-    probe->subscribers = subscriber;
+    if (subscriber->link.le_prev)
+        return;
+    bool idle = LIST_EMPTY(&probe->subscribers);
+    LIST_INSERT_HEAD(&probe->subscribers, subscriber, link);
     probe->child.awaited = true;
     if (!idle)
         return;
@@ -466,13 +456,11 @@ static void stop(struct health_probe *probe)
 
 void probe_unsubscribe(struct probe_subscriber *subscriber)
 {
-    if (!subscriber->link)
+    if (!subscriber->link.le_prev)
         return;
-    *subscriber->link = subscriber->next;
-    if (subscriber->next)
-        subscriber->next->link = subscriber->link;
-    subscriber->next = NULL;
-    subscriber->link = NULL;
-    if (!subscriber->probe->subscribers)
+    LIST_REMOVE(subscriber, link);
+    subscriber->link.le_next = NULL;
+    subscriber->link.le_prev = NULL;
+    if (LIST_EMPTY(&subscriber->probe->subscribers))
         stop(subscriber->probe);
 }

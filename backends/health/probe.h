@@ -8,6 +8,8 @@
 #ifndef NORIA_HEALTH_PROBE_H
 #define NORIA_HEALTH_PROBE_H
 
+#include <sys/queue.h>
+
 #include "backends/health/io/check.h"
 #include "backends/health/io/timers.h"
 #include "backends/health/model/latency.h"
@@ -45,8 +47,8 @@ struct probe_result {
 
 /** A subscription to the results of a probe. The subscriber embeds this struct. */
 struct probe_subscriber {
-    struct health_probe *probe; /**< From probe_acquire(), or NULL. */
-    struct probe_subscriber *next, **link;
+    struct health_probe *probe;        /**< From probe_acquire(), or NULL. */
+    LIST_ENTRY(probe_subscriber) link; /**< Its `le_prev` is NULL while not subscribed. */
     uint64_t warmup; /**< The period over which the first runs of new probes are spread out. */
     /**
      * Called with each result except CHECK_UNABLE. It must neither subscribe nor unsubscribe.
@@ -96,7 +98,7 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
 /** Release a probe, which may be NULL. The last release frees it. */
 void probe_release(struct health_probe *probe);
 
-/** Start receiving the results of subscriber->probe. */
+/** Start receiving the results of subscriber->probe. Does nothing if already subscribed. */
 void probe_subscribe(struct probe_subscriber *subscriber);
 
 /** Stop receiving results. Does nothing if the subscriber is not subscribed. */

@@ -8,6 +8,8 @@
 #ifndef NORIA_HEALTH_PROBE_INTERNAL_H
 #define NORIA_HEALTH_PROBE_INTERNAL_H
 
+#include <sys/queue.h>
+
 #include "backends/health/child.h"
 #include "backends/health/engine.h"
 #include "backends/health/probe.h"
@@ -56,8 +58,8 @@ struct health_probe {
     unsigned refs;
     struct answered_source answered;
     struct child_check child; /**< Its number is 0 if the check runs in this process. */
-    struct probe_subscriber *subscribers;
-    struct health_probe *next_waiting; /**< In engine->queue, while too many run. */
+    LIST_HEAD(, probe_subscriber) subscribers;
+    STAILQ_ENTRY(health_probe) in_queue; /**< In engine->queue, while too many run. */
     enum { PROBE_FREE, PROBE_WAITS, PROBE_ADMITTED } turn;
     bool running;
     bool decided; /**< A run has passed or failed. */

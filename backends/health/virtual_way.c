@@ -132,8 +132,7 @@ void virtual_way_judge(struct virtual_way *way, const struct check_target *targe
                  result->error ? result->error : "no answer", address);
     }
     result->error = error;
-    if (!way->own.link)
-        probe_subscribe(&way->own);
+    probe_subscribe(&way->own);
 }
 
 void virtual_way_rest(struct virtual_way *way)

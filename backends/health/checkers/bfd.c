@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/queue.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 
@@ -43,7 +44,7 @@ struct bfd {
     struct health_poller *poller;
     uv_loop_t *loop;
     struct listener listeners[2][2]; /* by family, by kind */
-    struct neighbor *first;
+    LIST_HEAD(, neighbor) neighbors;
 };
 
 struct neighbor {
@@ -52,7 +53,7 @@ struct neighbor {
     uint8_t ttl, tx_ttl;
     /* From the first run on: */
     struct bfd *bfd; /* NULL before */
-    struct neighbor *next, **link;
+    LIST_ENTRY(neighbor) link;
     struct check_job *job;
     struct bfd_session session;
     struct listener *listener;
@@ -133,12 +134,12 @@ static void follow(struct neighbor *neighbor, enum bfd_state before)
 static struct neighbor *find(const struct listener *listener, const struct bfd_packet *packet,
                              const union socket_address *from)
 {
-    struct neighbor *neighbor = listener->bfd->first;
-    while (neighbor &&
-           (neighbor->listener != listener || !check_address_same(&neighbor->address, from) ||
-            (packet->yours && packet->yours != neighbor->session.mine)))
-        neighbor = neighbor->next;
-    return neighbor;
+    struct neighbor *neighbor;
+    LIST_FOREACH(neighbor, &listener->bfd->neighbors, link)
+        if (neighbor->listener == listener && check_address_same(&neighbor->address, from) &&
+            (!packet->yours || packet->yours == neighbor->session.mine))
+            return neighbor;
+    return NULL;
 }
 
 static void expired(uv_timer_t *timer);
@@ -275,16 +276,6 @@ static uint32_t new_discriminator(void)
     return number;
 }
 
-static void join(struct neighbor *neighbor, struct bfd *bfd)
-{
-    neighbor->bfd = bfd;
-    neighbor->next = bfd->first;
-    neighbor->link = &bfd->first;
-    if (neighbor->next)
-        neighbor->next->link = &neighbor->next;
-    bfd->first = neighbor;
-}
-
 /* @return Whether there is a session now; else the run has ended. */
 static bool begin(struct neighbor *neighbor, struct check_job *job)
 {
@@ -319,7 +310,8 @@ static bool begin(struct neighbor *neighbor, struct check_job *job)
     neighbor->transmit.data = neighbor->detect.data = neighbor;
     neighbor->handles = 2;
     bfd_session_begin(&neighbor->session, &neighbor->settings, new_discriminator());
-    join(neighbor, bfd);
+    neighbor->bfd = bfd;
+    LIST_INSERT_HEAD(&bfd->neighbors, neighbor, link);
     send_packet(neighbor, false);
     schedule(neighbor);
     return true;
@@ -366,9 +358,7 @@ static void bfd_free(void *parameters)
     neighbor->session.diagnostic = BFD_ADMINISTRATIVELY_DOWN;
     send_packet(neighbor, false);
     close(neighbor->fd);
-    *neighbor->link = neighbor->next;
-    if (neighbor->next)
-        neighbor->next->link = neighbor->link;
+    LIST_REMOVE(neighbor, link);
     uv_close((uv_handle_t *)&neighbor->transmit, closed);
     uv_close((uv_handle_t *)&neighbor->detect, closed);
 }

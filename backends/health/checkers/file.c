@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/inotify.h>
+#include <sys/queue.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -37,12 +38,12 @@ static struct timespec began;
 struct followers {
     struct health_poller *poller;
     struct health_watch watch; /* of inotify; fd -1: it is not to be had */
-    struct follower *first;
+    LIST_HEAD(, follower) all;
 };
 
 struct follower {
     struct followers *followers; /* NULL before the first run; then it is in the list */
-    struct follower *next, **link;
+    LIST_ENTRY(follower) link;
     struct check_job *job;
     struct offload *reading; /* of the run that is under way */
     bool outdated;           /* the file may have changed since that reading began */
@@ -69,7 +70,8 @@ struct reading {
 
 static void note_change(const struct followers *followers, const struct inotify_event *event)
 {
-    for (struct follower *one = followers->first; one; one = one->next) {
+    struct follower *one;
+    LIST_FOREACH(one, &followers->all, link) {
         const bool concerned = !event->len || !strcmp(event->name, one->name);
         /* A reading may have added a watch whose number is not known here yet. */
         one->outdated |= concerned && (one->watched < 0 || one->watched == event->wd);
@@ -115,20 +117,6 @@ static void followers_end(void *shared)
     if (followers->watch.fd >= 0)
         health_watch_stop(followers->poller, &followers->watch);
     free(followers);
-}
-
-static void follow(struct follower *follower, struct check_job *job)
-{
-    struct followers *followers = job->shared;
-    if (!follower->followers) {
-        follower->followers = followers;
-        follower->job = job;
-        follower->next = followers->first;
-        follower->link = &followers->first;
-        if (follower->next)
-            follower->next->link = &follower->next;
-        followers->first = follower;
-    }
 }
 
 static bool is_older(const char *path, struct timespec time)
@@ -208,7 +196,11 @@ static void on_read(void *arg, const void *data)
 static void file_start(struct check_job *job)
 {
     struct follower *follower = job->parameters;
-    follow(follower, job);
+    if (!follower->followers) {
+        follower->followers = job->shared;
+        follower->job = job;
+        LIST_INSERT_HEAD(&follower->followers->all, follower, link);
+    }
     struct reading reading = {.absent = follower->absent,
                               .since = follower->resets ? began : (struct timespec){0},
                               .inotify =
@@ -233,11 +225,8 @@ static void file_cancel(struct check_job *job)
 static void file_free(void *parameters)
 {
     struct follower *follower = parameters;
-    if (follower->followers) {
-        *follower->link = follower->next;
-        if (follower->next)
-            follower->next->link = follower->link;
-    }
+    if (follower->followers)
+        LIST_REMOVE(follower, link);
     free(follower->path);
     free(follower);
 }

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
@@ -33,7 +34,7 @@ struct counted {
 /* A run that waits for its list of processes. */
 struct process_run {
     struct check_job *job;
-    struct process_run *next, **link;
+    LIST_ENTRY(process_run) link;
 };
 
 struct process_entry {
@@ -47,7 +48,7 @@ struct scanner {
     uv_loop_t *loop;
     uv_work_t work;
     bool busy, ended;
-    struct process_run *waiting, *served; /* served: by the list that is being made */
+    LIST_HEAD(, process_run) waiting, served; /* served: by the list that is being made */
     /* The list; the helper thread's while busy. */
     struct process_entry *entries;
     size_t count, room;
@@ -111,22 +112,6 @@ static void free_scanner(struct scanner *scanner)
     free(scanner);
 }
 
-static void enlist(struct process_run **list, struct process_run *run)
-{
-    run->next = *list;
-    run->link = list;
-    if (run->next)
-        run->next->link = &run->next;
-    *list = run;
-}
-
-static void leave(struct process_run *run)
-{
-    *run->link = run->next;
-    if (run->next)
-        run->next->link = run->link;
-}
-
 static void judge(struct check_job *job, uint32_t found)
 {
     const struct counted *counted = job->parameters;
@@ -168,9 +153,8 @@ static void scanned(uv_work_t *work, int status)
         free_scanner(scanner);
         return;
     }
-    while (scanner->served) {
-        struct process_run *run = scanner->served;
-        leave(run);
+    for (struct process_run *run; (run = LIST_FIRST(&scanner->served));) {
+        LIST_REMOVE(run, link);
         serve(scanner, run->job);
     }
     clear(scanner);
@@ -180,12 +164,11 @@ static void scanned(uv_work_t *work, int status)
 /* Those that came while a list was made get the next one, so that it is never older than they. */
 static void begin_scan(struct scanner *scanner)
 {
-    if (scanner->busy || !scanner->waiting)
+    if (scanner->busy || LIST_EMPTY(&scanner->waiting))
         return;
-    while (scanner->waiting) {
-        struct process_run *run = scanner->waiting;
-        leave(run);
-        enlist(&scanner->served, run);
+    for (struct process_run *run; (run = LIST_FIRST(&scanner->waiting));) {
+        LIST_REMOVE(run, link);
+        LIST_INSERT_HEAD(&scanner->served, run, link);
     }
     scanner->work.data = scanner;
     scanner->busy = !uv_queue_work(scanner->loop, &scanner->work, scan, scanned);
@@ -212,13 +195,14 @@ static void process_start(struct check_job *job)
     struct process_run *run = job->state;
     run->job = job;
     job->phase = "processes are counted";
-    enlist(&scanner->waiting, run);
+    LIST_INSERT_HEAD(&scanner->waiting, run, link);
     begin_scan(scanner);
 }
 
 static void process_cancel(struct check_job *job)
 {
-    leave(job->state);
+    struct process_run *run = job->state;
+    LIST_REMOVE(run, link);
 }
 
 static void process_free(void *parameters)

@@ -1,6 +1,7 @@
 #include "backends/health/io/silence.h"
 
 #include <stdlib.h>
+#include <sys/queue.h>
 
 #define MS UINT64_C(1000000)
 
@@ -35,7 +36,7 @@ struct machine {
 
 struct silences {
     struct machine *machines[BUCKETS];
-    struct silence *asked; /* the recently probed ports, newest first */
+    LIST_HEAD(, silence) asked; /* the recently probed ports, newest first */
 };
 
 struct silences *silences_new(void)
@@ -94,7 +95,8 @@ void silences_refused(struct silences *all, const union socket_address *address)
         *bucket = machine;
     }
     machine->told = now;
-    for (struct silence *one = all->asked; one && now < one->sent + WAY; one = one->next)
+    for (struct silence *one = LIST_FIRST(&all->asked); one && now < one->sent + WAY;
+         one = LIST_NEXT(one, link))
         one->doubtful = one->doubtful || check_address_same(one->address, address);
 }
 
@@ -119,14 +121,11 @@ bool silence_may_ask(struct silence *silence, uint64_t *wait)
     return false;
 }
 
-static void unlink_asked(struct silence *silence)
+void silence_forget(struct silence *silence)
 {
-    if (!silence->link)
-        return;
-    *silence->link = silence->next;
-    if (silence->next)
-        silence->next->link = silence->link;
-    silence->link = NULL;
+    if (silence->link.le_prev)
+        LIST_REMOVE(silence, link);
+    silence->link.le_prev = NULL;
 }
 
 void silence_sent(struct silence *silence)
@@ -134,20 +133,16 @@ void silence_sent(struct silence *silence)
     struct silences *all = silence->all;
     uint64_t now = uv_hrtime();
     const struct machine *machine = find(all, silence->address, now);
-    unlink_asked(silence);
+    silence_forget(silence);
     silence->sent = now;
     silence->since = silence->since ? silence->since : now;
     silence->doubtful = machine && now < machine->told + RATE;
-    silence->next = all->asked;
-    silence->link = &all->asked;
-    if (silence->next)
-        silence->next->link = &silence->next;
-    all->asked = silence;
+    LIST_INSERT_HEAD(&all->asked, silence, link);
 }
 
 void silence_broken(struct silence *silence, bool refused)
 {
-    unlink_asked(silence);
+    silence_forget(silence);
     silence->refused = refused;
     silence->since = 0;
 }
@@ -157,9 +152,4 @@ bool silence_counts(const struct silence *silence, uint64_t *wait)
     uint64_t passed = (uv_hrtime() - silence->since) / MS;
     *wait = passed < SILENCE_LEAST_MS ? SILENCE_LEAST_MS - passed : 0;
     return !*wait && !silence->doubtful;
-}
-
-void silence_forget(struct silence *silence)
-{
-    unlink_asked(silence);
 }

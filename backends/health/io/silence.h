@@ -18,6 +18,8 @@
 #ifndef NORIA_HEALTH_SILENCE_H
 #define NORIA_HEALTH_SILENCE_H
 
+#include <sys/queue.h>
+
 #include "backends/health/io/check.h"
 
 /** How long a UDP port must have sent neither a reply nor an ICMP error to count as open. */
@@ -42,7 +44,7 @@ struct silence {
      * the time of the last datagram, and may have hit its rate limit.
      */
     bool doubtful;
-    struct silence *next, **link; /**< Links in the list of recently probed ports. */
+    LIST_ENTRY(silence) link; /**< In the list of recently probed ports, if `le_prev` is set. */
 };
 
 /** Create the shared state. */
