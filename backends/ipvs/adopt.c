@@ -213,34 +213,23 @@ static enum outcome adopt_service(struct work *work, const struct ipvs_service *
 
 /* -- What is configured already --------------------------------------------------------------- */
 
-static enum outcome add_ids(const struct work *work, const struct lyd_node *node,
-                            struct ipvs_table *known)
-{
-    struct ipvs_ids ids;
-    enum outcome outcome = ipvs_ids_of(node, &ids, work->err);
-    for (size_t i = 0; i < ids.count && outcome == DONE; i++) {
-        struct ipvs_service *service = ipvs_table_add(known);
-        if (service)
-            service->id = ids.list[i];
-        else
-            outcome = fail_memory(work->err);
-    }
-    ipvs_ids_clear(&ids);
-    return outcome;
-}
-
 /* All services that virtual servers of the director stand for, enabled or not. */
 static enum outcome find_known(const struct work *work, struct ipvs_table *known)
 {
     size_t count = 0;
     size_t first = work->running ? snapshot_range(work->running, work->unit, &count) : 0;
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < count && outcome == DONE; i++) {
+    for (size_t i = 0; i < count; i++) {
         const struct lyd_node *node = work->running->entries[first + i]->node;
-        if (strcmp(ipvs_desired_director(node), work->director) == 0)
-            outcome = add_ids(work, node, known);
+        struct ipvs_ids ids;
+        if (strcmp(ipvs_desired_director(node), work->director) != 0)
+            continue;
+        if (ipvs_ids_of(node, &ids, work->err) != DONE)
+            return REFUSED;
+        for (size_t k = 0; k < ids.count; k++)
+            ipvs_table_add(known)->id = ids.list[k];
+        ipvs_ids_clear(&ids);
     }
-    return outcome;
+    return DONE;
 }
 
 static enum outcome adopt_all(struct work *work, const struct ipvs_table *table)
@@ -248,8 +237,8 @@ static enum outcome adopt_all(struct work *work, const struct ipvs_table *table)
     struct ipvs_table known = {0};
     struct ipvs_index index = {0}, sorted = {0};
     enum outcome outcome = find_known(work, &known);
-    if (outcome == DONE && (!ipvs_index_make(&known, &index) || !ipvs_index_make(table, &sorted)))
-        outcome = fail_memory(work->err);
+    ipvs_index_make(&known, &index);
+    ipvs_index_make(table, &sorted);
     for (size_t i = 0; i < sorted.count && outcome == DONE && work->complete; i++)
         if (!ipvs_is_way(sorted.services[i]) && !ipvs_index_find(&index, &sorted.services[i]->id))
             outcome = adopt_service(work, sorted.services[i]);

@@ -115,10 +115,11 @@ enum outcome ipvs_adopt_settings(const struct schema *schema, const struct snaps
     const struct director_setup setup =
         running ? connection_sync_setup(schema, running, director) : (struct director_setup){0};
     struct work work = {.module = ly_ctx_get_module_implemented(schema->ctx, MODULE),
-                        .director = director};
+                        .director = director,
+                        .complete = true};
     if (!work.module)
         return fail_memory(err);
-    work.complete = ipvs_settings_desired(&setup, &work.configured);
+    ipvs_settings_desired(&setup, &work.configured);
     adopt_timeouts(&work, held);
     adopt_parameters(&work, held);
     for (enum ipvs_role role = 0; role < IPVS_ROLES; role++)

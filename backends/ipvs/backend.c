@@ -53,8 +53,6 @@ static void on_closed(uv_handle_t *handle)
 /* End work, and free what there is while the loop runs out. */
 static void close_directors(struct ipvs_directors *directors)
 {
-    if (!directors)
-        return;
     serving_unfollow(directors->backend->agent, &directors->serving);
     ipvs_filter_end(directors);
     ipvs_family_unwatch(directors->family);
@@ -76,41 +74,23 @@ static void close_directors(struct ipvs_directors *directors)
 
 /* -- The start -------------------------------------------------------------------------------- */
 
-static bool add_engine(struct ipvs_directors *directors, const char *name, char *path)
+static void add_engines(struct ipvs_directors *directors)
 {
-    struct ipvs_engine *engine = ipvs_director_new(directors, name, path);
-    if (!engine)
-        return false;
-    if (ipvs_directors_exchange(directors, NULL, engine))
-        return true;
-    ipvs_director_close(engine);
-    return false;
-}
-
-static bool add_engines(struct ipvs_directors *directors)
-{
-    const struct entry_list list =
-        lookup_list(directors->backend->schema, directors->running, DIRECTORS);
-    bool added = add_engine(directors, IPVS_MAIN, NULL);
-
-    for (size_t i = 0; i < list.count && added; i++) {
-        const struct lyd_node *node = list.entries[i]->node;
-        char *path;
-        if (strcmp(leaf_value(node, "name"), IPVS_MAIN) != 0)
-            added = ipvs_director_path(node, &path) &&
-                    add_engine(directors, leaf_value(node, "name"), path);
+    ipvs_directors_exchange(directors, NULL, ipvs_director_new(directors, IPVS_MAIN, NULL));
+    EACH_ENTRY(directors->backend->schema, directors->running, DIRECTORS, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        if (strcmp(name, IPVS_MAIN) != 0)
+            ipvs_directors_exchange(
+                directors, NULL,
+                ipvs_director_new(directors, name, ipvs_director_path(entry->node)));
     }
-    return added;
 }
 
 /* The directors that a configuration names; they do nothing yet. */
 static struct ipvs_directors *new_directors(struct backend *backend, const struct snapshot *running)
 {
-    struct ipvs_directors *directors = calloc(1, sizeof *directors);
-    if (!directors || uv_mutex_init(&directors->lock) != 0) {
-        free(directors);
-        return NULL;
-    }
+    struct ipvs_directors *directors = xcalloc(1, sizeof *directors);
+    uv_mutex_init(&directors->lock);
     directors->backend = backend;
     directors->running = snapshot_ref(running);
     directors->mounts_file = -1;
@@ -123,11 +103,9 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     directors->backup = ipvs_backup_begin(directors, ipvs_steered_pass);
     directors->drains = ipvs_drains_begin(directors);
     directors->watch = ipvs_watch_begin(directors);
-    if (directors->steered && directors->backup && directors->drains && directors->watch &&
-        add_engines(directors) && ipvs_director_drains_begin(directors))
-        return directors;
-    close_directors(directors);
-    return NULL;
+    add_engines(directors);
+    ipvs_director_drains_begin(directors);
+    return directors;
 }
 
 /*
@@ -196,10 +174,7 @@ static enum outcome ipvs_start(struct backend *backend, const struct snapshot *r
                                struct error *err)
 {
     struct ipvs_directors *directors = new_directors(backend, running);
-    if (!directors || !ipvs_filter_begin(directors)) {
-        close_directors(directors);
-        return fail_memory(err);
-    }
+    ipvs_filter_begin(directors);
     backend->data = directors;
     ipvs_serving_follow(directors);
     start_directors(directors);
@@ -208,7 +183,8 @@ static enum outcome ipvs_start(struct backend *backend, const struct snapshot *r
 
 static void ipvs_stop(struct backend *backend)
 {
-    close_directors(backend->data);
+    if (backend->data)
+        close_directors(backend->data);
     backend->data = NULL;
 }
 

@@ -56,35 +56,24 @@ static bool is_of(const struct change *change, const char *list)
 
 /* -- Directors that come and go --------------------------------------------------------------- */
 
-static enum outcome plan_move(const struct work *work, const struct change *change)
+static void plan_move(const struct work *work, const struct change *change)
 {
     struct plan *plan = work->plan;
     const struct entry *entry = change->after ? change->after : change->before;
     const char *name = leaf_value(entry->node, "name");
-    char *path = NULL;
-
     if (strcmp(name, IPVS_MAIN) == 0)
-        return DONE; /* always there */
-    if (change->after && !ipvs_director_path(change->after->node, &path))
-        return fail_memory(work->err);
+        return; /* always there */
+    char *path = change->after ? ipvs_director_path(change->after->node) : NULL;
     struct move move = {.out = ipvs_directors_find(work->directors, name)};
     if (move.out && path && strcmp(move.out->path, path) == 0) {
         free(path);
-        return DONE;
+        return;
     }
-    if (!array_grow(&plan->moves, plan->move_count, &plan->move_room, sizeof(*plan->moves))) {
-        free(path);
-        return fail_memory(work->err);
-    }
-    if (path) {
+    if (path)
         move.in = ipvs_director_new(work->directors, name, path);
-        if (!move.in)
-            return fail_memory(work->err);
-    }
     if (move.out)
         move.out->leaving = true;
-    plan->moves[plan->move_count++] = move;
-    return DONE;
+    ARRAY_APPEND(plan->moves, plan->move_count, plan->move_room, move);
 }
 
 /* Once it is known who leaves: open those that come, none where another is. */
@@ -160,10 +149,7 @@ static struct ipvs_part *part_of(const struct work *work, struct ipvs_engine *en
     for (size_t i = 0; i < plan->part_count; i++)
         if (plan->parts[i].engine == engine)
             return &plan->parts[i];
-    if (!array_grow(&plan->parts, plan->part_count, &plan->part_room, sizeof(*plan->parts))) {
-        fail_memory(work->err);
-        return NULL;
-    }
+    array_grow(&plan->parts, plan->part_count, &plan->part_room, sizeof(*plan->parts));
     struct ipvs_part *part = &plan->parts[plan->part_count++];
     *part = (struct ipvs_part){.engine = ipvs_engine_ref(engine)};
     return part;
@@ -185,42 +171,35 @@ static enum outcome refuse_director(const struct work *work, const struct entry 
 static enum outcome touch(const struct work *work, const struct entry *before,
                           const struct entry *after)
 {
-    enum outcome outcome = DONE;
     struct ipvs_engine *engine =
         before ? engine_before(work, ipvs_desired_director(before->node)) : NULL;
-    struct ipvs_part *part = engine ? part_of(work, engine) : NULL;
     if (engine)
-        outcome = part ? ipvs_part_add_before(part, before, work->err) : FAILED;
-    if (!after || outcome != DONE)
-        return outcome;
+        ipvs_part_add_before(part_of(work, engine), before);
+    if (!after)
+        return DONE;
     engine = engine_after(work, ipvs_desired_director(after->node));
     if (!engine)
         return refuse_director(work, after);
-    part = part_of(work, engine);
-    return part ? ipvs_part_add_after(part, after, work->err) : FAILED;
+    ipvs_part_add_after(part_of(work, engine), after);
+    return DONE;
 }
 
 /* The settings of a director, which may have another engine from now on. */
-static enum outcome touch_director(const struct work *work, const char *name)
+static void touch_director(const struct work *work, const char *name)
 {
     const struct schema *schema = work->directors->backend->schema;
     struct ipvs_engine *old = engine_before(work, name);
     struct ipvs_engine *new = engine_after(work, name);
-    struct ipvs_part *part = old ? part_of(work, old) : NULL;
-    if (old && !part)
-        return FAILED;
-    if (part) {
+    if (old) {
+        struct ipvs_part *part = part_of(work, old);
         part->tuned = true;
         part->director_before = connection_sync_setup(schema, work->changes->before, name);
     }
-    part = new ? part_of(work, new) : NULL;
-    if (new && !part)
-        return FAILED;
-    if (part) {
+    if (new) {
+        struct ipvs_part *part = part_of(work, new);
         part->tuned = true;
         part->director_after = connection_sync_setup(schema, work->changes->after, name);
     }
-    return DONE;
 }
 
 static const char *value_in(const struct entry *entry, const char *leaf)
@@ -237,19 +216,19 @@ static bool changes_daemons(const struct change *change)
                                  value_in(change->after, "virtual-router-id")) != 0);
 }
 
-static enum outcome touch_directors(const struct work *work)
+static void touch_directors(const struct work *work)
 {
-    enum outcome outcome = DONE;
     bool keepers = false;
-    for (size_t i = 0; i < work->changes->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < work->changes->count; i++) {
         const struct change *change = &work->changes->changes[i];
         const struct entry *entry = change->after ? change->after : change->before;
         if (is_of(change, "director"))
-            outcome = touch_director(work, leaf_value(entry->node, "name"));
+            touch_director(work, leaf_value(entry->node, "name"));
         else if (is_of(change, "instance"))
             keepers |= changes_daemons(change);
     }
-    return keepers && outcome == DONE ? touch_director(work, IPVS_MAIN) : outcome;
+    if (keepers)
+        touch_director(work, IPVS_MAIN);
 }
 
 static int order_keys(const void *key, const void *member)
@@ -285,13 +264,11 @@ static enum outcome touch_moved(const struct work *work)
 static enum outcome make_plan(const struct work *work)
 {
     enum outcome outcome = DONE;
-    for (size_t i = 0; i < work->changes->count && outcome == DONE; i++)
+    for (size_t i = 0; i < work->changes->count; i++)
         if (is_of(&work->changes->changes[i], "director"))
-            outcome = plan_move(work, &work->changes->changes[i]);
-    if (outcome == DONE)
-        open_moved(work->plan);
-    if (outcome == DONE)
-        outcome = touch_directors(work);
+            plan_move(work, &work->changes->changes[i]);
+    open_moved(work->plan);
+    touch_directors(work);
     for (size_t i = 0; i < work->changes->count && outcome == DONE; i++) {
         const struct change *change = &work->changes->changes[i];
         if (is_of(change, "virtual-server"))
@@ -332,10 +309,10 @@ static void free_plan(struct plan *plan)
 
 void ipvs_prepare(struct backend *backend, struct backend_step *step)
 {
-    struct plan *plan = calloc(1, sizeof *plan);
+    struct plan *plan = xcalloc(1, sizeof *plan);
     struct work work = {
         .directors = backend->data, .changes = step->changes, .plan = plan, .err = &step->error};
-    enum outcome outcome = plan ? make_plan(&work) : fail_memory(&step->error);
+    enum outcome outcome = make_plan(&work);
     if (outcome == DONE)
         outcome = ipvs_filter_prepare(backend->data, step);
     if (outcome == DONE)
@@ -428,21 +405,16 @@ static enum outcome place(const struct plan *plan, struct error *err)
     return outcome;
 }
 
-/* The names of the virtual servers that a plan has changed. @return Whether there was memory. */
-static bool list_touched(const struct plan *plan, const char ***names, size_t *count)
+/* Return the names of the virtual servers that a plan has changed. The caller frees the array. */
+static const char **list_touched(const struct plan *plan, size_t *count)
 {
+    const char **names = NULL;
     size_t room = 0;
-    *names = NULL;
     *count = 0;
-    for (size_t i = 0; i < plan->part_count; i++) {
-        const struct ipvs_part *part = &plan->parts[i];
-        for (size_t e = 0; e < part->before_count; e++) {
-            if (!array_grow(names, *count, &room, sizeof(**names)))
-                return false;
-            (*names)[(*count)++] = leaf_value(part->before[e]->node, "name");
-        }
-    }
-    return true;
+    for (size_t i = 0; i < plan->part_count; i++)
+        for (size_t e = 0; e < plan->parts[i].before_count; e++)
+            ARRAY_APPEND(names, *count, room, leaf_value(plan->parts[i].before[e]->node, "name"));
+    return names;
 }
 
 static bool is_stale(const struct plan *plan)
@@ -468,11 +440,10 @@ static size_t undo(struct ipvs_directors *directors, struct plan *plan,
     for (size_t i = 0; i < plan->part_count; i++)
         ipvs_leaving_take_back(directors->backend->agent, &plan->parts[i].leavers);
     size_t stuck = take_back(plan, plan->part_count, err);
-    const char **names;
     size_t count;
-    bool listed = list_touched(plan, &names, &count);
+    const char **names = list_touched(plan, &count);
     /* What changed meanwhile for another reason is no failure, and may have been overwritten. */
-    if (is_stale(plan) && listed && !ipvs_steered_pass(directors, names, count))
+    if (is_stale(plan) && !ipvs_steered_pass(directors, names, count))
         stuck = 0;
     /*
      * The table is as it was before the commit, but a health check may have given another verdict

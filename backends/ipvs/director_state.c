@@ -15,8 +15,7 @@ static struct ipvs_status status_of(struct ipvs_engine *engine)
 {
     uv_mutex_lock(&engine->lock);
     struct ipvs_status status = engine->status;
-    if (status.reason)
-        status.reason = strdup(status.reason);
+    status.reason = xstrdup(status.reason);
     uv_mutex_unlock(&engine->lock);
     return status;
 }

@@ -159,14 +159,13 @@ static void counted_all(uv_work_t *work, int status)
 
 /* -- What is to be counted -------------------------------------------------------------------- */
 
-/* Those from the first on that drain, in one service. @return Whether there was memory. */
-static bool add_service(struct ipvs_drains *drains, size_t first, struct ipvs_engine *engine,
+/* Those from the first on that drain, in one service. */
+static void add_service(struct ipvs_drains *drains, size_t first, struct ipvs_engine *engine,
                         const struct ipvs_service_id *service)
 {
     for (size_t i = first; i < drains->draining_count; i++) {
         const struct steering_row *row = &drains->draining[i].row;
-        if (!array_grow(&drains->counted, drains->count, &drains->room, sizeof *drains->counted))
-            return false;
+        array_grow(&drains->counted, drains->count, &drains->room, sizeof *drains->counted);
         struct counted *counted = &drains->counted[drains->count];
         *counted =
             (struct counted){.draining = i, .service = *service, .ties = row->server.order.ties};
@@ -176,7 +175,6 @@ static bool add_service(struct ipvs_drains *drains, size_t first, struct ipvs_en
             counted->engine = ipvs_engine_ref(engine);
         drains->count++;
     }
-    return true;
 }
 
 /* Those from the first on that drain, in all services of their virtual server. */
@@ -185,19 +183,12 @@ static void add_services(struct ipvs_drains *drains, size_t first, const struct 
     struct ipvs_engine *engine =
         ipvs_directors_find(drains->directors, ipvs_desired_director(node));
     struct ipvs_ids ids;
-    struct error err = {0};
-    bool complete = ipvs_ids_of(node, &ids, &err) == DONE;
-    for (size_t i = 0; i < ids.count && complete; i++)
-        complete = add_service(drains, first, engine, &ids.list[i]);
-    for (size_t i = first; i < drains->draining_count && !complete; i++)
-        drains->draining[i].error = ENOMEM;
+    const bool valid = ipvs_ids_of(node, &ids, NULL) == DONE;
+    for (size_t i = 0; i < ids.count; i++)
+        add_service(drains, first, engine, &ids.list[i]);
+    for (size_t i = first; i < drains->draining_count && !valid; i++)
+        drains->draining[i].error = EINVAL;
     ipvs_ids_clear(&ids);
-    error_clear(&err);
-}
-
-static void tell_no_memory(const char *name)
-{
-    log_error(AREA_IPVS, "%s: no memory to count connections, drains of it last longer", name);
 }
 
 /* Add the real servers of a virtual server that drain. @return Whether there may be any. */
@@ -207,20 +198,16 @@ static bool add_name(struct ipvs_drains *drains, const char *name)
     size_t first = drains->draining_count;
     struct steering_row *rows;
     size_t count;
-    bool any = !steering_orders(drains->directors->backend->agent, name, &rows, &count);
+    bool any = false;
+    steering_orders(drains->directors->backend->agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++) {
         if (!steering_drains(&rows[i].server.order))
             continue;
         any = true;
         if (!entry)
             break; /* during a rename, the other name has the connections */
-        char *copy = strdup(name);
-        if (copy && array_grow(&drains->draining, drains->draining_count, &drains->draining_room,
-                               sizeof *drains->draining))
-            drains->draining[drains->draining_count++] =
-                (struct draining){.virtual_server = copy, .row = rows[i]};
-        else
-            free(copy);
+        ARRAY_APPEND(drains->draining, drains->draining_count, drains->draining_room,
+                     {.virtual_server = xstrdup(name), .row = rows[i]});
     }
     free(rows);
     if (entry && any)
@@ -275,7 +262,8 @@ static bool has_drain(const struct ipvs_drains *drains, const char *name)
 {
     struct steering_row *rows;
     size_t count;
-    bool any = !steering_orders(drains->directors->backend->agent, name, &rows, &count);
+    bool any = false;
+    steering_orders(drains->directors->backend->agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++)
         any = any || steering_drains(&rows[i].server.order);
     free(rows);
@@ -285,18 +273,9 @@ static bool has_drain(const struct ipvs_drains *drains, const char *name)
 static void on_changed(void *arg, const char *const *names, size_t count)
 {
     struct ipvs_drains *drains = arg;
-    for (size_t i = 0; i < count; i++) {
-        if (!has_drain(drains, names[i]))
-            continue;
-        char *copy = strdup(names[i]);
-        if (copy && array_grow(&drains->names, drains->name_count, &drains->name_room,
-                               sizeof *drains->names)) {
-            drains->names[drains->name_count++] = copy;
-        } else {
-            free(copy);
-            tell_no_memory(names[i]);
-        }
-    }
+    for (size_t i = 0; i < count; i++)
+        if (has_drain(drains, names[i]))
+            ARRAY_APPEND(drains->names, drains->name_count, drains->name_room, xstrdup(names[i]));
     if (drains->name_count)
         drop_doubles(drains);
     if (drains->name_count && !uv_is_active((uv_handle_t *)&drains->timer))
@@ -307,17 +286,14 @@ static void resume(struct ipvs_drains *drains, enum steering_order_kind kind)
 {
     char **names;
     size_t count;
-    if (!steering_ordered(drains->directors->backend->agent, kind, &names, &count))
-        tell_no_memory("all virtual servers");
+    steering_ordered(drains->directors->backend->agent, kind, &names, &count);
     on_changed(drains, (const char *const *)names, count);
     steering_names_free(names, count);
 }
 
 struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors)
 {
-    struct ipvs_drains *drains = calloc(1, sizeof *drains);
-    if (!drains)
-        return NULL;
+    struct ipvs_drains *drains = xcalloc(1, sizeof *drains);
     drains->directors = directors;
     drains->follower = (struct steering_follower){.changed = on_changed, .arg = drains};
     uv_timer_init(directors->backend->loop, &drains->timer);
@@ -341,8 +317,6 @@ static void on_closed(uv_handle_t *timer)
 
 void ipvs_drains_end(struct ipvs_drains *drains)
 {
-    if (!drains)
-        return;
     steering_unfollow(drains->directors->backend->agent, &drains->follower);
     uv_timer_stop(&drains->timer);
     while (drains->counting)

@@ -14,11 +14,11 @@ struct ipvs_drains;
 
 /**
  * Start watching drains, both new ones and those that were in progress when the agent stopped.
- * @return The watcher, which must be freed with ipvs_drains_end(), or NULL if out of memory.
+ * @return The watcher, which must be freed with ipvs_drains_end().
  */
 struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors);
 
-/** Stop watching drains. They continue when the agent starts again. `drains` may be NULL. */
+/** Stop watching drains. They continue when the agent starts again. */
 void ipvs_drains_end(struct ipvs_drains *drains);
 
 #endif

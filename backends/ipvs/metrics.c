@@ -57,8 +57,7 @@ static void add_virtual(struct metric_table *table, const struct lyd_node *node,
                         const struct ipvs_service *service)
 {
     double *row = metric_table_add(table, (const char *[]){leaf_value(node, "name")});
-    if (row)
-        set_statistics(row, &service->statistics);
+    set_statistics(row, &service->statistics);
 }
 
 static void add_real(struct metric_table *table, const char *name, const struct lyd_node *real,
@@ -66,8 +65,6 @@ static void add_real(struct metric_table *table, const char *name, const struct 
 {
     const char *labels[] = {name, leaf_value(real, "address"), leaf_value(real, "port")};
     double *row = metric_table_add(table, labels);
-    if (!row)
-        return;
     row[0] = metric_whole(destination->weight);
     row[1] = metric_whole(destination->active);
     row[2] = metric_whole(destination->inactive);
@@ -92,16 +89,14 @@ static void add_reals(struct metric_table *table, const struct lyd_node *node,
     }
 }
 
-static bool add_group(struct metric_table *table, const struct lyd_node *node,
+static void add_group(struct metric_table *table, const struct lyd_node *node,
                       const struct ipvs_index *index, add_fn add)
 {
     struct ipvs_group_sum sum;
-    if (!ipvs_group_sum(node, index, &sum))
-        return false;
+    ipvs_group_sum(node, index, &sum);
     if (sum.present && sum.present == sum.wanted)
         add(table, node, &sum.service);
     ipvs_group_sum_clear(&sum);
-    return true;
 }
 
 /*
@@ -126,54 +121,51 @@ static struct ipvs_reading *read_engine(struct ipvs_engine *engine, const struct
 }
 
 /* Add the metric rows for all virtual servers of a director. */
-static bool add_servers(struct metric_table *table, const struct snapshot *running,
+static void add_servers(struct metric_table *table, const struct snapshot *running,
                         const struct ipvs_engine *engine, const struct ipvs_reading *reading,
                         add_fn add)
 {
-    const struct entry_list list = lookup_list(engine->backend->schema, running, SERVERS);
-    bool good = true;
-    for (size_t i = 0; i < list.count && good; i++) {
-        const struct lyd_node *node = list.entries[i]->node;
+    EACH_ENTRY(engine->backend->schema, running, SERVERS, entry) {
+        const struct lyd_node *node = entry->node;
         struct ipvs_service_id id;
         if (!ipvs_engine_serves(engine, node))
             continue;
         if (ipvs_group_member(lyd_child(node))) {
-            good = add_group(table, node, &reading->index, add);
+            add_group(table, node, &reading->index, add);
         } else if (ipvs_desired_service_id(node, &id)) {
             const struct ipvs_service *service = ipvs_index_find(&reading->index, &id);
             if (service)
                 add(table, node, service);
         }
     }
-    return good;
 }
 
-static enum outcome read_servers(struct backend *backend, const struct snapshot *running,
-                                 struct metric_table *table, add_fn add, struct error *err)
+static void read_servers(struct backend *backend, const struct snapshot *running,
+                         struct metric_table *table, add_fn add)
 {
     size_t count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
-    bool good = engines;
-    for (size_t i = 0; good && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         struct ipvs_reading *reading = read_engine(engines[i], running, table->since);
         if (reading)
-            good = add_servers(table, running, engines[i], reading, add);
+            add_servers(table, running, engines[i], reading, add);
         ipvs_reading_unref(reading);
     }
     ipvs_directors_give(engines, count);
-    return good ? DONE : fail_memory(err);
 }
 
 static enum outcome read_virtual(struct backend *backend, const struct snapshot *running,
                                  struct metric_table *table, struct error *err)
 {
-    return read_servers(backend, running, table, add_virtual, err);
+    read_servers(backend, running, table, add_virtual);
+    return DONE;
 }
 
 static enum outcome read_real(struct backend *backend, const struct snapshot *running,
                               struct metric_table *table, struct error *err)
 {
-    return read_servers(backend, running, table, add_reals, err);
+    read_servers(backend, running, table, add_reals);
+    return DONE;
 }
 
 /*
@@ -202,14 +194,11 @@ static enum outcome read_directors(struct backend *backend, const struct snapsho
 {
     size_t count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
-    if (!engines)
-        return fail_memory(err);
     for (size_t i = 0; i < count; i++) {
         struct ipvs_reading *reading = read_engine(engines[i], running, table->since);
         double *row = metric_table_add(table, (const char *[]){engines[i]->name});
-        if (row)
-            row[0] = metric_whole(ipvs_engine_is_up(engines[i]));
-        if (row && reading) {
+        row[0] = metric_whole(ipvs_engine_is_up(engines[i]));
+        if (reading) {
             set_sizes(row, &reading->table);
             row[5] = metric_whole(ipvs_connection_table_size(engines[i]));
         }

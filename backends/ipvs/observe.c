@@ -96,11 +96,7 @@ static size_t observe_reals(struct survey *survey, const char *name,
         struct ipvs_prefix address;
         if (!takes_clients(survey, &key, node))
             continue;
-        if (!array_grow(&survey->reals, server->real_count, &survey->real_room,
-                        sizeof *survey->reals)) {
-            survey->judgement->failed = true;
-            break;
-        }
+        array_grow(&survey->reals, server->real_count, &survey->real_room, sizeof *survey->reals);
         struct ipvs_real_observation *real = &survey->reals[server->real_count++];
         *real = (struct ipvs_real_observation){
             .node = node,
@@ -464,29 +460,29 @@ static void observe_director(struct ipvs_engine *engine, const struct snapshot *
 }
 
 /* Add a VRRP instance's addresses. The address owner (priority 255) ignores accept-mode. */
-static bool add_addresses(struct moving *moving, const struct lyd_node *instance)
+static void add_addresses(struct moving *moving, const struct lyd_node *instance)
 {
     const bool drops =
         leaf_is(instance, "accept-mode", "false") && !leaf_is(instance, "priority", "255");
     struct ipvs_prefix prefix;
-    EACH_VRRP_ADDRESS(instance, entry)
-        if (ipvs_prefix_parse(leaf_value(entry, "address"), &prefix) &&
-            (!ipvs_prefixes_add(&moving->all, &prefix) ||
-             (drops && !ipvs_prefixes_add(&moving->dropped, &prefix))))
-            return false;
-    return true;
+    EACH_VRRP_ADDRESS(instance, entry) {
+        if (!ipvs_prefix_parse(leaf_value(entry, "address"), &prefix))
+            continue;
+        ipvs_prefixes_add(&moving->all, &prefix);
+        if (drops)
+            ipvs_prefixes_add(&moving->dropped, &prefix);
+    }
 }
 
-/* Collect the addresses of the enabled VRRP instances. Return false if out of memory. */
-static bool find_moving(const struct schema *schema, const struct snapshot *running,
+/* Collect the addresses of the enabled VRRP instances. */
+static void find_moving(const struct schema *schema, const struct snapshot *running,
                         struct moving *moving)
 {
     EACH_ENTRY(schema, running, INSTANCES, entry)
-        if (!leaf_is(entry->node, "enabled", "false") && !add_addresses(moving, entry->node))
-            return false;
+        if (!leaf_is(entry->node, "enabled", "false"))
+            add_addresses(moving, entry->node);
     ipvs_prefixes_sort(&moving->all);
     ipvs_prefixes_sort(&moving->dropped);
-    return true;
 }
 
 void ipvs_observe(struct backend *backend, const struct snapshot *running,
@@ -496,9 +492,8 @@ void ipvs_observe(struct backend *backend, const struct snapshot *running,
     struct moving moving = {0};
     size_t engine_count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &engine_count);
-    if (!engines || !find_moving(backend->schema, running, &moving))
-        judgement->failed = true;
-    for (size_t i = 0; !judgement->failed && i < engine_count; i++) {
+    find_moving(backend->schema, running, &moving);
+    for (size_t i = 0; i < engine_count; i++) {
         struct survey survey = {.judgement = judgement, .engine = engines[i], .moving = &moving};
         observe_servers(&survey, &servers);
         observe_director(engines[i], running, judgement);

@@ -25,14 +25,12 @@ static struct ipvs_engine *take_engine(struct backend *backend, struct backend_c
     struct ipvs_engine *found = NULL;
     size_t count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
-    for (size_t i = 0; engines && i < count && !found; i++)
+    for (size_t i = 0; i < count && !found; i++)
         if (strcmp(engines[i]->name, name) == 0)
             found = ipvs_engine_ref(engines[i]);
-    if (engines && !found)
+    if (!found)
         refuse(&call->error, TAG_DATA_MISSING, NULL,
                "There is no director %s: name one that is configured, or main.", name);
-    else if (!engines)
-        fail_memory(&call->error);
     ipvs_directors_give(engines, count);
     return found;
 }
@@ -110,9 +108,7 @@ static enum outcome adopt(struct ipvs_engine *engine, struct backend_call *call)
 static void run_adopt(struct backend *backend, struct backend_call *call)
 {
     struct ipvs_engine *engine = take_engine(backend, call);
-    enum outcome outcome = engine                                ? adopt(engine, call)
-                           : call->error.tag == TAG_DATA_MISSING ? REFUSED
-                                                                 : FAILED;
+    enum outcome outcome = engine ? adopt(engine, call) : REFUSED;
     ipvs_engine_unref(engine);
     call_done(call, outcome);
 }
@@ -122,9 +118,7 @@ static void run_adopt(struct backend *backend, struct backend_call *call)
 static void run_connections(struct backend *backend, struct backend_call *call)
 {
     struct ipvs_engine *engine = take_engine(backend, call);
-    enum outcome outcome = engine ? ipvs_list_connections(engine, call)
-                           : call->error.tag == TAG_DATA_MISSING ? REFUSED
-                                                                 : FAILED;
+    enum outcome outcome = engine ? ipvs_list_connections(engine, call) : REFUSED;
     ipvs_engine_unref(engine);
     call_done(call, outcome);
 }
@@ -165,9 +159,7 @@ static enum outcome zero_all(struct ipvs_engine *engine, struct backend_call *ca
 static void run_zero_all(struct backend *backend, struct backend_call *call)
 {
     struct ipvs_engine *engine = take_engine(backend, call);
-    enum outcome outcome = engine                                ? zero_all(engine, call)
-                           : call->error.tag == TAG_DATA_MISSING ? REFUSED
-                                                                 : FAILED;
+    enum outcome outcome = engine ? zero_all(engine, call) : REFUSED;
     ipvs_engine_unref(engine);
     call_done(call, outcome);
 }
@@ -194,7 +186,7 @@ static void run_zero_one(struct backend *backend, struct backend_call *call)
     /* The node of the call has no more than its key. */
     const struct unit *unit = schema_unit_find(backend->schema, SERVERS);
     char *key = entry_key_of(lyd_parent(call->request));
-    const struct entry *entry = unit && key ? snapshot_find(call->running, unit, key) : NULL;
+    const struct entry *entry = unit ? snapshot_find(call->running, unit, key) : NULL;
     struct ipvs_engine *engine =
         entry ? ipvs_directors_find(backend->data, ipvs_desired_director(entry->node)) : NULL;
     enum outcome outcome;

@@ -33,9 +33,8 @@ static enum outcome check(void *arg, const struct entry *const *entries, size_t 
         for (size_t j = 0; j < count && outcome == DONE; j++) {
             if (!is_on(part.engine, entries[j]))
                 continue;
-            outcome = ipvs_part_add_after(&part, entries[j], err);
-            if (outcome == DONE)
-                outcome = ipvs_desired_services(entries[j], &part.desired, err);
+            ipvs_part_add_after(&part, entries[j]);
+            outcome = ipvs_desired_services(entries[j], &part.desired, err);
         }
         if (outcome == DONE && part.after_count)
             outcome = ipvs_rivals_check(directors, directors->running, &part, err);
@@ -80,10 +79,8 @@ static enum outcome follow(void *arg, const struct entry *const *entries, size_t
                            struct error *err)
 {
     struct ipvs_directors *directors = arg;
-    const char **names = calloc(count, sizeof(*names));
+    const char **names = xcalloc(count, sizeof(*names));
     enum outcome outcome = DONE;
-    if (!names)
-        return fail_memory(err);
     for (size_t i = 0; i < count; i++)
         names[i] = leaf_value(entries[i]->node, "name");
     if (ipvs_steered_pass(directors, names, count))

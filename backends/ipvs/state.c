@@ -1,6 +1,5 @@
 #include "backends/ipvs/state.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -175,8 +174,7 @@ static enum outcome fill_members(const struct reading *reading, struct lyd_node 
     for (; member && outcome == DONE; member = ipvs_group_member(member->next)) {
         struct lyd_node *own = (struct lyd_node *)member;
         struct ipvs_group_sum sum;
-        if (!ipvs_group_sum_member(member, reading->index, &sum))
-            return fail_memory(reading->err);
+        ipvs_group_sum_member(member, reading->index, &sum);
         outcome = state_add_number(own, "services", sum.present, reading->err);
         if (outcome == DONE && sum.present)
             outcome = add_statistics(reading, own, &sum.service.id, NULL, &sum.service.statistics);
@@ -195,8 +193,7 @@ static enum outcome fill_group(const struct reading *reading, const struct entry
     struct ipvs_group_sum sum;
     struct reading whole = *reading;
     whole.group = true;
-    if (!ipvs_group_sum(entry->node, reading->index, &sum))
-        return fail_memory(reading->err);
+    ipvs_group_sum(entry->node, reading->index, &sum);
     bool complete = enabled && sum.present && sum.present == sum.wanted;
     enum outcome outcome =
         fill_service(&whole, entry, node, enabled, complete ? &sum.service : NULL);
@@ -286,18 +283,15 @@ static bool name_few(const struct reading *reading, struct ipvs_service_id few[F
     const struct state_request *request = reading->request;
     *count = 0;
     for (size_t i = 0; i < request->count && *count <= FEW; i++) {
-        struct error err = {0};
         struct ipvs_ids ids;
         if (!is_read(reading, request->entries[i]) ||
             !steering_serves(reading->agent, request->entries[i]->node))
             continue;
-        if (ipvs_ids_of(request->entries[i]->node, &ids, &err) != DONE)
-            ipvs_ids_clear(&ids);
+        ipvs_ids_of(request->entries[i]->node, &ids, NULL);
         if (*count + ids.count <= FEW && ids.count)
             memcpy(few + *count, ids.list, ids.count * sizeof *few);
         *count += ids.count;
         ipvs_ids_clear(&ids);
-        error_clear(&err);
     }
     return *count <= FEW;
 }
@@ -315,7 +309,9 @@ static int read_few(struct reading *reading, const struct ipvs_service_id *ids, 
         ipvs_service_sort(&table->services[i]);
     }
     ipvs_pool_give(reading->engine->pool, &lease, error);
-    return error || ipvs_index_make(table, &reading->own) ? error : ENOMEM;
+    if (!error)
+        ipvs_index_make(table, &reading->own);
+    return error;
 }
 
 /* Few services are looked for in what others have read lately, or asked for alone. */
@@ -384,8 +380,6 @@ enum outcome ipvs_operational(struct backend *backend, const struct state_reques
 {
     size_t count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
-    if (!engines)
-        return fail_memory(err);
     enum outcome outcome = ipvs_directors_state(engines, count, request, err);
     for (size_t i = 0; i < count && outcome == DONE; i++)
         if (wants_any(request, engines[i]))

@@ -78,20 +78,17 @@ static enum outcome check_other(const struct ipvs_index *index, const struct ipv
 {
     const char *name = leaf_value(entry->node, "name");
     struct ipvs_ids ids;
-    struct error ignored = {0};
     enum outcome outcome = DONE;
-    if (ipvs_ids_of(entry->node, &ids, &ignored) == DONE) {
-        for (size_t i = 0; i < ids.count && outcome == DONE; i++) {
-            const struct ipvs_service *service = ipvs_index_find(index, &ids.list[i]);
-            if (service && strcmp(leaf_value(service->node, "name"), name) != 0)
-                outcome = refuse_rival(service, &service->id, name, err);
-            else
-                outcome = check_ports(ipvs_has_extra_ports(&ids.list[i]) ? index : marked,
-                                      entry->node, &ids.list[i], err);
-        }
+    ipvs_ids_of(entry->node, &ids, NULL);
+    for (size_t i = 0; i < ids.count && outcome == DONE; i++) {
+        const struct ipvs_service *service = ipvs_index_find(index, &ids.list[i]);
+        if (service && strcmp(leaf_value(service->node, "name"), name) != 0)
+            outcome = refuse_rival(service, &service->id, name, err);
+        else
+            outcome = check_ports(ipvs_has_extra_ports(&ids.list[i]) ? index : marked, entry->node,
+                                  &ids.list[i], err);
     }
     ipvs_ids_clear(&ids);
-    error_clear(&ignored);
     return outcome;
 }
 
@@ -102,13 +99,12 @@ enum outcome ipvs_rivals_check(const struct ipvs_directors *directors, const str
     if (!touched && !directors->groups)
         return DONE;
     struct ipvs_index index;
-    if (!ipvs_index_make(&part->desired, &index))
-        return fail_memory(err);
-    struct ipvs_index marked = {.services = calloc(index.count + 1, sizeof *marked.services)};
-    for (size_t i = 0; marked.services && i < index.count; i++)
+    ipvs_index_make(&part->desired, &index);
+    struct ipvs_index marked = {.services = xcalloc(index.count, sizeof *marked.services)};
+    for (size_t i = 0; i < index.count; i++)
         if (ipvs_has_extra_ports(&index.services[i]->id))
             marked.services[marked.count++] = index.services[i];
-    enum outcome outcome = marked.services ? check_touched(&index, err) : fail_memory(err);
+    enum outcome outcome = check_touched(&index, err);
     const struct entry_list list = lookup_list(directors->backend->schema, after, SERVERS);
     for (size_t i = 0; i < list.count && index.count && outcome == DONE; i++) {
         const struct entry *entry = list.entries[i];

@@ -177,12 +177,9 @@ static void follow_members(void *arg)
 
 struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
 {
-    struct ipvs_watch *watch = calloc(1, sizeof *watch);
+    struct ipvs_watch *watch = xcalloc(1, sizeof *watch);
     struct agent *agent = directors->backend->agent;
-    if (!watch || !(directors->holders = ipvs_holders_begin(agent, follow_members, directors))) {
-        free(watch);
-        return NULL;
-    }
+    directors->holders = ipvs_holders_begin(agent, follow_members, directors);
     watch->follower = (struct readiness_follower){.changed = follow_members, .arg = directors};
     readiness_follow(agent, &watch->follower);
     watch->directors = directors;
@@ -207,8 +204,6 @@ static void on_closed(uv_handle_t *timer)
 
 void ipvs_watch_end(struct ipvs_watch *watch)
 {
-    if (!watch)
-        return;
     readiness_unfollow(watch->directors->backend->agent, &watch->follower);
     offload_cancel(watch->gauging);
     ipvs_holders_end(watch->directors->holders);

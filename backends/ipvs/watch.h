@@ -23,14 +23,14 @@ void ipvs_watch_forget(const struct ipvs_engine *engine);
 
 /**
  * Start polling the routing daemons and the kernel resources. The first poll runs in the next
- * iteration of the event loop. Return NULL if out of memory.
+ * iteration of the event loop.
  */
 struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors);
 
 /** Restart the polling if it has stopped. Call it when the configuration has changed. */
 void ipvs_watch_resume(struct ipvs_watch *watch);
 
-/** Stop polling. The event loop frees `watch` once its timer is closed. `watch` may be NULL. */
+/** Stop polling. The event loop frees `watch` once its timer is closed. */
 void ipvs_watch_end(struct ipvs_watch *watch);
 
 #endif

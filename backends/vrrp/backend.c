@@ -9,7 +9,6 @@
 #include "backends/vrrp/mib/tables.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -106,10 +105,7 @@ static void vrrp_free(struct vrrp *vrrp)
 
 static enum outcome make_folder(struct vrrp *vrrp, struct error *err)
 {
-    if (asprintf(&vrrp->folder, "%s/vrrp", vrrp->backend->agent->options.run_dir) < 0) {
-        vrrp->folder = NULL;
-        return fail_memory(err);
-    }
+    vrrp->folder = xformat("%s/vrrp", vrrp->backend->agent->options.run_dir);
     if ((mkdir(vrrp->folder, 0700) && errno != EEXIST) || !vrrp_fifo_open(vrrp))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot use the folder %s: %s.", vrrp->folder,
                     strerror(errno));
@@ -118,9 +114,7 @@ static enum outcome make_folder(struct vrrp *vrrp, struct error *err)
 
 static struct vrrp *vrrp_new(struct backend *backend, const struct snapshot *running)
 {
-    struct vrrp *vrrp = calloc(1, sizeof(*vrrp));
-    if (!vrrp)
-        return NULL;
+    struct vrrp *vrrp = xcalloc(1, sizeof(*vrrp));
     vrrp->backend = backend;
     vrrp->running = snapshot_ref(running);
     uv_mutex_init(&vrrp->states.lock);
@@ -141,18 +135,13 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
 {
     struct vrrp_text text = {0};
     struct vrrp *vrrp = vrrp_new(backend, running);
-    if (!vrrp)
-        return fail_memory(err);
     enum outcome outcome = make_folder(vrrp, err);
     if (outcome == DONE)
         outcome = vrrp_text_make(vrrp, running, &text, err);
-    if (outcome == DONE && !vrrp_guard_open(vrrp))
-        outcome = fail_memory(err);
-    if (outcome == DONE)
-        outcome = notify_fifos_open(backend, &vrrp_fifo_list, running, &vrrp->copies, err);
-    if (outcome != DONE) { /* the agent does not start: what is on its loop is left to its end */
+    if (outcome != DONE) /* the agent does not start: what is on its loop is left to its end */
         return outcome;
-    }
+    vrrp_guard_open(vrrp);
+    notify_fifos_open(backend, &vrrp_fifo_list, running, &vrrp->copies, NULL);
     vrrp->process.folder = vrrp->folder;
     vrrp_process_open(&vrrp->process);
     vrrp_account_open(vrrp);
@@ -160,8 +149,7 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
     backend->data = vrrp;
     vrrp_note_configured(vrrp);
     vrrp_holds_open(vrrp);
-    if (!vrrp_orders_open(vrrp))
-        return fail_memory(err);
+    vrrp_orders_open(vrrp);
     steering_follow(backend->agent, &vrrp->follower);
     standing_follow(backend->agent, &vrrp->standing);
     vrrp->alive = vrrp_own_hold(vrrp->folder);

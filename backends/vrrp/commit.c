@@ -79,8 +79,6 @@ void vrrp_note_configured(struct vrrp *vrrp)
         for (size_t i = first; i < first + count; i++) {
             const char *name = leaf_value(vrrp->running->entries[i]->node, "name");
             struct vrrp_item *item = vrrp_states_find(&vrrp->states, list == 1, name, true);
-            if (!item)
-                continue;
             /*
              * Reload the operator's order, because a rollback may have restored a removed instance.
              */
@@ -206,15 +204,14 @@ static void rename_item(struct vrrp *vrrp, const struct entry *from, const struc
     const bool group = !strcmp(from->unit->path, RENAMES_SYNC_GROUP);
     struct vrrp_states *states = &vrrp->states;
     uv_mutex_lock(&states->lock);
-    const bool made = vrrp_states_find(states, group, leaf_value(to->node, "name"), true);
+    struct vrrp_item *new = vrrp_states_find(states, group, leaf_value(to->node, "name"), true);
     struct vrrp_item *old = vrrp_states_find(states, group, leaf_value(from->node, "name"), false);
-    struct vrrp_item *new = vrrp_states_find(states, group, leaf_value(to->node, "name"), false);
     struct vrrp_item gone = {0};
-    if (made && old) {
+    if (old) {
         gone = *new = *old;
         snprintf(new->name, sizeof(new->name), "%s", leaf_value(to->node, "name"));
         new->filed = old->configured = false;
-    } else if (new) {
+    } else {
         new->configured = true;
     }
     uv_mutex_unlock(&states->lock);
@@ -237,7 +234,6 @@ static void rename_item(struct vrrp *vrrp, const struct entry *from, const struc
 static void rename_items(struct vrrp *vrrp, const struct change_set *changes, bool back)
 {
     struct change_set joined;
-    /* If memory runs out, a rename is handled as a deletion and a creation. */
     renames_join(changes, &joined, NULL);
     for (size_t i = 0; i < joined.count; i++) {
         const struct change *change = &joined.changes[i];
@@ -256,7 +252,8 @@ void vrrp_apply(struct backend *backend, struct backend_step *step)
     struct vrrp_plan *plan = step->plan;
     enum outcome outcome = DONE;
     if (plan->stuck)
-        step->notes = strdup("keepalived is stopped or hangs, and has not taken the change yet.\n");
+        step->notes =
+            xstrdup("keepalived is stopped or hangs, and has not taken the change yet.\n");
     rename_items(vrrp, step->changes, false);
     if (!vrrp_obey(vrrp, step->changes->after, &plan->text, step->changes)) {
         outcome = fail(&step->error, TAG_OPERATION_FAILED, NULL, "Cannot write %s/%s: %s.",

@@ -122,14 +122,12 @@ static void on_commit(void *arg, const struct change_set *changes)
         guard_review(vrrp->guard);
 }
 
-bool vrrp_guard_open(struct vrrp *vrrp)
+void vrrp_guard_open(struct vrrp *vrrp)
 {
     const struct guard_owner owner = {vrrp->backend->agent, list_tracked, on_ended, vrrp};
-    if (!(vrrp->guard = guard_begin(&owner, "vrrp-guard")))
-        return false;
+    vrrp->guard = guard_begin(&owner, "vrrp-guard");
     vrrp->commits = (struct transactions_follower){.ended = on_commit, .arg = vrrp};
     transactions_follow(owner.agent->transactions, &vrrp->commits);
-    return true;
 }
 
 void vrrp_guard_close(struct vrrp *vrrp)

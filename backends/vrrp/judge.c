@@ -256,10 +256,8 @@ static void hold_unknown(const struct vrrp_observation *seen, struct judgement *
     const bool never_reported = !seen->item->last_change;
     if (!never_reported && !seen->rivals_unknown)
         return;
-    char *path = lyd_path(seen->node, LYD_PATH_STD, NULL, 0);
-    if (path)
-        judgement_hold(judgement, never_reported ? EVERY_KIND : SPLIT_BRAIN, path);
-    judgement->failed |= !path;
+    char *path = allocated(lyd_path(seen->node, LYD_PATH_STD, NULL, 0));
+    judgement_hold(judgement, never_reported ? EVERY_KIND : SPLIT_BRAIN, path);
     free(path);
 }
 

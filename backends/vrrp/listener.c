@@ -65,14 +65,13 @@ static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
                           .router_id = leaf_number(node, "virtual-router-id"),
                           .version = version && !strcmp(version, "vrrp-v2") ? 2 : 3};
     one.empty = family == AF_INET && !child_node(node, "virtual-address");
-    if (one.empty && array_grow(&list->all, list->count, &list->room, sizeof(*list->all)))
-        list->all[list->count++] = one;
+    if (one.empty)
+        ARRAY_APPEND(list->all, list->count, list->room, one);
     LY_LIST_FOR(lyd_child(node), child)
     {
         if (!strcmp(LYD_NAME(child), "virtual-address") &&
-            inet_pton(family, leaf_value(child, "address"), one.address) == 1 &&
-            array_grow(&list->all, list->count, &list->room, sizeof(*list->all)))
-            list->all[list->count++] = one;
+            inet_pton(family, leaf_value(child, "address"), one.address) == 1)
+            ARRAY_APPEND(list->all, list->count, list->room, one);
     }
 }
 

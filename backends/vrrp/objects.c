@@ -24,9 +24,10 @@ struct vrrp_object *vrrp_object_find(const struct vrrp_states *states, enum vrrp
 static struct vrrp_object *make(struct vrrp_states *states, enum vrrp_kind kind, const char *name)
 {
     struct vrrp_object *object = vrrp_object_find(states, kind, name);
-    if (object || !array_grow(&states->objects, states->object_count, &states->object_room,
-                              sizeof(*states->objects)))
+    if (object)
         return object;
+    array_grow(&states->objects, states->object_count, &states->object_room,
+               sizeof(*states->objects));
     object = &states->objects[states->object_count++];
     *object = (struct vrrp_object){.kind = kind, .number = kind == VRRP_KIND_SCRIPT};
     strncpy(object->name, name, sizeof(object->name) - 1);
@@ -59,8 +60,6 @@ static void take(enum vrrp_kind kind, const char *name, const char *field, const
         return;
     }
     struct vrrp_object *object = make(states, kind, name);
-    if (!object)
-        return;
     if (kind == VRRP_KIND_SCRIPT && !strcmp(field, "Init state"))
         object->untried = !strncmp(value, "INIT", strlen("INIT"));
     else if (kind == VRRP_KIND_SCRIPT && !strcmp(field, "Status"))

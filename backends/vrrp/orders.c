@@ -201,10 +201,9 @@ static const struct orders_type type = {
     .text = true,
 };
 
-bool vrrp_orders_open(struct vrrp *vrrp)
+void vrrp_orders_open(struct vrrp *vrrp)
 {
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
-    return vrrp->orders;
 }
 
 enum outcome vrrp_order_add(const struct order *order, struct lyd_node *node, struct error *err)

@@ -5,7 +5,6 @@
  * longer to begin than everything else does together.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -88,8 +87,8 @@ static void on_version(void *arg, const struct program_result *result)
     char *complaint = vrrp_version_judge(result);
     if (complaint) /* the commit is stored; the backend is down, and says why */
         end_trial(plan, DONE);
-    else if (!vrrp_trial_start(plan->vrrp->backend->loop, plan->tried, on_tried, plan))
-        end_trial(plan, fail_memory(&plan->step->error));
+    else
+        vrrp_trial_start(plan->vrrp->backend->loop, plan->tried, on_tried, plan);
     free(complaint);
 }
 
@@ -97,17 +96,15 @@ static void on_version(void *arg, const struct program_result *result)
 static enum outcome try(struct vrrp_plan *plan, struct error *err)
 {
     struct vrrp *vrrp = plan->vrrp;
-    if (asprintf(&plan->tried, "%s/trial.%u", vrrp->folder, ++vrrp->trials) < 0) {
-        plan->tried = NULL;
-        return fail_memory(err);
-    }
+    plan->tried = xformat("%s/trial.%u", vrrp->folder, ++vrrp->trials);
     if (!generated_file_put(GENERATED_RUN, plan->tried, plan->trial.text, plan->trial.length))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write %s: %s.", plan->tried,
                     strerror(errno));
-    const struct program *begun =
-        vrrp->process.pid ? vrrp_trial_start(vrrp->backend->loop, plan->tried, on_tried, plan)
-                          : vrrp_version_ask(vrrp->backend->loop, on_version, plan);
-    return begun ? DONE : fail_memory(err);
+    if (vrrp->process.pid)
+        vrrp_trial_start(vrrp->backend->loop, plan->tried, on_tried, plan);
+    else
+        vrrp_version_ask(vrrp->backend->loop, on_version, plan);
+    return DONE;
 }
 
 static enum outcome generate(struct vrrp_plan *plan, struct error *err)
@@ -161,20 +158,14 @@ void vrrp_prepare(struct backend *backend, struct backend_step *step)
         step_done(step, REFUSED);
         return;
     }
-    struct vrrp_plan *plan = calloc(1, sizeof(*plan));
-    enum outcome outcome;
+    struct vrrp_plan *plan = step->plan = xmalloc(sizeof(*plan));
     bool begun = true;
-    step->plan = plan;
-    if (plan) {
-        *plan = (struct vrrp_plan){.vrrp = backend->data, .step = step};
-        outcome =
-            notify_fifos_plan(backend, &vrrp_fifo_list, step->changes, &plan->copies, &step->error);
-        if (outcome == DONE)
-            outcome = generate_part(plan, &plan->trial) ? try_part(plan, &step->error)
-                                                        : try_all(plan, &begun, &step->error);
-    } else {
-        outcome = fail_memory(&step->error);
-    }
+    *plan = (struct vrrp_plan){.vrrp = backend->data, .step = step};
+    enum outcome outcome =
+        notify_fifos_plan(backend, &vrrp_fifo_list, step->changes, &plan->copies, &step->error);
+    if (outcome == DONE)
+        outcome = generate_part(plan, &plan->trial) ? try_part(plan, &step->error)
+                                                    : try_all(plan, &begun, &step->error);
     if (outcome != DONE || !begun)
         end_step(step, outcome);
 }

@@ -231,9 +231,9 @@ bool vrrp_leftovers_serve(const struct vrrp *vrrp);
 
 /**
  * Set up `vrrp->guard`, the link to the process noria-guard, which gives up instances while the
- * agent hangs. Call it before the tracked files are read or written. Return false if out of memory.
+ * agent hangs. Call it before the tracked files are read or written.
  */
-bool vrrp_guard_open(struct vrrp *vrrp);
+void vrrp_guard_open(struct vrrp *vrrp);
 
 /** Detach from the process noria-guard, which keeps running without the agent. */
 void vrrp_guard_close(struct vrrp *vrrp);
@@ -390,11 +390,8 @@ void vrrp_orders_follow_duty(struct vrrp *vrrp);
  */
 void vrrp_orders_follow_volumes(struct vrrp *vrrp, const char *name);
 
-/**
- * Load the operators' stored orders, such as a fail-over, and start accepting new ones. Return
- * false if out of memory.
- */
-bool vrrp_orders_open(struct vrrp *vrrp);
+/** Load the operators' stored orders, such as a fail-over, and start accepting new ones. */
+void vrrp_orders_open(struct vrrp *vrrp);
 
 /** Write the operators' orders (fail-over or priority) into the files that keepalived tracks. */
 void vrrp_orders_write(struct vrrp *vrrp);

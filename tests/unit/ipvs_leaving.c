@@ -48,7 +48,7 @@ static int64_t plan_removal(unsigned reals)
         part.held.services->destinations[i].active = 1;
 
     const int64_t begun = processor_ms();
-    assert_true(ipvs_leaving_plan(&part));
+    ipvs_leaving_plan(&part);
     const int64_t used = processor_ms() - begun;
     assert_int_equal(part.leavers.count, reals - 1);
     assert_int_equal(part.desired.services[1].count, reals);

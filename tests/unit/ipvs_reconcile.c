@@ -131,7 +131,7 @@ static void assert_same(const struct ipvs_table *desired, struct ipvs_table *ker
 {
     struct ipvs_operations rest;
     assert_int_equal(desired->count, kernel->count);
-    assert_true(ipvs_plan(desired, kernel, &rest));
+    ipvs_plan(desired, kernel, &rest);
     assert_int_equal(rest.count, 0);
     ipvs_operations_clear(&rest);
 }
@@ -142,7 +142,7 @@ static void nothing_to_do(void **state)
 {
     struct ipvs_table desired = {0}, held = {0};
     struct ipvs_operations operations;
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.count, 0);
 
     add_service(&desired, 1, "rr", 0, DESTINATIONS(1, 2, 3));
@@ -150,7 +150,7 @@ static void nothing_to_do(void **state)
     held.services[0].flags = IP_VS_SVC_F_HASHED;      /* the kernel's own */
     held.services[0].destinations[0].tunnel_type = 1; /* means nothing to nat */
     held.services[0].destinations[0].active = 99;
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.count, 0);
     ipvs_table_clear(&desired);
     ipvs_table_clear(&held);
@@ -164,7 +164,7 @@ static void smallest_difference(void **state)
     add_service(&held, 1, "rr", 0, DESTINATIONS(1, 2, 4));
     desired.services[0].destinations[1].weight = 9;
 
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.count, 3);
     const struct ipvs_operation *list = operations.list;
     assert_int_equal(list[0].verb, IPVS_EDIT);
@@ -185,7 +185,7 @@ static void settings_of_a_service_are_edited(void **state)
     struct ipvs_operations operations;
     add_service(&desired, 1, "mh", 0, DESTINATIONS(1));
     add_service(&held, 1, "rr", 0, DESTINATIONS(1));
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.count, 1);
     assert_int_equal(operations.list[0].verb, IPVS_EDIT);
     assert_false(ipvs_on_destination(&operations.list[0]));
@@ -204,7 +204,7 @@ static void deletes_come_last(void **state)
         add_service(&desired, number, "rr", 0, DESTINATIONS(2));
         add_service(&held, number, "rr", 0, DESTINATIONS(1));
     }
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.count, 8); /* its destinations go with the service */
     for (size_t i = 0; i < operations.count; i++)
         assert_int_equal(operations.list[i].verb, i < 5 ? IPVS_ADD : IPVS_DELETE);
@@ -223,7 +223,7 @@ static void a_service_wanted_twice_is_taken_once(void **state)
     struct ipvs_operations operations;
     add_service(&desired, 1, "rr", 0, DESTINATIONS(1));
     add_service(&desired, 1, "wrr", 0, DESTINATIONS(2));
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.count, 2);
     assert_string_equal(operations.list[0].service->scheduler, "rr");
     ipvs_operations_clear(&operations);
@@ -252,7 +252,7 @@ static void a_plan_leads_there(void **state)
     struct ipvs_operations operations;
     make_tables(&desired, &held);
     copy_table(&held, &kernel);
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(run(&kernel, &operations, SIZE_MAX), 0);
     assert_same(&desired, &kernel);
     ipvs_operations_clear(&operations);
@@ -266,14 +266,14 @@ static void the_inverse_leads_back(void **state)
     struct ipvs_table desired, held, kernel;
     struct ipvs_operations operations, inverse;
     make_tables(&desired, &held);
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_true(operations.count > 10);
 
     /* Whichever operation fails, or none. */
     for (size_t bad = 0; bad <= operations.count; bad++) {
         copy_table(&held, &kernel);
         run(&kernel, &operations, bad);
-        assert_true(ipvs_invert(&operations, &inverse));
+        ipvs_invert(&operations, &inverse);
         assert_int_equal(run(&kernel, &inverse, SIZE_MAX), 0);
         assert_same(&held, &kernel);
         ipvs_operations_clear(&inverse);
@@ -289,11 +289,11 @@ static void lost_answers_are_taken_back(void **state)
     struct ipvs_table desired = {0}, held = {0};
     struct ipvs_operations operations, inverse;
     add_service(&desired, 1, "rr", 0, DESTINATIONS(1));
-    assert_true(ipvs_plan(&desired, &held, &operations));
+    ipvs_plan(&desired, &held, &operations);
     assert_int_equal(operations.list[0].result, IPVS_NOT_RUN);
     operations.list[0].result = 0;
     operations.list[1].result = IPVS_LOST;
-    assert_true(ipvs_invert(&operations, &inverse));
+    ipvs_invert(&operations, &inverse);
     assert_int_equal(inverse.count, 2);
     assert_true(ipvs_on_destination(&inverse.list[0]));
     ipvs_operations_clear(&inverse);

@@ -437,9 +437,7 @@ static void remove_seat(struct ipvs_election *election, struct seat *seat)
 static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_address *address,
                              struct ipvs_address_facts facts)
 {
-    struct seat *seat = calloc(1, sizeof *seat);
-    if (!seat)
-        return NULL;
+    struct seat *seat = xcalloc(1, sizeof *seat);
     inet_ntop(address->family, address->address, seat->text, sizeof seat->text);
     seat->address = *address;
     seat->facts = facts;
@@ -466,7 +464,7 @@ static void note_facts(struct seat *seat, const struct ipvs_address *address,
         begin_announcing(seat);
 }
 
-bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_address *address,
+void ipvs_election_enter(struct ipvs_election *election, const struct ipvs_address *address,
                          const struct lyd_node *server, struct ipvs_address_facts facts)
 {
     const bool routed = child_node(server, "announce");
@@ -477,13 +475,11 @@ bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_addre
          * The route decides which node gets the clients, and every node keeps the address for any
          * that still arrive.
          */
-        return true;
+        return;
     struct seat *seat = find_seat(election, address);
-    struct binder *binder = malloc(sizeof *binder + strlen(name) + 1);
-    if (!binder || (!seat && !(seat = add_seat(election, address, facts)))) {
-        free(binder);
-        return false;
-    }
+    struct binder *binder = xmalloc(sizeof *binder + strlen(name) + 1);
+    if (!seat)
+        seat = add_seat(election, address, facts);
     if (!seat->entered) {
         note_facts(seat, address, facts);
         free_binders(&seat->binders);
@@ -496,7 +492,6 @@ bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_addre
     binder->next = seat->binders;
     seat->binders = binder;
     seat->yields |= binder->yields;
-    return true;
 }
 
 void ipvs_election_decide(struct ipvs_election *election)
@@ -572,9 +567,7 @@ bool ipvs_election_list_services(const struct ipvs_election *election,
 
 struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owner)
 {
-    struct ipvs_election *election = calloc(1, sizeof *election);
-    if (!election)
-        return NULL;
+    struct ipvs_election *election = xcalloc(1, sizeof *election);
     election->owner = *owner;
     election->agent = owner->backend->agent;
     election->neighbours = (struct neighbours){.path = owner->path, .fds = {-1, -1}};

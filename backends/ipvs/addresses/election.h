@@ -46,7 +46,7 @@ struct ipvs_address_facts {
     bool foreign;   /**< Another program has added the address. */
 };
 
-/** Create an election, to be ended with ipvs_election_end(). Return NULL if out of memory. */
+/** Create an election, to be ended with ipvs_election_end(). */
 struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owner);
 
 /**
@@ -57,9 +57,9 @@ void ipvs_election_end(struct ipvs_election *election);
 
 /**
  * Register an address that a virtual server binds, so that the next ipvs_election_decide() includes
- * it. Return false if out of memory.
+ * it.
  */
-bool ipvs_election_enter(struct ipvs_election *election, const struct ipvs_address *address,
+void ipvs_election_enter(struct ipvs_election *election, const struct ipvs_address *address,
                          const struct lyd_node *server, struct ipvs_address_facts facts);
 
 /**

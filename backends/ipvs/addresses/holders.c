@@ -126,11 +126,8 @@ static void on_presence(void *arg, const uint32_t *present, size_t count)
 
 struct ipvs_holders *ipvs_holders_begin(struct agent *agent, void (*changed)(void *arg), void *arg)
 {
-    struct ipvs_holders *holders = calloc(1, sizeof *holders);
-    if (!holders || !(holders->own = json_object())) {
-        free(holders);
-        return NULL;
-    }
+    struct ipvs_holders *holders = xcalloc(1, sizeof *holders);
+    holders->own = allocated(json_object());
     holders->agent = agent;
     holders->changed = changed;
     holders->arg = arg;
@@ -142,8 +139,6 @@ struct ipvs_holders *ipvs_holders_begin(struct agent *agent, void (*changed)(voi
 
 void ipvs_holders_end(struct ipvs_holders *holders)
 {
-    if (!holders)
-        return;
     if (holders->agent->group)
         group_listen(holders->agent->group, RING_ADDRESSES, NULL);
     drop_members(holders);

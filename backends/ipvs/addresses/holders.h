@@ -52,11 +52,10 @@ struct ipvs_titles {
 /**
  * Start listening to the members' reports. Stop with ipvs_holders_end().
  * @param changed Called when a report arrives or the membership changes.
- * @return NULL if out of memory.
  */
 struct ipvs_holders *ipvs_holders_begin(struct agent *agent, void (*changed)(void *arg), void *arg);
 
-/** Stop listening, and free `holders`, which may be NULL. */
+/** Stop listening, and free `holders`. */
 void ipvs_holders_end(struct ipvs_holders *holders);
 
 /** Reread the list of members. Call it before ipvs_holders_of(). */

@@ -170,15 +170,12 @@ static void set_watch(struct ipvs_director_drains *drains, const char *name, boo
     uv_mutex_lock(&drains->lock);
     if (watch && !drained) {
         *watch = drains->watches[--drains->count];
-    } else if (!watch && drained &&
-               array_grow(&drains->watches, drains->count, &drains->room, sizeof *watch)) {
-        watch = &drains->watches[drains->count++];
-        *watch = (struct watch){.told = told};
-        snprintf(watch->name, sizeof watch->name, "%s", name);
+    } else if (!watch && drained) {
+        struct watch added = {.told = told};
+        snprintf(added.name, sizeof added.name, "%s", name);
+        ARRAY_APPEND(drains->watches, drains->count, drains->room, added);
     }
     uv_mutex_unlock(&drains->lock);
-    if (drained && !watch)
-        log_error(AREA_IPVS, "director %s: no memory to wait for its silence", name);
     if (drains->count)
         uv_timer_start(&drains->timer, count_next, 0, COUNT_MS);
     else
@@ -331,11 +328,7 @@ static void give(void *arg)
 
 void ipvs_director_drain_order(struct backend *backend, struct backend_call *call)
 {
-    struct giving *giving = malloc(sizeof *giving);
-    if (!giving) {
-        call_done(call, fail_memory(&call->error));
-        return;
-    }
+    struct giving *giving = xmalloc(sizeof *giving);
     *giving = (struct giving){backend->data, call};
     if (replica_in_group(backend->agent) && !leaf_flag(call->request, "force"))
         readiness_refresh(backend->agent, give, giving);
@@ -343,7 +336,7 @@ void ipvs_director_drain_order(struct backend *backend, struct backend_call *cal
         give(giving);
 }
 
-bool ipvs_director_drains_begin(struct ipvs_directors *directors)
+void ipvs_director_drains_begin(struct ipvs_directors *directors)
 {
     static const struct order_kind kinds[] = {
         [DIRECTOR_NONE] = {.name = "none"}, [DIRECTOR_DRAIN] = {.name = "drain"}, {0}};
@@ -354,11 +347,8 @@ bool ipvs_director_drains_begin(struct ipvs_directors *directors)
                                             .list = DIRECTORS,
                                             .hold = hold};
     struct agent *agent = directors->backend->agent;
-    struct ipvs_director_drains *drains = calloc(1, sizeof *drains);
-    if (!drains || uv_mutex_init(&drains->lock) != 0) {
-        free(drains);
-        return false;
-    }
+    struct ipvs_director_drains *drains = xcalloc(1, sizeof *drains);
+    uv_mutex_init(&drains->lock);
     drains->directors = directors;
     drains->follower = (struct transactions_follower){.ended = forget_deleted, .arg = drains};
     uv_timer_init(directors->backend->loop, &drains->timer);
@@ -366,7 +356,6 @@ bool ipvs_director_drains_begin(struct ipvs_directors *directors)
     transactions_follow(agent->transactions, &drains->follower);
     directors->director_drains = drains;
     directors->orders = orders_open(&type, agent, drains);
-    return directors->orders;
 }
 
 static void on_closed(uv_handle_t *timer)
@@ -380,8 +369,6 @@ static void on_closed(uv_handle_t *timer)
 void ipvs_director_drains_end(struct ipvs_directors *directors)
 {
     struct ipvs_director_drains *drains = directors->director_drains;
-    if (!drains)
-        return;
     uv_timer_stop(&drains->timer);
     while (drains->engine)
         uv_run(directors->backend->loop, UV_RUN_ONCE);

@@ -25,9 +25,8 @@ struct ipvs_silence_wait {
 /**
  * Load the stored drains of directors, and set directors->orders and directors->director_drains.
  * Call it after the directors' engines are created, and before they connect to the kernel.
- * @return false if out of memory. Call ipvs_director_drains_end() in either case.
  */
-bool ipvs_director_drains_begin(struct ipvs_directors *directors);
+void ipvs_director_drains_begin(struct ipvs_directors *directors);
 
 /** Stop handling drains. The stored drains take effect again at the agent's next start. */
 void ipvs_director_drains_end(struct ipvs_directors *directors);

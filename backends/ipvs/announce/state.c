@@ -128,8 +128,6 @@ static void add_row(struct metric_table *table, struct ipvs_engine *engine, cons
 {
     double *row = metric_table_add(table, (const char *[]){name});
     size_t routes;
-    if (!row)
-        return;
     const enum ipvs_offer_status status =
         ipvs_announcer_state(engine->announcer, name, &routes, NULL);
     row[0] = metric_whole(status == IPVS_OFFER_OFFERED);
@@ -143,8 +141,6 @@ static enum outcome read_metrics(struct backend *backend, const struct snapshot 
 {
     size_t count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
-    if (!engines)
-        return fail_memory(err);
     EACH_ENTRY(backend->schema, running, SERVERS, entry) {
         for (size_t i = 0; i < count && ipvs_announce_of(entry->node); i++)
             if (!strcmp(engines[i]->name, ipvs_desired_director(entry->node)))

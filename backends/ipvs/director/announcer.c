@@ -69,8 +69,9 @@ static struct ipvs_offer *find_offer(const struct ipvs_announcer *announcer, con
 static void note_drift(void *arg, const char *text)
 {
     struct ipvs_announcer *announcer = arg;
-    if (announcer->drift || (announcer->drift = calloc(1, sizeof *announcer->drift)))
-        ipvs_report_add(announcer->engine, announcer->drift, false, text, true);
+    if (!announcer->drift)
+        announcer->drift = xcalloc(1, sizeof *announcer->drift);
+    ipvs_report_add(announcer->engine, announcer->drift, false, text, true);
 }
 
 static void pass_on(void *arg, const struct ipvs_observation *observation)
@@ -135,15 +136,13 @@ static bool takes_clients(const struct ipvs_service *service)
 static bool is_filled(struct ipvs_engine *engine, const struct lyd_node *server)
 {
     struct ipvs_table held = {0};
-    struct error ignored = {0};
     struct ipvs_ids ids;
-    bool filled = ipvs_ids_of(server, &ids, &ignored) == DONE &&
+    bool filled = ipvs_ids_of(server, &ids, NULL) == DONE &&
                   !ipvs_engine_read(engine, ids.list, ids.count, &held) && held.count == ids.count;
     for (size_t i = 0; i < held.count && filled; i++)
         filled = takes_clients(&held.services[i]);
     ipvs_table_clear(&held);
     ipvs_ids_clear(&ids);
-    error_clear(&ignored);
     return filled;
 }
 
@@ -330,7 +329,6 @@ static struct ipvs_offer *enter(struct ipvs_announcer *announcer, const char *na
     else
         ipvs_book_remove(&announcer->keeper.book, find_offer(announcer, name));
     uv_mutex_unlock(&announcer->keeper.lock);
-    announcer->keeper.incomplete |= server && !offer;
     if (offer && !announcer->follows)
         steering_follow(announcer->engine->backend->agent, &announcer->follower);
     announcer->follows |= offer != NULL;
@@ -358,15 +356,9 @@ static void begin_anew(struct ipvs_announcer *announcer)
             ipvs_book_remove(&announcer->keeper.book, offer);
     }
     uv_mutex_unlock(&announcer->keeper.lock);
-    announcer->keeper.incomplete = false;
-    EACH_ENTRY(engine->backend->schema, engine->directors->running, SERVERS, entry) {
-        struct ipvs_offer *offer =
-            announces_here(engine, entry->node)
-                ? enter(announcer, leaf_value(entry->node, "name"), entry->node)
-                : NULL;
-        if (offer)
-            judge(announcer, offer, true);
-    }
+    EACH_ENTRY(engine->backend->schema, engine->directors->running, SERVERS, entry)
+        if (announces_here(engine, entry->node))
+            judge(announcer, enter(announcer, leaf_value(entry->node, "name"), entry->node), true);
     apply_routes(announcer);
 }
 
@@ -400,7 +392,7 @@ static void on_timer(uv_timer_t *timer)
     ipvs_keeper_ask_again(&announcer->keeper);
     /* After a failure, reread the kernel's routes, so that every route is checked again. */
     announcer->keeper.meddled |= announcer->keeper.failing;
-    if (announcer->keeper.incomplete || !announcer->keeper.known) {
+    if (!announcer->keeper.known) {
         begin_anew(announcer);
         return;
     }
@@ -429,10 +421,8 @@ static void prepare(struct ipvs_engine *engine, struct side going, struct side c
         enter(announcer, leaf_value(going.entries[i]->node, "name"), NULL);
     for (size_t i = 0; i < coming.count; i++) {
         const struct lyd_node *server = coming.entries[i]->node;
-        struct ipvs_offer *offer =
-            ipvs_announce_of(server) ? enter(announcer, leaf_value(server, "name"), server) : NULL;
-        if (offer)
-            judge_early(announcer, offer, server);
+        if (ipvs_announce_of(server))
+            judge_early(announcer, enter(announcer, leaf_value(server, "name"), server), server);
     }
     if (announcer->keeper.book.first_queued)
         apply_routes(announcer);
@@ -493,7 +483,7 @@ static void on_doubt(uv_async_t *doubt)
 
 struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
 {
-    struct ipvs_announcer *announcer = calloc(1, sizeof *announcer);
+    struct ipvs_announcer *announcer = xcalloc(1, sizeof *announcer);
     const struct ipvs_keeper_owner owner = {.backend = engine->backend,
                                             .director = engine->name,
                                             .path = engine->path,
@@ -501,14 +491,8 @@ struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine)
                                             .drifted = note_drift,
                                             .observed = pass_on,
                                             .arg = announcer};
-    if (!announcer || !ipvs_keeper_init(&announcer->keeper, &owner)) {
-        free(announcer);
-        return NULL;
-    }
-    if (uv_async_init(engine->backend->loop, &announcer->doubt, on_doubt)) {
-        ipvs_announcer_free(announcer);
-        return NULL;
-    }
+    ipvs_keeper_init(&announcer->keeper, &owner);
+    uv_async_init(engine->backend->loop, &announcer->doubt, on_doubt);
     announcer->engine = engine;
     announcer->off_duty = readiness_off_duty(engine->backend->agent);
     announcer->follower =
@@ -532,8 +516,6 @@ static void on_closed(uv_handle_t *handle)
 
 void ipvs_announcer_end(struct ipvs_announcer *announcer)
 {
-    if (!announcer)
-        return;
     if (announcer->follows)
         steering_unfollow(announcer->engine->backend->agent, &announcer->follower);
     ipvs_inquiry_cancel(&announcer->keeper);

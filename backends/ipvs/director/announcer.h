@@ -21,11 +21,11 @@ struct ipvs_announcer;
 struct ipvs_engine;
 struct ipvs_part;
 
-/** Create an engine's announcer, for ipvs_announcer_end(). Return NULL if out of memory. */
+/** Create an engine's announcer, for ipvs_announcer_end(). */
 struct ipvs_announcer *ipvs_announcer_begin(struct ipvs_engine *engine);
 
 /**
- * Stop the announcer, which may be NULL, and leave its routes in place. Readers may use it until
+ * Stop the announcer, and leave its routes in place. Readers may use it until
  * ipvs_announcer_free().
  */
 void ipvs_announcer_end(struct ipvs_announcer *announcer);

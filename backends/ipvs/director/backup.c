@@ -72,18 +72,19 @@ static int read_links(struct ipvs_prefixes *own, struct ipvs_prefixes *reachable
 {
     struct ifaddrs *links;
     struct ipvs_prefix address;
-    bool complete = true;
     if (getifaddrs(&links))
         return errno;
-    for (const struct ifaddrs *link = links; link && complete; link = link->ifa_next)
-        if (parse_link(link, &address))
-            complete =
-                ipvs_prefixes_add(own, &address) && (link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP) ||
-                                                     ipvs_prefixes_add(reachable, &address));
+    for (const struct ifaddrs *link = links; link; link = link->ifa_next) {
+        if (!parse_link(link, &address))
+            continue;
+        ipvs_prefixes_add(own, &address);
+        if (!(link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)))
+            ipvs_prefixes_add(reachable, &address);
+    }
     freeifaddrs(links);
     ipvs_prefixes_sort(own);
     ipvs_prefixes_sort(reachable);
-    return complete ? 0 : ENOMEM;
+    return 0;
 }
 
 static int role_of(const struct agent *agent, const struct entry *instance)
@@ -98,35 +99,33 @@ static bool is_not_master(const struct agent *agent, const struct entry *instanc
            !leaf_is(instance->node, "enabled", "false");
 }
 
-/* Add the address of a list entry to a set. Return false if out of memory. */
-static bool add_address(struct ipvs_prefixes *set, const struct lyd_node *entry)
+/* Add the address of a list entry to a set. */
+static void add_address(struct ipvs_prefixes *set, const struct lyd_node *entry)
 {
     struct ipvs_prefix address;
-    return !ipvs_prefix_parse(leaf_value(entry, "address"), &address) ||
-           ipvs_prefixes_add(set, &address);
+    if (ipvs_prefix_parse(leaf_value(entry, "address"), &address))
+        ipvs_prefixes_add(set, &address);
 }
 
 /*
- * Find the addresses that VRRP keeps on this node. Return false if out of memory.
+ * Find the addresses that VRRP keeps on this node.
  *
  * A known role decides, because keepalived may report it before it has moved the addresses. While a
  * role is unknown, as after a restart of the agent, the interfaces decide.
  */
-static bool find_here(const struct agent *agent, const struct ipvs_prefixes *reachable,
+static void find_here(const struct agent *agent, const struct ipvs_prefixes *reachable,
                       struct ipvs_prefixes *here)
 {
-    bool complete = true;
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance) {
         const int role = role_of(agent, instance);
         EACH_VRRP_ADDRESS(instance->node, entry)
             if (role == STANDING_MASTER || (role == STANDING_UNKNOWN && has(reachable, entry)))
-                complete &= add_address(here, entry);
+                add_address(here, entry);
     }
     EACH_ENTRY(agent->schema, agent->running, STATIC_ADDRESSES, entry)
         if (has(reachable, entry->node))
-            complete &= add_address(here, entry->node);
+            add_address(here, entry->node);
     ipvs_prefixes_sort(here);
-    return complete;
 }
 
 /* Return 0 or an errno. */
@@ -137,19 +136,18 @@ static int read_addresses(const struct agent *agent, struct addresses *addresses
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
         any = any || is_not_master(agent, instance);
     const int error = any ? read_links(&addresses->own, &reachable) : 0;
-    if (!any || error) {
-        ipvs_prefixes_clear(&reachable);
+    if (!any || error)
         return error;
-    }
-    bool complete = find_here(agent, &reachable, &here);
+    find_here(agent, &reachable, &here);
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
         if (is_not_master(agent, instance))
             EACH_VRRP_ADDRESS(instance->node, entry)
-                complete &= has(&here, entry) || add_address(&addresses->elsewhere, entry);
+                if (!has(&here, entry))
+                    add_address(&addresses->elsewhere, entry);
     ipvs_prefixes_sort(&addresses->elsewhere);
     ipvs_prefixes_clear(&reachable);
     ipvs_prefixes_clear(&here);
-    return complete ? 0 : ENOMEM;
+    return 0;
 }
 
 /* The rule. */
@@ -201,22 +199,17 @@ static bool is_same(const struct ipvs_prefixes *one, const struct ipvs_prefixes 
            (!one->count || !memcmp(one->list, other->list, one->count * sizeof *one->list));
 }
 
-/*
- * Exchange the addresses in use for `fresh`, and report the virtual servers that this concerns.
- * Return 0 or an errno.
- */
-static int exchange(struct ipvs_backup *backup, struct addresses *fresh)
+/* Exchange the addresses in use for `fresh`, and report the virtual servers that this concerns. */
+static void exchange(struct ipvs_backup *backup, struct addresses *fresh)
 {
     struct ipvs_directors *directors = backup->directors;
     const struct addresses old = backup->addresses;
     if (is_same(&old.elsewhere, &fresh->elsewhere) && is_same(&old.own, &fresh->own))
-        return 0;
+        return;
     const struct entry_list servers =
         lookup_list(directors->backend->schema, directors->running, SERVERS);
-    const char **names = calloc(servers.count + 1, sizeof *names);
+    const char **names = xcalloc(servers.count, sizeof *names);
     size_t count = 0;
-    if (!names)
-        return ENOMEM;
     for (size_t i = 0; i < servers.count; i++) {
         const struct lyd_node *server = servers.entries[i]->node;
         if (find_own_real(&old, server) != find_own_real(fresh, server))
@@ -231,7 +224,6 @@ static int exchange(struct ipvs_backup *backup, struct addresses *fresh)
     if (count)
         backup->changed(directors, names, count);
     free(names);
-    return 0;
 }
 
 static void on_review(uv_timer_t *timer)
@@ -240,7 +232,7 @@ static void on_review(uv_timer_t *timer)
     struct addresses addresses = {0};
     int error = read_addresses(backup->directors->backend->agent, &addresses);
     if (!error)
-        error = exchange(backup, &addresses);
+        exchange(backup, &addresses);
     clear_addresses(&addresses);
     if (!error)
         return;
@@ -287,11 +279,8 @@ struct ipvs_backup *ipvs_backup_begin(struct ipvs_directors *directors,
                                                      const char *const *names, size_t count))
 {
     struct agent *agent = directors->backend->agent;
-    struct ipvs_backup *backup = calloc(1, sizeof *backup);
-    if (!backup || uv_mutex_init(&backup->lock) != 0) {
-        free(backup);
-        return NULL;
-    }
+    struct ipvs_backup *backup = xcalloc(1, sizeof *backup);
+    uv_mutex_init(&backup->lock);
     backup->directors = directors;
     backup->changed = changed;
     backup->roles = (struct standing_follower){.changed = on_role, .arg = backup};
@@ -314,8 +303,6 @@ static void on_closed(uv_handle_t *review)
 
 void ipvs_backup_end(struct ipvs_backup *backup)
 {
-    if (!backup)
-        return;
     struct agent *agent = backup->directors->backend->agent;
     standing_unfollow(agent, &backup->roles);
     transactions_unfollow(agent->transactions, &backup->commits);

@@ -26,13 +26,13 @@ struct lyd_node;
  * Find the addresses for which this node is a backup, and follow VRRP roles and commits from now
  * on.
  * @param changed Called with the virtual servers for which ipvs_backup_own_real() has a new answer.
- * @return To be ended with ipvs_backup_end(). NULL if out of memory.
+ * @return To be ended with ipvs_backup_end().
  */
 struct ipvs_backup *ipvs_backup_begin(struct ipvs_directors *directors,
                                       int (*changed)(struct ipvs_directors *directors,
                                                      const char *const *names, size_t count));
 
-/** Stop following, and free `backup` from the event loop. It may be NULL. */
+/** Stop following, and free `backup` from the event loop. */
 void ipvs_backup_end(struct ipvs_backup *backup);
 
 /**

@@ -10,11 +10,10 @@
 #include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/kernel/area.h"
 
-bool ipvs_director_path(const struct lyd_node *node, char **path)
+char *ipvs_director_path(const struct lyd_node *node)
 {
     const char *name = leaf_value(node, "network-namespace");
-    *path = name ? namespace_path(name) : NULL;
-    return !name || *path;
+    return name ? allocated(namespace_path(name)) : NULL;
 }
 
 static void on_again(uv_timer_t *timer)
@@ -26,15 +25,10 @@ struct ipvs_engine *ipvs_director_new(struct ipvs_directors *directors, const ch
                                       char *path)
 {
     struct ipvs_engine *engine = ipvs_engine_new(directors, name, path, on_again);
-    if (!engine)
-        return NULL;
     engine->drift = ipvs_drift_begin(engine);
     engine->announcer = ipvs_announcer_begin(engine);
     engine->guard = ipvs_guard_begin(engine);
-    if (engine->drift && engine->announcer && engine->guard)
-        return engine;
-    ipvs_director_close(engine);
-    return NULL;
+    return engine;
 }
 
 void ipvs_director_close(struct ipvs_engine *engine)

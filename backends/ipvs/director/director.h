@@ -13,16 +13,14 @@
 /**
  * Get the path of the network namespace that a director's configuration names.
  * @param node The director's list instance.
- * @param[out] path The caller frees it. NULL means the agent's own namespace.
- * @return false if out of memory.
+ * @return The path, which the caller frees. NULL means the agent's own namespace.
  */
-bool ipvs_director_path(const struct lyd_node *node, char **path);
+char *ipvs_director_path(const struct lyd_node *node);
 
 /**
  * Create a director. It starts down and idle, and is not yet in the set of directors.
- * @param path The path of its namespace, or NULL for the agent's own. The function takes ownership,
- *     even on failure.
- * @return The engine, to be ended with ipvs_director_close(), or NULL if out of memory.
+ * @param path The path of its namespace, or NULL for the agent's own. The function takes ownership.
+ * @return The engine, to be ended with ipvs_director_close().
  */
 struct ipvs_engine *ipvs_director_new(struct ipvs_directors *directors, const char *name,
                                       char *path);

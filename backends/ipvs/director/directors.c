@@ -29,36 +29,32 @@ const char *ipvs_directors_in(const struct ipvs_directors *directors,
     return NULL;
 }
 
-bool ipvs_directors_exchange(struct ipvs_directors *directors, struct ipvs_engine *out,
+void ipvs_directors_exchange(struct ipvs_directors *directors, struct ipvs_engine *out,
                              struct ipvs_engine *in)
 {
     size_t at = 0;
     uv_mutex_lock(&directors->lock);
     while (at < directors->count && directors->engines[at] != out)
         at++;
-    bool room = !in || at < directors->count ||
-                array_grow(&directors->engines, directors->count, &directors->room,
-                           sizeof(*directors->engines));
-    if (room && at < directors->count && !in)
+    if (at < directors->count && in)
+        directors->engines[at] = in;
+    else if (at < directors->count)
         memmove(directors->engines + at, directors->engines + at + 1,
                 (--directors->count - at) * sizeof(*directors->engines));
-    else if (room && in)
-        directors->engines[at] = in;
-    if (room && in && at == directors->count)
-        directors->count++;
-    if (room && out)
+    else if (in)
+        ARRAY_APPEND(directors->engines, directors->count, directors->room, in);
+    if (out)
         out->member = false;
-    if (room && in)
+    if (in)
         in->member = true;
     uv_mutex_unlock(&directors->lock);
-    return room;
 }
 
 struct ipvs_engine **ipvs_directors_take(struct ipvs_directors *directors, size_t *count)
 {
     uv_mutex_lock(&directors->lock);
-    struct ipvs_engine **engines = calloc(directors->count + 1, sizeof(struct ipvs_engine *));
-    *count = engines ? directors->count : 0;
+    struct ipvs_engine **engines = xcalloc(directors->count, sizeof(struct ipvs_engine *));
+    *count = directors->count;
     for (size_t i = 0; i < *count; i++)
         engines[i] = ipvs_engine_ref(directors->engines[i]);
     uv_mutex_unlock(&directors->lock);

@@ -71,9 +71,8 @@ struct ipvs_engine *ipvs_directors_find(const struct ipvs_directors *directors, 
  * Remove one engine from the set, add another, or both. No engine is closed.
  * @param out The engine to remove, or NULL.
  * @param in The engine to add, or NULL. The set takes ownership.
- * @return false if out of memory.
  */
-bool ipvs_directors_exchange(struct ipvs_directors *directors, struct ipvs_engine *out,
+void ipvs_directors_exchange(struct ipvs_directors *directors, struct ipvs_engine *out,
                              struct ipvs_engine *in);
 
 /**
@@ -87,7 +86,7 @@ const char *ipvs_directors_in(const struct ipvs_directors *directors,
 /**
  * Take references to all engines, for a reader. Any thread.
  * @param[out] count The number of engines.
- * @return An array to release with ipvs_directors_give(), or NULL if out of memory.
+ * @return An array to release with ipvs_directors_give().
  */
 struct ipvs_engine **ipvs_directors_take(struct ipvs_directors *directors, size_t *count);
 

@@ -80,12 +80,11 @@ static void clear_job(struct ipvs_drift *drift)
 
 /* Leave out what is held and not desired: it is nobody's business unless the table is ours alone.
  */
-static bool drop_foreign(const struct ipvs_table *desired, struct ipvs_table *held)
+static void drop_foreign(const struct ipvs_table *desired, struct ipvs_table *held)
 {
     struct ipvs_index index;
     size_t kept = 0;
-    if (!ipvs_index_make(desired, &index))
-        return false;
+    ipvs_index_make(desired, &index);
     for (size_t i = 0; i < held->count; i++) {
         if (ipvs_index_find(&index, &held->services[i].id))
             held->services[kept++] = held->services[i];
@@ -94,28 +93,20 @@ static bool drop_foreign(const struct ipvs_table *desired, struct ipvs_table *he
     }
     held->count = kept;
     ipvs_index_clear(&index);
-    return true;
 }
 
 /* Note the services that operations are about; those of one service follow each other. */
-static bool note_suspects(struct ipvs_drift *drift, const struct ipvs_operations *operations)
+static void note_suspects(struct ipvs_drift *drift, const struct ipvs_operations *operations)
 {
     for (size_t i = 0; i < operations->count; i++) {
         const struct ipvs_operation *operation = &operations->list[i];
         if (i > 0 && ipvs_service_compare(operations->list[i - 1].id, operation->id) == 0)
             continue;
-        if (!array_grow(&drift->suspects, drift->count, &drift->room, sizeof *drift->suspects))
-            return false;
-        struct suspect *suspect = &drift->suspects[drift->count];
-        *suspect = (struct suspect){.id = *operation->id};
-        if (operation->service) {
-            suspect->name = strdup(leaf_value(operation->service->node, "name"));
-            if (!suspect->name)
-                return false;
-        }
-        drift->count++;
+        struct suspect suspect = {.id = *operation->id};
+        if (operation->service)
+            suspect.name = xstrdup(leaf_value(operation->service->node, "name"));
+        ARRAY_APPEND(drift->suspects, drift->count, drift->room, suspect);
     }
-    return true;
 }
 
 static int read_held(struct ipvs_engine *engine, struct ipvs_table *held)
@@ -140,13 +131,13 @@ static void compare(uv_work_t *work)
     drift->error = read_held(engine, &held);
     stall_work_end();
     drift->ways = ipvs_ways_leave_out(&held);
-    if (!drift->error &&
-        (!ipvs_engine_desire(engine, drift->running, false, &desired) ||
-         (!drift->exclusive && !drop_foreign(&desired, &held)) ||
-         !ipvs_steer(engine, &desired, &held) || !ipvs_plan(&desired, &held, &operations) ||
-         !note_suspects(drift, &operations)))
-        drift->error = ENOMEM;
     if (!drift->error) {
+        ipvs_engine_desire(engine, drift->running, false, &desired);
+        if (!drift->exclusive)
+            drop_foreign(&desired, &held);
+        ipvs_steer(engine, &desired, &held);
+        ipvs_plan(&desired, &held, &operations);
+        note_suspects(drift, &operations);
         ipvs_silence_find(engine->path, &held, &drift->silence);
         ipvs_nat_ports_find_low(&desired, &held, drift->few_ports);
     }
@@ -170,16 +161,14 @@ struct slice {
 static bool stands_for(const struct ipvs_engine *engine, const struct lyd_node *node,
                        const struct ipvs_service_id *id)
 {
-    struct error err = {0};
     struct ipvs_ids ids;
     bool found = false;
     if (!ipvs_engine_serves(engine, node))
         return false;
-    if (ipvs_ids_of(node, &ids, &err) == DONE)
-        for (size_t i = 0; i < ids.count && !found; i++)
-            found = ipvs_service_compare(&ids.list[i], id) == 0;
+    ipvs_ids_of(node, &ids, NULL);
+    for (size_t i = 0; i < ids.count && !found; i++)
+        found = ipvs_service_compare(&ids.list[i], id) == 0;
     ipvs_ids_clear(&ids);
-    error_clear(&err);
     return found;
 }
 
@@ -194,46 +183,38 @@ static bool is_configured(const struct ipvs_engine *engine, const struct ipvs_se
 }
 
 /* Move those services of a virtual server that are suspects to the slice; free the others. */
-static bool pick(struct ipvs_table *all, const struct suspect *suspects, size_t count,
+static void pick(struct ipvs_table *all, const struct suspect *suspects, size_t count,
                  struct slice *slice)
 {
-    bool complete = true;
     for (size_t i = 0; i < all->count; i++) {
-        struct ipvs_service *service = &all->services[i], *kept;
+        struct ipvs_service *service = &all->services[i];
         size_t s = 0;
         while (s < count && ipvs_service_compare(&suspects[s].id, &service->id) != 0)
             s++;
-        if (s == count || !complete)
+        if (s == count)
             continue;
-        kept = ipvs_table_add(&slice->desired);
-        complete = kept;
-        if (!kept)
-            continue;
-        *kept = *service;
+        *ipvs_table_add(&slice->desired) = *service;
         service->destinations = service->sorry = NULL;
-        slice->ids[slice->count++] = kept->id;
+        slice->ids[slice->count++] = service->id;
     }
     ipvs_table_clear(all);
-    return complete;
 }
 
 /* Take suspects of one name into the slice, unless the configuration has changed for them. */
-static bool take_suspects(struct ipvs_engine *engine, const struct suspect *suspects, size_t count,
+static void take_suspects(struct ipvs_engine *engine, const struct suspect *suspects, size_t count,
                           struct slice *slice)
 {
     struct ipvs_table all = {0};
-    struct error err = {0};
     if (!suspects->name) {
         if (!is_configured(engine, &suspects->id))
             slice->ids[slice->count++] = suspects->id;
-        return true;
+        return;
     }
     const struct entry *entry = ipvs_steered_entry(engine->directors, suspects->name);
     if (!entry || !ipvs_engine_serves(engine, entry->node))
-        return true;
-    enum outcome outcome = ipvs_desired_services(entry, &all, &err);
-    error_clear(&err);
-    return pick(&all, suspects, count, slice) && outcome != FAILED;
+        return;
+    ipvs_desired_services(entry, &all, NULL);
+    pick(&all, suspects, count, slice);
 }
 
 /* How many suspects from one on are services of the same virtual server. */
@@ -253,17 +234,15 @@ static int plan_slice(struct ipvs_drift *drift, struct slice *slice)
     while (drift->next < end) {
         const struct suspect *suspects = &drift->suspects[drift->next];
         size_t count = same_name(suspects, end - drift->next);
-        if (!take_suspects(engine, suspects, count, slice))
-            return ENOMEM;
+        take_suspects(engine, suspects, count, slice);
         drift->next += count;
     }
     int error = ipvs_engine_read(engine, slice->ids, slice->count, &slice->held);
     if (error)
         return error;
-    return ipvs_steer(engine, &slice->desired, &slice->held) &&
-                   ipvs_plan(&slice->desired, &slice->held, &slice->operations)
-               ? 0
-               : ENOMEM;
+    ipvs_steer(engine, &slice->desired, &slice->held);
+    ipvs_plan(&slice->desired, &slice->held, &slice->operations);
+    return 0;
 }
 
 static void free_slice(struct slice *slice)
@@ -464,11 +443,8 @@ void ipvs_drift_soon(struct ipvs_drift *drift)
 
 struct ipvs_drift *ipvs_drift_begin(struct ipvs_engine *engine)
 {
-    struct ipvs_drift *drift = calloc(1, sizeof *drift);
-    if (!drift || uv_sem_init(&drift->read, 0) != 0) {
-        free(drift);
-        return NULL;
-    }
+    struct ipvs_drift *drift = xcalloc(1, sizeof *drift);
+    uv_sem_init(&drift->read, 0);
     uv_timer_init(engine->backend->loop, &drift->timer);
     drift->timer.data = drift;
     drift->engine = ipvs_engine_ref(engine);
@@ -493,8 +469,6 @@ void ipvs_drift_wait(struct ipvs_drift *drift)
 
 void ipvs_drift_end(struct ipvs_drift *drift)
 {
-    if (!drift)
-        return;
     drift->ended = true;
     if (drift->reading)
         drift->engine->directors->comparing = false;

@@ -29,11 +29,11 @@ struct ipvs_drift_counts {
 /**
  * Start comparing the IPVS table with the configuration periodically, at the director's configured
  * interval.
- * @return To be ended with ipvs_drift_end(). NULL if out of memory.
+ * @return To be ended with ipvs_drift_end().
  */
 struct ipvs_drift *ipvs_drift_begin(struct ipvs_engine *engine);
 
-/** Stop the drift checks. A running comparison finishes by itself. `drift` may be NULL. */
+/** Stop the drift checks. A running comparison finishes by itself. */
 void ipvs_drift_end(struct ipvs_drift *drift);
 
 /**

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,27 +23,19 @@
 struct ipvs_engine *ipvs_engine_new(struct ipvs_directors *directors, const char *name, char *path,
                                     uv_timer_cb again)
 {
-    struct ipvs_engine *engine = calloc(1, sizeof *engine);
-    if (!engine || uv_mutex_init(&engine->lock) != 0) {
-        free(engine);
-        free(path);
-        return NULL;
-    }
+    struct ipvs_engine *engine = xcalloc(1, sizeof *engine);
+    uv_mutex_init(&engine->lock);
     atomic_init(&engine->refs, 1);
     engine->backend = directors->backend;
     engine->directors = directors;
     engine->path = path;
-    engine->name = strdup(name);
+    engine->name = xstrdup(name);
     engine->ledger = ipvs_ledger_new();
     engine->since = ipvs_since_new();
     engine->pool = ipvs_pool_new(path);
-    engine->cache = engine->pool ? ipvs_cache_new(engine->pool) : NULL;
+    engine->cache = ipvs_cache_new(engine->pool);
     engine->placement = ipvs_placement_new(engine);
-    if (!engine->name || !engine->ledger || !engine->since || !engine->cache ||
-        !engine->placement || uv_timer_init(engine->backend->loop, &engine->retry) != 0) {
-        ipvs_engine_unref(engine);
-        return NULL;
-    }
+    uv_timer_init(engine->backend->loop, &engine->retry);
     engine->retry.data = engine;
     engine->again = again;
     engine->patience_ms = PATIENCE_MS;
@@ -165,18 +156,16 @@ void ipvs_engine_tell(struct ipvs_engine *engine)
 /* The backend fares as its main director does; the others are told of by themselves. */
 void ipvs_engine_down(struct ipvs_engine *engine, const char *format, ...)
 {
-    char *reason;
     va_list args;
     va_start(args, format);
-    if (vasprintf(&reason, format, args) < 0)
-        reason = NULL;
+    char *reason = xvformat(format, args);
     va_end(args);
     ipvs_engine_drop(engine);
     engine->patience_ms = PATIENCE_MS;
     if (!engine->path)
-        backend_report_down(engine->backend, "%s", reason ? reason : "out of memory");
+        backend_report_down(engine->backend, "%s", reason);
     if (set_status(engine, false, reason) && engine->path)
-        log_warning(AREA_IPVS, "director %s is down: %s", engine->name, reason ? reason : "?");
+        log_warning(AREA_IPVS, "director %s is down: %s", engine->name, reason);
     ipvs_engine_tell(engine);
     if (!uv_is_active((uv_handle_t *)&engine->retry))
         uv_timer_start(&engine->retry, engine->again, RETRY_MS, RETRY_MS);
@@ -242,20 +231,13 @@ static int order_ids(const void *a, const void *b)
     return ipvs_service_compare(a, b);
 }
 
-/* Move the services that are asked for from one table to another. */
-static int pick(struct ipvs_table *all, const struct ipvs_service_id *ids, size_t count,
-                struct ipvs_table *held)
+/* Move the services that are asked for from one table to another. They have no destinations yet. */
+static void pick(struct ipvs_table *all, const struct ipvs_service_id *ids, size_t count,
+                 struct ipvs_table *held)
 {
-    for (size_t i = 0; i < all->count; i++) {
-        struct ipvs_service *service = &all->services[i];
-        if (!bsearch(&service->id, ids, count, sizeof *ids, order_ids))
-            continue;
-        struct ipvs_service *copy = ipvs_table_add(held);
-        if (!copy)
-            return ENOMEM;
-        *copy = *service; /* it has no destinations yet */
-    }
-    return 0;
+    for (size_t i = 0; i < all->count; i++)
+        if (bsearch(&all->services[i].id, ids, count, sizeof *ids, order_ids))
+            *ipvs_table_add(held) = all->services[i];
 }
 
 static size_t sort_unique(struct ipvs_service_id *ids, size_t count)
@@ -281,7 +263,7 @@ static int read_once(struct ipvs_engine *engine, const struct ipvs_service_id *i
         struct ipvs_table all = {0};
         error = ipvs_read_services(engine->sock, &all);
         if (!error)
-            error = pick(&all, ids, count, held);
+            pick(&all, ids, count, held);
         ipvs_table_clear(&all);
     }
     for (size_t i = 0; i < held->count && !error; i++)
@@ -307,9 +289,7 @@ int ipvs_engine_read(struct ipvs_engine *engine, struct ipvs_service_id *ids, si
 int ipvs_engine_read_desired(struct ipvs_engine *engine, const struct ipvs_table *desired,
                              struct ipvs_table *held)
 {
-    struct ipvs_service_id *ids = calloc(desired->count + 1, sizeof *ids);
-    if (!ids)
-        return ENOMEM;
+    struct ipvs_service_id *ids = xcalloc(desired->count, sizeof *ids);
     for (size_t i = 0; i < desired->count; i++)
         ids[i] = desired->services[i].id;
     int error = ipvs_engine_read(engine, ids, desired->count, held);

@@ -94,10 +94,9 @@ struct ipvs_engine {
 
 /**
  * Create an engine. It starts down and idle.
- * @param path The path of its namespace, or NULL for the agent's own. The function takes ownership,
- *     even on failure.
+ * @param path The path of its namespace, or NULL for the agent's own. The function takes ownership.
  * @param again Called when it is time to bring the engine up. The timer's data is the engine.
- * @return To be ended with ipvs_engine_close(). NULL if out of memory.
+ * @return To be ended with ipvs_engine_close().
  */
 struct ipvs_engine *ipvs_engine_new(struct ipvs_directors *directors, const char *name, char *path,
                                     uv_timer_cb again);

@@ -10,13 +10,10 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/routes/admission.h"
 
-/*
- * Copy a netlink message into a request for noria-guard, and free the message. A NULL `msg` means
- * out of memory.
- */
+/* Copy a netlink message into a request for noria-guard, and free the message. */
 static void copy_request(struct guard_list *list, struct guard_request *request, struct nl_msg *msg)
 {
-    if (msg && nlmsg_hdr(msg)->nlmsg_len <= sizeof *request)
+    if (nlmsg_hdr(msg)->nlmsg_len <= sizeof *request)
         memcpy(request, nlmsg_hdr(msg), nlmsg_hdr(msg)->nlmsg_len);
     else
         list->items.failed = true;

@@ -55,24 +55,21 @@ static void drop_duplicates(struct ipvs_leavers *leavers)
     leavers->count = kept;
 }
 
-static bool add_leaver(struct ipvs_leavers *leavers, const char *name, const struct lyd_node *real,
+static void add_leaver(struct ipvs_leavers *leavers, const char *name, const struct lyd_node *real,
                        const struct lyd_node *removal)
 {
-    if (!array_grow(&leavers->list, leavers->count, &leavers->room, sizeof *leavers->list))
-        return false;
-    struct ipvs_leaver *leaver = &leavers->list[leavers->count++];
-    *leaver = (struct ipvs_leaver){.virtual_server = strdup(name),
-                                   .address = strdup(leaf_value(real, "address"))};
-    leaver->port = (uint16_t)leaf_number(real, "port");
-    leaver->timeout = (int64_t)leaf_number(removal, "timeout");
-    leaver->ties = steering_waits_for_ties(removal);
-    return leaver->virtual_server && leaver->address;
+    ARRAY_APPEND(leavers->list, leavers->count, leavers->room,
+                 {.virtual_server = xstrdup(name),
+                  .address = xstrdup(leaf_value(real, "address")),
+                  .port = (uint16_t)leaf_number(real, "port"),
+                  .timeout = (int64_t)leaf_number(removal, "timeout"),
+                  .ties = steering_waits_for_ties(removal)});
 }
 
 bool *ipvs_leaving_mark_desired(const struct ipvs_service *service, const struct ipvs_service *held)
 {
-    bool *desired = calloc(held->count + 1, sizeof *desired);
-    for (size_t i = 0; desired && i < service->count; i++) {
+    bool *desired = xcalloc(held->count, sizeof *desired);
+    for (size_t i = 0; i < service->count; i++) {
         const struct ipvs_destination *found =
             ipvs_service_find(held, &service->destinations[i].id);
         if (found)
@@ -82,7 +79,7 @@ bool *ipvs_leaving_mark_desired(const struct ipvs_service *service, const struct
 }
 
 /* One real server as it was before: keep it if it is gone, held and busy. */
-static bool keep(struct ipvs_part *part, const struct lyd_node *real, struct ipvs_service *service,
+static void keep(struct ipvs_part *part, const struct lyd_node *real, struct ipvs_service *service,
                  const struct ipvs_service *held, bool *desired, const struct lyd_node *removal)
 {
     struct ipvs_destination_id id;
@@ -91,16 +88,13 @@ static bool keep(struct ipvs_part *part, const struct lyd_node *real, struct ipv
         was = ipvs_service_find(held, &id);
     if (!was || desired[was - held->destinations] ||
         !(was->active + was->inactive + (steering_waits_for_ties(removal) ? was->persistent : 0)))
-        return true;
+        return;
     struct ipvs_destination quiet = *was;
-    struct ipvs_destination *kept = ipvs_service_add(service);
-    if (!kept)
-        return false;
     quiet.weight = 0;
     quiet.node = service->node;
-    *kept = quiet;
+    *ipvs_service_add(service) = quiet;
     desired[was - held->destinations] = true;
-    return add_leaver(&part->leavers, leaf_value(service->node, "name"), real, removal);
+    add_leaver(&part->leavers, leaf_value(service->node, "name"), real, removal);
 }
 
 /* Whether a real server that was there is configured and enabled no more. */
@@ -116,49 +110,42 @@ struct former {
     const struct lyd_node *node;
 };
 
-static bool plan_service(struct ipvs_part *part, struct ipvs_service *service,
+static void plan_service(struct ipvs_part *part, struct ipvs_service *service,
                          const struct ipvs_service *held, const struct hash_table *formers)
 {
-    const struct lyd_node *removal = child_node(service->node, "graceful-removal"), *child;
+    const struct lyd_node *removal = child_node(service->node, "graceful-removal");
     const struct former *before =
         removal && held ? hash_table_find_text(formers, leaf_value(service->node, "name")) : NULL;
     /* Without a former one of its name, it is the service's former owner under a new name. */
     const struct lyd_node *was = before ? before->node : removal && held ? held->node : NULL;
     if (!was)
-        return true;
+        return;
     bool *desired = ipvs_leaving_mark_desired(service, held);
-    bool complete = desired;
-    LY_LIST_FOR(lyd_child(was), child)
-    {
-        if (complete && !strcmp(child->schema->name, "real-server") &&
-            is_gone(child, service->node))
-            complete = keep(part, child, service, held, desired, removal);
-    }
+    CHILDREN(was, "real-server", real)
+        if (is_gone(real, service->node))
+            keep(part, real, service, held, desired, removal);
     free(desired);
-    return complete;
 }
 
-bool ipvs_leaving_plan(struct ipvs_part *part)
+void ipvs_leaving_plan(struct ipvs_part *part)
 {
     struct ipvs_index held;
     struct hash_table by_name = {0};
-    struct former *formers = calloc(part->before_count + 1, sizeof *formers);
-    bool complete = ipvs_index_make(&part->held, &held) && formers;
-    for (size_t i = 0; i < part->before_count && complete; i++) {
+    struct former *formers = xcalloc(part->before_count, sizeof *formers);
+    ipvs_index_make(&part->held, &held);
+    for (size_t i = 0; i < part->before_count; i++) {
         formers[i].node = part->before[i]->node;
         hash_table_add_text(&by_name, &formers[i].link, leaf_value(formers[i].node, "name"));
     }
     ipvs_leavers_clear(&part->leavers);
-    for (size_t i = 0; i < part->desired.count && complete; i++) {
+    for (size_t i = 0; i < part->desired.count; i++) {
         struct ipvs_service *service = &part->desired.services[i];
-        complete = plan_service(part, service, ipvs_index_find(&held, &service->id), &by_name);
+        plan_service(part, service, ipvs_index_find(&held, &service->id), &by_name);
     }
-    if (complete)
-        drop_duplicates(&part->leavers);
+    drop_duplicates(&part->leavers);
     hash_table_clear(&by_name);
     free(formers);
     ipvs_index_clear(&held);
-    return complete;
 }
 
 void ipvs_leaving_order(struct agent *agent, const struct ipvs_leavers *leavers,

@@ -38,7 +38,7 @@ struct ipvs_leavers {
 /**
  * Return a flag for each destination in `held` that says whether `service` also has it.
  * @param held The kernel's service. Its destinations must be sorted.
- * @return An array in the order of `held`, which the caller frees, or NULL if out of memory.
+ * @return An array in the order of `held`, which the caller frees.
  */
 bool *ipvs_leaving_mark_desired(const struct ipvs_service *service,
                                 const struct ipvs_service *held);
@@ -48,9 +48,8 @@ bool *ipvs_leaving_mark_desired(const struct ipvs_service *service,
  * part->desired.
  * @param part The transaction's changes for one director. It must already have been compared with
  *     the kernel, with check results and overrides applied. Its `leavers` are replaced.
- * @return false if out of memory.
  */
-bool ipvs_leaving_plan(struct ipvs_part *part);
+void ipvs_leaving_plan(struct ipvs_part *part);
 
 /**
  * Set the override LEAVE on each removed real server, so that it stays in the table while it

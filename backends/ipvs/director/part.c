@@ -34,24 +34,16 @@ void ipvs_part_clear(struct ipvs_part *part)
     *part = (struct ipvs_part){0};
 }
 
-enum outcome ipvs_part_add_before(struct ipvs_part *part, const struct entry *entry,
-                                  struct error *err)
+void ipvs_part_add_before(struct ipvs_part *part, const struct entry *entry)
 {
-    if (!array_grow(&part->before, part->before_count, &part->before_room, sizeof(*part->before)))
-        return fail_memory(err);
-    part->before[part->before_count++] = entry;
+    ARRAY_APPEND(part->before, part->before_count, part->before_room, entry);
     part->places = part->places || ipvs_places(entry);
-    return DONE;
 }
 
-enum outcome ipvs_part_add_after(struct ipvs_part *part, const struct entry *entry,
-                                 struct error *err)
+void ipvs_part_add_after(struct ipvs_part *part, const struct entry *entry)
 {
-    if (!array_grow(&part->after, part->after_count, &part->after_room, sizeof(*part->after)))
-        return fail_memory(err);
-    part->after[part->after_count++] = entry;
+    ARRAY_APPEND(part->after, part->after_count, part->after_room, entry);
     part->places = part->places || ipvs_places(entry);
-    return DONE;
 }
 
 /* A virtual server that stands by is checked all the same: an order may end that at any time. */
@@ -71,45 +63,29 @@ static enum outcome desire(struct ipvs_part *part, struct error *err)
 static void ids_before(const struct ipvs_part *part, const struct entry *entry,
                        struct ipvs_ids *ids)
 {
-    struct error err = {0};
     *ids = (struct ipvs_ids){0};
-    if (steering_serves(part->engine->backend->agent, entry->node) &&
-        ipvs_ids_of(entry->node, ids, &err) != DONE)
-        ipvs_ids_clear(ids);
-    error_clear(&err);
-}
-
-static bool add_id(struct ipvs_ids *ids, const struct ipvs_service_id *id)
-{
-    if (!array_grow(&ids->list, ids->count, &ids->room, sizeof(*ids->list)))
-        return false;
-    ids->list[ids->count++] = *id;
-    return true;
+    if (steering_serves(part->engine->backend->agent, entry->node))
+        ipvs_ids_of(entry->node, ids, NULL);
 }
 
 /* What the entries name or named. */
-static bool collect_ids(const struct ipvs_part *part, struct ipvs_ids *all)
+static void collect_ids(const struct ipvs_part *part, struct ipvs_ids *all)
 {
-    bool complete = true;
     for (size_t i = 0; i < part->before_count; i++) {
         struct ipvs_ids ids;
         ids_before(part, part->before[i], &ids);
-        for (size_t j = 0; j < ids.count && complete; j++)
-            complete = add_id(all, &ids.list[j]);
+        for (size_t j = 0; j < ids.count; j++)
+            ARRAY_APPEND(all->list, all->count, all->room, ids.list[j]);
         ipvs_ids_clear(&ids);
     }
-    for (size_t i = 0; i < part->desired.count && complete; i++)
-        complete = add_id(all, &part->desired.services[i].id);
-    return complete;
+    for (size_t i = 0; i < part->desired.count; i++)
+        ARRAY_APPEND(all->list, all->count, all->room, part->desired.services[i].id);
 }
 
 static enum outcome read_held(struct ipvs_part *part, struct error *err)
 {
     struct ipvs_ids ids = {0};
-    if (!collect_ids(part, &ids)) {
-        ipvs_ids_clear(&ids);
-        return fail_memory(err);
-    }
+    collect_ids(part, &ids);
     int error = ipvs_engine_read(part->engine, ids.list, ids.count, &part->held);
     ipvs_ids_clear(&ids);
     if (!error)
@@ -119,11 +95,10 @@ static enum outcome read_held(struct ipvs_part *part, struct error *err)
 }
 
 /* Note in what the kernel holds which entry it was held for; the rest is someone else's. */
-static bool mark_owners(struct ipvs_part *part)
+static void mark_owners(struct ipvs_part *part)
 {
     struct ipvs_index index;
-    if (!ipvs_index_make(&part->held, &index))
-        return false;
+    ipvs_index_make(&part->held, &index);
     for (size_t i = 0; i < part->before_count; i++) {
         struct ipvs_ids ids;
         ids_before(part, part->before[i], &ids);
@@ -135,7 +110,6 @@ static bool mark_owners(struct ipvs_part *part)
         ipvs_ids_clear(&ids);
     }
     ipvs_index_clear(&index);
-    return true;
 }
 
 enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
@@ -153,11 +127,13 @@ enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
     if (!engine->sock)
         return ipvs_engine_fail(engine, err);
     outcome = read_held(part, err);
-    if (outcome == DONE &&
-        (!mark_owners(part) || !ipvs_steer(engine, &part->desired, &part->held) ||
-         !ipvs_leaving_plan(part) || !ipvs_plan(&part->desired, &part->held, &part->operations)))
-        outcome = fail_memory(err);
-    if (outcome == DONE && part->tuned)
+    if (outcome != DONE)
+        return outcome;
+    mark_owners(part);
+    ipvs_steer(engine, &part->desired, &part->held);
+    ipvs_leaving_plan(part);
+    ipvs_plan(&part->desired, &part->held, &part->operations);
+    if (part->tuned)
         outcome = ipvs_tuning_plan(&part->tuning, engine, &part->director_before,
                                    &part->director_after, err);
     if (outcome == DONE && part->tuned)
@@ -194,10 +170,7 @@ static size_t take_back_table(struct ipvs_part *part, struct error *err)
     size_t failed = 0;
     if (!engine->sock && engine->absent)
         return 0; /* it is gone, and all that was done with it */
-    if (!ipvs_invert(&part->operations, &inverse)) {
-        fail_memory(err);
-        return 1;
-    }
+    ipvs_invert(&part->operations, &inverse);
     ipvs_engine_run(engine, &inverse, true);
     for (size_t i = 0; i < inverse.count; i++) {
         const struct ipvs_operation *operation = &inverse.list[i];
@@ -236,8 +209,7 @@ static bool is_same_server(const struct ipvs_part *part, const struct lyd_node *
 static void note_taken(const struct ipvs_part *part)
 {
     struct ipvs_index held;
-    if (!ipvs_index_make(&part->held, &held))
-        return;
+    ipvs_index_make(&part->held, &held);
     for (size_t i = 0; i < part->desired.count; i++) {
         const struct ipvs_service *service = &part->desired.services[i];
         const struct ipvs_service *old = ipvs_index_find(&held, &service->id);

@@ -48,19 +48,11 @@ struct ipvs_part {
     uint64_t steering;
 };
 
-/**
- * Add the old version of a changed virtual server that this director has served so far. Return DONE
- * or FAILED.
- */
-enum outcome ipvs_part_add_before(struct ipvs_part *part, const struct entry *entry,
-                                  struct error *err);
+/** Add the old version of a changed virtual server that this director has served so far. */
+void ipvs_part_add_before(struct ipvs_part *part, const struct entry *entry);
 
-/**
- * Add the new version of a changed virtual server that this director is going to serve. Return DONE
- * or FAILED.
- */
-enum outcome ipvs_part_add_after(struct ipvs_part *part, const struct entry *entry,
-                                 struct error *err);
+/** Add the new version of a changed virtual server that this director is going to serve. */
+void ipvs_part_add_after(struct ipvs_part *part, const struct entry *entry);
 
 /**
  * Compare a transaction's changes for one director with the kernel, and plan the IPVS operations.

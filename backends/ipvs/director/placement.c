@@ -83,26 +83,19 @@ static bool same_settings(const struct ipvs_address *a, const struct ipvs_addres
 }
 
 /* The addresses of a virtual server; those of several ports are there several times. */
-static bool add_wishes(const struct lyd_node *node, struct wishes *wishes)
+static void add_wishes(const struct lyd_node *node, struct wishes *wishes)
 {
     struct ipvs_ids ids;
-    struct error ignored = {0};
-    bool complete = true;
-    if (ipvs_ids_of(node, &ids, &ignored) != DONE)
-        ids.count = 0; /* it was refused or logged elsewhere */
-    for (size_t i = 0; i < ids.count && complete; i++) {
+    ipvs_ids_of(node, &ids, NULL); /* an error was refused or logged elsewhere */
+    for (size_t i = 0; i < ids.count; i++) {
         if (!ids.list[i].protocol)
             continue;
-        complete = array_grow(&wishes->list, wishes->count, &wishes->room, sizeof(*wishes->list));
-        if (!complete)
-            break;
+        array_grow(&wishes->list, wishes->count, &wishes->room, sizeof(*wishes->list));
         struct wish *wish = &wishes->list[wishes->count++];
         *wish = (struct wish){.address = ipvs_address_bound(node, &ids.list[i]), .node = node};
         snprintf(wish->name, sizeof wish->name, "%s", leaf_value(node, "name"));
     }
     ipvs_ids_clear(&ids);
-    error_clear(&ignored);
-    return complete;
 }
 
 static enum outcome refuse_difference(const struct wish *one, const struct wish *other,
@@ -136,24 +129,20 @@ static enum outcome unite(struct wishes *wishes, struct error *err)
     return outcome;
 }
 
-static enum outcome wish_all(const struct ipvs_engine *engine, const struct snapshot *snapshot,
-                             struct wishes *wishes, struct error *err)
+static void wish_all(const struct ipvs_engine *engine, const struct snapshot *snapshot,
+                     struct wishes *wishes)
 {
-    EACH_ENTRY(engine->backend->schema, snapshot, SERVERS, entry) {
-        if (ipvs_places(entry) && ipvs_engine_serves(engine, entry->node) &&
-            !add_wishes(entry->node, wishes))
-            return fail_memory(err);
-    }
-    return DONE;
+    EACH_ENTRY(engine->backend->schema, snapshot, SERVERS, entry)
+        if (ipvs_places(entry) && ipvs_engine_serves(engine, entry->node))
+            add_wishes(entry->node, wishes);
 }
 
 enum outcome ipvs_placement_check(const struct ipvs_engine *engine, const struct snapshot *after,
                                   struct error *err)
 {
     struct wishes wishes = {0};
-    enum outcome outcome = wish_all(engine, after, &wishes, err);
-    if (outcome == DONE)
-        outcome = unite(&wishes, err);
+    wish_all(engine, after, &wishes);
+    enum outcome outcome = unite(&wishes, err);
     free(wishes.list);
     return outcome;
 }
@@ -385,9 +374,7 @@ static void on_decision(void *arg)
 static int start_monitor(struct ipvs_placement *placement)
 {
     struct ipvs_engine *engine = placement->engine;
-    struct monitor *monitor = calloc(1, sizeof *monitor);
-    if (!monitor)
-        return ENOMEM;
+    struct monitor *monitor = xcalloc(1, sizeof *monitor);
     int error = ipvs_route_open(engine->path, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR,
                                 &monitor->fd);
     if (error) {
@@ -406,15 +393,10 @@ static int start_monitor(struct ipvs_placement *placement)
 
 struct ipvs_placement *ipvs_placement_new(struct ipvs_engine *engine)
 {
-    struct ipvs_placement *placement = calloc(1, sizeof *placement);
-    if (placement && uv_mutex_init(&placement->lock) != 0) {
-        free(placement);
-        placement = NULL;
-    }
-    if (placement) {
-        placement->engine = engine;
-        placement->requests = -1;
-    }
+    struct ipvs_placement *placement = xcalloc(1, sizeof *placement);
+    uv_mutex_init(&placement->lock);
+    placement->engine = engine;
+    placement->requests = -1;
     return placement;
 }
 
@@ -478,8 +460,8 @@ static int open_sockets(struct ipvs_placement *placement, bool wanted)
     return error;
 }
 
-/* Decide which addresses this node holds. @return Whether there was memory. */
-static bool elect(struct ipvs_placement *placement, struct wishes *wishes,
+/* Decide which addresses this node holds. */
+static void elect(struct ipvs_placement *placement, struct wishes *wishes,
                   const struct ipvs_addresses *held)
 {
     const struct ipvs_engine *engine = placement->engine;
@@ -487,21 +469,18 @@ static bool elect(struct ipvs_placement *placement, struct wishes *wishes,
         placement->election = ipvs_election_begin(
             &(struct ipvs_election_owner){engine->backend, engine->directors->holders, engine->name,
                                           engine->path, on_decision, placement});
-    bool complete = placement->election;
     int flags = -1;
-    for (size_t i = 0; i < wishes->count && complete; i++) {
+    for (size_t i = 0; i < wishes->count; i++) {
         struct wish *wish = &wishes->list[i];
         if (!i || strcmp(wish->address.interface, wish[-1].address.interface) != 0)
             flags = ipvs_interface_flags(placement->requests, wish->address.interface);
         struct ipvs_address_facts facts = {.flags = (unsigned)flags};
         facts.placed = find_held(held, &wish->address, &facts.foreign) || facts.foreign;
         wish->linked = facts.flags & IFF_RUNNING;
-        complete = flags < 0 ||
-                   ipvs_election_enter(placement->election, &wish->address, wish->node, facts);
+        if (flags >= 0)
+            ipvs_election_enter(placement->election, &wish->address, wish->node, facts);
     }
-    if (complete)
-        ipvs_election_decide(placement->election);
-    return complete;
+    ipvs_election_decide(placement->election);
 }
 
 static enum outcome bring_about(struct ipvs_placement *placement, struct wishes *wishes,
@@ -514,8 +493,8 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
         error = ipvs_route_addresses(placement->requests, &held);
     if (held.count > 1)
         qsort(held.list, held.count, sizeof *held.list, order_held);
-    if (!error && !elect(placement, wishes, &held))
-        error = ENOMEM;
+    if (!error)
+        elect(placement, wishes, &held);
     unite(wishes, NULL);
     if (error) {
         free(held.list);
@@ -547,14 +526,12 @@ enum outcome ipvs_placement_reconcile(struct ipvs_placement *placement, struct e
 {
     struct ipvs_engine *engine = placement->engine;
     struct wishes wishes = {0};
-    enum outcome outcome = DONE;
     if (!engine->sock)
         return DONE; /* when it is up again */
     /* An engine that is out of the set has nothing left to place. */
-    if (engine->member && wish_all(engine, engine->directors->running, &wishes, NULL) == FAILED)
-        outcome = fail_memory(err);
-    if (outcome == DONE)
-        outcome = bring_about(placement, &wishes, err);
+    if (engine->member)
+        wish_all(engine, engine->directors->running, &wishes);
+    const enum outcome outcome = bring_about(placement, &wishes, err);
     for (size_t i = 0; i < wishes.count; i++)
         wishes.list[i].node = NULL;
     uv_mutex_lock(&placement->lock);
@@ -570,8 +547,7 @@ enum ipvs_placed ipvs_placement_state(struct ipvs_placement *placement, const st
 {
     struct wishes asked = {0};
     enum ipvs_placed worst = IPVS_PLACED;
-    if (!add_wishes(node, &asked))
-        worst = IPVS_UNKNOWN;
+    add_wishes(node, &asked);
     uv_mutex_lock(&placement->lock);
     for (size_t i = 0; i < asked.count; i++) {
         const struct wish *wish = find_wish(&placement->wishes, &asked.list[i].address);

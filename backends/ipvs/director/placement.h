@@ -31,10 +31,7 @@ enum ipvs_placed {
 /** Return whether an entry has addresses to put on interfaces ("bind-address"). */
 bool ipvs_places(const struct entry *entry);
 
-/**
- * Create the object that puts an engine's virtual addresses on interfaces. Return NULL if out of
- * memory.
- */
+/** Create the object that puts an engine's virtual addresses on interfaces. */
 struct ipvs_placement *ipvs_placement_new(struct ipvs_engine *engine);
 
 /** Close the sockets, because the namespace or the engine has gone. The addresses stay. */

@@ -126,9 +126,9 @@ static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, si
 static bool set_all(struct ipvs_engine *engine, unsigned *presets)
 {
     struct ipvs_settings held = {0}, configured = {0};
-    bool known =
-        !ipvs_sysctl_read(engine->path, &held) && ipvs_tuning_configured(engine, &configured);
+    const bool known = !ipvs_sysctl_read(engine->path, &held);
     bool complete = known;
+    ipvs_tuning_configured(engine, &configured);
     for (size_t i = 0; i < IPVS_PARAMETERS && known; i++) {
         if (!is_free(&held, &configured, i))
             continue;
@@ -165,8 +165,11 @@ void ipvs_preset_resume(struct ipvs_engine *engine, const struct director_setup 
     char path[PATH_MAX], mark[MARK_SIZE];
     struct ipvs_settings old = {0}, new = {0}, held = {0};
     unsigned presets = atomic_load(&engine->presets), resumed = presets;
-    if (engine->preset && before->director && engine->sock && ipvs_settings_desired(before, &old) &&
-        ipvs_settings_desired(after, &new) && !ipvs_sysctl_read(engine->path, &held))
+    if (!engine->preset || !before->director || !engine->sock)
+        return;
+    ipvs_settings_desired(before, &old);
+    ipvs_settings_desired(after, &new);
+    if (!ipvs_sysctl_read(engine->path, &held))
         for (size_t i = 0; i < IPVS_PARAMETERS; i++)
             if (old.parameters[i] && is_free(&held, &new, i) && set(engine, &held, i))
                 resumed |= 1U << i;

@@ -23,23 +23,18 @@
 #define MANY 500         /* services from which on the kernel's list is looked at first */
 #define TOO_MANY 20000   /* for each page of it the kernel goes through all that is before */
 
-bool ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot *running, bool log,
+void ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot *running, bool log,
                         struct ipvs_table *desired)
 {
-
     EACH_ENTRY(engine->backend->schema, running, UNIT, entry) {
         struct error err = {0};
         if (!ipvs_engine_serves(engine, entry->node))
             continue;
-        enum outcome outcome = ipvs_desired_services(entry, desired, &err);
-        if (outcome != DONE && log)
+        if (ipvs_desired_services(entry, desired, &err) != DONE && log)
             log_error(AREA_IPVS, "%s is not served: %s", err.path ? err.path : "a virtual server",
                       error_message(&err));
         error_clear(&err);
-        if (outcome == FAILED)
-            return false;
     }
-    return true;
 }
 
 static size_t count_failed(const struct ipvs_operations *operations)
@@ -99,54 +94,45 @@ static size_t place(struct ipvs_engine *engine, bool silent)
 }
 
 /* Say of a service that the kernel has it as it is desired. */
-static bool add_as_desired(const struct ipvs_service *desired, struct ipvs_table *held)
+static void add_as_desired(const struct ipvs_service *desired, struct ipvs_table *held)
 {
     struct ipvs_service *service = ipvs_table_add(held);
-    if (!service)
-        return false;
     *service = *desired;
     service->sorry = NULL;
     service->sorry_count = 0;
     service->node = NULL;
-    service->destinations = calloc(desired->count + 1, sizeof *service->destinations);
-    service->count = service->destinations ? desired->count : 0;
+    service->destinations = xcalloc(desired->count + 1, sizeof *service->destinations);
     for (size_t i = 0; i < service->count; i++) {
         service->destinations[i] = desired->destinations[i];
         service->destinations[i].node = NULL;
     }
-    return service->destinations;
 }
 
 /* What the list shows as desired is held so; note the others. */
-static bool take_listed(const struct ipvs_table *desired, const struct ipvs_table *listed,
+static void take_listed(const struct ipvs_table *desired, const struct ipvs_table *listed,
                         struct ipvs_table *held, struct ipvs_service_id *others, size_t *count)
 {
     struct ipvs_index index;
-    bool complete = ipvs_index_make(listed, &index);
-    for (size_t i = 0; i < desired->count && complete; i++) {
+    ipvs_index_make(listed, &index);
+    for (size_t i = 0; i < desired->count; i++) {
         const struct ipvs_service *service = &desired->services[i];
         struct ipvs_service *found = ipvs_index_find(&index, &service->id);
         if (found && ipvs_listing_shows(found, service))
-            complete = add_as_desired(service, held);
+            add_as_desired(service, held);
         else
             others[(*count)++] = service->id;
     }
     ipvs_index_clear(&index);
-    return complete;
 }
 
 /* Move the services of one table to another. */
-static bool move(struct ipvs_table *from, struct ipvs_table *to)
+static void move(struct ipvs_table *from, struct ipvs_table *to)
 {
     for (size_t i = 0; i < from->count; i++) {
-        struct ipvs_service *service = ipvs_table_add(to);
-        if (!service)
-            return false;
-        *service = from->services[i];
+        *ipvs_table_add(to) = from->services[i];
         from->services[i].destinations = NULL;
         from->services[i].count = 0;
     }
-    return true;
 }
 
 /*
@@ -157,19 +143,18 @@ static int read_large(struct ipvs_engine *engine, const struct ipvs_table *desir
                       struct ipvs_table *held, bool *believed)
 {
     struct ipvs_table listed = {0}, rest = {0};
-    struct ipvs_service_id *others = calloc(desired->count + 1, sizeof *others);
+    struct ipvs_service_id *others = xcalloc(desired->count, sizeof *others);
     size_t count = 0;
-    int error = others ? ipvs_listing_read(engine->path, &listed) : ENOMEM;
+    int error = ipvs_listing_read(engine->path, &listed);
     if (error) {
         log_info(AREA_IPVS, "the kernel's list of services cannot be used: %s",
                  strerrordesc_np(error));
         error = ipvs_engine_read_desired(engine, desired, held);
-    } else if (!take_listed(desired, &listed, held, others, &count)) {
-        error = ENOMEM;
     } else {
+        take_listed(desired, &listed, held, others, &count);
         error = ipvs_engine_read(engine, others, count, &rest);
-        if (!error && !move(&rest, held))
-            error = ENOMEM;
+        if (!error)
+            move(&rest, held);
         *believed = true;
     }
     ipvs_table_clear(&rest);
@@ -204,11 +189,11 @@ bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
     struct ipvs_table nothing = {0}, held = {0};
     struct ipvs_operations operations = {0};
     struct ipvs_ids ids = {0};
-    struct error err = {0};
-    enum outcome outcome = ipvs_ids_of(entry->node, &ids, &err);
-    int error = outcome == DONE ? ipvs_engine_read(engine, ids.list, ids.count, &held) : 0;
-    if (outcome == FAILED || (!error && !ipvs_plan(&nothing, &held, &operations)))
-        error = ENOMEM;
+    int error = ipvs_ids_of(entry->node, &ids, NULL) == DONE
+                    ? ipvs_engine_read(engine, ids.list, ids.count, &held)
+                    : 0;
+    if (!error)
+        ipvs_plan(&nothing, &held, &operations);
     if (error) {
         ipvs_engine_lost(engine, error);
     } else if (operations.count) {
@@ -219,7 +204,6 @@ bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&held);
     ipvs_ids_clear(&ids);
-    error_clear(&err);
     return !error;
 }
 
@@ -245,14 +229,12 @@ int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed)
     struct ipvs_operations operations = {0};
 
     ipvs_tuning_look(engine);
-    int error = ipvs_engine_desire(engine, engine->directors->running, true, &desired)
-                    ? read_held(engine, &desired, &held, listed)
-                    : ENOMEM;
-    if (!error &&
-        (!ipvs_steer(engine, &desired, &held) || !ipvs_plan(&desired, &held, &operations)))
-        error = ENOMEM;
+    ipvs_engine_desire(engine, engine->directors->running, true, &desired);
+    const int error = read_held(engine, &desired, &held, listed);
     engine->generation++;
     if (!error) {
+        ipvs_steer(engine, &desired, &held);
+        ipvs_plan(&desired, &held, &operations);
         begin_ledger(engine, &desired, &held);
         if (engine->missing) /* the first time all of it was made so */
             ipvs_leave_to_others(engine, &operations);

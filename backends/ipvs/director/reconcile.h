@@ -12,9 +12,8 @@
  * kernel does not support is left out. Any thread.
  * @param log Whether to log what is left out.
  * @param desired The table to add to. It borrows from the snapshot.
- * @return false if out of memory.
  */
-bool ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot *running, bool log,
+void ipvs_engine_desire(const struct ipvs_engine *engine, const struct snapshot *running, bool log,
                         struct ipvs_table *desired);
 
 /**

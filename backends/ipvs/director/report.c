@@ -125,8 +125,8 @@ void ipvs_report_undone(struct ipvs_engine *engine, const struct ipvs_operations
         const struct ipvs_operation *operation = &operations->list[i];
         if (!operation->undoes || !operation->service || operation->result != 0)
             continue;
-        if (!report && !(report = calloc(1, sizeof *report)))
-            return;
+        if (!report)
+            report = xcalloc(1, sizeof *report);
         ipvs_report_operation(engine, report, operation);
     }
     if (!report)

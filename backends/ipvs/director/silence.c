@@ -136,28 +136,20 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     return now;
 }
 
-/*
- * Compute the new counters of all real servers, and store them in `next`. Return false if out of
- * memory.
- */
-static bool hear_all(const struct ipvs_silence *before, const struct ipvs_table *held,
+/* Compute the new counters of all real servers, and store them in `next`. */
+static void hear_all(const struct ipvs_silence *before, const struct ipvs_table *held,
                      struct ipvs_silence *next)
 {
     size_t room = 0;
     for (size_t i = 0; i < held->count; i++) {
         const struct ipvs_service *service = &held->services[i];
-        for (size_t k = 0; service->id.protocol != IPPROTO_UDP && k < service->count; k++) {
-            if (!service->destinations[k].statistics.connections)
-                continue;
-            if (!array_grow(&next->hearings, next->hearing_count, &room, sizeof *next->hearings))
-                return false;
-            next->hearings[next->hearing_count++] =
-                hear(before, service, &service->destinations[k]);
-        }
+        for (size_t k = 0; service->id.protocol != IPPROTO_UDP && k < service->count; k++)
+            if (service->destinations[k].statistics.connections)
+                ARRAY_APPEND(next->hearings, next->hearing_count, room,
+                             hear(before, service, &service->destinations[k]));
     }
     if (next->hearing_count)
         qsort(next->hearings, next->hearing_count, sizeof *next->hearings, compare);
-    return true;
 }
 
 static bool is_unanswered(const struct ipvs_hearing *hearing)
@@ -231,9 +223,9 @@ static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
 
 /*
  * Add a service's real servers that do not reply to `next`. If none of its servers with a weight
- * replies, also add an outage. Return false if out of memory.
+ * replies, also add an outage.
  */
-static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next)
+static void sum_up(const struct ipvs_service *service, struct ipvs_silence *next)
 {
     const size_t nat = next->nat.count, direct = next->direct.count;
     struct ipvs_outages *outages = &next->outages;
@@ -249,14 +241,11 @@ static bool sum_up(const struct ipvs_service *service, struct ipvs_silence *next
         repeated |= hearing->only_syns && !is_unanswered(hearing);
     }
     if (!serving || next->nat.count + next->direct.count != nat + direct + serving)
-        return true;
+        return;
     next->nat.outage |= next->nat.count != nat;
     next->direct.outage |= next->direct.count != direct;
-    if (!array_grow(&outages->list, outages->count, &outages->room, sizeof *outages->list))
-        return false;
-    outages->list[outages->count++] =
-        (struct ipvs_outage){service->id, ipvs_silence_heard(service), repeated};
-    return true;
+    ARRAY_APPEND(outages->list, outages->count, outages->room,
+                 {service->id, ipvs_silence_heard(service), repeated});
 }
 
 /* Compare two outages by their first field, which is the service's ID. */
@@ -277,15 +266,10 @@ void ipvs_silence_find(const char *path, const struct ipvs_table *held,
                        struct ipvs_silence *silence)
 {
     struct ipvs_silence next = {0};
-    bool done = hear_all(silence, held, &next);
-    if (done)
-        settle_doubts(path, held, &next);
-    for (size_t i = 0; done && i < held->count; i++)
-        done = sum_up(&held->services[i], &next);
-    if (!done) {
-        ipvs_silence_clear(&next);
-        return;
-    }
+    hear_all(silence, held, &next);
+    settle_doubts(path, held, &next);
+    for (size_t i = 0; i < held->count; i++)
+        sum_up(&held->services[i], &next);
     if (next.outages.count)
         qsort(next.outages.list, next.outages.count, sizeof *next.outages.list, compare_outages);
     ipvs_silence_clear(silence);

@@ -48,7 +48,7 @@ struct ipvs_silence {
  * require a reply. Call it on one thread at a time, and not on the core thread.
  * @param path The path of the namespace, or NULL.
  * @param held The table as read from the kernel, with its counters.
- * @param silence The result of the last call, which is updated. If out of memory, it is unchanged.
+ * @param silence The result of the last call, which is updated.
  */
 void ipvs_silence_find(const char *path, const struct ipvs_table *held,
                        struct ipvs_silence *silence);

@@ -115,33 +115,30 @@ static struct ipvs_destination *desired_already(const struct ipvs_service *servi
 }
 
 /* @param destination The destination that the model replaces, or NULL. */
-static bool add_destination(struct ipvs_service *service, struct ipvs_destination *destination,
+static void add_destination(struct ipvs_service *service, struct ipvs_destination *destination,
                             const struct ipvs_destination *model, const struct lyd_node *node)
 {
     if (!destination)
         destination = ipvs_service_add(service);
-    if (!destination)
-        return false;
     *destination = *model;
     destination->node = node;
-    return true;
 }
 
 /* Who leaves stays as the kernel has it, with weight 0. */
-static bool keep_leaving(const struct steering_row *row, const struct ipvs_service *held,
+static void keep_leaving(const struct steering_row *row, const struct ipvs_service *held,
                          bool *desired, struct ipvs_service *service)
 {
     struct ipvs_destination_id id;
     if (row->server.order.kind != STEERING_ORDER_LEAVE || row->server.order.drained ||
         !ipvs_destination_id_parse(row->address, row->port, &service->id, &id))
-        return true;
+        return;
     const struct ipvs_destination *stays = ipvs_service_find(held, &id);
     if (!stays || desired[stays - held->destinations])
-        return true;
+        return;
     desired[stays - held->destinations] = true;
     struct ipvs_destination quiet = *stays;
     quiet.weight = 0;
-    return add_destination(service, NULL, &quiet, service->node);
+    add_destination(service, NULL, &quiet, service->node);
 }
 
 /*
@@ -149,20 +146,20 @@ static bool keep_leaving(const struct steering_row *row, const struct ipvs_servi
  * @param reals How many destinations of the service are real servers; they come first.
  * @param quiesces As can_quiesce() says.
  */
-static bool add_sorry(struct ipvs_service *service, size_t reals,
+static void add_sorry(struct ipvs_service *service, size_t reals,
                       const struct ipvs_destination *sorry, bool lost, bool quiesces)
 {
     const char *inhibit = leaf_value(sorry->node, "inhibit");
     bool stays = quiesces && inhibit && strcmp(inhibit, "true") == 0;
     struct ipvs_destination wanted = *sorry;
     if (!lost && !stays)
-        return true;
+        return;
     struct ipvs_destination *real = desired_already(service, reals, &sorry->id);
     if (!lost && real)
-        return true;
+        return;
     if (!lost)
         wanted.weight = 0;
-    return add_destination(service, real, &wanted, sorry->node);
+    add_destination(service, real, &wanted, sorry->node);
 }
 
 /* Return a copy of the destination that backup.h chooses. Its node is NULL if there is none. */
@@ -176,17 +173,16 @@ static struct ipvs_destination find_own(const struct ipvs_engine *engine,
     return (struct ipvs_destination){0};
 }
 
-/* Give all new connections to one destination. Return false if out of memory. */
-static bool schedule_only(struct ipvs_service *service, struct ipvs_destination only)
+/* Give all new connections to one destination. */
+static void schedule_only(struct ipvs_service *service, struct ipvs_destination only)
 {
     for (size_t i = 0; i < service->count; i++)
         service->destinations[i].weight = 0;
     only.weight = only.weight ? only.weight : 1;
-    return add_destination(service, desired_already(service, service->count, &only.id), &only,
-                           only.node);
+    add_destination(service, desired_already(service, service->count, &only.id), &only, only.node);
 }
 
-static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service *service,
+static void steer_service(const struct ipvs_engine *engine, struct ipvs_service *service,
                           const struct ipvs_service *held)
 {
     struct agent *agent = engine->backend->agent;
@@ -197,36 +193,31 @@ static bool steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     size_t count;
     if (steering_knows(agent, name))
         steer_destinations(engine, name, lost, service);
-    bool complete = steering_orders(agent, name, &rows, &count);
-    bool *desired = complete && count && held ? ipvs_leaving_mark_desired(service, held) : NULL;
-    for (size_t i = 0; held && i < count && complete; i++)
-        complete = desired && keep_leaving(&rows[i], held, desired, service);
+    steering_orders(agent, name, &rows, &count);
+    bool *desired = count && held ? ipvs_leaving_mark_desired(service, held) : NULL;
+    for (size_t i = 0; desired && i < count; i++)
+        keep_leaving(&rows[i], held, desired, service);
     free(desired);
     free(rows);
     const size_t reals = service->count;
-    for (size_t i = 0; i < service->sorry_count && complete; i++)
-        complete =
-            add_sorry(service, reals, &service->sorry[i], lost, can_quiesce(engine, service));
-    if (complete && own.node)
-        complete = schedule_only(service, own);
+    for (size_t i = 0; i < service->sorry_count; i++)
+        add_sorry(service, reals, &service->sorry[i], lost, can_quiesce(engine, service));
+    if (own.node)
+        schedule_only(service, own);
     ipvs_hashing_adapt(service);
-    return complete;
 }
 
-bool ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
+void ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
                 struct ipvs_table *held)
 {
     struct ipvs_index index;
-    if (!ipvs_index_make(held, &index))
-        return false;
+    ipvs_index_make(held, &index);
     for (size_t i = 0; i < held->count; i++)
         ipvs_service_sort(&held->services[i]);
-    bool complete = true;
-    for (size_t i = 0; i < desired->count && complete; i++)
-        complete = steer_service(engine, &desired->services[i],
-                                 ipvs_index_find(&index, &desired->services[i].id));
+    for (size_t i = 0; i < desired->count; i++)
+        steer_service(engine, &desired->services[i],
+                      ipvs_index_find(&index, &desired->services[i].id));
     ipvs_index_clear(&index);
-    return complete;
 }
 
 /* -- A pass over some virtual servers --------------------------------------------------------- */
@@ -237,19 +228,14 @@ const struct entry *ipvs_steered_entry(const struct ipvs_directors *directors, c
 }
 
 /* What is desired of those that a director serves; what cannot be was logged before. */
-static bool desire(const struct ipvs_engine *engine, const char *const *names, size_t count,
+static void desire(const struct ipvs_engine *engine, const char *const *names, size_t count,
                    struct ipvs_table *desired)
 {
     for (size_t i = 0; i < count; i++) {
-        struct error err = {0};
         const struct entry *entry = ipvs_steered_entry(engine->directors, names[i]);
-        bool here = entry && ipvs_engine_serves(engine, entry->node);
-        enum outcome outcome = here ? ipvs_desired_services(entry, desired, &err) : DONE;
-        error_clear(&err);
-        if (outcome == FAILED)
-            return false;
+        if (entry && ipvs_engine_serves(engine, entry->node))
+            ipvs_desired_services(entry, desired, NULL);
     }
-    return true;
 }
 
 static int log_failures(const struct ipvs_operations *operations)
@@ -309,18 +295,19 @@ static int pass(struct ipvs_engine *engine, const char *const *names, size_t cou
 {
     struct ipvs_table desired = {0}, held = {0};
     struct ipvs_operations operations = {0};
-    int failed = -1, error = desire(engine, names, count, &desired) ? 0 : ENOMEM;
-    if (!error && !desired.count)
-        failed = 0;
-    if (error || !desired.count || !engine->sock)
-        goto out; /* of one that is down all is reconciled when it is up again */
-    error = ipvs_engine_read_desired(engine, &desired, &held);
-    if (!error &&
-        (!ipvs_steer(engine, &desired, &held) || !ipvs_plan(&desired, &held, &operations)))
-        error = ENOMEM;
-    if (!error)
+    int failed = -1;
+    desire(engine, names, count, &desired);
+    if (!desired.count) {
+        ipvs_table_clear(&desired);
+        return 0;
+    }
+    /* Of one that is down all is reconciled when it is up again. */
+    const int error = engine->sock ? ipvs_engine_read_desired(engine, &desired, &held) : ENOTCONN;
+    if (!error) {
+        ipvs_steer(engine, &desired, &held);
+        ipvs_plan(&desired, &held, &operations);
         failed = run(engine, &operations);
-out:
+    }
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&desired);
     ipvs_table_clear(&held);
@@ -393,22 +380,13 @@ void ipvs_steered_soon(struct ipvs_steered *steered, const char *const *names, s
 {
     if (!count)
         return;
-    char **more = reallocarray(steered->names, steered->count + count, sizeof *more);
-    if (!more) {
-        log_error(AREA_IPVS, "out of memory: %zu virtual servers keep their present weights",
-                  count);
-        return;
-    }
     if (!steered->count) {
         steered->since = uv_hrtime();
         steered->operations = 0;
     }
-    steered->names = more;
+    steered->names = xreallocarray(steered->names, steered->count + count, sizeof *steered->names);
     for (size_t i = 0; i < count; i++)
-        if ((more[steered->count] = strdup(names[i])))
-            steered->count++;
-        else
-            log_error(AREA_IPVS, "out of memory: %s keeps its present weights", names[i]);
+        steered->names[steered->count++] = xstrdup(names[i]);
     steered->follower.busy = true;
     uv_idle_start(&steered->turn, on_turn);
 }
@@ -430,9 +408,7 @@ static void on_standing(void *arg, const char *kind, const char *name)
 
 struct ipvs_steered *ipvs_steered_begin(struct ipvs_directors *directors)
 {
-    struct ipvs_steered *steered = calloc(1, sizeof *steered);
-    if (!steered)
-        return NULL;
+    struct ipvs_steered *steered = xcalloc(1, sizeof *steered);
     steered->directors = directors;
     steered->follower = (struct steering_follower){.changed = on_changed, .arg = steered};
     uv_idle_init(directors->backend->loop, &steered->turn);
@@ -450,8 +426,6 @@ static void on_closed(uv_handle_t *turn)
 
 void ipvs_steered_end(struct ipvs_steered *steered)
 {
-    if (!steered)
-        return;
     steering_unfollow(steered->directors->backend->agent, &steered->follower);
     standing_unfollow(steered->directors->backend->agent, &steered->roles);
     clear_names(steered);

@@ -22,9 +22,8 @@ struct ipvs_steered;
  * Adjust an engine's desired table for health check results and operators' overrides. Any thread.
  * @param desired The table from ipvs_desired(). It is changed in place.
  * @param held The kernel's state of these services. Its destinations get sorted.
- * @return false if out of memory.
  */
-bool ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
+void ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
                 struct ipvs_table *held);
 
 /**
@@ -42,11 +41,11 @@ const struct entry *ipvs_steered_entry(const struct ipvs_directors *directors, c
  * Each change reconciles only the virtual servers that it concerns, and large numbers of them are
  * spread over several event loop iterations. Changing a director's table increments
  * engine->generation, so that a pending transaction plans its operations again.
- * @return To be ended with ipvs_steered_end(). NULL if out of memory.
+ * @return To be ended with ipvs_steered_end().
  */
 struct ipvs_steered *ipvs_steered_begin(struct ipvs_directors *directors);
 
-/** Stop applying changes from agent/steering. `steered` may be NULL. */
+/** Stop applying changes from agent/steering. */
 void ipvs_steered_end(struct ipvs_steered *steered);
 
 /**

@@ -27,12 +27,12 @@ static char *pick(const char *value, const struct ipvs_parameter *parameter)
 {
     const char *word = value + strspn(value, " \t");
     if (!parameter->file)
-        return strndup(value, strcspn(value, "\n"));
+        return xstrndup(value, strcspn(value, "\n"));
     if (parameter->place == 1) {
         word += strcspn(word, " \t");
         word += strspn(word, " \t");
     }
-    return strndup(word, strcspn(word, " \t\n"));
+    return xstrndup(word, strcspn(word, " \t\n"));
 }
 
 static int read_one(int fd, size_t parameter, char **result)
@@ -43,7 +43,7 @@ static int read_one(int fd, size_t parameter, char **result)
         return errno;
     value[length] = '\0';
     *result = pick(value, &ipvs_parameters[parameter]);
-    return *result ? 0 : ENOMEM;
+    return 0;
 }
 
 int ipvs_sysctl_read(const char *path, struct ipvs_settings *settings)

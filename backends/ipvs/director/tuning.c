@@ -304,10 +304,10 @@ static struct director_setup setup_of(const struct ipvs_engine *engine)
     return connection_sync_setup(engine->backend->schema, engine->directors->running, engine->name);
 }
 
-bool ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings)
+void ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings)
 {
     const struct director_setup setup = setup_of(engine);
-    return ipvs_settings_desired(&setup, settings);
+    ipvs_settings_desired(&setup, settings);
 }
 
 size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent)
@@ -501,7 +501,8 @@ enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *s
     const struct director_setup setup =
         connection_sync_setup(engine->backend->schema, running, engine->name);
     struct ipvs_settings settings, wanted;
-    enum outcome outcome = ipvs_settings_desired(&setup, &wanted) ? DONE : fail_memory(err);
+    enum outcome outcome = DONE;
+    ipvs_settings_desired(&setup, &wanted);
     *error = read_settings(engine, sock, &settings);
     for (size_t i = 0; i < IPVS_TIMEOUTS && !*error && outcome == DONE; i++) {
         char path[64];

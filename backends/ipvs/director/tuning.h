@@ -52,9 +52,8 @@ enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs
 /**
  * Get a director's settings from the running configuration.
  * @param[out] settings To be freed with ipvs_settings_clear().
- * @return false if out of memory.
  */
-bool ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings);
+void ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings);
 
 /** Reread the sysctl expire_quiescent_template, and cache it in engine->unties. */
 void ipvs_tuning_look(struct ipvs_engine *engine);

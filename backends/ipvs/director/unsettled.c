@@ -112,12 +112,11 @@ static void read_line(char *line, struct lefts *lefts)
     line[strcspn(line, "\n")] = '\0';
     if (sscanf(line, "%" SCNu16 " %" SCNu16 " %" SCNu16 " %" SCNu32 " %32s %n", &left.id.family,
                &left.id.protocol, &left.id.port, &left.id.mark, address, &end) != 5 ||
-        !end || !line[end] || !read_address(address, left.id.address) ||
-        !array_grow(&lefts->list, lefts->count, &lefts->room, sizeof *lefts->list))
+        !end || !line[end] || !read_address(address, left.id.address))
         return;
-    if (strcmp(line + end, OWN) != 0 && !(left.path = strdup(line + end)))
-        return;
-    lefts->list[lefts->count++] = left;
+    if (strcmp(line + end, OWN) != 0)
+        left.path = xstrdup(line + end);
+    ARRAY_APPEND(lefts->list, lefts->count, lefts->room, left);
 }
 
 static void read_left(const struct ipvs_directors *directors, const char *name, struct lefts *lefts)
@@ -193,10 +192,10 @@ static int remove_there(const char *path, const struct removal *removal)
     int error = ipvs_open(path, &sock, NULL);
     if (!error)
         error = ipvs_read_some(sock, removal->ids, removal->count, &held);
-    if (!error && !ipvs_plan(&nothing, &held, &operations))
-        error = ENOMEM;
-    if (!error)
+    if (!error) {
+        ipvs_plan(&nothing, &held, &operations);
         ipvs_run(sock, operations.list, operations.count, true);
+    }
     log_removed(&operations);
     ipvs_operations_clear(&operations);
     ipvs_table_clear(&held);
@@ -205,13 +204,14 @@ static int remove_there(const char *path, const struct removal *removal)
 }
 
 /* What running wants in a namespace; nothing, if it is no director's. */
-static bool desire_in(const struct ipvs_directors *directors, const char *path,
+static void desire_in(const struct ipvs_directors *directors, const char *path,
                       struct ipvs_table *desired)
 {
     for (size_t i = 0; i < directors->count; i++)
-        if (same_path(directors->engines[i]->path, path))
-            return ipvs_engine_desire(directors->engines[i], directors->running, false, desired);
-    return true;
+        if (same_path(directors->engines[i]->path, path)) {
+            ipvs_engine_desire(directors->engines[i], directors->running, false, desired);
+            return;
+        }
 }
 
 /* Those of one namespace. */
@@ -220,16 +220,13 @@ static void remove_in(const struct ipvs_directors *directors, const struct left 
 {
     struct ipvs_table desired = {0};
     struct ipvs_index index = {0};
-    struct removal removal = {.ids = calloc(count, sizeof(*removal.ids))};
-    int error = removal.ids && desire_in(directors, lefts->path, &desired) &&
-                        ipvs_index_make(&desired, &index)
-                    ? 0
-                    : ENOMEM;
-    for (size_t i = 0; i < count && !error; i++)
+    struct removal removal = {.ids = xcalloc(count, sizeof(*removal.ids))};
+    desire_in(directors, lefts->path, &desired);
+    ipvs_index_make(&desired, &index);
+    for (size_t i = 0; i < count; i++)
         if (!ipvs_index_find(&index, &lefts[i].id))
             removal.ids[removal.count++] = lefts[i].id;
-    if (!error && removal.count)
-        error = remove_there(lefts->path, &removal);
+    const int error = removal.count ? remove_there(lefts->path, &removal) : 0;
     if (error && error != ENOENT) /* else it is gone with all */
         log_error(AREA_IPVS, "services of a commit which was never stored may be left in %s: %s",
                   lefts->path ? lefts->path : "the agent's own network namespace",

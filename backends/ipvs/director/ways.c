@@ -73,15 +73,11 @@ struct pass {
 };
 
 /* Add the ids of the IPv4 and the IPv6 service with a mark. A mark of 0 adds nothing. */
-static bool add_ids(struct ipvs_ids *ids, uint32_t mark)
+static void add_ids(struct ipvs_ids *ids, uint32_t mark)
 {
     static const uint16_t families[] = {AF_INET, AF_INET6};
-    for (size_t i = 0; mark && i < COUNT(families); i++) {
-        if (!array_grow(&ids->list, ids->count, &ids->room, sizeof(*ids->list)))
-            return false;
-        ids->list[ids->count++] = (struct ipvs_service_id){.family = families[i], .mark = mark};
-    }
-    return true;
+    for (size_t i = 0; mark && i < COUNT(families); i++)
+        ARRAY_APPEND(ids->list, ids->count, ids->room, {.family = families[i], .mark = mark});
 }
 
 /*
@@ -100,42 +96,35 @@ static const struct ipvs_destination *destination_of(const struct ipvs_service *
     return NULL;
 }
 
-static bool desire_way(struct pass *pass, const struct ipvs_service *model, const struct way *way)
+static void desire_way(struct pass *pass, const struct ipvs_service *model, const struct way *way)
 {
     const struct ipvs_destination *to = destination_of(model, way);
     if (!to || !way->wanted || !way->mark)
-        return true;
+        return;
     struct ipvs_service *service = ipvs_table_add(&pass->desired);
     struct ipvs_destination destination;
-    if (!service)
-        return false;
     ipvs_way_service(model, to, way->mark, service, &destination);
-    struct ipvs_destination *added = ipvs_service_add(service);
-    if (added)
-        *added = destination;
-    return added;
+    *ipvs_service_add(service) = destination;
 }
 
 /*
  * Collect the firewall-mark services that a virtual server's health checks need, and the service
  * ids to read from the kernel.
  */
-static bool desire(struct pass *pass, const char *name)
+static void desire(struct pass *pass, const char *name)
 {
     size_t count, first = pass->models.count;
     struct way *const *ways = ways_of(steering_ways(pass->engine->backend->agent), name, &count);
     const struct entry *entry = ipvs_steered_entry(pass->engine->directors, name);
-    struct error err = {0};
-    bool complete = true;
     if (entry && ipvs_engine_serves(pass->engine, entry->node))
-        complete = ipvs_desired_services(entry, &pass->models, &err) != FAILED;
-    error_clear(&err);
+        ipvs_desired_services(entry, &pass->models, NULL);
     /* If the virtual server is a group of several services, checks go to its first address. */
-    for (size_t i = 0; i < count && complete; i++)
-        complete = (pass->models.count == first ||
-                    desire_way(pass, &pass->models.services[first], ways[i])) &&
-                   add_ids(&pass->ids, ways[i]->mark) && add_ids(&pass->ids, ways[i]->left);
-    return complete;
+    for (size_t i = 0; i < count; i++) {
+        if (pass->models.count != first)
+            desire_way(pass, &pass->models.services[first], ways[i]);
+        add_ids(&pass->ids, ways[i]->mark);
+        add_ids(&pass->ids, ways[i]->left);
+    }
 }
 
 /*
@@ -184,8 +173,7 @@ static int plan(struct pass *pass, const char *const *names, size_t count)
     for (int tries = 0; again && tries < TRIES; tries++) {
         clear(pass);
         for (size_t i = 0; i < count; i++)
-            if (!desire(pass, names[i]))
-                return ENOMEM;
+            desire(pass, names[i]);
         int error = ipvs_engine_read(pass->engine, pass->ids.list, pass->ids.count, &pass->held);
         if (error)
             return error;
@@ -193,7 +181,8 @@ static int plan(struct pass *pass, const char *const *names, size_t count)
     }
     if (again)
         return EEXIST;
-    return ipvs_plan(&pass->desired, &pass->held, &pass->operations) ? 0 : ENOMEM;
+    ipvs_plan(&pass->desired, &pass->held, &pass->operations);
+    return 0;
 }
 
 static void log_failure(const struct ipvs_operation *operation)
@@ -205,19 +194,15 @@ static void log_failure(const struct ipvs_operation *operation)
     error_clear(&err);
 }
 
-/*
- * Record which firewall-mark services are ready for health checks. way->director is NULL both for
- * the agent's own namespace and if out of memory; way->ready is false in the second case.
- */
+/* Record which firewall-mark services are ready for health checks. */
 static void note_ready(const struct pass *pass)
 {
     struct ways *ways = steering_ways(pass->engine->backend->agent);
-    const char *path = pass->engine->path;
     for (size_t i = 0; i < pass->desired.count; i++) {
         struct way *way = ways_marked(ways, pass->desired.services[i].id.mark);
         free(way->director);
-        way->director = path ? strdup(path) : NULL;
-        way->settled = way->ready = !path || way->director;
+        way->director = xstrdup(pass->engine->path);
+        way->settled = way->ready = true;
         way->left = 0;
     }
     for (size_t i = 0; i < pass->operations.count; i++) {
@@ -278,7 +263,7 @@ void ipvs_ways_pass(struct ipvs_directors *directors, const char *const *names, 
     struct ways *ways = steering_ways(directors->backend->agent);
     size_t ways_count, unsettled = 0;
     ways_of(ways, NULL, &ways_count);
-    const char **list = ways_count ? calloc(count + 1, sizeof(*list)) : NULL;
+    const char **list = ways_count ? xcalloc(count, sizeof(*list)) : NULL;
     for (size_t i = 0; list && i < count; i++)
         if (is_unsettled(ways, names[i]))
             list[unsettled++] = names[i];

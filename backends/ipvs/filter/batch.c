@@ -78,18 +78,17 @@ static const char *table_of(const struct filter_batch *batch)
 /* Add a message about the table. With `owned`, the table belongs to the sending socket. */
 static void put_table_as(struct filter_batch *batch, uint16_t type, uint16_t flags, bool owned)
 {
-    struct nftnl_table *table = libnftnl.nftnl_table_alloc();
+    struct nftnl_table *table = allocated(libnftnl.nftnl_table_alloc());
     struct nlmsghdr *message =
         begin(batch, type, flags,
-              table && !libnftnl.nftnl_table_set_str(table, NFTNL_TABLE_NAME, table_of(batch)));
+              !libnftnl.nftnl_table_set_str(table, NFTNL_TABLE_NAME, table_of(batch)));
     if (message) {
         if (owned)
             libnftnl.nftnl_table_set_u32(table, NFTNL_TABLE_FLAGS, NFT_TABLE_F_OWNER);
         libnftnl.nftnl_table_nlmsg_build_payload(message, table);
         end(batch, message);
     }
-    if (table)
-        libnftnl.nftnl_table_free(table);
+    libnftnl.nftnl_table_free(table);
 }
 
 /* Add a message that contains only the table's name. */
@@ -101,9 +100,9 @@ static void put_table(struct filter_batch *batch, uint16_t type, uint16_t flags)
 static void put_chain(struct filter_batch *batch, const struct filter_name *name, bool add)
 {
     char text[FILTER_NAME_SIZE];
-    struct nftnl_chain *chain = libnftnl.nftnl_chain_alloc();
+    struct nftnl_chain *chain = allocated(libnftnl.nftnl_chain_alloc());
     bool made =
-        chain && !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, table_of(batch)) &&
+        !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, table_of(batch)) &&
         !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, filter_name_text(name, text));
     if (made && add && name->container == CHAIN_HOOK) {
         made = !libnftnl.nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, hooks[name->use].type);
@@ -117,17 +116,15 @@ static void put_chain(struct filter_batch *batch, const struct filter_name *name
         libnftnl.nftnl_chain_nlmsg_build_payload(message, chain);
         end(batch, message);
     }
-    if (chain)
-        libnftnl.nftnl_chain_free(chain);
+    libnftnl.nftnl_chain_free(chain);
 }
 
 /* Add a message that appends a rule, or without `add` deletes all rules of the object's chain. */
 static void put_rule(struct filter_batch *batch, const struct filter_object *object, bool add)
 {
     char text[FILTER_NAME_SIZE];
-    struct nftnl_rule *rule = libnftnl.nftnl_rule_alloc();
-    const bool made = rule &&
-                      !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_TABLE, table_of(batch)) &&
+    struct nftnl_rule *rule = allocated(libnftnl.nftnl_rule_alloc());
+    const bool made = !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_TABLE, table_of(batch)) &&
                       !libnftnl.nftnl_rule_set_str(rule, NFTNL_RULE_CHAIN,
                                                    filter_name_text(&object->name, text)) &&
                       (!add || filter_rule_express(object, rule));
@@ -137,8 +134,7 @@ static void put_rule(struct filter_batch *batch, const struct filter_object *obj
         libnftnl.nftnl_rule_nlmsg_build_payload(message, rule);
         end(batch, message);
     }
-    if (rule)
-        libnftnl.nftnl_rule_free(rule);
+    libnftnl.nftnl_rule_free(rule);
 }
 
 /* -- Sets ------------------------------------------------------------------------------------- */
@@ -262,9 +258,7 @@ static void put_set(struct filter_batch *batch, const struct filter_name *name, 
 static bool add_element(struct nftnl_set *set, const struct filter_object *object, bool whole)
 {
     char text[FILTER_NAME_SIZE];
-    struct nftnl_set_elem *element = libnftnl.nftnl_set_elem_alloc();
-    if (!element)
-        return false;
+    struct nftnl_set_elem *element = allocated(libnftnl.nftnl_set_elem_alloc());
     libnftnl.nftnl_set_elem_add(set, element);
     libnftnl.nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, object->key, object->key_size);
     if (whole && maps_to_number(&object->name))
@@ -320,12 +314,9 @@ struct items {
     size_t count, room;
 };
 
-static void collect(struct filter_batch *batch, struct items *items, const struct filter_item *item)
+static void collect(struct items *items, const struct filter_item *item)
 {
-    if (array_grow(&items->list, items->count, &items->room, sizeof(struct filter_item *)))
-        items->list[items->count++] = item;
-    else
-        batch->failed = true;
+    ARRAY_APPEND(items->list, items->count, items->room, item);
 }
 
 static int order_names(const void *a, const void *b)
@@ -353,14 +344,14 @@ static bool has_chain_of(const struct items *sorted, const struct filter_item *r
 }
 
 /* Collect the wanted rules of the chains in `changed`, or of all chains if that is NULL. */
-static void collect_rules(struct filter_batch *batch, const struct filter_ruleset *ruleset,
-                          const struct items *changed, struct items *rules)
+static void collect_rules(const struct filter_ruleset *ruleset, const struct items *changed,
+                          struct items *rules)
 {
     if (changed && !changed->count)
         return;
     for (const struct filter_item *rule = NULL; (rule = hash_table_next(&ruleset->rules, rule));)
         if (rule->users && (!changed || has_chain_of(changed, rule)))
-            collect(batch, rules, rule);
+            collect(rules, rule);
     sort(rules);
 }
 
@@ -384,7 +375,7 @@ void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *
     put_table(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE);
     while ((item = hash_table_next(&ruleset->others, item)))
         if (item->users && item->object.kind != FILTER_ELEMENT)
-            collect(batch, &containers, item);
+            collect(&containers, item);
     sort(&containers); /* makes nft's listing easier to read */
     for (size_t i = 0; i < containers.count; i++)
         put_object(batch, &containers.list[i]->object, true);
@@ -392,7 +383,7 @@ void filter_batch_make(struct filter_batch *batch, const struct filter_ruleset *
     while ((item = hash_table_next(&ruleset->others, item)))
         if (item->users && item->object.kind == FILTER_ELEMENT)
             put_object(batch, &item->object, true);
-    collect_rules(batch, ruleset, NULL, &rules);
+    collect_rules(ruleset, NULL, &rules);
     add_rules(batch, &rules);
 }
 
@@ -415,9 +406,9 @@ void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset
     struct items changed = {0}, chains = {0}, rules = {0};
     for (const struct filter_item *item = ruleset->touched; item; item = item->next_touched) {
         if (item->object.kind == FILTER_RULE && filter_item_changes(item))
-            collect(batch, &changed, item);
+            collect(&changed, item);
         else if (item->object.kind == FILTER_CHAIN && !item->held)
-            collect(batch, &chains, item);
+            collect(&chains, item);
     }
     sort(&changed);
     sort(&chains);
@@ -429,7 +420,7 @@ void filter_batch_change(struct filter_batch *batch, const struct filter_ruleset
         put_changed(batch, ruleset, kind, false);
     for (int kind = FILTER_CHAIN; kind <= FILTER_ELEMENT; kind++)
         put_changed(batch, ruleset, kind, true);
-    collect_rules(batch, ruleset, &changed, &rules);
+    collect_rules(ruleset, &changed, &rules);
     add_rules(batch, &rules);
     free((void *)changed.list);
     free((void *)chains.list);

@@ -111,10 +111,8 @@ static void configure_tables(struct ipvs_filter *filter, const struct snapshot *
     uv_mutex_unlock(&filter->lock);
 }
 
-/*
- * Update the rulesets for a change, or with `back` for its rollback. Return false if out of memory.
- */
-static bool want_changes(struct ipvs_filter *filter, const struct change_set *changes, bool back)
+/* Update the rulesets for a change, or with `back` for its rollback. */
+static void want_changes(struct ipvs_filter *filter, const struct change_set *changes, bool back)
 {
     const struct snapshot *running = back ? changes->before : changes->after;
     for (size_t i = 0; i < changes->count; i++) {
@@ -122,14 +120,13 @@ static bool want_changes(struct ipvs_filter *filter, const struct change_set *ch
         const struct entry *wanted = back ? change->before : change->after;
         const struct entry *other = back ? change->after : change->before;
         if (is_of(change, "virtual-server") &&
-            (filter->tables || (wanted && filter_settings_may_be_in(wanted))) &&
-            !filter_tables_want(filter, running, node_of(wanted ? wanted : other), !wanted))
-            return false;
+            (filter->tables || (wanted && filter_settings_may_be_in(wanted))))
+            filter_tables_want(filter, running, node_of(wanted ? wanted : other), !wanted);
     }
     const bool moves = filter->tables && has_directors(changes);
     if (moves)
         configure_tables(filter, running);
-    return filter_tables_complete(filter, running, moves);
+    filter_tables_complete(filter, running, moves);
 }
 
 /* What to do if the kernel rejects a table. */
@@ -184,8 +181,7 @@ enum outcome ipvs_filter_apply(struct ipvs_directors *directors, struct backend_
     struct ipvs_filter *filter = directors->filter;
     for (struct filter_table *table = filter->tables; table; table = table->next)
         table->turned_on = table->nat.first_use = false;
-    if (!want_changes(filter, step->changes, false))
-        return fail_memory(&step->error);
+    want_changes(filter, step->changes, false);
     if (!filter->tables)
         return DONE;
     const enum outcome outcome =
@@ -215,10 +211,8 @@ enum outcome ipvs_filter_take_back(struct ipvs_directors *directors,
 {
     struct ipvs_filter *filter = directors->filter;
     char reason[FILTER_REASON_SIZE];
-    enum outcome outcome =
-        want_changes(filter, changes, true)
-            ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_ROLLBACK_FAILED, err)
-            : fail_memory(err);
+    want_changes(filter, changes, true);
+    enum outcome outcome = write_tables(filter, FAILURE_RAISES_ALARM, TAG_ROLLBACK_FAILED, err);
     for (struct filter_table *table = filter->tables; table; table = table->next) {
         table->nat.unwanted |= table->nat.first_use;
         if (!filter_table_untune(table, reason) && outcome == DONE)
@@ -247,13 +241,11 @@ static enum outcome follow_order(void *arg, const struct entry *const *entries, 
 {
     struct ipvs_filter *filter = arg;
     const struct snapshot *running = filter->directors->running;
-    bool good = true;
-    for (size_t i = 0; i < count && good; i++)
-        good = filter_tables_want(filter, running, entries[i]->node, false);
+    for (size_t i = 0; i < count; i++)
+        filter_tables_want(filter, running, entries[i]->node, false);
+    filter_tables_complete(filter, running, false);
     const enum outcome outcome =
-        good && filter_tables_complete(filter, running, false)
-            ? write_tables(filter, FAILURE_RAISES_ALARM, TAG_OPERATION_FAILED, err)
-            : fail_memory(err);
+        write_tables(filter, FAILURE_RAISES_ALARM, TAG_OPERATION_FAILED, err);
     filter_tables_tidy(filter->directors);
     return outcome;
 }
@@ -294,36 +286,30 @@ static void report_tableless(const struct ipvs_filter *filter)
     }
 }
 
-bool ipvs_filter_begin(struct ipvs_directors *directors)
+void ipvs_filter_begin(struct ipvs_directors *directors)
 {
     struct agent *agent = directors->backend->agent;
-    struct ipvs_filter *filter = calloc(1, sizeof *filter);
-    if (!filter || uv_mutex_init(&filter->lock) || uv_mutex_init(&filter->reading.lock)) {
-        free(filter);
-        return false;
-    }
+    struct ipvs_filter *filter = xcalloc(1, sizeof *filter);
+    uv_mutex_init(&filter->lock);
+    uv_mutex_init(&filter->reading.lock);
     filter->directors = directors;
     directors->filter = filter;
     filter->serving =
         (struct serving_follower){.check = check_order, .changed = follow_order, .arg = filter};
     serving_follow(agent, &filter->serving);
-    if (!filter_tables_recall(filter, directors->running) ||
-        !filter_tables_complete(filter, directors->running, true))
-        return false;
+    filter_tables_recall(filter, directors->running);
+    filter_tables_complete(filter, directors->running, true);
     /* Opening a director loads the module ip_vs, which provides the conntrack sysctl. */
     if (filter->tables)
         ipvs_director_open(directors->engines[0]);
     filter_tables_note(filter);
     reconcile_tables(filter);
     report_tableless(filter);
-    return true;
 }
 
 void ipvs_filter_end(struct ipvs_directors *directors)
 {
     struct ipvs_filter *filter = directors->filter;
-    if (!filter)
-        return;
     serving_unfollow(directors->backend->agent, &filter->serving);
     filter_tables_close(filter);
     free(filter->reading.counters.list);

@@ -11,12 +11,11 @@ struct ipvs_directors;
 
 /**
  * Load the rules of the running configuration into the kernel, before IPVS gets its services.
- * Failures raise an alarm. Sets directors->filter. Call ipvs_filter_end() even after a failure.
- * @return false if out of memory.
+ * Failures raise an alarm. Sets directors->filter.
  */
-bool ipvs_filter_begin(struct ipvs_directors *directors);
+void ipvs_filter_begin(struct ipvs_directors *directors);
 
-/** Stop the filter, and leave the kernel's rules in place. Safe without ipvs_filter_begin(). */
+/** Stop the filter, and leave the kernel's rules in place. */
 void ipvs_filter_end(struct ipvs_directors *directors);
 
 /** Update the tables after network namespaces may have appeared or gone. */

@@ -394,7 +394,7 @@ static bool is_same_kind(const struct ipvs_service_id *a, const struct ipvs_serv
     return a->family == b->family && a->protocol == b->protocol && match_of(a) == match_of(b);
 }
 
-bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,
+void filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,
                     uint32_t number, enum filter_scope scope, struct filter_needs *needs)
 {
     const struct layout layout = {ruleset, settings, number, needs};
@@ -404,11 +404,9 @@ bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings
      * If the virtual server is an invalid group of services, IPVS gets none of them, so no nftables
      * objects are needed.
      */
-    const enum outcome outcome = ipvs_ids_of(settings->node, &ids, NULL);
-    const size_t count = outcome == DONE ? ids.count : 0;
-    if (count)
+    if (ipvs_ids_of(settings->node, &ids, NULL) == DONE)
         want_features(&layout);
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < ids.count; i++) {
         const struct ipvs_service_id *id = &ids.list[i];
         if (settings->features && (!i || !is_same_kind(id, id - 1)))
             want_kind(&layout, id);
@@ -423,5 +421,4 @@ bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings
             want_service(&layout, 0, match_of(id), true, id);
     }
     ipvs_ids_clear(&ids);
-    return outcome != FAILED && !needs->claim.failed;
 }

@@ -34,10 +34,9 @@ struct filter_needs {
  * without filter settings is allowed too.
  * @param number Identifies the virtual server in the table. Must not be 0.
  * @param scope The table's current scope.
- * @param[out] needs The caller must release the references in `needs->claim`, even after a failure.
- * @return false if out of memory.
+ * @param[out] needs The caller must release the references in `needs->claim`.
  */
-bool filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,
+void filter_lay_out(struct filter_ruleset *ruleset, const struct filter_settings *settings,
                     uint32_t number, enum filter_scope scope, struct filter_needs *needs);
 
 #endif

@@ -25,7 +25,6 @@
 struct lines {
     char **list;
     size_t count, room;
-    bool failed;
     char line[LINE_SIZE]; /* the line being written */
     size_t length;
     char chain[NFT_NAME_MAXLEN]; /* the chain of the last rule */
@@ -46,14 +45,8 @@ static __attribute__((format(printf, 2, 3))) void say(struct lines *lines, const
 
 static void end_line(struct lines *lines)
 {
-    char *line = strdup(lines->line);
+    ARRAY_APPEND(lines->list, lines->count, lines->room, xstrdup(lines->line));
     lines->length = 0;
-    if (line && array_grow((void *)&lines->list, lines->count, &lines->room, sizeof line)) {
-        lines->list[lines->count++] = line;
-        return;
-    }
-    free(line);
-    lines->failed = true;
 }
 
 static void clear_lines(struct lines *lines)
@@ -73,25 +66,20 @@ static const char *or_empty(const char *text)
  * missing from the line, and so shows up as a difference.
  */
 
-static bool list_table(struct lines *lines, const struct nlmsghdr *message)
+static void list_table(struct lines *lines, const struct nlmsghdr *message)
 {
-    struct nftnl_table *table = libnftnl.nftnl_table_alloc();
-    if (!table)
-        return false;
+    struct nftnl_table *table = allocated(libnftnl.nftnl_table_alloc());
     libnftnl.nftnl_table_nlmsg_parse(message, table);
     say(lines, "the table inet %s\t%u",
         or_empty(libnftnl.nftnl_table_get_str(table, NFTNL_TABLE_NAME)),
         libnftnl.nftnl_table_get_u32(table, NFTNL_TABLE_FLAGS));
     end_line(lines);
     libnftnl.nftnl_table_free(table);
-    return true;
 }
 
-static bool list_chain(struct lines *lines, const struct nlmsghdr *message)
+static void list_chain(struct lines *lines, const struct nlmsghdr *message)
 {
-    struct nftnl_chain *chain = libnftnl.nftnl_chain_alloc();
-    if (!chain)
-        return false;
+    struct nftnl_chain *chain = allocated(libnftnl.nftnl_chain_alloc());
     libnftnl.nftnl_chain_nlmsg_parse(message, chain);
     say(lines, "the chain %s\t%s %u %d %u",
         or_empty(libnftnl.nftnl_chain_get_str(chain, NFTNL_CHAIN_NAME)),
@@ -101,7 +89,6 @@ static bool list_chain(struct lines *lines, const struct nlmsghdr *message)
         libnftnl.nftnl_chain_get_u32(chain, NFTNL_CHAIN_POLICY));
     end_line(lines);
     libnftnl.nftnl_chain_free(chain);
-    return true;
 }
 
 /*
@@ -122,11 +109,9 @@ static int list_expression(struct nftnl_expr *expression, void *arg)
     return 0;
 }
 
-static bool list_rule(struct lines *lines, const struct nlmsghdr *message)
+static void list_rule(struct lines *lines, const struct nlmsghdr *message)
 {
-    struct nftnl_rule *rule = libnftnl.nftnl_rule_alloc();
-    if (!rule)
-        return false;
+    struct nftnl_rule *rule = allocated(libnftnl.nftnl_rule_alloc());
     libnftnl.nftnl_rule_nlmsg_parse(message, rule);
     const char *chain = or_empty(libnftnl.nftnl_rule_get_str(rule, NFTNL_RULE_CHAIN));
     lines->place = strcmp(chain, lines->chain) != 0 ? 0 : lines->place + 1;
@@ -135,14 +120,11 @@ static bool list_rule(struct lines *lines, const struct nlmsghdr *message)
     libnftnl.nftnl_expr_foreach(rule, list_expression, lines);
     end_line(lines);
     libnftnl.nftnl_rule_free(rule);
-    return true;
 }
 
-static bool list_set(struct lines *lines, const struct nlmsghdr *message)
+static void list_set(struct lines *lines, const struct nlmsghdr *message)
 {
-    struct nftnl_set *set = libnftnl.nftnl_set_alloc();
-    if (!set)
-        return false;
+    struct nftnl_set *set = allocated(libnftnl.nftnl_set_alloc());
     libnftnl.nftnl_set_nlmsg_parse(message, set);
     say(lines, "the set %s\t%u %u %u %ju",
         or_empty(libnftnl.nftnl_set_get_str(set, NFTNL_SET_NAME)),
@@ -152,7 +134,6 @@ static bool list_set(struct lines *lines, const struct nlmsghdr *message)
         (uintmax_t)libnftnl.nftnl_set_get_u64(set, NFTNL_SET_TIMEOUT));
     end_line(lines);
     libnftnl.nftnl_set_free(set);
-    return true;
 }
 
 static int list_element(struct nftnl_set_elem *element, void *arg)
@@ -175,21 +156,18 @@ static int list_element(struct nftnl_set_elem *element, void *arg)
     return 0;
 }
 
-static bool list_elements(struct lines *lines, const struct nlmsghdr *message)
+static void list_elements(struct lines *lines, const struct nlmsghdr *message)
 {
-    struct nftnl_set *set = libnftnl.nftnl_set_alloc();
-    if (!set)
-        return false;
+    struct nftnl_set *set = allocated(libnftnl.nftnl_set_alloc());
     libnftnl.nftnl_set_elems_nlmsg_parse(message, set);
     lines->set = or_empty(libnftnl.nftnl_set_get_str(set, NFTNL_SET_NAME));
     libnftnl.nftnl_set_elem_foreach(set, list_element, lines);
     libnftnl.nftnl_set_free(set);
-    return true;
 }
 
 static void list_message(struct lines *lines, const struct nlmsghdr *message)
 {
-    static bool (*const listers[])(struct lines *, const struct nlmsghdr *) = {
+    static void (*const listers[])(struct lines *, const struct nlmsghdr *) = {
         [NFT_MSG_NEWTABLE] = list_table,      [NFT_MSG_DELTABLE] = list_table,
         [NFT_MSG_NEWCHAIN] = list_chain,      [NFT_MSG_DELCHAIN] = list_chain,
         [NFT_MSG_NEWRULE] = list_rule,        [NFT_MSG_DELRULE] = list_rule,
@@ -197,8 +175,8 @@ static void list_message(struct lines *lines, const struct nlmsghdr *message)
         [NFT_MSG_NEWSETELEM] = list_elements, [NFT_MSG_DELSETELEM] = list_elements,
     };
     const size_t type = NFNL_MSG_TYPE(message->nlmsg_type);
-    if (type < COUNT(listers) && listers[type] && !listers[type](lines, message))
-        lines->failed = true;
+    if (type < COUNT(listers) && listers[type])
+        listers[type](lines, message);
 }
 
 static int order_lines(const void *a, const void *b)
@@ -213,7 +191,7 @@ static int list_batch(struct lines *lines, struct filter_batch *batch)
         list_message(lines, message);
     if (lines->count)
         qsort((void *)lines->list, lines->count, sizeof *lines->list, order_lines);
-    const bool failed = batch->failed || lines->failed;
+    const bool failed = batch->failed;
     filter_batch_clear(batch);
     return failed ? ENOMEM : 0;
 }
@@ -346,10 +324,8 @@ static int add_counter(struct nftnl_expr *expression, void *arg)
     struct filter_counters *counters = counting->counters;
     if (strcmp(libnftnl.nftnl_expr_get_str(expression, NFTNL_EXPR_NAME), "counter") != 0)
         return 0;
-    if (!array_grow(&counters->list, counters->count, &counters->room, sizeof *counters->list))
-        return -1;
     counting->counter.packets = libnftnl.nftnl_expr_get_u64(expression, NFTNL_EXPR_CTR_PACKETS);
-    counters->list[counters->count++] = counting->counter;
+    ARRAY_APPEND(counters->list, counters->count, counters->room, counting->counter);
     return 0;
 }
 
@@ -375,12 +351,11 @@ int filter_read_counters(const char *path, struct filter_counters *counters)
     for (const struct nlmsghdr *message = NULL;
          !error && (message = filter_batch_next(&batch, message));) {
         struct counting counting = {counters, {.feature = message->nlmsg_seq - 1}};
-        struct nftnl_set *set = libnftnl.nftnl_set_alloc();
-        if (!set || libnftnl.nftnl_set_elems_nlmsg_parse(message, set) < 0 ||
+        struct nftnl_set *set = allocated(libnftnl.nftnl_set_alloc());
+        if (libnftnl.nftnl_set_elems_nlmsg_parse(message, set) < 0 ||
             libnftnl.nftnl_set_elem_foreach(set, count_element, &counting) < 0)
             error = ENOMEM;
-        if (set)
-            libnftnl.nftnl_set_free(set);
+        libnftnl.nftnl_set_free(set);
     }
     filter_batch_clear(&batch);
     return error;

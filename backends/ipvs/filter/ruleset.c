@@ -32,19 +32,14 @@ void filter_claim_add(struct filter_claim *claim, struct filter_ruleset *ruleset
     struct hash_table *table = table_of(ruleset, object);
     const uint64_t hash = hash_bytes(0, object, sizeof *object);
     struct filter_item *item = hash_table_find(table, hash, is_object, object);
-    const bool is_new = !item;
-    if (!array_grow(&claim->items, claim->count, &claim->room, sizeof(struct filter_item *)) ||
-        (is_new && !(item = calloc(1, sizeof *item)))) {
-        claim->failed = true;
-        return;
-    }
-    if (is_new) {
+    if (!item) {
+        item = xcalloc(1, sizeof *item);
         item->object = *object;
         hash_table_add(table, &item->link, hash);
     }
     if (!item->users++)
         touch(ruleset, item);
-    claim->items[claim->count++] = item;
+    ARRAY_APPEND(claim->items, claim->count, claim->room, item);
 }
 
 void filter_claim_release(struct filter_claim *claim, struct filter_ruleset *ruleset)

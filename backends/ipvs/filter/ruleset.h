@@ -35,7 +35,6 @@ struct filter_ruleset {
 struct filter_claim {
     struct filter_item **items; /**< The array is owned. The items belong to the ruleset. */
     size_t count, room;
-    bool failed; /**< An allocation has failed. */
 };
 
 /**

@@ -60,7 +60,7 @@ static int order_counters(const void *a, const void *b)
 }
 
 /*
- * Copy the namespace paths of all nftables tables that exist in the kernel. "" stands for the
+ * Copy the namespace paths of all nftables tables that exist in the kernel. NULL stands for the
  * agent's own namespace.
  * @return How long the counters may be cached: the shortest time that any director allows.
  */
@@ -73,9 +73,8 @@ static uint64_t copy_paths(struct ipvs_filter *filter, char ***paths, size_t *co
         const enum filter_status status = table->status;
         if (table->policy.statistics_age < age)
             age = table->policy.statistics_age;
-        if ((status == TABLE_ACTIVE || status == TABLE_DIFFERS) &&
-            array_grow((void *)paths, *count, &room, sizeof **paths))
-            (*paths)[(*count)++] = strdup(table->path ? table->path : "");
+        if (status == TABLE_ACTIVE || status == TABLE_DIFFERS)
+            ARRAY_APPEND(*paths, *count, room, xstrdup(table->path));
     }
     uv_mutex_unlock(&filter->lock);
     return *count ? age : 0;
@@ -93,8 +92,7 @@ static void read_anew(struct ipvs_filter *filter)
     reading->expires = reading->begun + copy_paths(filter, &paths, &count);
     counters->count = 0;
     for (size_t i = 0; i < count; i++) {
-        const int error =
-            paths[i] ? filter_read_counters(*paths[i] ? paths[i] : NULL, counters) : 0;
+        const int error = filter_read_counters(paths[i], counters);
         if (error)
             log_warning(AREA_IPVS, "the counters of nftables cannot be read: %s",
                         strerrordesc_np(error));
@@ -221,14 +219,12 @@ static enum outcome read_metrics(struct backend *backend, const struct snapshot 
     if (!begin_reader(&reader, backend, table->since))
         return DONE;
     EACH_ENTRY(backend->schema, running, SERVERS, entry) {
-        double *row =
-            look(&reader, entry->node, &view)
-                ? metric_table_add(table, (const char *[]){leaf_value(entry->node, "name")})
-                : NULL;
-        for (size_t i = 0; row && i < FILTER_COUNTED; i++)
+        if (!look(&reader, entry->node, &view))
+            continue;
+        double *row = metric_table_add(table, (const char *[]){leaf_value(entry->node, "name")});
+        for (size_t i = 0; i < FILTER_COUNTED; i++)
             row[i] = view.counted & FILTER_BIT(i) ? metric_whole(view.counters[i]) : METRIC_ABSENT;
-        if (row)
-            row[FILTER_COUNTED] = view.status == TABLE_ACTIVE;
+        row[FILTER_COUNTED] = view.status == TABLE_ACTIVE;
     }
     end_reader(&reader);
     return DONE;

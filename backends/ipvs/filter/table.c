@@ -171,9 +171,8 @@ static int open_watch(struct filter_table *table)
     const int handle = privilege_open_filter(table->path);
     if (handle < 0)
         return errno;
-    struct filter_watch *watch = malloc(sizeof *watch);
-    const int error =
-        watch ? -uv_poll_init(table->directors->backend->loop, &watch->poll, handle) : ENOMEM;
+    struct filter_watch *watch = xmalloc(sizeof *watch);
+    const int error = -uv_poll_init(table->directors->backend->loop, &watch->poll, handle);
     if (error) {
         free(watch);
         close(handle);
@@ -428,21 +427,16 @@ static void free_table(struct filter_table *table)
 struct filter_table *filter_table_new(struct ipvs_directors *directors, const char *director,
                                       const char *path, void (*acted)(struct ipvs_directors *))
 {
-    struct filter_table *table = calloc(1, sizeof *table);
-    if (!table)
-        return NULL;
+    struct filter_table *table = xcalloc(1, sizeof *table);
     table->directors = directors;
-    table->director = strdup(director);
-    table->path = path ? strdup(path) : NULL;
+    table->director = xstrdup(director);
+    table->path = xstrdup(path);
     table->acted = acted;
     table->since = clock_now();
     table->patience_ms = PATIENCE_MS;
+    uv_timer_init(directors->backend->loop, &table->timer);
     table->timer.data = table;
-    if (table->director && (table->path || !path) &&
-        !uv_timer_init(directors->backend->loop, &table->timer))
-        return table;
-    free_table(table);
-    return NULL;
+    return table;
 }
 
 static void on_closed(uv_handle_t *handle)

@@ -69,7 +69,7 @@ struct filter_table {
 
 /**
  * Create an empty table in memory, without changing the kernel. `director` and `path` are copied.
- * @return The table, which must be freed with filter_table_close(), or NULL if out of memory.
+ * @return The table, which must be freed with filter_table_close().
  */
 struct filter_table *filter_table_new(struct ipvs_directors *directors, const char *director,
                                       const char *path, void (*acted)(struct ipvs_directors *));

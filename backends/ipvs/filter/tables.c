@@ -16,6 +16,7 @@
 #include "backends/ipvs/model/named.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -42,14 +43,12 @@ static struct filter_table *find_table(const struct ipvs_filter *filter, const c
     return table;
 }
 
-/* Create a table, and add it to the list. Return NULL if out of memory. */
+/* Create a table, and add it to the list. */
 static struct filter_table *add_table(struct ipvs_filter *filter, const struct snapshot *running,
                                       const char *director, const char *path)
 {
     struct filter_table *table =
         filter_table_new(filter->directors, director, path, filter_tables_tidy);
-    if (!table)
-        return NULL;
     filter_table_configure(table, running);
     uv_mutex_lock(&filter->lock);
     table->next = filter->tables;
@@ -97,31 +96,25 @@ static void read_boot(struct ipvs_filter *filter)
         close(file);
 }
 
-bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running)
+void filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running)
 {
     char file[PATH_MAX], *rest;
     size_t size;
-    bool good = true;
     read_boot(filter);
     snprintf(file, sizeof file, "%s/" NOTES, run_folder(filter));
     filter->notes = file_read_at(AT_FDCWD, file, NOTES_MOST, &size);
     if (!filter->notes)
-        return true;
-    char *lines = rest = strndup(filter->notes, size);
-    for (char *path; good && (path = strsep(&rest, "\n"));) {
+        return;
+    char *lines = rest = xstrndup(filter->notes, size);
+    for (char *path; (path = strsep(&rest, "\n"));) {
         const char *boot = strsep(&path, " "), *director = strsep(&path, " ");
         if (!director || find_table(filter, director, path))
             continue;
         struct filter_table *table = add_table(filter, running, director, path);
-        if (table) {
-            table->written = !strncmp(boot, filter->boot, strlen(filter->boot));
-            table->nat.used = table->nat.inherited = table->written && strstr(boot, NAT_USED);
-        }
-        good = table;
+        table->written = starts_with(boot, filter->boot);
+        table->nat.used = table->nat.inherited = table->written && strstr(boot, NAT_USED);
     }
-    good = good && lines;
     free(lines);
-    return good;
 }
 
 static bool write_notes(const struct ipvs_filter *filter, const char *notes)
@@ -152,8 +145,7 @@ void filter_tables_note(struct ipvs_filter *filter)
         text_add_string(&text, "\n");
     }
     char *notes = text_take(&text);
-    if (notes && (!filter->notes || strcmp(notes, filter->notes) != 0) &&
-        !write_notes(filter, notes))
+    if (!same_string(notes, filter->notes) && !write_notes(filter, notes))
         log_warning(AREA_IPVS,
                     "cannot write %s/" NOTES ": %s; the next start may leave old rules in nftables",
                     run_folder(filter), strerrordesc_np(errno));
@@ -178,9 +170,7 @@ static bool is_number(const void *number, const void *value)
 static struct filter_server *new_server(struct ipvs_filter *filter, const char *name)
 {
     const size_t size = strlen(name) + 1;
-    struct filter_server *server = calloc(1, sizeof *server + size);
-    if (!server)
-        return NULL;
+    struct filter_server *server = xcalloc(1, sizeof *server + size);
     memcpy(server->name, name, size);
     uint32_t value = (uint32_t)hash_text(0, name);
     while (!value || value == UINT32_MAX ||
@@ -217,17 +207,14 @@ static void free_server(struct ipvs_filter *filter, struct filter_server *server
     free(server);
 }
 
-static bool lay_out(struct ipvs_filter *filter, struct filter_server *server,
+static void lay_out(struct ipvs_filter *filter, struct filter_server *server,
                     struct filter_table *table, const struct filter_settings *settings)
 {
     struct filter_needs needs;
-    const bool good =
-        filter_lay_out(&table->ruleset, settings, server->number.value, table->scope, &needs);
-    if (!good || !needs.claim.count) {
-        filter_claim_release(&needs.claim, &table->ruleset);
-        if (good || !server->table)
-            free_server(filter, server);
-        return good;
+    filter_lay_out(&table->ruleset, settings, server->number.value, table->scope, &needs);
+    if (!needs.claim.count) {
+        free_server(filter, server);
+        return;
     }
     leave_table(server);
     server->needs = needs;
@@ -241,58 +228,48 @@ static bool lay_out(struct ipvs_filter *filter, struct filter_server *server,
     server->mark = needs.mark;
     server->table = table;
     uv_mutex_unlock(&filter->lock);
-    return true;
 }
 
 /*
- * Set `*table` to a virtual server's nftables table, which is created if necessary, or to NULL if
- * no table is needed. Return false if out of memory.
+ * Return a virtual server's nftables table, which is created if necessary, or NULL if no table is
+ * needed.
  */
-static bool table_for(struct ipvs_filter *filter, const struct snapshot *running,
-                      const struct filter_settings *settings, struct filter_table **table)
+static struct filter_table *table_for(struct ipvs_filter *filter, const struct snapshot *running,
+                                      const struct filter_settings *settings)
 {
     const struct backend *backend = filter->directors->backend;
     char *path = NULL;
-    *table = NULL;
     if (!settings->node || !steering_serves(backend->agent, settings->node))
-        return true;
+        return NULL;
     const char *director = ipvs_desired_director(settings->node);
-    if (strcmp(director, IPVS_MAIN) != 0 &&
-        !ipvs_director_path(lookup_node(backend->schema, running, DIRECTORS, director), &path))
-        return false;
-    *table = find_table(filter, director, path);
-    if (!*table && settings->features)
-        *table = add_table(filter, running, director, path);
+    if (strcmp(director, IPVS_MAIN) != 0)
+        path = ipvs_director_path(lookup_node(backend->schema, running, DIRECTORS, director));
+    struct filter_table *table = find_table(filter, director, path);
+    if (!table && settings->features)
+        table = add_table(filter, running, director, path);
     free(path);
-    return *table || !settings->features;
+    return table;
 }
 
-bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
+void filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
                         const struct lyd_node *node, bool gone)
 {
     const struct filter_settings settings = filter_settings_of(gone ? NULL : node);
-    struct filter_table *table;
     if (!settings.features && !filter->tables)
-        return true;
-    if (!table_for(filter, running, &settings, &table))
-        return false;
+        return;
+    struct filter_table *table = table_for(filter, running, &settings);
     const char *name = leaf_value(node, "name");
     struct filter_server *server = hash_table_find_text(&filter->servers, name);
-    if (!table) {
+    if (table)
+        lay_out(filter, server ? server : new_server(filter, name), table, &settings);
+    else
         free_server(filter, server);
-        return true;
-    }
-    if (!server && !(server = new_server(filter, name)))
-        return false;
-    return lay_out(filter, server, table, &settings);
 }
 
-static bool want_all(struct ipvs_filter *filter, const struct snapshot *running)
+static void want_all(struct ipvs_filter *filter, const struct snapshot *running)
 {
     EACH_ENTRY(filter->directors->backend->schema, running, SERVERS, entry)
-        if (!filter_tables_want(filter, running, entry->node, false))
-            return false;
-    return true;
+        filter_tables_want(filter, running, entry->node, false);
 }
 
 /*
@@ -306,27 +283,25 @@ static bool may_have_connections(struct ipvs_filter *filter, const struct snapsh
     if (leaf_is(lookup_node(schema, running, DIRECTORS, table->director), "parameters/conntrack",
                 "false"))
         return false;
-    EACH_ENTRY(schema, running, SERVERS, entry) {
-        struct filter_table *found;
-        if (!table_for(filter, running, &(struct filter_settings){.node = entry->node}, &found) ||
-            found == table)
+    EACH_ENTRY(schema, running, SERVERS, entry)
+        if (table_for(filter, running, &(struct filter_settings){.node = entry->node}) == table)
             return true;
-    }
     return false;
 }
 
-bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all)
+void filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all)
 {
     bool again = false;
-    if (all && !want_all(filter, running))
-        return false;
+    if (all)
+        want_all(filter, running);
     for (struct filter_table *table = filter->tables; table; table = table->next) {
         again = again || table->scope != filter_table_needs(table);
         table->scope = filter_table_needs(table);
         table->nat.unwanted =
             table->nat.used && !table->nat.users && !may_have_connections(filter, running, table);
     }
-    return !again || want_all(filter, running);
+    if (again)
+        want_all(filter, running);
 }
 
 void filter_tables_close(struct ipvs_filter *filter)

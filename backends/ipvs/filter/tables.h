@@ -53,11 +53,8 @@ struct ipvs_filter {
     struct filter_reading reading;
 };
 
-/**
- * Add the tables that an earlier run of the agent has listed in the run folder. Return false if out
- * of memory.
- */
-bool filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running);
+/** Add the tables that an earlier run of the agent has listed in the run folder. */
+void filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running);
 
 /** Update the file that lists the tables, if it is out of date. A failure is logged. */
 void filter_tables_note(struct ipvs_filter *filter);
@@ -66,18 +63,16 @@ void filter_tables_note(struct ipvs_filter *filter);
  * Update the rulesets for one virtual server. Nothing is written to the kernel.
  * @param gone True if the virtual server is being removed. `node` then belongs to another
  *     configuration than `running`.
- * @return false if out of memory.
  */
-bool filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
+void filter_tables_want(struct ipvs_filter *filter, const struct snapshot *running,
                         const struct lyd_node *node, bool gone);
 
 /**
  * Finish a series of filter_tables_want() calls. If a table's scope (enum filter_scope) has
  * changed, the nftables objects of all virtual servers are computed again.
  * @param all Compute the objects of all virtual servers in any case.
- * @return false if out of memory.
  */
-bool filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all);
+void filter_tables_complete(struct ipvs_filter *filter, const struct snapshot *running, bool all);
 
 /**
  * Clean up after a change: close each table that is not needed and has been removed from the

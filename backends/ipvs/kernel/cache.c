@@ -1,12 +1,12 @@
 #include "backends/ipvs/kernel/cache.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <uv.h>
 
 #include "backends/ipvs/kernel/kernel.h"
 #include "backends/ipvs/kernel/netlink.h"
 #include "backends/ipvs/kernel/pool.h"
+#include "base/alloc.h"
 
 struct ipvs_cache {
     struct ipvs_pool *pool;
@@ -19,19 +19,10 @@ struct ipvs_cache {
 
 struct ipvs_cache *ipvs_cache_new(struct ipvs_pool *pool)
 {
-    struct ipvs_cache *cache = calloc(1, sizeof *cache);
-    if (!cache)
-        return NULL;
+    struct ipvs_cache *cache = xcalloc(1, sizeof *cache);
     cache->pool = pool;
-    if (uv_mutex_init(&cache->lock) != 0) {
-        free(cache);
-        return NULL;
-    }
-    if (uv_cond_init(&cache->ended) != 0) {
-        uv_mutex_destroy(&cache->lock);
-        free(cache);
-        return NULL;
-    }
+    uv_mutex_init(&cache->lock);
+    uv_cond_init(&cache->ended);
     return cache;
 }
 
@@ -76,8 +67,8 @@ static int read_all(struct ipvs_cache *cache, struct ipvs_reading *reading)
         return error;
     error = ipvs_read_table(lease.sock, &reading->table);
     ipvs_pool_give(cache->pool, &lease, error);
-    if (!error && !ipvs_index_make(&reading->table, &reading->index))
-        error = ENOMEM;
+    if (!error)
+        ipvs_index_make(&reading->table, &reading->index);
     return error;
 }
 
@@ -130,14 +121,11 @@ int ipvs_cache_read(struct ipvs_cache *cache, uint64_t asked, uint64_t limit,
     uint64_t generation = cache->generation;
     uv_mutex_unlock(&cache->lock);
 
-    struct ipvs_reading *made = calloc(1, sizeof *made);
-    int error = made ? 0 : ENOMEM;
-    if (made) {
-        atomic_init(&made->refs, 1);
-        made->time = uv_hrtime();
-        made->generation = generation;
-        error = read_all(cache, made);
-    }
+    struct ipvs_reading *made = xcalloc(1, sizeof *made);
+    atomic_init(&made->refs, 1);
+    made->time = uv_hrtime();
+    made->generation = generation;
+    const int error = read_all(cache, made);
     if (error) {
         ipvs_reading_unref(made);
         made = NULL;

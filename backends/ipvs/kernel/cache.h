@@ -27,7 +27,7 @@ struct ipvs_reading {
 /** The cache with the last reading of a director's table. */
 struct ipvs_cache;
 
-/** Create an empty cache, which borrows `pool`. Return NULL if out of memory. */
+/** Create an empty cache, which borrows `pool`. */
 struct ipvs_cache *ipvs_cache_new(struct ipvs_pool *pool);
 
 /** Free a cache, which may be NULL. No other thread must be using it. */

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "backends/ipvs/kernel/area.h"
+#include "base/alloc.h"
 #include "privilege/privilege.h"
 
 #define CONTROLLER "nlctrl"
@@ -89,11 +90,10 @@ static void on_closed(uv_handle_t *handle)
 
 struct ipvs_family_watch *ipvs_family_watch(uv_loop_t *loop, ipvs_family_fn told, void *arg)
 {
-    struct ipvs_family_watch *watch = calloc(1, sizeof *watch);
-    if (!watch)
-        return NULL;
-    *watch = (struct ipvs_family_watch){.told = told, .arg = arg, .sock = nl_socket_alloc()};
-    int error = watch->sock ? join(watch->sock) : -NLE_NOMEM;
+    struct ipvs_family_watch *watch = xcalloc(1, sizeof *watch);
+    *watch =
+        (struct ipvs_family_watch){.told = told, .arg = arg, .sock = allocated(nl_socket_alloc())};
+    int error = join(watch->sock);
     if (!error && uv_poll_init(loop, &watch->poll, nl_socket_get_fd(watch->sock)) != 0)
         error = -NLE_FAILURE;
     if (error) {

@@ -77,8 +77,6 @@ static int take_service(struct nlmsghdr *msg, void *data)
     if (error)
         return error;
     struct ipvs_service *service = ipvs_table_add(data);
-    if (!service)
-        return ENOMEM;
     service->id.family = get_u16(attrs, IPVS_SVC_ATTR_AF);
     service->id.mark = get_u32(attrs, IPVS_SVC_ATTR_FWMARK);
     if (!service->id.mark) {
@@ -109,8 +107,6 @@ static int take_destination(struct nlmsghdr *msg, void *data)
     if (error)
         return error;
     struct ipvs_destination *destination = ipvs_service_add(service);
-    if (!destination)
-        return ENOMEM;
     /* Kernels before 3.18 do not say the family: it is the service's. */
     uint16_t family = get_u16(attrs, IPVS_DEST_ATTR_ADDR_FAMILY);
     destination->id.family = family ? family : service->id.family;

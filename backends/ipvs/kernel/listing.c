@@ -72,8 +72,6 @@ static uint16_t take_protocol(const char **at)
 static int take_service(const char *at, struct ipvs_table *listed)
 {
     struct ipvs_service *service = ipvs_table_add(listed);
-    if (!service)
-        return ENOMEM;
     service->id.protocol = take_protocol(&at);
     if (!service->id.protocol)
         return 0;
@@ -95,10 +93,8 @@ static int take_destination(const char *at, struct ipvs_service *service)
 {
     static const char *const methods[] = {"Masq", "Local", "Tunnel", "Route", "Bypass"};
     struct ipvs_destination *destination = ipvs_service_add(service);
-    struct ipvs_destination_id *id = destination ? &destination->id : NULL;
+    struct ipvs_destination_id *id = &destination->id;
     size_t method = 0;
-    if (!destination)
-        return ENOMEM;
     if (!take_address(&at, &id->family, id->address, &id->port))
         return EBADMSG;
     at += strspn(at, " ");

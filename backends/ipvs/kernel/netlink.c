@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
 #include "privilege/privilege.h"
 
 #define RECEIVE_SIZE (64 * 1024) /* a dump comes in messages of 32 KiB at most */
@@ -44,8 +45,8 @@ static int begin(struct ipvs_socket *sock, int fd)
     struct timeval silence = {.tv_sec = SILENCE_SECONDS};
     int one = 1;
 
-    sock->sock = nl_socket_alloc();
-    int error = sock->sock ? errno_of(nl_socket_set_fd(sock->sock, NETLINK_GENERIC, fd)) : ENOMEM;
+    sock->sock = allocated(nl_socket_alloc());
+    int error = errno_of(nl_socket_set_fd(sock->sock, NETLINK_GENERIC, fd));
     if (error) {
         close(fd);
         return error;
@@ -249,23 +250,18 @@ int ipvs_read_info(struct ipvs_socket *sock)
 int ipvs_open(const char *path, struct ipvs_socket **opened, bool *entered)
 {
     int fd = privilege_open_netlink(path, NETLINK_GENERIC, 0);
-    struct ipvs_socket *sock = NULL;
-    int error = fd < 0 ? errno : 0;
     *opened = NULL;
     if (entered)
         *entered = fd >= 0;
-    if (!error && !(sock = calloc(1, sizeof *sock))) {
-        close(fd);
-        error = ENOMEM;
-    }
-    if (!sock)
-        return error;
+    if (fd < 0)
+        return errno;
+    struct ipvs_socket *sock = xcalloc(1, sizeof *sock);
     sock->fd = -1;
-    sock->buffer = malloc((size_t)RECEIVE_COUNT * RECEIVE_SIZE);
-    sock->batch = malloc(SEND_SIZE);
-    error = begin(sock, fd);
+    sock->buffer = xmalloc((size_t)RECEIVE_COUNT * RECEIVE_SIZE);
+    sock->batch = xmalloc(SEND_SIZE);
+    int error = begin(sock, fd);
     if (!error)
-        error = sock->buffer && sock->batch ? ipvs_read_info(sock) : ENOMEM;
+        error = ipvs_read_info(sock);
     if (error)
         ipvs_close(sock);
     else

@@ -4,14 +4,10 @@
 
 #include "base/array.h"
 
-static bool add_operation(struct ipvs_operations *operations, struct ipvs_operation operation)
+static void add_operation(struct ipvs_operations *operations, struct ipvs_operation operation)
 {
-    if (!array_grow(&operations->list, operations->count, &operations->room,
-                    sizeof *operations->list))
-        return false;
     operation.result = IPVS_NOT_RUN;
-    operations->list[operations->count++] = operation;
-    return true;
+    ARRAY_APPEND(operations->list, operations->count, operations->room, operation);
 }
 
 void ipvs_operations_clear(struct ipvs_operations *operations)
@@ -21,7 +17,7 @@ void ipvs_operations_clear(struct ipvs_operations *operations)
 }
 
 /* Add and edit destinations, and say which of the held ones are wanted. */
-static bool plan_wanted(const struct ipvs_service *service, const struct ipvs_service *old,
+static void plan_wanted(const struct ipvs_service *service, const struct ipvs_service *old,
                         bool *wanted, struct ipvs_operations *operations)
 {
     for (size_t i = 0; i < service->count; i++) {
@@ -35,45 +31,38 @@ static bool plan_wanted(const struct ipvs_service *service, const struct ipvs_se
                                            .old_destination = was};
         if (was)
             wanted[was - old->destinations] = true;
-        if (was && ipvs_destination_same(destination, was))
-            continue;
-        if (!add_operation(operations, operation))
-            return false;
+        if (!was || !ipvs_destination_same(destination, was))
+            add_operation(operations, operation);
     }
-    return true;
 }
 
-static bool plan_destinations(const struct ipvs_service *service, const struct ipvs_service *old,
+static void plan_destinations(const struct ipvs_service *service, const struct ipvs_service *old,
                               struct ipvs_operations *operations, struct ipvs_operations *deletions)
 {
     size_t held = old ? old->count : 0;
-    bool *wanted = held ? calloc(held, sizeof *wanted) : NULL;
-    bool complete = (!held || wanted) && plan_wanted(service, old, wanted, operations);
-    for (size_t i = 0; i < held && complete; i++) {
+    bool *wanted = held ? xcalloc(held, sizeof *wanted) : NULL;
+    plan_wanted(service, old, wanted, operations);
+    for (size_t i = 0; i < held; i++)
         if (!wanted[i])
-            complete = add_operation(
-                deletions, (struct ipvs_operation){.verb = IPVS_DELETE,
-                                                   .id = &service->id,
-                                                   .service = service,
-                                                   .old_service = old,
-                                                   .old_destination = &old->destinations[i]});
-    }
+            add_operation(deletions,
+                          (struct ipvs_operation){.verb = IPVS_DELETE,
+                                                  .id = &service->id,
+                                                  .service = service,
+                                                  .old_service = old,
+                                                  .old_destination = &old->destinations[i]});
     free(wanted);
-    return complete;
 }
 
-static bool plan_service(const struct ipvs_service *service, const struct ipvs_service *old,
+static void plan_service(const struct ipvs_service *service, const struct ipvs_service *old,
                          struct ipvs_operations *operations, struct ipvs_operations *deletions)
 {
     struct ipvs_operation operation = {.verb = old ? IPVS_EDIT : IPVS_ADD,
                                        .id = &service->id,
                                        .service = service,
                                        .old_service = old};
-    if (!old || !ipvs_service_same(service, old)) {
-        if (!add_operation(operations, operation))
-            return false;
-    }
-    return plan_destinations(service, old, operations, deletions);
+    if (!old || !ipvs_service_same(service, old))
+        add_operation(operations, operation);
+    plan_destinations(service, old, operations, deletions);
 }
 
 /*
@@ -82,36 +71,32 @@ static bool plan_service(const struct ipvs_service *service, const struct ipvs_s
  * would take quadratic time. They go from the last to the first, so that adding the same again
  * finds each at once.
  */
-bool ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
+void ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
                struct ipvs_operations *operations)
 {
     struct ipvs_index wanted = {0}, present = {0};
     struct ipvs_operations deletions = {0};
     *operations = (struct ipvs_operations){0};
-    bool complete = ipvs_index_make(desired, &wanted) && ipvs_index_make(held, &present);
+    ipvs_index_make(desired, &wanted);
+    ipvs_index_make(held, &present);
 
-    for (size_t i = 0; i < present.count && complete; i++) {
+    for (size_t i = 0; i < present.count; i++) {
         struct ipvs_service *old = present.services[i];
         ipvs_service_sort(old);
         if (!ipvs_index_find(&wanted, &old->id))
-            complete = add_operation(
-                &deletions,
-                (struct ipvs_operation){.verb = IPVS_DELETE, .id = &old->id, .old_service = old});
+            add_operation(&deletions, (struct ipvs_operation){
+                                          .verb = IPVS_DELETE, .id = &old->id, .old_service = old});
     }
-    for (size_t i = 0; i < desired->count && complete; i++) {
+    for (size_t i = 0; i < desired->count; i++) {
         const struct ipvs_service *service = &desired->services[i];
         if (ipvs_index_find(&wanted, &service->id) == service)
-            complete = plan_service(service, ipvs_index_find(&present, &service->id), operations,
-                                    &deletions);
+            plan_service(service, ipvs_index_find(&present, &service->id), operations, &deletions);
     }
-    for (size_t i = deletions.count; i-- > 0 && complete;)
-        complete = add_operation(operations, deletions.list[i]);
+    for (size_t i = deletions.count; i-- > 0;)
+        add_operation(operations, deletions.list[i]);
     ipvs_operations_clear(&deletions);
     ipvs_index_clear(&wanted);
     ipvs_index_clear(&present);
-    if (!complete)
-        ipvs_operations_clear(operations);
-    return complete;
 }
 
 bool ipvs_operations_cut(const struct ipvs_operations *operations, bool go_on)
@@ -140,11 +125,10 @@ static enum ipvs_verb opposite(enum ipvs_verb verb)
     return verb;
 }
 
-bool ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operations *inverse)
+void ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operations *inverse)
 {
-    bool complete = true;
     *inverse = (struct ipvs_operations){0};
-    for (size_t i = operations->count; i-- > 0 && complete;) {
+    for (size_t i = operations->count; i-- > 0;) {
         const struct ipvs_operation *done = &operations->list[i];
         if (done->result != 0 && done->result != IPVS_LOST)
             continue;
@@ -154,11 +138,8 @@ bool ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operation
                                       .old_service = done->service,
                                       .destination = done->old_destination,
                                       .old_destination = done->destination};
-        complete = add_operation(inverse, back);
-        if (done->verb == IPVS_DELETE && !ipvs_on_destination(done) && complete)
-            complete = plan_wanted(done->old_service, NULL, NULL, inverse);
+        add_operation(inverse, back);
+        if (done->verb == IPVS_DELETE && !ipvs_on_destination(done))
+            plan_wanted(done->old_service, NULL, NULL, inverse);
     }
-    if (!complete)
-        ipvs_operations_clear(inverse);
-    return complete;
 }

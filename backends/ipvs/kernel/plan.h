@@ -50,9 +50,8 @@ struct ipvs_operations {
  * @param desired The table that the kernel should have.
  * @param held The part of the kernel's table that may be changed. Its destinations get sorted.
  * @param[out] operations Borrows from both tables. Free it with ipvs_operations_clear().
- * @return false if out of memory.
  */
-bool ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
+void ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
                struct ipvs_operations *operations);
 
 /**
@@ -60,9 +59,8 @@ bool ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
  * order. A deleted service is added with all the destinations that it had.
  * @param[out] inverse Borrows from the same tables as `operations`. Free it with
  *     ipvs_operations_clear().
- * @return false if out of memory.
  */
-bool ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operations *inverse);
+void ipvs_invert(const struct ipvs_operations *operations, struct ipvs_operations *inverse);
 
 /**
  * Return whether the netlink socket failed while the operations ran. That is the case if some

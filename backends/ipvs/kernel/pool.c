@@ -4,6 +4,7 @@
 #include <uv.h>
 
 #include "backends/ipvs/kernel/netlink.h"
+#include "base/alloc.h"
 
 #define IDLE_SOCKETS 4 /* as many as read at once on a busy day */
 
@@ -17,13 +18,9 @@ struct ipvs_pool {
 
 struct ipvs_pool *ipvs_pool_new(const char *path)
 {
-    struct ipvs_pool *pool = calloc(1, sizeof *pool);
-    if (pool && uv_mutex_init(&pool->lock) != 0) {
-        free(pool);
-        pool = NULL;
-    }
-    if (pool)
-        pool->path = path;
+    struct ipvs_pool *pool = xcalloc(1, sizeof *pool);
+    uv_mutex_init(&pool->lock);
+    pool->path = path;
     return pool;
 }
 

@@ -19,7 +19,7 @@ struct ipvs_lease {
 /**
  * Create an empty pool.
  * @param path The network namespace of the sockets, as in namespace.h. Borrowed.
- * @return To be freed with ipvs_pool_free(). NULL if out of memory.
+ * @return To be freed with ipvs_pool_free().
  */
 struct ipvs_pool *ipvs_pool_new(const char *path);
 

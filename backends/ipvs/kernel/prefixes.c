@@ -16,12 +16,9 @@ bool ipvs_prefix_parse(const char *text, struct ipvs_prefix *address)
     return inet_pton(address->family, bare, address->address) == 1;
 }
 
-bool ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix *prefix)
+void ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix *prefix)
 {
-    if (!array_grow(&prefixes->list, prefixes->count, &prefixes->room, sizeof *prefix))
-        return false;
-    prefixes->list[prefixes->count++] = *prefix;
-    return true;
+    ARRAY_APPEND(prefixes->list, prefixes->count, prefixes->room, *prefix);
 }
 
 static int compare(const void *a, const void *b)

@@ -26,8 +26,8 @@ struct ipvs_prefixes {
 /** Parse an address, ignoring any zone or prefix length after it. Return whether it is valid. */
 bool ipvs_prefix_parse(const char *text, struct ipvs_prefix *address);
 
-/** Add a prefix to a set. Return false if out of memory. */
-bool ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix *prefix);
+/** Add a prefix to a set. */
+void ipvs_prefixes_add(struct ipvs_prefixes *prefixes, const struct ipvs_prefix *prefix);
 
 /** Sort a set, after the last addition. */
 void ipvs_prefixes_sort(struct ipvs_prefixes *prefixes);

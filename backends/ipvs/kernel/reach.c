@@ -58,12 +58,8 @@ struct ipvs_lookups {
 static int dump(int fd, int type, void *body, size_t size, ipvs_route_take take, void *data)
 {
     int error = EINTR;
-    for (int i = 0; i < DUMPS && error == EINTR; i++) {
-        struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_DUMP);
-        if (msg)
-            nlmsg_append(msg, body, size, NLMSG_ALIGNTO);
-        error = ipvs_route_ask(fd, msg, take, data);
-    }
+    for (int i = 0; i < DUMPS && error == EINTR; i++)
+        error = ipvs_route_ask(fd, ipvs_route_request(type, NLM_F_DUMP, body, size), take, data);
     return error;
 }
 
@@ -121,11 +117,11 @@ static int take_local(int fd, const struct nlmsghdr *msg, void *data)
     const uint32_t interface = attrs[RTA_OIF] ? nla_get_u32(attrs[RTA_OIF]) : 0;
     if (interface && interface != reading->interface)
         *reading = (struct local_reading){reach, interface, read_interface(fd, interface, name)};
-    if (!interface || reading->flags & IFF_RUNNING)
-        return ipvs_prefixes_add(&reach->local, &prefix) ? 0 : ENOMEM;
-    if (reading->flags & IFF_NOARP && !ipvs_prefixes_add(&reach->parked, &prefix))
-        return ENOMEM;
-    return ipvs_prefixes_add(&reach->unlinked, &prefix) ? 0 : ENOMEM;
+    const bool linked = !interface || reading->flags & IFF_RUNNING;
+    if (!linked && reading->flags & IFF_NOARP)
+        ipvs_prefixes_add(&reach->parked, &prefix);
+    ipvs_prefixes_add(linked ? &reach->local : &reach->unlinked, &prefix);
+    return 0;
 }
 
 /*
@@ -150,20 +146,15 @@ static int take_forwarding(int fd, const struct nlmsghdr *msg, void *data)
     if (forwarder.interface == NETCONFA_IFINDEX_DEFAULT || !setting || !nla_get_s32(setting))
         return 0;
     reach->some_forward_ipv4 |= four;
-    if (four && all)
-        return 0;
-    if (!array_grow(&lookups->forwarders, lookups->forwarder_count, &lookups->forwarder_room,
-                    sizeof forwarder))
-        return ENOMEM;
-    lookups->forwarders[lookups->forwarder_count++] = forwarder;
+    if (!four || !all)
+        ARRAY_APPEND(lookups->forwarders, lookups->forwarder_count, lookups->forwarder_room,
+                     forwarder);
     return 0;
 }
 
 int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
 {
-    struct ipvs_lookups *lookups = reach->lookups = calloc(1, sizeof *lookups);
-    if (!lookups)
-        return ENOMEM;
+    struct ipvs_lookups *lookups = reach->lookups = xcalloc(1, sizeof *lookups);
     lookups->path = path;
     int error = ipvs_route_open(path, 0, &lookups->fd);
     for (size_t i = 0; i < sizeof families && !error; i++) {
@@ -243,12 +234,8 @@ static int look_up(const struct ipvs_reach *reach, const struct ipvs_prefix *add
 {
     struct rtmsg body = {.rtm_family = address->family, .rtm_dst_len = address->length};
     struct answer answer = {.route.kind = IPVS_ROUTE_NONE};
-    struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_ACK);
-    if (msg && (nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO) != 0 ||
-                nla_put(msg, RTA_DST, address->length / 8, address->address) != 0)) {
-        nlmsg_free(msg);
-        msg = NULL;
-    }
+    struct nl_msg *msg = ipvs_route_request(RTM_GETROUTE, NLM_F_ACK, &body, sizeof body);
+    nla_put(msg, RTA_DST, address->length / 8, address->address);
     const int error = ipvs_route_ask(reach->lookups->fd, msg, take_answer, &answer);
     if (error && !means_no_route(error))
         return error;
@@ -271,7 +258,8 @@ static int take_target(int fd, const struct nlmsghdr *msg, void *data)
         return 0;
     if (targets->count == TARGETS_MOST)
         return E2BIG;
-    return ipvs_prefixes_add(targets, &prefix) ? 0 : ENOMEM;
+    ipvs_prefixes_add(targets, &prefix);
+    return 0;
 }
 
 /*
@@ -294,7 +282,8 @@ static void read_targets(struct ipvs_lookups *lookups)
     close(fd);
     ipvs_prefixes_sort(&lookups->targets);
     if (!error)
-        lookups->target_routes = calloc(lookups->targets.count + 2, sizeof *lookups->target_routes);
+        lookups->target_routes =
+            xcalloc(lookups->targets.count + 2, sizeof *lookups->target_routes);
 }
 
 /* Return the cache slot for an address's route, or NULL if it cannot be cached. */

@@ -69,14 +69,18 @@ static bool go_through(int fd, char *buffer, ssize_t length, ipvs_route_take tak
     return false;
 }
 
+struct nl_msg *ipvs_route_request(int type, int flags, const void *body, size_t size)
+{
+    struct nl_msg *msg = allocated(nlmsg_alloc_simple(type, NLM_F_REQUEST | flags));
+    nlmsg_append(msg, (void *)body, size, NLMSG_ALIGNTO);
+    return msg;
+}
+
 int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data)
 {
-    char *buffer = malloc(RECEIVE_SIZE);
-    int error = msg && buffer ? 0 : ENOMEM;
+    char *buffer = xmalloc(RECEIVE_SIZE);
+    int error = send(fd, nlmsg_hdr(msg), nlmsg_hdr(msg)->nlmsg_len, 0) < 0 ? errno : 0;
     bool complete = error != 0;
-    if (!error && send(fd, nlmsg_hdr(msg), nlmsg_hdr(msg)->nlmsg_len, 0) < 0)
-        error = errno;
-    complete = complete || error != 0;
     while (!complete && error != E2BIG) {
         ssize_t length = recv(fd, buffer, RECEIVE_SIZE, 0);
         if (length < 0 && errno == EINTR)
@@ -132,8 +136,7 @@ static int take_address(int fd, const struct nlmsghdr *msg, void *data)
         nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, PROTOCOL_ATTRIBUTE, NULL) < 0 ||
         body->ifa_family != reading->family) /* a kernel without IPv6 tells what it has instead */
         return 0;
-    if (!array_grow(&addresses->list, addresses->count, &addresses->room, sizeof(*addresses->list)))
-        return ENOMEM;
+    array_grow(&addresses->list, addresses->count, &addresses->room, sizeof(*addresses->list));
     struct ipvs_address *address = &addresses->list[addresses->count];
     *address = (struct ipvs_address){
         .family = body->ifa_family, .prefix_length = body->ifa_prefixlen, .scope = body->ifa_scope};
@@ -159,9 +162,7 @@ static int take_address(int fd, const struct nlmsghdr *msg, void *data)
 static int read_family(int fd, uint8_t family, struct ipvs_addresses *addresses)
 {
     struct ifaddrmsg body = {.ifa_family = family};
-    struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETADDR, NLM_F_REQUEST | NLM_F_DUMP);
-    if (msg)
-        nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO);
+    struct nl_msg *msg = ipvs_route_request(RTM_GETADDR, NLM_F_DUMP, &body, sizeof body);
     return ipvs_route_ask(fd, msg, take_address, &(struct reading){family, addresses});
 }
 
@@ -209,13 +210,9 @@ static struct nl_msg *new_message(int fd, int type, int flags, const struct ipvs
                              .ifa_scope = address->scope,
                              .ifa_index = (uint32_t)ipvs_interface_index(fd, address->interface)};
     int size = address->family == AF_INET6 ? 16 : 4;
-    struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_ACK | flags);
-    if (msg && (nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO) != 0 ||
-                nla_put(msg, IFA_LOCAL, size, address->address) != 0 ||
-                nla_put(msg, IFA_ADDRESS, size, address->address) != 0)) {
-        nlmsg_free(msg);
-        msg = NULL;
-    }
+    struct nl_msg *msg = ipvs_route_request(type, NLM_F_ACK | flags, &body, sizeof body);
+    nla_put(msg, IFA_LOCAL, size, address->address);
+    nla_put(msg, IFA_ADDRESS, size, address->address);
     return msg;
 }
 
@@ -228,14 +225,12 @@ static int put_address(int fd, int mode, const struct ipvs_address *address)
     if (!ipvs_interface_index(fd, address->interface))
         return ENODEV;
     struct nl_msg *msg = new_message(fd, RTM_NEWADDR, mode, address);
-    if (msg && (nla_put_u32(msg, IFA_FLAGS, flags) != 0 ||
-                nla_put_u8(msg, PROTOCOL_ATTRIBUTE, IPVS_ADDRESS_PROTOCOL) != 0 ||
-                (address->family == AF_INET6 &&
-                 nla_put(msg, IFA_CACHEINFO, sizeof deprecated, &deprecated) != 0) ||
-                (address->label[0] && nla_put_string(msg, IFA_LABEL, address->label) != 0))) {
-        nlmsg_free(msg);
-        msg = NULL;
-    }
+    nla_put_u32(msg, IFA_FLAGS, flags);
+    nla_put_u8(msg, PROTOCOL_ATTRIBUTE, IPVS_ADDRESS_PROTOCOL);
+    if (address->family == AF_INET6)
+        nla_put(msg, IFA_CACHEINFO, sizeof deprecated, &deprecated);
+    if (address->label[0])
+        nla_put_string(msg, IFA_LABEL, address->label);
     return ipvs_route_ask(fd, msg, NULL, NULL);
 }
 

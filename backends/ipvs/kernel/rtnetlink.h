@@ -72,9 +72,16 @@ int ipvs_route_addresses(int fd, struct ipvs_addresses *addresses);
 typedef int (*ipvs_route_take)(int fd, const struct nlmsghdr *msg, void *data);
 
 /**
+ * Begin a request, which ipvs_route_ask() or nlmsg_free() frees. It has a page of room, so adding
+ * a few attributes cannot fail.
+ * @param flags The flags besides NLM_F_REQUEST.
+ */
+struct nl_msg *ipvs_route_request(int type, int flags, const void *body, size_t size);
+
+/**
  * Send a request, and pass each message of the reply to `take`, until the reply ends or is
  * acknowledged.
- * @param msg The request, which this function frees. If it is NULL, ENOMEM is returned.
+ * @param msg The request, which this function frees.
  * @param take May be NULL. If it returns E2BIG, the rest of the reply is not read, and the socket
  *     must be closed.
  */
@@ -97,10 +104,7 @@ int ipvs_route_deprecate(int fd, const struct ipvs_address *address);
  */
 int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *address);
 
-/**
- * Build the request that deletes an address. Free it with nlmsg_free(). Return NULL if out of
- * memory.
- */
+/** Build the request that deletes an address. Free it with nlmsg_free(). */
 struct nl_msg *ipvs_address_deletion(int fd, const struct ipvs_address *address);
 
 /** Return the IFF_* flags of an interface, or -1 if it does not exist. */

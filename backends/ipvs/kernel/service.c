@@ -119,8 +119,7 @@ const char *ipvs_method_name(uint32_t method)
 
 struct ipvs_service *ipvs_table_add(struct ipvs_table *table)
 {
-    if (!array_grow(&table->services, table->count, &table->room, sizeof *table->services))
-        return NULL;
+    array_grow(&table->services, table->count, &table->room, sizeof *table->services);
     struct ipvs_service *service = &table->services[table->count++];
     memset(service, 0, sizeof *service);
     return service;
@@ -139,13 +138,9 @@ void ipvs_table_clear(struct ipvs_table *table)
 struct ipvs_destination *ipvs_service_add(struct ipvs_service *service)
 {
     size_t count = service->count;
-    if ((count & (count - 1)) == 0) { /* 0 or a power of two: the room is used up */
-        struct ipvs_destination *more =
-            reallocarray(service->destinations, count ? count * 2 : 1, sizeof *more);
-        if (!more)
-            return NULL;
-        service->destinations = more;
-    }
+    if ((count & (count - 1)) == 0) /* 0 or a power of two: the room is used up */
+        service->destinations = xreallocarray(service->destinations, count ? count * 2 : 1,
+                                              sizeof *service->destinations);
     struct ipvs_destination *destination = &service->destinations[service->count++];
     memset(destination, 0, sizeof *destination);
     return destination;
@@ -197,19 +192,16 @@ static int order_services(const void *a, const void *b)
     return order ? order : (*one > *other) - (*one < *other);
 }
 
-bool ipvs_index_make(const struct ipvs_table *table, struct ipvs_index *index)
+void ipvs_index_make(const struct ipvs_table *table, struct ipvs_index *index)
 {
     *index = (struct ipvs_index){0};
     if (table->count == 0)
-        return true;
-    index->services = calloc(table->count, sizeof *index->services);
-    if (!index->services)
-        return false;
+        return;
+    index->services = xcalloc(table->count, sizeof *index->services);
     for (size_t i = 0; i < table->count; i++)
         index->services[i] = &table->services[i];
     index->count = table->count;
     qsort(index->services, index->count, sizeof *index->services, order_services);
-    return true;
 }
 
 struct ipvs_service *ipvs_index_find(const struct ipvs_index *index,

@@ -150,7 +150,7 @@ const char *ipvs_method_name(uint32_t method);
 
 /**
  * Append an empty service to a table. This invalidates all pointers into the table.
- * @return The service, which the table owns, or NULL if out of memory.
+ * @return The service, which the table owns.
  */
 struct ipvs_service *ipvs_table_add(struct ipvs_table *table);
 
@@ -159,7 +159,7 @@ void ipvs_table_clear(struct ipvs_table *table);
 
 /**
  * Append an empty destination to a service.
- * @return The destination, which the service owns, or NULL if out of memory.
+ * @return The destination, which the service owns.
  */
 struct ipvs_destination *ipvs_service_add(struct ipvs_service *service);
 
@@ -176,8 +176,8 @@ void ipvs_service_sort(struct ipvs_service *service);
 struct ipvs_destination *ipvs_service_find(const struct ipvs_service *service,
                                            const struct ipvs_destination_id *id);
 
-/** Index a table. Free the index with ipvs_index_clear(). Return false if out of memory. */
-bool ipvs_index_make(const struct ipvs_table *table, struct ipvs_index *index);
+/** Index a table. Free the index with ipvs_index_clear(). */
+void ipvs_index_make(const struct ipvs_table *table, struct ipvs_index *index);
 
 /**
  * Find a service by identity, or return NULL. If several services have that identity, the first in

@@ -122,8 +122,6 @@ static enum outcome check_tunnel(const struct work *work, const struct tunnel *t
 static enum outcome add_destination(const struct work *work, const struct lyd_node *real)
 {
     struct ipvs_destination *destination = ipvs_service_add(work->service);
-    if (!destination)
-        return fail_memory(work->err);
     destination->node = real;
     if (!ipvs_desired_destination_id(real, &work->service->id, &destination->id)) {
         char *path = ipvs_path(real, "/address");
@@ -163,9 +161,7 @@ static enum outcome check_twins(const struct work *work)
     const struct ipvs_service *service = work->service;
     if (service->count < 2)
         return DONE;
-    const struct ipvs_destination **sorted = calloc(service->count, sizeof *sorted);
-    if (!sorted)
-        return fail_memory(work->err);
+    const struct ipvs_destination **sorted = xcalloc(service->count, sizeof *sorted);
     for (size_t i = 0; i < service->count; i++)
         sorted[i] = &service->destinations[i];
     qsort(sorted, service->count, sizeof *sorted, order_destinations);
@@ -287,8 +283,6 @@ static enum outcome add_service(const struct lyd_node *node, const struct ipvs_s
                                 struct ipvs_table *table, struct error *err)
 {
     struct work work = {.node = node, .service = ipvs_table_add(table), .err = err};
-    if (!work.service)
-        return fail_memory(err);
     enum outcome outcome = read_service(&work, id);
     if (outcome == DONE)
         outcome = add_destinations(&work, "real-server");

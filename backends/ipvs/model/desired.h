@@ -21,9 +21,9 @@ bool ipvs_desired_service_id(const struct lyd_node *node, struct ipvs_service_id
  * services, and a disabled virtual server adds nothing.
  * @param entry A valid configuration entry of the list virtual-server. The table borrows its nodes.
  * @param table Is changed only if DONE is returned.
- * @return FAILED if out of memory. REFUSED, with the path, for what the kernel cannot do and YANG
- *     cannot rule out: mixed address families with a method other than tun, a gue tunnel without a
- *     port, or two real servers that the kernel cannot tell apart.
+ * @return REFUSED, with the path, for what the kernel cannot do and YANG cannot rule out: mixed
+ *     address families with a method other than tun, a gue tunnel without a port, or two real
+ *     servers that the kernel cannot tell apart.
  */
 enum outcome ipvs_desired(const struct entry *entry, struct ipvs_table *table, struct error *err);
 

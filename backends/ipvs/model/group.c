@@ -98,9 +98,7 @@ enum outcome ipvs_ids_of_member(const struct lyd_node *member, struct ipvs_ids *
             return refuse_at(member, "", err,
                              "These are more than 65536 services: make the ranges smaller, or "
                              "mark the packets and name the firewall-mark.");
-        if (!array_grow(&ids->list, ids->count, &ids->room, sizeof(*ids->list)))
-            return fail_memory(err);
-        ids->list[ids->count++] = id;
+        ARRAY_APPEND(ids->list, ids->count, ids->room, id);
         if (memcmp(id.address, last, sizeof last) == 0)
             break;
         next_address(&id);
@@ -116,11 +114,8 @@ static int order_ids(const void *a, const void *b)
 static enum outcome check_twice(const struct lyd_node *node, const struct ipvs_ids *ids,
                                 struct error *err)
 {
-    struct ipvs_service_id *sorted = calloc(ids->count + 1, sizeof *sorted);
+    struct ipvs_service_id *sorted = xmemdup(ids->list, ids->count * sizeof *sorted);
     enum outcome outcome = DONE;
-    if (!sorted)
-        return fail_memory(err);
-    memcpy(sorted, ids->list, ids->count * sizeof *sorted);
     qsort(sorted, ids->count, sizeof *sorted, order_ids);
     for (size_t i = 1; i < ids->count && outcome == DONE; i++) {
         char text[IPVS_TEXT_SIZE];
@@ -151,7 +146,11 @@ enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, stru
     enum outcome outcome = DONE;
     for (; member && outcome == DONE; member = ipvs_group_member(member->next))
         outcome = ipvs_ids_of_member(member, ids, err);
-    return outcome == DONE ? check_twice(node, ids, err) : outcome;
+    if (outcome == DONE)
+        outcome = check_twice(node, ids, err);
+    if (outcome != DONE)
+        ipvs_ids_clear(ids);
+    return outcome;
 }
 
 bool ipvs_is_group(const struct entry *entry)

@@ -40,7 +40,8 @@ size_t ipvs_groups_in(const struct entry *const *entries, size_t count);
  * List all IPVS services of a virtual server, even if it is disabled. For a group, they are in the
  * order of its members.
  * @param node The virtual-server instance.
- * @param[out] ids Must not be moved in memory. Free it with ipvs_ids_clear(), even after a failure.
+ * @param[out] ids Must not be moved. Free it with ipvs_ids_clear(). Empty after a failure.
+ * @param err May be NULL.
  * @return REFUSED, with the path, for an invalid or too large range, or a duplicate service.
  */
 enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, struct error *err);

@@ -19,7 +19,7 @@ static void add_statistics(struct ipvs_statistics *sum, const struct ipvs_statis
 }
 
 /* @param sorted How many destinations of the sum are of earlier services, and sorted. */
-static bool add_destination(struct ipvs_service *sum, size_t sorted,
+static void add_destination(struct ipvs_service *sum, size_t sorted,
                             const struct ipvs_service *service, const struct ipvs_destination *more)
 {
     struct ipvs_destination_id id = more->id;
@@ -29,65 +29,54 @@ static bool add_destination(struct ipvs_service *sum, size_t sorted,
     struct ipvs_destination *destination = ipvs_service_find(&earlier, &id);
     if (!destination) {
         destination = ipvs_service_add(sum);
-        if (!destination)
-            return false;
         *destination = *more;
         destination->id = id;
-        return true;
+        return;
     }
     destination->active += more->active;
     destination->inactive += more->inactive;
     destination->persistent += more->persistent;
     add_statistics(&destination->statistics, &more->statistics);
-    return true;
 }
 
-static bool sum_up(const struct ipvs_ids *ids, const struct ipvs_index *index, bool destinations,
+static void sum_up(const struct ipvs_ids *ids, const struct ipvs_index *index, bool destinations,
                    struct ipvs_group_sum *sum)
 {
-    bool complete = true;
     sum->wanted = ids->count;
     if (ids->count)
         sum->service.id = ids->list[0];
-    for (size_t i = 0; i < ids->count && complete; i++) {
+    for (size_t i = 0; i < ids->count; i++) {
         const struct ipvs_service *service = ipvs_index_find(index, &ids->list[i]);
         if (!service)
             continue;
         sum->present++;
         add_statistics(&sum->service.statistics, &service->statistics);
         const size_t sorted = sum->service.count;
-        for (size_t d = 0; destinations && d < service->count && complete; d++)
-            complete = add_destination(&sum->service, sorted, service, &service->destinations[d]);
+        for (size_t d = 0; destinations && d < service->count; d++)
+            add_destination(&sum->service, sorted, service, &service->destinations[d]);
         if (sum->service.count > sorted)
             ipvs_service_sort(&sum->service);
     }
-    return complete;
 }
 
-bool ipvs_group_sum(const struct lyd_node *node, const struct ipvs_index *index,
+void ipvs_group_sum(const struct lyd_node *node, const struct ipvs_index *index,
                     struct ipvs_group_sum *sum)
 {
     struct ipvs_ids ids;
-    struct error err = {0};
     *sum = (struct ipvs_group_sum){0};
-    enum outcome outcome = ipvs_ids_of(node, &ids, &err);
-    bool complete = outcome != FAILED && (outcome == REFUSED || sum_up(&ids, index, true, sum));
+    if (ipvs_ids_of(node, &ids, NULL) == DONE)
+        sum_up(&ids, index, true, sum);
     ipvs_ids_clear(&ids);
-    error_clear(&err);
-    return complete;
 }
 
-bool ipvs_group_sum_member(const struct lyd_node *member, const struct ipvs_index *index,
+void ipvs_group_sum_member(const struct lyd_node *member, const struct ipvs_index *index,
                            struct ipvs_group_sum *sum)
 {
     struct ipvs_ids ids = {0};
-    struct error err = {0};
     *sum = (struct ipvs_group_sum){0};
-    enum outcome outcome = ipvs_ids_of_member(member, &ids, &err);
-    bool complete = outcome != FAILED && (outcome == REFUSED || sum_up(&ids, index, false, sum));
+    if (ipvs_ids_of_member(member, &ids, NULL) == DONE)
+        sum_up(&ids, index, false, sum);
     ipvs_ids_clear(&ids);
-    error_clear(&err);
-    return complete;
 }
 
 void ipvs_group_sum_clear(struct ipvs_group_sum *sum)

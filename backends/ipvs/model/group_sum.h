@@ -20,15 +20,12 @@ struct ipvs_group_sum {
     struct ipvs_service service;
 };
 
-/**
- * Sum the counters of a group's services. `index` is an index of the kernel's table. Return false
- * if out of memory.
- */
-bool ipvs_group_sum(const struct lyd_node *node, const struct ipvs_index *index,
+/** Sum the counters of a group's services. `index` is an index of the kernel's table. */
+void ipvs_group_sum(const struct lyd_node *node, const struct ipvs_index *index,
                     struct ipvs_group_sum *sum);
 
-/** Sum the services of one group member, without destinations. Return false if out of memory. */
-bool ipvs_group_sum_member(const struct lyd_node *member, const struct ipvs_index *index,
+/** Sum the services of one group member, without destinations. */
+void ipvs_group_sum_member(const struct lyd_node *member, const struct ipvs_index *index,
                            struct ipvs_group_sum *sum);
 
 /** Free what a sum owns, and empty it. */

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/alloc.h"
+
 #define LEAST_ROOM 64 /* the smallest table size; all sizes are powers of two */
 
 /* The record of one service or destination. A key of 0 marks a free slot. */
@@ -95,27 +97,23 @@ static const uint64_t *find(const struct ipvs_ledger *ledger, uint64_t key)
     return line && line->key ? &line->settings : NULL;
 }
 
-static bool make_room(struct ipvs_ledger *ledger)
+static void make_room(struct ipvs_ledger *ledger)
 {
     if (ledger->count * 3 < ledger->room * 2)
-        return true;
+        return;
     struct ipvs_ledger larger = {.room = ledger->room ? ledger->room * 2 : LEAST_ROOM};
-    larger.lines = calloc(larger.room, sizeof *larger.lines);
-    if (!larger.lines)
-        return false;
+    larger.lines = xcalloc(larger.room, sizeof *larger.lines);
     for (size_t i = 0; i < ledger->room; i++)
         if (ledger->lines[i].key)
             *line_of(&larger, ledger->lines[i].key) = ledger->lines[i];
     larger.count = ledger->count;
     free(ledger->lines);
     *ledger = larger;
-    return true;
 }
 
 static void put(struct ipvs_ledger *ledger, uint64_t key, uint64_t settings)
 {
-    if (!make_room(ledger))
-        return;
+    make_room(ledger);
     struct line *line = line_of(ledger, key);
     ledger->count += !line->key;
     *line = (struct line){.key = key, .settings = settings};
@@ -142,7 +140,7 @@ static void drop(struct ipvs_ledger *ledger, uint64_t key)
 
 struct ipvs_ledger *ipvs_ledger_new(void)
 {
-    return calloc(1, sizeof(struct ipvs_ledger));
+    return xcalloc(1, sizeof(struct ipvs_ledger));
 }
 
 void ipvs_ledger_free(struct ipvs_ledger *ledger)

@@ -13,7 +13,7 @@
 /** The record of what the agent has written to one IPVS table. */
 struct ipvs_ledger;
 
-/** Create an empty ledger, to be freed with ipvs_ledger_free(). Return NULL if out of memory. */
+/** Create an empty ledger, to be freed with ipvs_ledger_free(). */
 struct ipvs_ledger *ipvs_ledger_new(void);
 
 /** Free a ledger, which may be NULL. */
@@ -25,10 +25,7 @@ void ipvs_ledger_clear(struct ipvs_ledger *ledger);
 /** Return whether the ledger has no records. */
 bool ipvs_ledger_is_empty(const struct ipvs_ledger *ledger);
 
-/**
- * Record all services and destinations of `table` as written by the agent. If memory runs out, some
- * changes by other programs will go unnoticed.
- */
+/** Record all services and destinations of `table` as written by the agent. */
 void ipvs_ledger_know(struct ipvs_ledger *ledger, const struct ipvs_table *table);
 
 /** Update the records for an operation that was sent to the kernel, according to its result. */

@@ -1,8 +1,6 @@
 #include "backends/ipvs/model/named.h"
 
 #include <arpa/inet.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -10,11 +8,8 @@
 
 char *ipvs_path(const struct lyd_node *node, const char *below)
 {
-    char *path = NULL, *base = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    if (base && asprintf(&path, "%s%s", base, below) < 0)
-        path = NULL;
-    free(base);
-    return path;
+    AUTO_FREE char *base = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+    return xformat("%s%s", base, below);
 }
 
 static bool parse_address(const char *text, uint16_t *family, uint8_t address[16])

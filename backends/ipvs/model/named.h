@@ -42,7 +42,7 @@ bool ipvs_desired_enabled(const struct lyd_node *node);
 /**
  * Return the path of a node, with key predicates, for an error.
  * @param below A suffix such as "/scheduler", or "".
- * @return The path, which the caller frees, or NULL if out of memory.
+ * @return The path, which the caller frees.
  */
 char *ipvs_path(const struct lyd_node *node, const char *below);
 

@@ -104,7 +104,7 @@ static void imply_daemons(const struct lyd_node *keeper, struct ipvs_daemon daem
             daemons[role] = model;
 }
 
-bool ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings)
+void ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings)
 {
     const struct lyd_node *node = setup->director;
     *settings = (struct ipvs_settings){0};
@@ -113,9 +113,7 @@ bool ipvs_settings_desired(const struct director_setup *setup, struct ipvs_setti
         if (!value)
             continue;
         value = strcmp(value, "true") == 0 ? "1" : strcmp(value, "false") == 0 ? "0" : value;
-        settings->parameters[i] = strdup(value);
-        if (!settings->parameters[i])
-            return false;
+        settings->parameters[i] = xstrdup(value);
     }
     for (size_t i = 0; i < IPVS_TIMEOUTS; i++) {
         const char *value = value_below(node, "timeouts", ipvs_timeout_names[i]);
@@ -125,7 +123,6 @@ bool ipvs_settings_desired(const struct director_setup *setup, struct ipvs_setti
         read_daemon(node, role, &settings->daemons[role]);
     if (setup->keeper)
         imply_daemons(setup->keeper, settings->daemons);
-    return true;
 }
 
 /* A parameter that the kernel lacks. */
@@ -160,9 +157,7 @@ static enum outcome lay_parameters(const struct ipvs_settings *held,
             value = wanted->parameters[i];
         else if (value && before->parameters[i] && ipvs_parameters[i].standard)
             value = ipvs_parameters[i].standard;
-        target->parameters[i] = value ? strdup(value) : NULL;
-        if (value && !target->parameters[i])
-            return fail_memory(err);
+        target->parameters[i] = xstrdup(value);
     }
     return outcome;
 }
@@ -189,9 +184,9 @@ enum outcome ipvs_settings_target(const struct ipvs_settings *held,
 {
     struct ipvs_settings old = {0}, wanted = {0};
     *target = (struct ipvs_settings){0};
-    bool read = ipvs_settings_desired(before, &old) && ipvs_settings_desired(after, &wanted);
-    enum outcome outcome =
-        read ? lay_parameters(held, &old, &wanted, after->director, target, err) : fail_memory(err);
+    ipvs_settings_desired(before, &old);
+    ipvs_settings_desired(after, &wanted);
+    enum outcome outcome = lay_parameters(held, &old, &wanted, after->director, target, err);
 
     for (size_t i = 0; i < IPVS_TIMEOUTS; i++)
         target->timeouts[i] = wanted.timeouts[i] ? wanted.timeouts[i]

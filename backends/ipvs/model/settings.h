@@ -76,10 +76,9 @@ struct ipvs_settings {
 
 /**
  * Read the settings from a director's configuration.
- * @param[out] settings To be freed with ipvs_settings_clear(), even after a failure.
- * @return false if out of memory.
+ * @param[out] settings To be freed with ipvs_settings_clear().
  */
-bool ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings);
+void ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings);
 
 /** Which of the configured synchronisation daemons must run. */
 enum ipvs_follow {

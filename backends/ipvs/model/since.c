@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/hash_table.h"
 
@@ -46,13 +47,9 @@ static struct row key_of(const struct ipvs_service_id *service,
 
 struct ipvs_since *ipvs_since_new(void)
 {
-    struct ipvs_since *since = calloc(1, sizeof *since);
-    if (since && uv_mutex_init(&since->lock) != 0) {
-        free(since);
-        since = NULL;
-    }
-    if (since)
-        since->start = clock_now();
+    struct ipvs_since *since = xcalloc(1, sizeof *since);
+    uv_mutex_init(&since->lock);
+    since->start = clock_now();
     return since;
 }
 
@@ -74,15 +71,13 @@ static struct row *find_row(const struct ipvs_since *since, const struct row *ke
     return hash_table_find(&since->rows, key->link.hash, is_row, key);
 }
 
-/*
- * Return the row of a key, or NULL if out of memory. A missing row is made with the time of its
- * service. The lock is held.
- */
+/* Return the row of a key. A missing row is made with the time of its service. The lock is held. */
 static struct row *row_of(struct ipvs_since *since, const struct row *key)
 {
     struct row *row = find_row(since, key);
-    if (row || !(row = malloc(sizeof *row)))
+    if (row)
         return row;
+    row = xmalloc(sizeof *row);
     const struct row service_key = key_of(&key->service, NULL);
     const struct row *service = find_row(since, &service_key);
     *row = *key;
@@ -98,11 +93,9 @@ void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *serv
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);
     struct row *row = row_of(since, &key);
-    if (row) {
-        row->time = clock_now();
-        row->counts[0] = row->counts[1] = 0;
-        row->looked[0] = row->looked[1] = row->set = uv_hrtime();
-    }
+    row->time = clock_now();
+    row->counts[0] = row->counts[1] = 0;
+    row->looked[0] = row->looked[1] = row->set = uv_hrtime();
     uv_mutex_unlock(&since->lock);
 }
 
@@ -145,9 +138,8 @@ int64_t ipvs_since_get(struct ipvs_since *since, const struct ipvs_service_id *s
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);
     struct row *row = row_of(since, &key);
-    if (row)
-        compare(row, seen);
-    int64_t time = row ? row->time : since->start;
+    compare(row, seen);
+    int64_t time = row->time;
     uv_mutex_unlock(&since->lock);
     return time;
 }

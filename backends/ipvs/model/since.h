@@ -16,7 +16,7 @@ struct ipvs_since;
 /**
  * Create an empty record of counter start times. A service without a recorded start has the time of
  * this call. A destination without one has the time of its service.
- * @return To be freed with ipvs_since_free(). NULL if out of memory.
+ * @return To be freed with ipvs_since_free().
  */
 struct ipvs_since *ipvs_since_new(void);
 
@@ -24,7 +24,7 @@ struct ipvs_since *ipvs_since_new(void);
 void ipvs_since_free(struct ipvs_since *since);
 
 /**
- * Record that counters start now. If out of memory, nothing is recorded.
+ * Record that counters start now.
  * @param destination NULL for the service itself.
  */
 void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,

@@ -32,8 +32,9 @@ struct ipvs_book_route *ipvs_book_find(const struct ipvs_book *book,
 struct ipvs_book_route *ipvs_book_route(struct ipvs_book *book, const struct ipvs_routes_key *key)
 {
     struct ipvs_book_route *route = ipvs_book_find(book, key);
-    if (route || !(route = calloc(1, sizeof *route)))
+    if (route)
         return route;
+    route = xcalloc(1, sizeof *route);
     route->key = *key;
     route->cause = IPVS_OFFER_GONE;
     hash_table_add(&book->routes, &route->link, hash_of(key));
@@ -222,14 +223,14 @@ static uint32_t find_mark(const struct ipvs_ids *ids, uint32_t family)
 
 /*
  * Link a virtual server to the route to one of its addresses, unless another of its ports has
- * already done so. Return false if out of memory.
+ * already done so.
  */
-static bool add_claim(struct ipvs_book *book, struct ipvs_offer *offer,
+static void add_claim(struct ipvs_book *book, struct ipvs_offer *offer,
                       const struct ipvs_routes_key *key, uint32_t mark)
 {
     struct ipvs_book_route *route = ipvs_book_route(book, key);
-    if (!route || (route->claims && route->claims->offer == offer))
-        return route;
+    if (route->claims && route->claims->offer == offer)
+        return;
     struct ipvs_claim *claim = &offer->claims[offer->count++];
     *claim = (struct ipvs_claim){
         .mark = mark, .offer = offer, .route = route, .next = route->claims, .at = &route->claims};
@@ -237,63 +238,46 @@ static bool add_claim(struct ipvs_book *book, struct ipvs_offer *offer,
         claim->next->at = &claim->next;
     route->claims = claim;
     route->votes[claim->vote]++;
-    return true;
 }
 
-static bool add_claims(struct ipvs_book *book, struct ipvs_offer *offer,
+static void add_claims(struct ipvs_book *book, struct ipvs_offer *offer,
                        const struct lyd_node *announce, const struct ipvs_ids *ids)
 {
     const uint32_t table = (uint32_t)leaf_number_or(announce, "table", DEFAULT_TABLE);
-    offer->claims =
-        calloc(ids->count + lookup_count(announce, "address") + 1, sizeof *offer->claims);
-    bool complete = offer->claims;
-    for (size_t i = 0; i < ids->count && complete; i++) {
+    offer->claims = xcalloc(ids->count + lookup_count(announce, "address"), sizeof *offer->claims);
+    for (size_t i = 0; i < ids->count; i++) {
         struct ipvs_routes_key key = {.table = table, .family = ids->list[i].family};
         memcpy(key.address, ids->list[i].address, sizeof key.address);
-        complete = !ids->list[i].protocol || add_claim(book, offer, &key, 0);
+        if (ids->list[i].protocol)
+            add_claim(book, offer, &key, 0);
     }
     CHILDREN(announce, "address", leaf) {
         const char *text = lyd_get_value(leaf);
         struct ipvs_routes_key key = {.table = table,
                                       .family = strchr(text, ':') ? AF_INET6 : AF_INET};
-        if (complete && inet_pton((int)key.family, text, key.address) == 1)
-            complete = add_claim(book, offer, &key, find_mark(ids, key.family));
+        if (inet_pton((int)key.family, text, key.address) == 1)
+            add_claim(book, offer, &key, find_mark(ids, key.family));
     }
-    return complete;
 }
 
 struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node *server)
 {
     const struct lyd_node *announce = ipvs_announce_of(server);
     const char *name = leaf_value(server, "name");
-    struct ipvs_offer *offer = calloc(1, sizeof *offer);
-    struct error ignored = {0};
+    struct ipvs_offer *offer = xcalloc(1, sizeof *offer);
     struct ipvs_ids ids;
     ipvs_book_remove(book, hash_table_find_text(&book->offers, name));
-    if (!offer)
-        return NULL;
     snprintf(offer->name, sizeof offer->name, "%s", name);
     offer->required = leaf_flag(announce, "required");
     offer->checked = child_node(server, "health") && !leaf_is(server, "health/enabled", "false");
     offer->tracks = leaf_flag(announce, "track-readiness");
     offer->binds = child_node(server, "bind-address");
-    const enum outcome outcome = ipvs_ids_of(server, &ids, &ignored);
-    if (outcome == REFUSED)
-        /*
-         * An invalid virtual server has no IPVS services, and so gets no routes. The error is
-         * reported elsewhere.
-         */
-        ids.count = 0;
-    const bool complete = outcome != FAILED && add_claims(book, offer, announce, &ids);
+    /* An invalid virtual server has no IPVS services. The error is reported elsewhere. */
+    ipvs_ids_of(server, &ids, NULL);
+    add_claims(book, offer, announce, &ids);
     hash_table_add_text(&book->offers, &offer->link, offer->name);
-    if (complete) {
-        ipvs_book_vote(book, offer, IPVS_OFFER_WAITING);
-    } else {
-        ipvs_book_remove(book, offer);
-        offer = NULL;
-    }
+    ipvs_book_vote(book, offer, IPVS_OFFER_WAITING);
     ipvs_ids_clear(&ids);
-    error_clear(&ignored);
     return offer;
 }
 
@@ -301,7 +285,7 @@ void ipvs_book_remove(struct ipvs_book *book, struct ipvs_offer *offer)
 {
     if (!offer)
         return;
-    for (size_t i = 0; offer->claims && i < offer->count; i++) {
+    for (size_t i = 0; i < offer->count; i++) {
         struct ipvs_claim *claim = &offer->claims[i];
         set_vote(book, claim, IPVS_VOTE_NONE, IPVS_OFFER_GONE);
         claim->route->votes[IPVS_VOTE_NONE]--;

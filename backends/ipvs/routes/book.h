@@ -120,8 +120,7 @@ struct ipvs_book {
 /**
  * Add a virtual server with "announce" to the route book, with the status WAITING. An existing
  * record of the same name is replaced.
- * @return The new record, which the book owns. NULL if out of memory, and the old record is then
- *     gone too.
+ * @return The new record, which the book owns.
  */
 struct ipvs_offer *ipvs_book_enter(struct ipvs_book *book, const struct lyd_node *server);
 
@@ -139,7 +138,7 @@ void ipvs_book_vote(struct ipvs_book *book, struct ipvs_offer *offer,
 struct ipvs_book_route *ipvs_book_find(const struct ipvs_book *book,
                                        const struct ipvs_routes_key *key);
 
-/** Return the route with a key, and create it if necessary. Return NULL if out of memory. */
+/** Return the route with a key, and create it if necessary. */
 struct ipvs_book_route *ipvs_book_route(struct ipvs_book *book, const struct ipvs_routes_key *key);
 
 /**

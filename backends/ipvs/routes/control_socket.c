@@ -124,7 +124,7 @@ static int receive(const struct dialogue *dialogue, struct text *reply)
 static int ask(const struct dialogue *dialogue, const char *command,
                bool (*parse)(char *reply, struct ipvs_exports *exports))
 {
-    struct text reply = {0};
+    struct text reply = {.may_fail = true};
     const size_t size = strlen(command) + dialogue->frr;
     int error = size && send(dialogue->fd, command, size, MSG_NOSIGNAL) < 0
                     ? ECONNRESET

@@ -51,17 +51,17 @@ static struct ipvs_session *enter_session(struct ipvs_exports *exports, const ch
 
 /*
  * Add an exported prefix. An aggregate counts as an export of all its addresses, but a default
- * route is ignored. Return false if out of memory.
+ * route is ignored.
  */
-static bool add_prefix(struct ipvs_exports *exports, const char *text)
+static void add_prefix(struct ipvs_exports *exports, const char *text)
 {
     struct ipvs_prefix prefix;
     const char *slash = strchr(text, '/');
     const unsigned long length = slash ? strtoul(slash + 1, NULL, 10) : 0;
     if (!length || !ipvs_prefix_parse(text, &prefix) || length > prefix.length)
-        return true;
+        return;
     prefix.length = (uint8_t)length;
-    return ipvs_prefixes_add(&exports->prefixes, &prefix);
+    ipvs_prefixes_add(&exports->prefixes, &prefix);
 }
 
 /* Store a router ID. frr reports 0.0.0.0 while it has none. `text` may be NULL. */
@@ -139,9 +139,8 @@ bool ipvs_parse_bird_routes(char *reply, struct ipvs_exports *exports)
     char word[64];
     long code = -1;
     for (const char *line; code < BIRD_FIRST_ERROR && (line = next_line(&reply, &code));)
-        if (code == BIRD_ROUTE && sscanf(line, "%63[^ \t]", word) == 1 &&
-            !add_prefix(exports, word))
-            return false;
+        if (code == BIRD_ROUTE && sscanf(line, "%63[^ \t]", word) == 1)
+            add_prefix(exports, word);
     return code == 0;
 }
 
@@ -183,7 +182,7 @@ bool ipvs_parse_frr_routes(char *reply, struct ipvs_exports *exports)
     const char *prefix;
     json_object_foreach(routes, prefix, route)
     {
-        usable = usable && add_prefix(exports, prefix);
+        add_prefix(exports, prefix);
     }
     json_decref(json);
     return usable;

@@ -159,20 +159,17 @@ void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
     }
     if (keeper->inquiry || milliseconds_now() < keeper->next_inquiry)
         return;
-    struct ipvs_inquiry *inquiry = calloc(1, sizeof *inquiry);
-    if (!inquiry || uv_async_init(keeper->owner.backend->loop, &inquiry->done, on_done)) {
-        free(inquiry);
-        return;
-    }
+    struct ipvs_inquiry *inquiry = xcalloc(1, sizeof *inquiry);
+    uv_async_init(keeper->owner.backend->loop, &inquiry->done, on_done);
     inquiry->done.data = inquiry;
     inquiry->keeper = keeper;
     inquiry->namespace = *namespace;
     inquiry->began = milliseconds_now();
     snprintf(inquiry->wanted, sizeof inquiry->wanted, "%s", wanted ? wanted : "");
-    inquiry->routing = calloc(1, sizeof *inquiry->routing);
-    if (inquiry->routing && keeper->routing)
+    inquiry->routing = xcalloc(1, sizeof *inquiry->routing);
+    if (keeper->routing)
         inquiry->routing->process = keeper->routing->process;
-    if (inquiry->routing && !uv_thread_create(&inquiry->thread, inquire, inquiry))
+    if (!uv_thread_create(&inquiry->thread, inquire, inquiry))
         keeper->inquiry = inquiry;
     else
         uv_close((uv_handle_t *)&inquiry->done, on_closed);

@@ -64,10 +64,8 @@ static void free_handle(uv_handle_t *handle)
 
 static int start_monitor(struct ipvs_keeper *keeper)
 {
-    uv_poll_t *monitor = malloc(sizeof *monitor);
-    int error = monitor
-                    ? ipvs_routes_monitor(keeper->owner.path, keeper->requests, &keeper->monitor_fd)
-                    : ENOMEM;
+    uv_poll_t *monitor = xmalloc(sizeof *monitor);
+    int error = ipvs_routes_monitor(keeper->owner.path, keeper->requests, &keeper->monitor_fd);
     if (!error && (error = -uv_poll_init(keeper->owner.backend->loop, monitor, keeper->monitor_fd)))
         close(keeper->monitor_fd);
     if (error) {
@@ -107,15 +105,13 @@ static bool open_sockets(struct ipvs_keeper *keeper)
 
 /* The kernel's routes. */
 
-static int note_seen(void *arg, const struct ipvs_routes_key *key)
+static void note_seen(void *arg, const struct ipvs_routes_key *key)
 {
     struct ipvs_keeper *keeper = arg;
     uv_mutex_lock(&keeper->lock);
     struct ipvs_book_route *route = ipvs_book_route(&keeper->book, key);
     uv_mutex_unlock(&keeper->lock);
-    if (route)
-        route->seen = true;
-    return route ? 0 : ENOMEM;
+    route->seen = true;
 }
 
 /*
@@ -252,8 +248,8 @@ void ipvs_keeper_apply(struct ipvs_keeper *keeper)
     if (rereads)
         read_routes(keeper);
     write_routes(keeper, rereads);
-    const int error = keeper->incomplete ? ENOMEM : keeper->error;
-    const bool concerned = keeper->book.routes.count || keeper->incomplete;
+    const int error = keeper->error;
+    const bool concerned = keeper->book.routes.count;
     if (error && !concerned)
         log_warning(AREA_IPVS, "director %s: routes that are left over cannot be looked for: %s",
                     keeper->owner.director, strerrordesc_np(error));
@@ -286,10 +282,10 @@ void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer)
  * `failing` starts as true, because an earlier run of the agent may have left the alarm
  * route-failed active.
  */
-bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner)
+void ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner)
 {
     *keeper = (struct ipvs_keeper){.owner = *owner, .requests = -1, .failing = true};
-    return uv_mutex_init(&keeper->lock) == 0;
+    uv_mutex_init(&keeper->lock);
 }
 
 void ipvs_keeper_clear(struct ipvs_keeper *keeper)

@@ -60,10 +60,6 @@ struct ipvs_keeper {
     uv_mutex_t lock; /**< Guards `book`. The core thread may read `book` without the lock. */
     struct ipvs_book book;
     /**
-     * Memory ran out, so a virtual server is missing from `book`. The caller of keeper.c sets it.
-     */
-    bool incomplete;
-    /**
      * The kernel's routes have been read into `book`, and netlink notifications keep that record
      * current.
      */
@@ -92,10 +88,9 @@ struct ipvs_keeper {
 
 /**
  * Initialise a keeper, which maintains a director's routes in the kernel. It starts with no routes.
- * @return false if the lock cannot be created. After success, release the keeper with
- *     ipvs_keeper_clear().
+ * Release it with ipvs_keeper_clear().
  */
-bool ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner);
+void ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner);
 
 /**
  * Find out from the kernel whether each address of the virtual server `offer` is local, unless that

@@ -28,22 +28,15 @@ const char *ipvs_routes_text(const struct ipvs_routes_key *key, char text[INET6_
 
 /* Requests. */
 
-/*
- * Build a netlink message about one address, with one additional attribute. Return NULL if out of
- * memory.
- */
+/* Build a netlink message about one address, with one additional attribute. */
 static struct nl_msg *new_message(int type, int flags, struct rtmsg body,
                                   const struct ipvs_routes_key *key, int attribute, uint32_t value)
 {
-    struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_REQUEST | NLM_F_ACK | flags);
     body.rtm_family = (uint8_t)key->family;
     body.rtm_dst_len = (uint8_t)(8 * size_of(key->family));
-    if (msg && (nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO) ||
-                nla_put(msg, RTA_DST, size_of(key->family), key->address) ||
-                nla_put_u32(msg, attribute, value))) {
-        nlmsg_free(msg);
-        return NULL;
-    }
+    struct nl_msg *msg = ipvs_route_request(type, NLM_F_ACK | flags, &body, sizeof body);
+    nla_put(msg, RTA_DST, size_of(key->family), key->address);
+    nla_put_u32(msg, attribute, value);
     return msg;
 }
 
@@ -128,7 +121,7 @@ static bool is_ours(const struct nlmsghdr *msg, const struct ipvs_routes_key *ke
 }
 
 struct reading {
-    int (*take)(void *arg, const struct ipvs_routes_key *key);
+    void (*take)(void *arg, const struct ipvs_routes_key *key);
     void *arg;
 };
 
@@ -136,20 +129,18 @@ static int take_route(int fd, const struct nlmsghdr *msg, void *data)
 {
     const struct reading *reading = data;
     struct ipvs_routes_key key;
-    return msg->nlmsg_type == RTM_NEWROUTE && parse_route(msg, &key) && is_ours(msg, &key)
-               ? reading->take(reading->arg, &key)
-               : 0;
+    if (msg->nlmsg_type == RTM_NEWROUTE && parse_route(msg, &key) && is_ours(msg, &key))
+        reading->take(reading->arg, &key);
+    return 0;
 }
 
 /* One dump covers all address families. The kernel filters out the routes of other protocols. */
-int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key *key), void *arg)
+int ipvs_routes_read(int fd, void (*take)(void *arg, const struct ipvs_routes_key *key), void *arg)
 {
     struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL};
     int error = EINTR;
     for (int i = 0; i < DUMPS && error == EINTR; i++) {
-        struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP);
-        if (msg)
-            nlmsg_append(msg, &body, sizeof body, NLMSG_ALIGNTO);
+        struct nl_msg *msg = ipvs_route_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof body);
         error = ipvs_route_ask(fd, msg, take_route, &(struct reading){take, arg});
     }
     return error;

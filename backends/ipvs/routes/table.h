@@ -38,16 +38,17 @@ int ipvs_routes_delete(int fd, const struct ipvs_routes_key *key);
 
 /**
  * Build the netlink request of ipvs_routes_add() or ipvs_routes_delete().
- * @return A message to free with nlmsg_free(), or NULL if out of memory.
+ * @return A message to free with nlmsg_free().
  */
 struct nl_msg *ipvs_routes_addition(const struct ipvs_routes_key *key);
 struct nl_msg *ipvs_routes_deletion(const struct ipvs_routes_key *key);
 
 /**
  * Read our routes from all routing tables.
- * @param take Called for each route, possibly more than once. It returns 0 or an errno.
+ * @param take Called for each route, possibly more than once.
+ * @return 0 or an errno.
  */
-int ipvs_routes_read(int fd, int (*take)(void *arg, const struct ipvs_routes_key *key), void *arg);
+int ipvs_routes_read(int fd, void (*take)(void *arg, const struct ipvs_routes_key *key), void *arg);
 
 /**
  * Query whether the kernel delivers packets for an address locally, where IPVS sees them.

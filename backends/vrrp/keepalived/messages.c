@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/program/child_watch.h"
+#include "base/alloc.h"
 
 #define PROGRAM "noria-log"
 #define FIFO "messages"
@@ -69,23 +70,21 @@ static void start_reader(uv_timer_t *timer)
         messages->program = program_adopt(timer->loop, lock.l_pid, on_ended, messages);
     if (!messages->program)
         messages->program = program_start(timer->loop, &options);
-    if (!messages->program)
-        uv_timer_start(timer, start_reader, AGAIN_MS, 0);
 }
 
 struct vrrp_messages *vrrp_messages_follow(uv_loop_t *loop, const char *folder)
 {
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/" FIFO, folder);
-    struct vrrp_messages *messages = calloc(1, sizeof(*messages));
-    if (!messages || (messages->fifo = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)) < 0) {
+    struct vrrp_messages *messages = xcalloc(1, sizeof(*messages));
+    if ((messages->fifo = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)) < 0) {
         free(messages);
         return NULL;
     }
     fcntl(messages->fifo, F_SETFL, 0); /* Make it blocking, as noria-log waits in read(2). */
     uv_timer_init(loop, &messages->again);
     start_reader(&messages->again);
-    if (!messages->program || !program_pid(messages->program)) {
+    if (!program_pid(messages->program)) {
         vrrp_messages_end(messages);
         return NULL;
     }

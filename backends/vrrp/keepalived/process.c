@@ -207,11 +207,8 @@ static void on_version(void *arg, const struct program_result *result)
 /* It is asked before each start: another one may have been installed meanwhile. */
 static void ask_version(struct vrrp_process *process)
 {
-    if (process->version)
-        return;
-    process->version = vrrp_version_ask(process->loop, on_version, process);
     if (!process->version)
-        later(process, "keepalived cannot be started: no memory");
+        process->version = vrrp_version_ask(process->loop, on_version, process);
 }
 
 static bool take_over(struct vrrp_process *process, pid_t pid)
@@ -266,12 +263,7 @@ static void attempt(struct vrrp_process *process)
         later(process, reason);
         return;
     }
-    struct program *program = start(process);
-    if (!program) {
-        later(process, "keepalived cannot be started: no memory");
-        return;
-    }
-    begin(process, program);
+    begin(process, start(process));
     if (!process->pid)
         return; /* on_ended() says why */
     log_notice(AREA_VRRP, "started keepalived (process %d)", (int)process->pid);

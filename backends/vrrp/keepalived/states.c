@@ -39,8 +39,9 @@ struct vrrp_item *vrrp_states_find(struct vrrp_states *states, bool group, const
         else
             end = middle;
     }
-    if (!make || !array_grow(&states->items, states->count, &states->room, sizeof(*states->items)))
+    if (!make)
         return NULL;
+    array_grow(&states->items, states->count, &states->room, sizeof(*states->items));
     struct vrrp_item *item = &states->items[at];
     memmove(item + 1, item, (states->count++ - at) * sizeof(*item));
     *item = (struct vrrp_item){.group = group, .state = VRRP_INITIALIZE, .priority = -1};

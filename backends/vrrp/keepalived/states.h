@@ -174,7 +174,7 @@ struct vrrp_path vrrp_item_path(const struct vrrp_item *item);
 /**
  * Find an item by name, and add it if it is missing and `make` is set. Adding an item invalidates
  * pointers to other items. Call it with the lock held, or on the core thread.
- * @return NULL if there is no such item, or if out of memory.
+ * @return NULL if there is no such item and `make` is not set.
  */
 struct vrrp_item *vrrp_states_find(struct vrrp_states *states, bool group, const char *name,
                                    bool make);

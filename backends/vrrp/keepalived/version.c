@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/alloc.h"
 #include "distribution.h"
 
 /* It answers in hundredths of a second. */
@@ -25,34 +26,25 @@ static bool is_new_enough(unsigned major, unsigned minor)
 char *vrrp_version_complaint(const char *said)
 {
     unsigned major, minor, patch = 0;
-    char *text = NULL;
-    int length = 0;
     const char *version = strstr(said, "Keepalived v");
     if (!version || sscanf(version, "Keepalived v%u.%u.%u", &major, &minor, &patch) < 2)
-        length = asprintf(&text, "keepalived does not say its version");
-    else if (!is_new_enough(major, minor))
-        length =
-            asprintf(&text,
-                     "keepalived is too old: version %u.%u.%u is installed, and %d.%d or newer "
-                     "is needed",
-                     major, minor, patch, VRRP_VERSION_MAJOR, VRRP_VERSION_MINOR);
-    return length < 0 ? NULL : text;
+        return xstrdup("keepalived does not say its version");
+    if (is_new_enough(major, minor))
+        return NULL;
+    return xformat("keepalived is too old: version %u.%u.%u is installed, and %d.%d or newer "
+                   "is needed",
+                   major, minor, patch, VRRP_VERSION_MAJOR, VRRP_VERSION_MINOR);
 }
 
 char *vrrp_version_judge(const struct program_result *result)
 {
-    char *complaint = NULL;
-    int length = 0;
     if (result->fault)
-        length = asprintf(
-            &complaint, "keepalived cannot be started: %s%s", strerror(result->error),
-            result->error == ENOENT ? ": install the package " NORIA_PACKAGE_KEEPALIVED : "");
-    else if (result->late)
-        length =
-            asprintf(&complaint, "keepalived did not say its version in %d s", TIMEOUT_MS / 1000);
-    else
-        complaint = vrrp_version_complaint(result->errors.text);
-    return length < 0 ? NULL : complaint;
+        return xformat("keepalived cannot be started: %s%s", strerror(result->error),
+                       result->error == ENOENT ? ": install the package " NORIA_PACKAGE_KEEPALIVED
+                                               : "");
+    if (result->late)
+        return xformat("keepalived did not say its version in %d s", TIMEOUT_MS / 1000);
+    return vrrp_version_complaint(result->errors.text);
 }
 
 struct program *vrrp_version_ask(uv_loop_t *loop,

@@ -24,22 +24,15 @@ static int compare_members(const void *a, const void *b)
                           leaf_value(lyd_parent(*second), "name"));
 }
 
-bool vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
+void vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
                        struct vrrp_members *members)
 {
     *members = (struct vrrp_members){0};
     EACH_ENTRY(schema, snapshot, VRRP_GROUP, entry)
-        CHILDREN(entry->node, "member", member) {
-            if (!array_grow(&members->nodes, members->count, &members->room,
-                            sizeof(*members->nodes))) {
-                members->count = 0;
-                return false;
-            }
-            members->nodes[members->count++] = member;
-        }
+        CHILDREN(entry->node, "member", member)
+            ARRAY_APPEND(members->nodes, members->count, members->room, member);
     if (members->count)
         qsort(members->nodes, members->count, sizeof(*members->nodes), compare_members);
-    return true;
 }
 
 const struct lyd_node *vrrp_group_of(const struct vrrp_members *members, const char *instance)

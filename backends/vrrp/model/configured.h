@@ -36,8 +36,8 @@ struct vrrp_members {
     size_t count, room;
 };
 
-/** List the members of all sync groups. If out of memory, return false and leave the list empty. */
-bool vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
+/** List the members of all sync groups. */
+void vrrp_members_list(const struct schema *schema, const struct snapshot *snapshot,
                        struct vrrp_members *members);
 
 /** Return the node of the first sync group that contains an instance, or NULL. */

@@ -220,9 +220,8 @@ static enum outcome write_instances(struct generation *generation, struct error 
             !write_known(generation, entry, grouped, &at))
             write_instance(generation, entry->node, grouped);
         long end = ftell(generation->out);
-        if (generation->memo &&
-            !vrrp_memo_add(&generation->next, entry, grouped, (size_t)begin, (size_t)(end - begin)))
-            return fail_memory(err);
+        if (generation->memo)
+            vrrp_memo_add(&generation->next, entry, grouped, (size_t)begin, (size_t)(end - begin));
         generation->instances++;
     }
     return ferror(generation->out) ? fail_memory(err) : DONE;
@@ -302,10 +301,8 @@ static enum outcome generate(struct generation *generation, struct vrrp_text *te
     if (!generation->slice)
         vrrp_write_static(generation);
     vrrp_write_tracked(generation);
-    enum outcome outcome =
-        vrrp_members_list(generation->schema, generation->snapshot, &generation->members)
-            ? write_instances(generation, err)
-            : fail_memory(err);
+    vrrp_members_list(generation->schema, generation->snapshot, &generation->members);
+    enum outcome outcome = write_instances(generation, err);
     if (outcome == DONE)
         outcome = write_groups(generation, err);
     free(generation->members.nodes);

@@ -101,8 +101,8 @@ static void write_command(const struct generation *generation, const char *comma
     size_t quote = strspn(command, "\"'"), name = quote + strcspn(command + quote, " ");
     while (name > quote && command[name - 1] != '/')
         name--;
-    char *named = strndup(command + quote, name - quote);
-    char *folder = named && path_answers(named) ? realpath(named, NULL) : NULL;
+    char *named = xstrndup(command + quote, name - quote);
+    char *folder = path_answers(named) ? realpath(named, NULL) : NULL;
     if (folder && strcmp(folder, "/") != 0) { /* else it is for keepalived to say what is wrong */
         char begin[] = {quote ? *command : '\0', '\0'};
         write_escaped(generation, begin);

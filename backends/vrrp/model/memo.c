@@ -21,14 +21,12 @@ const struct vrrp_noted *vrrp_memo_find(const struct vrrp_memo *memo, size_t *at
     return &memo->noted[*at];
 }
 
-bool vrrp_memo_add(struct vrrp_memo *memo, const struct entry *entry, bool grouped, size_t offset,
+void vrrp_memo_add(struct vrrp_memo *memo, const struct entry *entry, bool grouped, size_t offset,
                    size_t length)
 {
-    if (!array_grow(&memo->noted, memo->count, &memo->room, sizeof(*memo->noted)))
-        return false;
-    memo->noted[memo->count++] = (struct vrrp_noted){
-        .entry = entry_ref(entry), .grouped = grouped, .offset = offset, .length = length};
-    return true;
+    ARRAY_APPEND(
+        memo->noted, memo->count, memo->room,
+        {.entry = entry_ref(entry), .grouped = grouped, .offset = offset, .length = length});
 }
 
 void vrrp_memo_renew(struct vrrp_memo *memo, struct vrrp_memo *next, const char *text,

@@ -39,9 +39,8 @@ const struct vrrp_noted *vrrp_memo_find(const struct vrrp_memo *memo, size_t *at
 
 /**
  * Record where an instance's text is in the generated file. Add the instances in their sort order.
- * Return false if out of memory.
  */
-bool vrrp_memo_add(struct vrrp_memo *memo, const struct entry *entry, bool grouped, size_t offset,
+void vrrp_memo_add(struct vrrp_memo *memo, const struct entry *entry, bool grouped, size_t offset,
                    size_t length);
 
 /**

@@ -51,39 +51,15 @@ bool vrrp_owns_address(const struct lyd_node *instance, const char *address)
     return false;
 }
 
-static bool add(struct owners *owners, const struct lyd_node *node)
+static void add(struct owners *owners, const struct lyd_node *node)
 {
     const char *address = leaf_value(node, "address"), *interface = leaf_value(node, "interface");
-    if (!array_grow(&owners->owned, owners->count, &owners->room, sizeof(*owners->owned)))
-        return false;
     if (!interface)
         interface = leaf_value(lyd_parent(node), "interface");
-    owners->owned[owners->count++] =
-        (struct owned){.address = address,
-                       .interface = is_link_local(address) && interface ? interface : "",
-                       .node = node};
-    return true;
-}
-
-static bool add_instance(struct owners *owners, const struct lyd_node *instance)
-{
-    if (!leaf_flag(instance, "enabled"))
-        return true;
-    EACH_VRRP_ADDRESS(instance, address)
-        if (!add(owners, address))
-            return false;
-    return true;
-}
-
-static bool add_all(struct owners *owners, const struct schema *schema,
-                    const struct snapshot *snapshot, const char *path,
-                    bool (*add_entry)(struct owners *, const struct lyd_node *))
-{
-    const struct entry_list list = lookup_list(schema, snapshot, path);
-    bool added = true;
-    for (size_t i = 0; i < list.count && added; i++)
-        added = add_entry(owners, list.entries[i]->node);
-    return added;
+    ARRAY_APPEND(owners->owned, owners->count, owners->room,
+                 {.address = address,
+                  .interface = is_link_local(address) && interface ? interface : "",
+                  .node = node});
 }
 
 static enum outcome refuse_second(const struct owned *first, const struct owned *second,
@@ -104,9 +80,12 @@ enum outcome vrrp_owners_check(const struct schema *schema, const struct snapsho
 {
     struct owners owners = {0};
     enum outcome outcome = DONE;
-    if (!add_all(&owners, schema, snapshot, VRRP_INSTANCE, add_instance) ||
-        !add_all(&owners, schema, snapshot, VRRP_TOP "/static-address", add))
-        outcome = fail_memory(err);
+    EACH_ENTRY(schema, snapshot, VRRP_INSTANCE, entry)
+        if (leaf_flag(entry->node, "enabled"))
+            EACH_VRRP_ADDRESS(entry->node, address)
+                add(&owners, address);
+    EACH_ENTRY(schema, snapshot, VRRP_TOP "/static-address", entry)
+        add(&owners, entry->node);
     if (owners.count)
         qsort(owners.owned, owners.count, sizeof(*owners.owned), compare);
     for (size_t i = 1; i < owners.count && outcome == DONE; i++)

@@ -27,12 +27,9 @@ void vrrp_slice_clear(struct vrrp_slice *slice)
 }
 
 /* A name may be in it twice. */
-static bool add(struct vrrp_slice *slice, const char *name)
+static void add(struct vrrp_slice *slice, const char *name)
 {
-    if (!array_grow(&slice->names, slice->count, &slice->room, sizeof(*slice->names)))
-        return false;
-    slice->names[slice->count++] = name;
-    return true;
+    ARRAY_APPEND(slice->names, slice->count, slice->room, name);
 }
 
 static void sort(struct vrrp_slice *slice)
@@ -41,7 +38,7 @@ static void sort(struct vrrp_slice *slice)
 }
 
 /* Add all members of the sync groups that have a member in the sorted slice. */
-static bool add_groups(struct vrrp_slice *slice, const struct schema *schema,
+static void add_groups(struct vrrp_slice *slice, const struct schema *schema,
                        const struct snapshot *snapshot)
 {
     const size_t sorted = slice->count;
@@ -51,10 +48,9 @@ static bool add_groups(struct vrrp_slice *slice, const struct schema *schema,
         CHILDREN(entry->node, "member", member)
             touched |= vrrp_slice_has(&before, lyd_get_value(member));
         CHILDREN(entry->node, "member", member)
-            if (touched && !add(slice, lyd_get_value(member)))
-                return false;
+            if (touched)
+                add(slice, lyd_get_value(member));
     }
-    return true;
 }
 
 static bool has_own_interface(const struct lyd_node *instance)
@@ -70,15 +66,12 @@ static bool has_own_interface(const struct lyd_node *instance)
     return false;
 }
 
-static bool add_with_own_interface(struct vrrp_slice *slice, const struct schema *schema,
+static void add_with_own_interface(struct vrrp_slice *slice, const struct schema *schema,
                                    const struct snapshot *snapshot)
 {
-    const struct entry_list list = lookup_list(schema, snapshot, VRRP_INSTANCE);
-    bool added = true;
-    for (size_t i = 0; i < list.count && added; i++)
-        if (has_own_interface(list.entries[i]->node))
-            added = add(slice, leaf_value(list.entries[i]->node, "name"));
-    return added;
+    EACH_ENTRY(schema, snapshot, VRRP_INSTANCE, entry)
+        if (has_own_interface(entry->node))
+            add(slice, leaf_value(entry->node, "name"));
 }
 
 bool vrrp_slice_of(const struct schema *schema, const struct change_set *changes,
@@ -94,18 +87,18 @@ bool vrrp_slice_of(const struct schema *schema, const struct change_set *changes
             continue; /* another's */
         found = !strcmp(path, VRRP_INSTANCE);
         if (found && change->after) {
-            found = add(slice, leaf_value(entry->node, "name"));
+            add(slice, leaf_value(entry->node, "name"));
             interfaces |= has_own_interface(entry->node);
         }
     }
-    found = found && slice->count &&
-            (!interfaces || add_with_own_interface(slice, schema, changes->after));
-    if (found) {
-        sort(slice);
-        found = add_groups(slice, schema, changes->after);
-        sort(slice);
-    }
-    if (!found)
+    if (!found || !slice->count) {
         vrrp_slice_clear(slice);
-    return found;
+        return false;
+    }
+    if (interfaces)
+        add_with_own_interface(slice, schema, changes->after);
+    sort(slice);
+    add_groups(slice, schema, changes->after);
+    sort(slice);
+    return true;
 }

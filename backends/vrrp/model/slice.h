@@ -27,8 +27,7 @@ struct vrrp_slice {
 /**
  * Find the instances that a change affects.
  * @param[out] slice Free it with vrrp_slice_clear().
- * @return false if the whole configuration must be checked, because the change affects all of it or
- *     memory has run out.
+ * @return false if the whole configuration must be checked, because the change affects all of it.
  */
 bool vrrp_slice_of(const struct schema *schema, const struct change_set *changes,
                    struct vrrp_slice *slice);
