@@ -16,6 +16,7 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
+#include "base/string_match.h"
 
 struct cluster_state *cluster_take_state(struct cluster *cluster)
 {
@@ -52,8 +53,7 @@ static const char *fenced_at(const struct cluster_state *state, const char *node
 {
     for (size_t i = 0; state && i < state->fencing_count; i++) {
         const struct cluster_fencing *fencing = &state->fencings[i];
-        if (!strcmp(fencing->target, node) && fencing->result &&
-            !strcmp(fencing->result, "success"))
+        if (!strcmp(fencing->target, node) && same_string(fencing->result, "success"))
             return fencing->time ? fencing->time : "";
     }
     return NULL;

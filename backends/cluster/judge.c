@@ -7,6 +7,8 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/paths.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 /*
  * The seconds that a node may take to join. pacemaker waits 20 s for an existing coordinator before
@@ -229,18 +231,15 @@ static void judge_node(const struct cluster_facts *facts, const struct cluster_n
  */
 static void judge_links(const struct cluster_node *node, struct judgement *judgement)
 {
-    char numbers[64] = "";
+    CLEANUP(text_free) struct text numbers = {0};
     size_t down = 0;
-    for (size_t i = 0; i < node->link_count; i++) {
-        const size_t length = strlen(numbers);
+    for (size_t i = 0; i < node->link_count; i++)
         if (!node->links[i].connected)
-            snprintf(numbers + length, sizeof(numbers) - length, "%s%u", down++ ? ", " : "",
-                     node->links[i].number);
-    }
+            text_printf(&numbers, "%s%u", down++ ? ", " : "", node->links[i].number);
     if (down && node->member == CLUSTER_YES)
         judgement_add(judgement, KIND_LINK_DOWN, NODE(node->name),
                       "%zu of %zu links to node %s are down: %s.", down, node->link_count,
-                      node->name, numbers)
+                      node->name, numbers.data)
             ->delay = node->state == CLUSTER_NODE_ONLINE ? LINK_S : PASSING_S;
 }
 
@@ -291,7 +290,7 @@ static void judge_fencings(const struct cluster_state *state, struct judgement *
         bool last = true;
         for (size_t j = 0; j < i && last; j++)
             last = strcmp(state->fencings[j].target, fencing->target) != 0;
-        if (last && fencing->result && !strcmp(fencing->result, "failed"))
+        if (last && same_string(fencing->result, "failed"))
             judgement_add(judgement, KIND_FENCING_FAILED, NODE(fencing->target),
                           "Node %s could not be fenced: %s.", fencing->target,
                           fencing->reason ? fencing->reason : "the device does not say why");
@@ -386,17 +385,10 @@ static void judge_silence(const struct cluster_state *state, enum cluster_kind f
     hold_from(first_held, judgement);
 }
 
-static bool is_leaving(const struct cluster_state *state)
-{
-    for (size_t i = 0; i < state->node_count; i++)
-        if (state->nodes[i].local)
-            return state->nodes[i].leaving;
-    return false;
-}
-
 static void judge_manager(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
+    const struct cluster_node *local = cluster_node_local(state);
     if (state->manager == CLUSTER_SERVICE_RUNNING)
         judge_running_manager(facts, judgement);
     else if (state->manager == CLUSTER_SERVICE_STOPPED)
@@ -404,7 +396,7 @@ static void judge_manager(const struct cluster_facts *facts, struct judgement *j
                       "corosync runs on this node, and pacemaker does not.");
     else if (state->manager != CLUSTER_SERVICE_STARTING)
         judge_silence(state, KIND_MANAGER_DOWN, judgement);
-    else if (is_leaving(state))
+    else if (local && local->leaving)
         judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP, "pacemaker is shutting down.")
             ->delay = 2 * TRANSITION_S;
     else

@@ -12,6 +12,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/volumes.h"
+#include "base/string_match.h"
 
 #define RESOURCE(NAME) cluster_status_path("resource", NAME).text
 
@@ -83,10 +84,14 @@ static int compare_names(const char *a, const char *b)
     return left == right ? strncmp(a, b, left) : left < right ? -1 : 1;
 }
 
+static int compare_to_subject(const void *name, const void *subject)
+{
+    return compare_names(name, (*(struct subject *const *)subject)->resource->name);
+}
+
 static int compare_subjects(const void *a, const void *b)
 {
-    return compare_names((*(struct subject *const *)a)->resource->name,
-                         (*(struct subject *const *)b)->resource->name);
+    return compare_to_subject((*(struct subject *const *)a)->resource->name, b);
 }
 
 /*
@@ -95,15 +100,8 @@ static int compare_subjects(const void *a, const void *b)
  */
 static size_t first_named(const struct look *look, const char *name)
 {
-    size_t low = 0, high = look->state->resource_count;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (compare_names(look->sorted[middle]->resource->name, name) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return array_lower_bound(name, look->sorted, look->state->resource_count,
+                             sizeof(struct subject *), compare_to_subject);
 }
 
 /* Return look->sorted[at] if its resource has the given name, and NULL otherwise. */
@@ -515,8 +513,7 @@ static bool may_have_resource(const struct look *look, const char *volume)
 {
     for (size_t i = 0; i < look->state->resource_count; i++) {
         const struct subject *subject = &look->subjects[i];
-        if (!subject->resource->agent ||
-            strcmp(subject->resource->agent, CLUSTER_VOLUME_AGENT) != 0)
+        if (!same_string(subject->resource->agent, CLUSTER_VOLUME_AGENT))
             continue;
         const char *name =
             cluster_volume_of(look->facts->schema, look->facts->configuration, subject->configured);

@@ -9,8 +9,7 @@
 
 #define NODES CLUSTER_TOP "/node"
 
-/* Return a node's address on the corosync link with this number, or NULL. */
-static const char *address_on(const struct lyd_node *node, const char *number)
+const char *cluster_link_address(const struct lyd_node *node, const char *number)
 {
     CHILDREN(node, "link", link)
         if (leaf_is(link, "number", number))
@@ -28,7 +27,7 @@ static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node
                       leaf_value(one, "id"));
     CHILDREN(one, "link", link) {
         const char *number = leaf_value(link, "number"), *address = leaf_value(link, "address");
-        const char *beside = address_on(other, number);
+        const char *beside = cluster_link_address(other, number);
         if (!beside)
             return refuse(err, TAG_INVALID_VALUE, NODES,
                           "Node %s lacks link %s, which %s has. All nodes need the same links.",

@@ -13,4 +13,7 @@
 enum outcome cluster_node_list_check(const struct schema *schema, const struct change_set *changes,
                                      struct error *err);
 
+/** Return a configured node's address on the link with this number, or NULL. */
+const char *cluster_link_address(const struct lyd_node *node, const char *number);
+
 #endif

@@ -8,6 +8,7 @@
 #include "agent/readiness/readiness.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
+#include "base/string_match.h"
 
 static struct lyd_node *begin(const struct cluster *cluster, const char *name)
 {
@@ -144,11 +145,6 @@ static void notify_stop(struct cluster *cluster, const struct cluster_resource *
     }
 }
 
-static bool same(const char *a, const char *b)
-{
-    return a && b ? !strcmp(a, b) : a == b;
-}
-
 /*
  * Emit events for the resources that have stopped. The members of a group are reported in reverse
  * order, because that is the order in which they stop.
@@ -160,7 +156,7 @@ static void notify_stops(struct cluster *cluster, const struct cluster_state *be
         const char *group = before->resources[first].member_of;
         end = first + 1;
         while (group && end < before->resource_count &&
-               same(group, before->resources[end].member_of))
+               same_string(group, before->resources[end].member_of))
             end++;
         for (size_t i = end; i-- > first;)
             notify_stop(cluster, &before->resources[i], now);
@@ -190,9 +186,9 @@ static void notify_resources(struct cluster *cluster, const struct cluster_state
 static bool has_failure(const struct cluster_state *state, const struct cluster_failure *failure)
 {
     for (size_t i = 0; i < state->failure_count; i++)
-        if (same(state->failures[i].operation, failure->operation) &&
-            same(state->failures[i].node, failure->node) &&
-            same(state->failures[i].time, failure->time))
+        if (same_string(state->failures[i].operation, failure->operation) &&
+            same_string(state->failures[i].node, failure->node) &&
+            same_string(state->failures[i].time, failure->time))
             return true;
     return false;
 }
@@ -220,10 +216,10 @@ static void notify_failures(struct cluster *cluster, const struct cluster_state 
 static bool has_fencing(const struct cluster_state *state, const struct cluster_fencing *fencing)
 {
     for (size_t i = 0; i < state->fencing_count; i++)
-        if (same(state->fencings[i].target, fencing->target) &&
-            same(state->fencings[i].client, fencing->client) &&
-            same(state->fencings[i].result, fencing->result) &&
-            same(state->fencings[i].time, fencing->time))
+        if (same_string(state->fencings[i].target, fencing->target) &&
+            same_string(state->fencings[i].client, fencing->client) &&
+            same_string(state->fencings[i].result, fencing->result) &&
+            same_string(state->fencings[i].time, fencing->time))
             return true;
     return false;
 }

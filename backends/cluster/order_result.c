@@ -9,10 +9,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 bool cluster_is_of_target(const struct cluster_resource *resource, const char *target)
 {
-    return !strcmp(resource->name, target) ||
-           (resource->member_of && !strcmp(resource->member_of, target));
+    return !strcmp(resource->name, target) || same_string(resource->member_of, target);
 }
 
 bool cluster_has_target(const struct cluster_state *state, const char *target)
@@ -37,8 +38,8 @@ __attribute__((format(printf, 2, 3))) static void warn(struct cluster_result *re
 static bool runs_dlm(const struct cluster_state *state)
 {
     for (size_t i = 0; i < state->resource_count; i++)
-        if (state->resources[i].agent && state->resources[i].state != CLUSTER_RESOURCE_STOPPED &&
-            !strcmp(state->resources[i].agent, "ocf:pacemaker:controld"))
+        if (state->resources[i].state != CLUSTER_RESOURCE_STOPPED &&
+            same_string(state->resources[i].agent, "ocf:pacemaker:controld"))
             return true;
     return false;
 }
@@ -105,7 +106,7 @@ static void look_at_resource(const struct cluster_state *state,
     if (verb == CLUSTER_STOP && !stopped)
         warn(result, "%s still runs: it is not managed, or cannot be stopped.", name);
     else if (verb == CLUSTER_STOP && state->fencing == CLUSTER_NO && resource->agent &&
-             !strncmp(resource->agent, "stonith:", strlen("stonith:")))
+             starts_with(resource->agent, "stonith:"))
         warn(result, "No node can be fenced now.");
     else if (verb != CLUSTER_STOP && stopped && resource->disabled && verb != CLUSTER_CLEANUP)
         warn(result, "%s stays stopped until 'noria call cluster resource %s start'.", name, name);

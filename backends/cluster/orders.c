@@ -17,6 +17,7 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/order_result.h"
+#include "base/string_match.h"
 
 #define NODE CLUSTER_TOP "/status/node"
 #define RESOURCE CLUSTER_TOP "/status/resource"
@@ -130,15 +131,12 @@ static bool is_configured_stopped(const struct cluster *cluster, const char *tar
 {
     static const char *const lists[] = {CLUSTER_TOP "/resource", CLUSTER_TOP "/group",
                                         CLUSTER_TOP "/clone"};
-    struct snapshot *running = agent_running(cluster->backend->agent);
-    bool found = false;
-    for (size_t i = 0; i < COUNT(lists); i++) {
-        const struct entry_list list = lookup_list(cluster->backend->schema, running, lists[i]);
-        for (size_t j = 0; j < list.count && !found; j++)
-            found = configures_stop(list.entries[j]->node, target);
-    }
-    snapshot_unref(running);
-    return found;
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(cluster->backend->agent);
+    for (size_t i = 0; i < COUNT(lists); i++)
+        EACH_ENTRY(cluster->backend->schema, running, lists[i], entry)
+            if (configures_stop(entry->node, target))
+                return true;
+    return false;
 }
 
 /*
@@ -279,8 +277,8 @@ static bool is_held(const struct order *order)
 static bool is_back(const struct cluster_state *state, const struct cluster_node *before,
                     const struct cluster_node *now)
 {
-    return state->engine && !strcmp(state->engine, "heartbeat") &&
-           before->state == CLUSTER_NODE_ONLINE && !before->resources && now->resources;
+    return same_string(state->engine, "heartbeat") && before->state == CLUSTER_NODE_ONLINE &&
+           !before->resources && now->resources;
 }
 
 static bool is_disabled(const struct cluster_state *state, const char *target)

@@ -12,6 +12,7 @@
 #include "backends/cluster/node_list.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
+#include "base/string_match.h"
 
 bool cluster_is_for_manager(const struct change_set *changes)
 {
@@ -183,7 +184,7 @@ static enum outcome check_nodes(struct backend_step *step, const struct cluster_
 static bool has_only_volumes(const struct change_set *changes)
 {
     for (size_t i = 0; i < changes->count; i++)
-        if (strncmp(changes->changes[i].unit->path, CLUSTER_VOLUMES, strlen(CLUSTER_VOLUMES)) != 0)
+        if (!starts_with(changes->changes[i].unit->path, CLUSTER_VOLUMES))
             return false;
     return changes->count;
 }

@@ -21,6 +21,7 @@
 #include "backends/cluster/preview_reply.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
+#include "base/string_match.h"
 
 /* A pending preview request. */
 struct asked {
@@ -57,13 +58,10 @@ static void asked_free(struct asked *asked)
 static bool interrupts(const struct cluster *cluster, const struct cluster_move *move)
 {
     static const char *const harmless[] = {"start", "promote", "reload", "migrate"};
-    for (size_t i = 0; i < COUNT(harmless); i++)
-        if (!strcmp(move->action, harmless[i]))
-            return false;
-    const struct cluster_resource *resource =
-        move->resource ? cluster_resource_find(cluster->state, move->resource) : NULL;
-    return !resource || !resource->agent ||
-           strncmp(resource->agent, "stonith:", strlen("stonith:")) != 0;
+    if (string_index(move->action, harmless, COUNT(harmless)) >= 0)
+        return false;
+    const struct cluster_resource *resource = cluster_resource_find(cluster->state, move->resource);
+    return !resource || !resource->agent || !starts_with(resource->agent, "stonith:");
 }
 
 /* Tracks the actions that have been added to the reply so far. */

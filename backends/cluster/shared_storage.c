@@ -13,6 +13,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define LOCKS "storage-locks"
 
@@ -133,16 +134,13 @@ static char *make_mount(const char *name, const char *group, const struct lyd_no
 /* Generate location constraints that keep a volume off the nodes that do not use it. */
 static void make_locations(struct making *making, const char *name, const struct lyd_node *volume)
 {
-    const struct lyd_node *child;
     unsigned number = 0;
-    LY_LIST_FOR(lyd_child(volume), child)
-    {
-        if (!strcmp(LYD_NAME(child), "node") && !strcmp(leaf_value(child, "activation"), "none"))
+    CHILDREN(volume, "node", child)
+        if (leaf_is(child, "activation", "none"))
             make(making, "location",
                  xformat("<name>%s-not-%u</name><resource>%s</resource><node>%s</node>"
                          "<score>-INFINITY</score>",
                          name, ++number, name, leaf_value(child, "name")));
-    }
 }
 
 static void make_volume(struct making *making, const char *group, const struct lyd_node *volume)
@@ -189,21 +187,14 @@ enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *
 {
     struct making making = {
         .schema = schema, .configuration = configuration, .outcome = DONE, .err = err};
-    const struct lyd_node *storage = find_container(schema, configuration), *child;
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_STORAGE "/volume-group");
-    size_t count = 0, first = storage ? snapshot_range(configuration, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *group = configuration->entries[i]->node;
-        const char *fencing = leaf_value(storage, "lock-manager/fencing");
-        if (strcmp(leaf_value(group, "lock-type"), "dlm") != 0)
+    const struct lyd_node *storage = find_container(schema, configuration);
+    EACH_ENTRY(schema, configuration, CLUSTER_STORAGE "/volume-group", group) {
+        if (!storage || !leaf_is(group->node, "lock-type", "dlm"))
             continue;
         if (!making.count)
-            make_locks(&making, fencing && !strcmp(fencing, "cluster-manager"));
-        LY_LIST_FOR(lyd_child(group), child)
-        {
-            if (!strcmp(LYD_NAME(child), "logical-volume"))
-                make_volume(&making, leaf_value(group, "name"), child);
-        }
+            make_locks(&making, leaf_is(storage, "lock-manager/fencing", "cluster-manager"));
+        CHILDREN(group->node, "logical-volume", volume)
+            make_volume(&making, leaf_value(group->node, "name"), volume);
     }
     *wanted = making.outcome != DONE ? NULL
               : making.count ? snapshot_with(configuration, making.entries, making.count, NULL, 0)
@@ -220,9 +211,8 @@ enum outcome cluster_wanted(const struct schema *schema, const struct snapshot *
  */
 static bool is_change(const struct change *change)
 {
-    const char *path = change->unit->path;
-    const size_t length = strlen(CLUSTER_TOP);
-    return !strncmp(path, CLUSTER_TOP, length) && (!path[length] || path[length] == '/') &&
+    const char *rest = after_prefix(change->unit->path, CLUSTER_TOP);
+    return rest && (!*rest || *rest == '/') &&
            !(change->before && change->after && entry_same(change->before, change->after));
 }
 

@@ -5,7 +5,9 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/paths.h"
+#include "backends/cluster/order_result.h"
 #include "backends/cluster/volumes.h"
+#include "base/string_match.h"
 
 /* The fail count that pacemaker gives a resource after a failed start. */
 #define FATAL_FAIL_COUNT 1000000
@@ -13,8 +15,7 @@
 /* Return whether a name means a resource, or the group or clone around it. */
 static bool is_named(const struct cluster_resource *resource, const char *name)
 {
-    return name && (!strcmp(resource->name, name) ||
-                    (resource->member_of && !strcmp(resource->member_of, name)));
+    return name && cluster_is_of_target(resource, name);
 }
 
 /* Return whether a resource is in the group of the volume's resource, or is colocated with it. */
@@ -76,7 +77,7 @@ static enum standing_takeover judge_resources(const struct cluster_facts *facts,
     for (size_t i = 0; i < facts->state->resource_count; i++) {
         const struct cluster_resource *resource = &facts->state->resources[i];
         if (configured ? strcmp(resource->name, leaf_value(configured, "name")) != 0
-                       : !resource->agent || strcmp(resource->agent, CLUSTER_VOLUME_AGENT) != 0 ||
+                       : !same_string(resource->agent, CLUSTER_VOLUME_AGENT) ||
                              cluster_volumes_find_resource(facts->schema, facts->configuration,
                                                            resource->name))
             continue;
@@ -87,14 +88,6 @@ static enum standing_takeover judge_resources(const struct cluster_facts *facts,
             break;
     }
     return found;
-}
-
-static const struct cluster_node *find_local(const struct cluster_state *state)
-{
-    for (size_t i = 0; i < state->node_count; i++)
-        if (state->nodes[i].local)
-            return &state->nodes[i];
-    return NULL;
 }
 
 enum standing_takeover cluster_takeover_find(const struct cluster_facts *facts,
@@ -109,7 +102,7 @@ enum standing_takeover cluster_takeover_find(const struct cluster_facts *facts,
         return TAKEOVER_STOPPED;
     if (!state || state->manager == CLUSTER_SERVICE_UNKNOWN)
         return TAKEOVER_UNKNOWN;
-    const struct cluster_node *node = find_local(state);
+    const struct cluster_node *node = cluster_node_local(state);
     if (node && node->unfit)
         return TAKEOVER_FAILED;
     if (node && (node->state == CLUSTER_NODE_STANDBY || node->state == CLUSTER_NODE_MAINTENANCE))

@@ -8,6 +8,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "backends/compute/change.h"
@@ -66,11 +67,10 @@ void compute_prepare(struct backend *backend, struct backend_step *step)
 /* Append a sentence that lists the lost scontrol settings (overrides), if there are any. */
 static void describe_lost(const struct compute_result *result, struct text *text)
 {
-    for (const char *line = result->lost; line && *line; line += strcspn(line, "\n") + 1) {
-        text_add_string(text,
-                        line == result->lost ? "Changes made with scontrol are lost: " : "; ");
-        text_add(text, line, strcspn(line, "\n"));
-    }
+    for (const char *line = result->lost; line && *line; line += strcspn(line, "\n") + 1)
+        text_printf(text, "%s%.*s",
+                    line == result->lost ? "Changes made with scontrol are lost: " : "; ",
+                    (int)strcspn(line, "\n"), line);
     if (result->lost && *result->lost)
         text_add_string(text, ".\n");
 }
@@ -296,14 +296,13 @@ static bool changes_pool(const struct schema *schema, const struct snapshot *a,
 {
     static const char *const units[] = {COMPUTE_TOP, COMPUTE_TOP "/node", COMPUTE_TOP "/partition"};
     for (size_t i = 0; i < COUNT(units); i++) {
-        const struct unit *unit = schema_unit_find(schema, units[i]);
-        size_t count = 0, other = 0;
-        size_t first = snapshot_range(a, unit, &count), second = snapshot_range(b, unit, &other);
-        for (size_t j = 0; j < count && count == other; j++)
-            if (!entry_same(a->entries[first + j], b->entries[second + j]))
-                return true;
-        if (count != other)
+        const struct entry_list one = lookup_list(schema, a, units[i]);
+        const struct entry_list other = lookup_list(schema, b, units[i]);
+        if (one.count != other.count)
             return true;
+        for (size_t j = 0; j < one.count; j++)
+            if (!entry_same(one.entries[j], other.entries[j]))
+                return true;
     }
     return false;
 }

@@ -79,14 +79,10 @@ void compute_lead_servers(struct compute *compute)
 
 void compute_release_servers(struct compute *compute, const struct lyd_node *top)
 {
-    const struct lyd_node *child;
     for (size_t i = 0; i < compute->followers.count; i++) {
         bool stays = false;
-        LY_LIST_FOR(leaf_value(top, "cluster-name") ? lyd_child(top) : NULL, child)
-        {
-            stays = stays || (!strcmp(LYD_NAME(child), "follow-nodes") &&
-                              !strcmp(lyd_get_value(child), compute->followers.names[i]));
-        }
+        CHILDREN(leaf_value(top, "cluster-name") ? top : NULL, "follow-nodes", child)
+            stays = stays || !strcmp(lyd_get_value(child), compute->followers.names[i]);
         if (!stays)
             lead_all(compute, compute->followers.names[i], NULL);
     }

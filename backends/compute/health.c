@@ -14,6 +14,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
 #include "backends/compute/compute.h"
+#include "base/string_match.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
@@ -56,8 +57,7 @@ static void on_ordered(void *arg, const struct command_fault *fault)
 
 static bool is_ours(const struct compute_node *node)
 {
-    return node->flags & COMPUTE_DRAIN && node->reason &&
-           !strncmp(node->reason, REASON_OURS, strlen(REASON_OURS));
+    return node->flags & COMPUTE_DRAIN && node->reason && starts_with(node->reason, REASON_OURS);
 }
 
 /* Return whether a node is neither drained nor down, and has no reason set. */
@@ -201,12 +201,12 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
     if (!strcmp(node->reason, REASON_LEAVING))
         return !compute->change && !compute->reload_failed &&
                !host_names_has(&compute->leaving, node->name);
-    if (!strncmp(node->reason, REASON_HOST, strlen(REASON_HOST)) &&
+    if (starts_with(node->reason, REASON_HOST) &&
         steering_host_drains(compute->backend->agent, address, reason))
         return false;
     for (size_t i = 0; i < compute->checks.count; i++) {
         snprintf(name, sizeof(name), REASON_OURS "%.60s: ", compute->checks.names[i]);
-        if (!strncmp(node->reason, name, strlen(name)))
+        if (starts_with(node->reason, name))
             return !look_at_servers(compute, compute->checks.names[i], address);
     }
     /*

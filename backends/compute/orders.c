@@ -12,6 +12,7 @@
 
 #include "agent/core/origin.h"
 #include "backends/compute/compute.h"
+#include "base/string_match.h"
 
 #define NODE COMPUTE_TOP "/status/node"
 #define PARTITION COMPUTE_TOP "/status/partition"
@@ -150,7 +151,7 @@ static void on_line(void *arg, const char *line)
     if (action->verb->holds == is_queued && strstr(line, "Job is pending execution"))
         return;
     const char *error_text = compute_error_text(line);
-    if (!error_text && (!strncmp(line, "Invalid ", 8) || strstr(line, " for job ")))
+    if (!error_text && (starts_with(line, "Invalid ") || strstr(line, " for job ")))
         error_text = line;
     if (error_text && !*action->error_text)
         snprintf(action->error_text, sizeof(action->error_text), "%s", error_text);
@@ -238,14 +239,14 @@ static void see_jobs(char *answer, struct sight *sight)
 {
     bool held = false;
     for (char *line; (line = strsep(&answer, "\n"));) {
-        if (!strncmp(line, "   Priority=", 12))
-            held = !strncmp(line + 12, "0 ", 2);
+        if (starts_with(line, "   Priority="))
+            held = starts_with(line + 12, "0 ");
         if (strncmp(line, "   JobState=", 12) != 0)
             continue;
         char *state = line + 12;
         state[strcspn(state, " ")] = '\0';
         bool completes = !strcmp(state, "COMPLETING");
-        bool waits = !strcmp(state, "PENDING") || !strncmp(state, "REQUEUE", 7) ||
+        bool waits = !strcmp(state, "PENDING") || starts_with(state, "REQUEUE") ||
                      !strcmp(state, "SPECIAL_EXIT") || (completes && held);
         bool runs = !strcmp(state, "RUNNING") || !strcmp(state, "SUSPENDED") ||
                     !strcmp(state, "CONFIGURING");

@@ -1,7 +1,6 @@
 /*
  * Drafts the new slurm.conf for a change, and interprets the dry run of Slurm's parser on it.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
@@ -16,7 +15,9 @@
 #include "backends/compute/change.h"
 #include "backends/compute/model/validate.h"
 #include "base/file.h"
+#include "base/ip_address.h"
 #include "base/path_probe.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 static void state_path(const struct conf_pool *pool, const char *file, char path[PATH_MAX])
@@ -60,27 +61,16 @@ static enum outcome check_name(const struct compute_draft *draft, struct error *
                   draft->saved_name, path);
 }
 
-static bool is_at(const struct sockaddr *own, int family, const struct in6_addr *address)
-{
-    if (!own || own->sa_family != family)
-        return false;
-    return family == AF_INET ? !memcmp(&((const struct sockaddr_in *)(const void *)own)->sin_addr,
-                                       address, sizeof(struct in_addr))
-                             : !memcmp(&((const struct sockaddr_in6 *)(const void *)own)->sin6_addr,
-                                       address, sizeof(*address));
-}
-
 /* Whether a text is an IP address that no interface of this machine has. */
 static bool is_foreign(const char *text)
 {
-    const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
-    struct in6_addr address;
+    struct ip_address address;
     struct ifaddrs *all;
     bool found = false;
-    if (inet_pton(family, text, &address) != 1 || !strncmp(text, "127.", 4) || getifaddrs(&all))
+    if (!ip_parse(text, &address) || starts_with(text, "127.") || getifaddrs(&all))
         return false;
     for (const struct ifaddrs *one = all; one && !found; one = one->ifa_next)
-        found = is_at(one->ifa_addr, family, &address);
+        found = ip_equal(ip_of_socket(one->ifa_addr), address);
     freeifaddrs(all);
     return !found;
 }
@@ -262,7 +252,7 @@ static enum outcome explain(const struct conf_pool *disk, const char *errors, st
     static const char function[] = "_parse_next_key: ";
     char error_text[COMPUTE_REASON_SIZE] = "", rest[COMPUTE_REASON_SIZE] = "";
     const char *at = compute_error_text(errors), *quote = strstr(errors, ": \" ");
-    if (at && !strncmp(at, function, strlen(function)))
+    if (at && starts_with(at, function))
         at += strlen(function);
     if (at)
         snprintf(error_text, sizeof(error_text), "%.*s", (int)strcspn(at, "\n"), at);

@@ -26,6 +26,7 @@
 #include "backends/compute/compute.h"
 #include "base/file.h"
 #include "base/path_probe.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 #define LIMIT_MS 30000
@@ -257,7 +258,7 @@ static bool is_up(const char *text, bool *standby)
     for (const char *at = strstr(text, ") at "); at; at = strstr(at, ") at ")) {
         at += 5;
         size_t name = strcspn(at, " \n");
-        bool up = !strncmp(at + name, " is UP", 6);
+        bool up = starts_with(at + name, " is UP");
         if (strcspn(at, ". \n") == length && !strncasecmp(at, own, length)) {
             *standby = any;
             return up;

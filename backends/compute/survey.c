@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "backends/compute/model/wanted_conf.h"
+#include "base/string_match.h"
 
 #define JOB_FIELDS 6
 
@@ -42,7 +43,7 @@ void compute_survey_reservation(struct conf_impact *impact, const char *line)
 {
     static const char head[] = "ReservationName=";
     const char *end = strstr(line, " StartTime="); /* a name may have spaces */
-    if (strncmp(line, head, strlen(head)) != 0 || !end)
+    if (!starts_with(line, head) || !end)
         return;
     AUTO_FREE char *name = xstrndup(line + strlen(head), (size_t)(end - line) - strlen(head));
     AUTO_FREE char *nodes = value_of(end, " Nodes="), *partition = value_of(end, " PartitionName=");

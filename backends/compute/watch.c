@@ -11,6 +11,7 @@
 #include "backends/compute/judge.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 
 /*
  * Polls run every LOOK_MS, BEGINNING_MS after the start of a wall-clock second. slurmctld's change
@@ -53,7 +54,7 @@
 const char *compute_error_text(const char *line)
 {
     const char *error = strstr(line, "error: ");
-    if (!error && !strncmp(line, "slurm_", 6) && strstr(line, ": "))
+    if (!error && starts_with(line, "slurm_") && strstr(line, ": "))
         return strstr(line, ": ") + 2;
     return error ? error + 7 : NULL;
 }
@@ -239,7 +240,7 @@ static uint64_t until_next_second(void)
  * time stamp of its last reply to this scontrol, so it would report none until the clock has caught
  * up. A new scontrol has no such time stamp.
  */
-static void look_at_clock(struct compute *compute)
+static void renew_if_clock_went_back(struct compute *compute)
 {
     int64_t ahead = clock_now() - (int64_t)uv_hrtime();
     if (ahead < compute->reading.ahead - SECOND)
@@ -251,7 +252,7 @@ void compute_tick(uv_timer_t *timer)
 {
     struct compute *compute = timer->data;
     unsigned turn = compute->reading.turn++;
-    look_at_clock(compute);
+    renew_if_clock_went_back(compute);
     compute_ask_controllers(compute);
     if (turn % FIGURES_TURN == 0 || !compute->view.figures.known)
         compute_ask_figures(compute);
@@ -274,13 +275,9 @@ void compute_tick(uv_timer_t *timer)
 /* Replace `names` with the sorted values of a leaf-list. */
 static void take_names(const struct lyd_node *top, const char *leaf, struct host_names *names)
 {
-    const struct lyd_node *child;
     host_names_free(names);
-    LY_LIST_FOR(lyd_child(top), child)
-    {
-        if (!strcmp(LYD_NAME(child), leaf))
-            host_names_add(names, lyd_get_value(child));
-    }
+    CHILDREN(top, leaf, child)
+        host_names_add(names, lyd_get_value(child));
     host_names_sort(names);
 }
 

@@ -9,6 +9,7 @@
 
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/haresources.h"
+#include "base/string_match.h"
 
 /*
  * A cursor on one word of a file's text. Initialise it with `text` pointing to the start of the
@@ -42,8 +43,7 @@ static bool next_word(struct word *word)
 static bool next_value(struct word *word, const char *directive)
 {
     while (next_word(word))
-        if (word->text != word->directive &&
-            !strncmp(word->directive, directive, strlen(directive)))
+        if (word->text != word->directive && starts_with(word->directive, directive))
             return true;
     return false;
 }

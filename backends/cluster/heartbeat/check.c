@@ -7,14 +7,14 @@
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/settings.h"
 #include "backends/cluster/model/paths.h"
+#include "base/string_match.h"
 
 const char *const heartbeat_file_names[HEARTBEAT_FILES] = {"authkeys", "haresources", "ha.cf"};
 
 bool heartbeat_is_concerned(const struct change_set *changes)
 {
-    size_t length = strlen(CLUSTER_TOP);
     for (size_t i = 0; i < changes->count; i++)
-        if (!strncmp(changes->changes[i].unit->path, CLUSTER_TOP, length))
+        if (starts_with(changes->changes[i].unit->path, CLUSTER_TOP))
             return true;
     return false;
 }

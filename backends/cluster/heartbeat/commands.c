@@ -10,6 +10,7 @@
 
 #include "agent/program/command.h"
 #include "backends/cluster/heartbeat/haresources.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 #define STANDBY NORIA_HEARTBEAT_SCRIPTS "/hb_standby"
@@ -61,10 +62,8 @@ static void finish(struct heartbeat_command *command, enum outcome outcome, bool
 
 static unsigned set_of(const char *name)
 {
-    for (unsigned i = 0; i <= SET_ALL; i++)
-        if (!strcmp(set_names[i], name))
-            return i;
-    return 0;
+    const int set = string_index(name, set_names, COUNT(set_names));
+    return set < 0 ? 0 : (unsigned)set;
 }
 
 static bool is_settled(const struct heartbeat_command *command)

@@ -24,6 +24,7 @@
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/model/service.h"
 #include "base/file.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 /* The actions of Heartbeat's ResourceManager that stop and start a group. */
@@ -98,14 +99,10 @@ static void clear(struct configuration *configuration)
     heartbeat_groups_free(&configuration->old);
     heartbeat_groups_free(&configuration->new);
     heartbeat_groups_free(&configuration->tried);
-    for (size_t i = 0; i < HEARTBEAT_FILES; i++) {
-        free(configuration->former[i]);
-        configuration->former[i] = NULL;
-    }
-    for (size_t i = 0; i < STAGES; i++) {
-        command_queue_free(configuration->queues[i]);
-        configuration->queues[i] = NULL;
-    }
+    for (size_t i = 0; i < HEARTBEAT_FILES; i++)
+        free(TAKE(configuration->former[i]));
+    for (size_t i = 0; i < STAGES; i++)
+        command_queue_free(TAKE(configuration->queues[i]));
     configuration->stage = STOP_GROUPS;
 }
 
@@ -120,14 +117,10 @@ void heartbeat_undo_clear(struct heartbeat_undo *undo)
 static bool is_configured(const struct configuration *configuration,
                           const struct snapshot *snapshot)
 {
-    struct heartbeat_files files;
-    struct error ignored = {0};
-    bool has = heartbeat_files_make(configuration->watch->host->schema, snapshot, &files,
-                                    &ignored) == DONE &&
-               files.ha_cf;
-    heartbeat_files_free(&files);
-    error_clear(&ignored);
-    return has;
+    CLEANUP(heartbeat_files_free) struct heartbeat_files files = {0};
+    return heartbeat_files_make(configuration->watch->host->schema, snapshot, &files, NULL) ==
+               DONE &&
+           files.ha_cf;
 }
 
 /*
@@ -140,10 +133,8 @@ static void keep_former(struct configuration *configuration)
     heartbeat_undo_clear(undo);
     undo->started = configuration->starts;
     undo->stopped = configuration->stays_stopped;
-    for (size_t i = 0; i < HEARTBEAT_FILES; i++) {
-        undo->former[i] = configuration->former[i];
-        configuration->former[i] = NULL;
-    }
+    for (size_t i = 0; i < HEARTBEAT_FILES; i++)
+        undo->former[i] = TAKE(configuration->former[i]);
 }
 
 static void finish(struct configuration *configuration, enum outcome outcome, struct error *err)
@@ -184,7 +175,7 @@ static void remove_scripts(const struct heartbeat_files *files)
     struct dirent *file;
     while (folder && (file = readdir(folder))) {
         char *text = *file->d_name == '.' ? NULL : heartbeat_read(HEARTBEAT_SCRIPTS, file->d_name);
-        if (text && !strncmp(text, "#!/bin/sh\n" HEARTBEAT_MARK, 10 + strlen(HEARTBEAT_MARK)) &&
+        if (text && starts_with(text, "#!/bin/sh\n" HEARTBEAT_MARK) &&
             !is_wanted(files, file->d_name))
             put_file(HEARTBEAT_SCRIPTS, file->d_name, NULL);
         free(text);
@@ -257,16 +248,15 @@ static void restore(struct configuration *configuration, struct error *err)
         return;
     }
     configuration->restores = true;
+    error_move(&configuration->failure, err);
     /*
      * This change itself undoes a commit of an earlier run of the agent. Do not restore anything,
      * because the change is retried later.
      */
     if (configuration->interrupted) {
-        error_move(&configuration->failure, err);
         finish(configuration, FAILED, err);
         return;
     }
-    error_move(&configuration->failure, err);
     struct heartbeat_files files;
     enum outcome outcome = heartbeat_files_make(configuration->watch->host->schema,
                                                 configuration->before, &files, &ignored);
@@ -355,8 +345,7 @@ static void on_stage_done(void *arg, const struct command_fault *fault)
 
 static void run(struct configuration *configuration)
 {
-    struct command_queue *queue = configuration->queues[configuration->stage];
-    configuration->queues[configuration->stage] = NULL;
+    struct command_queue *queue = TAKE(configuration->queues[configuration->stage]);
     command_queue_run(&configuration->runner, queue,
                       &(struct command_callbacks){
                           .failed = on_failed, .done = on_stage_done, .arg = configuration});
@@ -513,10 +502,8 @@ static void undo_first(struct configuration *configuration)
 {
     struct heartbeat_undo *undo = configuration->undo;
     struct error err = {0};
-    for (size_t i = 0; i < HEARTBEAT_FILES; i++) {
-        configuration->former[i] = undo->former[i];
-        undo->former[i] = NULL;
-    }
+    for (size_t i = 0; i < HEARTBEAT_FILES; i++)
+        configuration->former[i] = TAKE(undo->former[i]);
     configuration->started = undo->started;
     if (!undo->started)
         put_back(configuration);

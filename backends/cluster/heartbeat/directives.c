@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define TIME "a time above 0, in seconds or with the unit ms, such as 2 or 500ms"
 #define BOOLEAN "on or off"
@@ -81,10 +82,9 @@ static bool is_facility(const char *text)
     static const char *const names[] = {"auth",     "authpriv", "cron", "daemon", "ftp",
                                         "kern",     "lpr",      "mail", "mark",   "news",
                                         "security", "syslog",   "user", "uucp",   "none"};
-    for (size_t i = 0; i < COUNT(names); i++)
-        if (!strcmp(text, names[i]))
-            return true;
-    return strlen(text) == 6 && !strncmp(text, "local", 5) && is_between(text + 5, 0, 7);
+    if (string_index(text, names, COUNT(names)) >= 0)
+        return true;
+    return strlen(text) == 6 && starts_with(text, "local") && is_between(text + 5, 0, 7);
 }
 
 static bool is_path(const char *text)

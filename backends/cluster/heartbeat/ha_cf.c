@@ -1,7 +1,6 @@
 /*
  * Generates ha.cf and authkeys, as ha.cf(5) and authkeys(5) describe them.
  */
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <openssl/evp.h>
 #include <stdio.h>
@@ -14,6 +13,8 @@
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/files.h"
 #include "backends/cluster/model/paths.h"
+#include "backends/cluster/node_list.h"
+#include "base/ip_address.h"
 #include "base/text.h"
 
 /*
@@ -32,15 +33,6 @@ static enum outcome check_option(const struct lyd_node *option, struct error *er
     return DONE;
 }
 
-static const struct entry *option_find(const struct schema *schema, const struct snapshot *snapshot,
-                                       const char *name)
-{
-    EACH_ENTRY(schema, snapshot, CLUSTER_TOP "/option", entry)
-        if (!strcmp(leaf_value(entry->node, "name"), name))
-            return entry;
-    return NULL;
-}
-
 /*
  * Write the options and timeouts. They must precede the links, because udpport applies only to the
  * links after it.
@@ -48,7 +40,6 @@ static const struct entry *option_find(const struct schema *schema, const struct
 static enum outcome put_settings(const struct schema *schema, const struct snapshot *snapshot,
                                  const struct lyd_node *top, struct text *out, struct error *err)
 {
-    const struct entry_list list = lookup_list(schema, snapshot, CLUSTER_TOP "/option");
     unsigned long dead = leaf_number(top, "totem/token");
     struct {
         const char *name;
@@ -56,8 +47,8 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
     } times[] = {{"keepalive", dead / 5},
                  {"warntime", dead / 2},
                  {"initdead", dead * 2 < 10000 ? 10000 : dead * 2}};
-    for (size_t i = 0; i < list.count; i++) {
-        const struct lyd_node *option = list.entries[i]->node;
+    EACH_ENTRY(schema, snapshot, CLUSTER_TOP "/option", entry) {
+        const struct lyd_node *option = entry->node;
         enum outcome outcome = check_option(option, err);
         if (outcome != DONE)
             return outcome;
@@ -65,16 +56,16 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
     }
     text_printf(out, "cluster %s\ndeadtime %lums\n", leaf_value(top, "name"), dead);
     for (size_t i = 0; i < COUNT(times); i++)
-        if (!option_find(schema, snapshot, times[i].name))
+        if (!lookup_entry(schema, snapshot, CLUSTER_TOP "/option", times[i].name))
             text_printf(out, "%s %lums\n", times[i].name, times[i].value);
     /*
      * This line allows noria-heartbeat to send Heartbeat messages, by which the nodes exchange
      * checksums of their files.
      */
     text_add_string(out, "apiauth noria uid=root\n");
-    if (!option_find(schema, snapshot, "logfacility"))
+    if (!lookup_entry(schema, snapshot, CLUSTER_TOP "/option", "logfacility"))
         text_add_string(out, "logfacility daemon\n");
-    if (!option_find(schema, snapshot, "auto_failback"))
+    if (!lookup_entry(schema, snapshot, CLUSTER_TOP "/option", "auto_failback"))
         text_add_string(out, "auto_failback on\n");
     return DONE;
 }
@@ -85,34 +76,17 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
 static bool find_interface(const char *address, char name[64])
 {
     struct ifaddrs *all = NULL;
-    unsigned char wanted[16];
-    int family = strchr(address, ':') ? AF_INET6 : AF_INET;
+    struct ip_address wanted;
     bool found = false;
-    if (inet_pton(family, address, wanted) != 1 || getifaddrs(&all))
+    if (!ip_parse(address, &wanted) || getifaddrs(&all))
         return false;
     for (struct ifaddrs *one = all; one && !found; one = one->ifa_next) {
-        if (!one->ifa_addr || one->ifa_addr->sa_family != family)
-            continue;
-        const void *here = family == AF_INET6
-                               ? (void *)&((struct sockaddr_in6 *)one->ifa_addr)->sin6_addr
-                               : (void *)&((struct sockaddr_in *)one->ifa_addr)->sin_addr;
-        found = !memcmp(here, wanted, family == AF_INET6 ? 16 : 4);
+        found = ip_equal(ip_of_socket(one->ifa_addr), wanted);
         if (found)
             snprintf(name, 64, "%s", one->ifa_name);
     }
     freeifaddrs(all);
     return found;
-}
-
-static const char *address_of(const struct lyd_node *node, const char *number)
-{
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(child->schema->name, "link") && !strcmp(leaf_value(child, "number"), number))
-            return leaf_value(child, "address");
-    }
-    return NULL;
 }
 
 /*
@@ -122,14 +96,10 @@ static const char *address_of(const struct lyd_node *node, const char *number)
 static enum outcome put_links(const struct lyd_node *here, const struct lyd_node *other,
                               struct text *out, struct error *err)
 {
-    const struct lyd_node *link;
     char interface[64];
-    LY_LIST_FOR(lyd_child(other), link)
-    {
-        if (strcmp(link->schema->name, "link") != 0)
-            continue;
+    CHILDREN(other, "link", link) {
         const char *number = leaf_value(link, "number"), *to = leaf_value(link, "address");
-        const char *from = address_of(here, number);
+        const char *from = cluster_link_address(here, number);
         if (!from)
             return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                           "Both nodes need an address on link %s.", number);

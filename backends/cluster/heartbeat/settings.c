@@ -8,8 +8,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/model/paths.h"
+#include "backends/cluster/node_list.h"
 
 #define PRIMITIVE " name class provider type parameter secret "
 
@@ -125,7 +127,6 @@ static enum outcome check_resource(const struct lyd_node *resource, struct error
 
 static enum outcome check_node(const struct lyd_node *node, struct error *err)
 {
-    const struct lyd_node *child;
     enum outcome outcome = DONE;
     if (node->flags & LYD_DEFAULT)
         return DONE;
@@ -138,26 +139,9 @@ static enum outcome check_node(const struct lyd_node *node, struct error *err)
         outcome = check_resource(node, err);
     if (outcome != DONE)
         return at(node, err, outcome);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (outcome == DONE)
-            outcome = check_node(child, err);
-    }
+    for (node = lyd_child(node); node && outcome == DONE; node = node->next)
+        outcome = check_node(node, err);
     return outcome;
-}
-
-/*
- * Return the configuration entries of the YANG list `list` in the cluster's container. If `list` is
- * "", return the single entry that holds the container's settings outside any list.
- */
-static struct entry *const *entries_of(const struct check *check, const struct snapshot *snapshot,
-                                       const char *list, size_t *count)
-{
-    char path[128];
-    snprintf(path, sizeof(path), CLUSTER_TOP "%s%s", *list ? "/" : "", list);
-    const struct unit *unit = schema_unit_find(check->schema, path);
-    *count = 0;
-    return unit ? &snapshot->entries[snapshot_range(snapshot, unit, count)] : NULL;
 }
 
 static bool is_checked(const struct check *check, const struct entry *entry)
@@ -165,15 +149,13 @@ static bool is_checked(const struct check *check, const struct entry *entry)
     return check->all || snapshot_find(check->changes->before, entry->unit, entry->key) != entry;
 }
 
-static enum outcome check_list(const struct check *check, const char *list)
+/* Check the entries of a list, or the settings outside any list if the path is CLUSTER_TOP. */
+static enum outcome check_list(const struct check *check, const char *path)
 {
-    size_t count;
-    struct entry *const *entries = entries_of(check, check->changes->after, list, &count);
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < count && outcome == DONE; i++)
-        if (is_checked(check, entries[i]))
-            outcome = check_node(entries[i]->node, check->err);
-    return outcome;
+    EACH_ENTRY(check->schema, check->changes->after, path, entry)
+        if (is_checked(check, entry) && check_node(entry->node, check->err) != DONE)
+            return REFUSED;
+    return DONE;
 }
 
 /*
@@ -182,31 +164,21 @@ static enum outcome check_list(const struct check *check, const char *list)
  */
 static enum outcome check_times(const struct check *check, const struct entry *top)
 {
-    size_t count;
-    struct entry *const *options = entries_of(check, check->changes->after, "option", &count);
     long dead = strtol(leaf_value(top->node, "totem/token"), NULL, 10);
-    for (size_t i = 0; i < count; i++) {
-        const struct lyd_node *option = options[i]->node;
+    EACH_ENTRY(check->schema, check->changes->after, CLUSTER_TOP "/option", entry) {
+        const struct lyd_node *option = entry->node;
         long time = heartbeat_milliseconds(leaf_value(option, "value"));
         const char *rule = NULL;
         if (leaf_is(option, "name", "keepalive") && 2 * time >= dead)
             rule = "keepalive to be less than half of";
         else if (leaf_is(option, "name", "initdead") && time < dead)
             rule = "initdead to be at least";
-        if (rule && (is_checked(check, top) || is_checked(check, options[i])))
+        if (rule && (is_checked(check, top) || is_checked(check, entry)))
             return at(option, check->err,
                       refuse(check->err, TAG_INVALID_VALUE, NULL,
                              "Heartbeat wants %s totem token, which is %ld ms.", rule, dead));
     }
     return DONE;
-}
-
-static const char *address_on(const struct lyd_node *node, const struct lyd_node *link)
-{
-    CHILDREN(node, "link", own)
-        if (leaf_is(own, "number", leaf_value(link, "number")))
-            return leaf_value(own, "address");
-    return NULL;
 }
 
 /*
@@ -221,7 +193,7 @@ static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node
                   refuse(err, TAG_INVALID_VALUE, NULL,
                          "Heartbeat ignores capitals, so both nodes have the same name."));
     CHILDREN(one, "link", link) {
-        const char *address = address_on(other, link);
+        const char *address = cluster_link_address(other, leaf_value(link, "number"));
         if (!address || !strchr(address, ':') != !strchr(leaf_value(link, "address"), ':'))
             return at(link, err,
                       refuse(err, TAG_INVALID_VALUE, NULL,
@@ -233,16 +205,16 @@ static enum outcome check_pair(const struct lyd_node *one, const struct lyd_node
 
 static enum outcome check_nodes(const struct check *check)
 {
-    size_t count, others;
-    struct entry *const *nodes = entries_of(check, check->changes->after, "node", &count);
-    if (count == 2 && (is_checked(check, nodes[0]) || is_checked(check, nodes[1]))) {
+    const struct entry_list list =
+        lookup_list(check->schema, check->changes->after, CLUSTER_TOP "/node");
+    struct entry *const *nodes = list.entries;
+    if (list.count == 2 && (is_checked(check, nodes[0]) || is_checked(check, nodes[1]))) {
         enum outcome outcome = check_pair(nodes[0]->node, nodes[1]->node, check->err);
         return outcome == DONE ? check_pair(nodes[1]->node, nodes[0]->node, check->err) : outcome;
     }
-    struct entry *const *locations = entries_of(check, check->changes->after, "location", &others);
-    for (size_t i = 0; !count && i < others; i++)
-        if (is_checked(check, locations[i]))
-            return at(locations[i]->node, check->err,
+    EACH_ENTRY(check->schema, check->changes->after, CLUSTER_TOP "/location", entry)
+        if (!list.count && is_checked(check, entry))
+            return at(entry->node, check->err,
                       refuse(check->err, TAG_DATA_MISSING, NULL,
                              "Heartbeat has locations only with its two nodes: add them."));
     return DONE;
@@ -254,28 +226,28 @@ static enum outcome check_nodes(const struct check *check)
  */
 static bool is_first(const struct check *check)
 {
-    size_t tops, before, after;
-    struct entry *const *top = entries_of(check, check->changes->before, "", &tops);
-    entries_of(check, check->changes->before, "node", &before);
-    entries_of(check, check->changes->after, "node", &after);
-    return !tops || !leaf_is(top[0]->node, "engine", "heartbeat") || (!before && after);
+    const struct snapshot *before = check->changes->before, *after = check->changes->after;
+    return !leaf_is(lookup_container(check->schema, before, CLUSTER_TOP), "engine", "heartbeat") ||
+           (!lookup_list(check->schema, before, CLUSTER_TOP "/node").count &&
+            lookup_list(check->schema, after, CLUSTER_TOP "/node").count);
 }
 
 enum outcome heartbeat_check_settings(const struct schema *schema, const struct change_set *changes,
                                       struct error *err)
 {
     struct check check = {.schema = schema, .changes = changes, .err = err};
-    size_t tops;
-    struct entry *const *top = entries_of(&check, changes->after, "", &tops);
-    if (!tops)
+    const struct entry_list top = lookup_list(schema, changes->after, CLUSTER_TOP);
+    if (!top.count)
         return DONE;
     check.all = is_first(&check);
-    enum outcome outcome = check_list(&check, "");
+    enum outcome outcome = check_list(&check, CLUSTER_TOP);
     const struct lysc_node *list = NULL;
-    while (outcome == DONE && (list = lys_getnext(list, top[0]->node->schema, NULL, 0)))
+    while (outcome == DONE && (list = lys_getnext(list, top.entries[0]->node->schema, NULL, 0))) {
+        AUTO_FREE char *path = xformat(CLUSTER_TOP "/%s", list->name);
         if (list->nodetype == LYS_LIST)
-            outcome = check_list(&check, list->name);
+            outcome = check_list(&check, path);
+    }
     if (outcome == DONE)
-        outcome = check_times(&check, top[0]);
+        outcome = check_times(&check, top.entries[0]);
     return outcome == DONE ? check_nodes(&check) : outcome;
 }

@@ -118,6 +118,14 @@ const struct cluster_node *cluster_node_find(const struct cluster_state *state, 
     return NULL;
 }
 
+const struct cluster_node *cluster_node_local(const struct cluster_state *state)
+{
+    for (size_t i = 0; state && i < state->node_count; i++)
+        if (state->nodes[i].local)
+            return &state->nodes[i];
+    return NULL;
+}
+
 const struct cluster_node *cluster_node_by_id(const struct cluster_state *state, uint32_t id)
 {
     for (size_t i = 0; state && id && i < state->node_count; i++)

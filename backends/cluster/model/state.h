@@ -194,6 +194,7 @@ struct cluster_link *cluster_link(struct cluster_node *node, unsigned number);
 
 /* These functions return the matching element, or NULL if there is none. The state may be NULL. */
 const struct cluster_node *cluster_node_find(const struct cluster_state *state, const char *name);
+const struct cluster_node *cluster_node_local(const struct cluster_state *state);
 const struct cluster_node *cluster_node_by_id(const struct cluster_state *state, uint32_t id);
 const struct cluster_resource *cluster_resource_find(const struct cluster_state *state,
                                                      const char *name);

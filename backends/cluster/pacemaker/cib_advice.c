@@ -9,6 +9,7 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/primitive.h"
+#include "base/string_match.h"
 
 /*
  * The state of an iteration over the configured primitives. The iteration stops at the first error,
@@ -143,7 +144,7 @@ static bool is_absent(const struct walk *walk, const struct primitive *primitive
     const char *agent = primitive->agent.text;
     if (xml_is(primitive->element->parent, "bundle"))
         return false;
-    if (!strncmp(agent, "systemd:", strlen("systemd:")))
+    if (starts_with(agent, "systemd:"))
         return !metadata_has_unit(agent + strlen("systemd:"));
     return !primitive->metadata && !*walk->advice->metadata->missing.text;
 }

@@ -81,10 +81,8 @@ enum outcome cib_fencing_guard(const struct cib *cib, struct cib_fencing before,
     for (size_t i = 0; i < changes->count; i++) {
         if (!turns_off(changes->changes[i].after))
             continue;
-        char *path = lyd_path(changes->changes[i].after->node, LYD_PATH_STD, NULL, 0);
-        refuse(err, TAG_INVALID_VALUE, path, "This turns fencing off" ADVICE);
-        free(path);
-        return REFUSED;
+        AUTO_FREE char *path = lyd_path(changes->changes[i].after->node, LYD_PATH_STD, NULL, 0);
+        return refuse(err, TAG_INVALID_VALUE, path, "This turns fencing off" ADVICE);
     }
     if (before.enabled && !after.enabled)
         return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/option",

@@ -8,6 +8,7 @@
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define MARK "noria-leaving."
 
@@ -109,7 +110,7 @@ static void set_marks(struct cib *cib, const xmlNode *parent, const struct cib_l
             set_marks(cib, child, leaving, end);
             if (cib_leaving_has(leaving, cib_id(child)))
                 mark(cib, child, end);
-        } else if (!strncmp(xml_value_or(child, "id", ""), MARK, strlen(MARK))) {
+        } else if (starts_with(xml_value_or(child, "id", ""), MARK)) {
             cib_drop(cib, child);
         }
     }

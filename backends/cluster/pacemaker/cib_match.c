@@ -9,6 +9,7 @@
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
 
 static const char *kind_of(const xmlNode *element)
 {
@@ -100,13 +101,11 @@ xmlNode *cib_counterpart(const xmlNode *parent, const xmlNode *like)
 
 bool cib_has_order(const xmlNode *element)
 {
-    static const char *const names[] = {"primitive",       "resource_set",       "resource_ref",
-                                        "obj_ref",         "port-mapping",       "storage-mapping",
-                                        "meta_attributes", "instance_attributes"};
-    for (size_t i = 0; i < COUNT(names); i++)
-        if (xml_is(element, names[i]))
-            return cib_match_of(element) == CIB_MATCH_ID;
-    return false;
+    static const char *const names[] = {"primitive",       "resource_set",        "resource_ref",
+                                        "obj_ref",         "port-mapping",        "storage-mapping",
+                                        "meta_attributes", "instance_attributes", NULL};
+    return cib_match_of(element) == CIB_MATCH_ID &&
+           string_is_listed((const char *)element->name, names);
 }
 
 const xmlNode *cib_next_ordered(const xmlNode *element)

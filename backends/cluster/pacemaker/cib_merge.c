@@ -12,6 +12,7 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
 
 static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
                           const xmlNode *after);
@@ -33,13 +34,6 @@ static bool changes_at(struct cib_merge *merge, const xmlNode *owner, const char
     if (merge->dry && !merge->differs)
         merge->first = (struct cib_difference){kind, name, owner ? cib_id(owner) : NULL};
     return changes(merge);
-}
-
-static bool is_among(const char *word, const char *const *words)
-{
-    while (*words && strcmp(*words, word) != 0)
-        words++;
-    return *words;
 }
 
 static const char *value_of(const xmlNode *element, const char *attribute)
@@ -152,8 +146,7 @@ static void merge_attributes(struct cib_merge *merge, xmlNode *live, const xmlNo
     }
     for (const xmlAttr *one = after ? after->properties : NULL; one; one = one->next) {
         const char *name = (const char *)one->name, *value = xml_value(after, name);
-        const char *old = value_of(before, name);
-        if (strcmp(name, "id") != 0 && (!old || strcmp(old, value) != 0))
+        if (strcmp(name, "id") != 0 && !same_string(value_of(before, name), value))
             set_attribute(merge, live, name, original ? read_attribute(original, name) : value);
     }
     if (after && !before && !original)
@@ -289,7 +282,7 @@ static void revive(struct cib_merge *merge, xmlNode *live)
     xmlNode *section = (xmlNode *)xml_find(cib->configuration, "constraints");
     CIB_EACH(order, xml_find(merge->base->configuration, "constraints")) {
         const char *id = xml_value_or(order, "id", "");
-        if (!strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) && !cib_find(cib, id) &&
+        if (starts_with(id, CIB_ORDERED) && !cib_find(cib, id) &&
             !strcmp(xml_value_or(order, "rsc", ""), cib_id(live)))
             copy_element(cib, cib_add(cib, section, (const char *)order->name), order);
     }
@@ -321,7 +314,7 @@ static void remove_element(struct cib_merge *merge, xmlNode *live, const xmlNode
 {
     static const char *const holders[] = {"operations", "storage", "select", NULL};
     bool was_there = in_base(merge, live);
-    if (was_there || is_among((const char *)live->name, holders)) {
+    if (was_there || string_is_listed((const char *)live->name, holders)) {
         bool shared = xml_value(live, "id") || xml_value(live, "id-ref");
         merge_element(merge, live, before, NULL);
         if (was_there || shared || xml_first(live))
@@ -468,7 +461,7 @@ static void drop_other_parts(struct cib_merge *merge, xmlNode *live, const xmlNo
         "op_expression", "obj_ref",      "date_spec", "duration",   "rsc_expression",
         "docker",        "podman",       "rkt",       NULL};
     CIB_EACH(child, live) {
-        bool wanted = !is_among((const char *)child->name, names);
+        bool wanted = !string_is_listed((const char *)child->name, names);
         CIB_EACH(like, wanted ? NULL : after)
             wanted = wanted || cib_counterpart(live, like) == child;
         if (!wanted && changes(merge))
@@ -511,8 +504,8 @@ static bool merge_child(struct cib_merge *merge, xmlNode *parent, const xmlNode 
                         const xmlNode *after)
 {
     xmlNode *live = find_child(merge, parent, after);
-    bool is_order = xml_is(after, "rsc_location") &&
-                    !strncmp(xml_value(after, "id"), CIB_ORDERED, strlen(CIB_ORDERED));
+    bool is_order =
+        xml_is(after, "rsc_location") && starts_with(xml_value(after, "id"), CIB_ORDERED);
     if ((before && cib_same_tree(before, after)) || (is_order && (merge->dry || (live && !before))))
         return false;
     if (!live)

@@ -7,6 +7,7 @@
 
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
 
 #define MARK "noria-until-"
 #define TIMED "yes"
@@ -15,7 +16,7 @@
 long long cib_node_order_end(const xmlNode *pair)
 {
     const char *id = xml_value_or(pair, "id", "");
-    return !strncmp(id, MARK, strlen(MARK)) && !strcmp(xml_value_or(pair, "value", ""), TIMED)
+    return starts_with(id, MARK) && !strcmp(xml_value_or(pair, "value", ""), TIMED)
                ? strtoll(id + strlen(MARK), NULL, 10)
                : 0;
 }

@@ -14,6 +14,7 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
 
 #define PREFER CIB_ORDERED "prefer-"
 #define SECOND 1000000000
@@ -148,7 +149,7 @@ void cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gap
     CIB_EACH(constraint, xml_find(cib->configuration, "constraints")) {
         const char *resource = xml_value(constraint, "rsc");
         char text[2 * CIB_ID_SIZE];
-        if (!resource || strncmp(xml_value_or(constraint, "id", ""), PREFER, strlen(PREFER)) != 0 ||
+        if (!resource || !starts_with(xml_value_or(constraint, "id", ""), PREFER) ||
             ends_by(constraint, now))
             continue;
         snprintf(text, sizeof(text),
@@ -164,7 +165,7 @@ void cib_order_list_moves(const struct cib *cib, int64_t now, struct cluster_gap
  */
 static bool is_ended_by(const xmlNode *constraint, const struct cluster_command *order, int64_t now)
 {
-    const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
+    const bool moves = starts_with(xml_value(constraint, "id"), PREFER);
     if (ends_by(constraint, now - SECOND))
         return true;
     if (order->verb != CLUSTER_CLEAR)
@@ -179,7 +180,7 @@ static bool is_ended_by(const xmlNode *constraint, const struct cluster_command 
  */
 static bool outlasts(const xmlNode *constraint, const struct cluster_command *order)
 {
-    const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
+    const bool moves = starts_with(xml_value(constraint, "id"), PREFER);
     const bool timed = xml_find(constraint, "rule");
     return moves == (order->verb == CLUSTER_MOVE) &&
            !strcasecmp(node_of(constraint), order->node) &&
@@ -278,7 +279,7 @@ static const xmlNode *placed_as(const xmlNode *resource)
 static enum outcome check_displaced(const xmlNode *constraint, const struct cluster_command *order,
                                     int64_t now, struct error *err)
 {
-    const bool moves = !strncmp(xml_value(constraint, "id"), PREFER, strlen(PREFER));
+    const bool moves = starts_with(xml_value(constraint, "id"), PREFER);
     const char *what = moves ? "move" : "ban", *way = moves ? "to" : "from";
     const char *resource = xml_value(constraint, "rsc"), *node = node_of(constraint);
     if (order->verb != CLUSTER_MOVE || ends_by(constraint, now - SECOND) ||
@@ -311,11 +312,11 @@ static enum outcome place(struct cib *cib, const xmlNode *resource,
         const char *id = xml_value_or(constraint, "id", "");
         const xmlNode *of = cib_find(cib, xml_value(constraint, "rsc"));
         bool concerned = of == resource;
-        if (order->verb == CLUSTER_MOVE && !strncmp(id, PREFER, strlen(PREFER)))
+        if (order->verb == CLUSTER_MOVE && starts_with(id, PREFER))
             concerned = is_within(of, whole);
         else if (order->verb == CLUSTER_CLEAR && !order->ends)
             concerned = is_within(of, resource);
-        if (!concerned || strncmp(id, CIB_ORDERED, strlen(CIB_ORDERED)) != 0)
+        if (!concerned || !starts_with(id, CIB_ORDERED))
             continue;
         if (order->yields && outlasts(constraint, order)) {
             holds = true;

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_fencing.h"
@@ -17,6 +18,7 @@
 #include "backends/cluster/pacemaker/cib_typos.h"
 #include "backends/cluster/pacemaker/cib_verify.h"
 #include "backends/cluster/pacemaker/schema.h"
+#include "base/string_match.h"
 
 /* The old and the new XML fragment of a changed configuration entry, such as a resource. */
 struct step {
@@ -50,11 +52,11 @@ static void note_named_sets(const struct schema *schema, const struct snapshot *
 {
     for (const struct cib_pair_shape *list = cib_pair_lists; list->node; list++) {
         char path[128];
-        snprintf(path, sizeof(path), CLUSTER_TOP "/%s", list->named ? list->named : list->node);
-        const struct unit *unit = list->named ? schema_unit_find(schema, path) : NULL;
-        size_t count = 0, first = unit ? snapshot_range(snapshot, unit, &count) : 0;
-        for (size_t i = first; i < first + count; i++)
-            xmlHashAddEntry(sets, BAD_CAST leaf_value(snapshot->entries[i]->node, "name"), sets);
+        if (!list->named)
+            continue;
+        snprintf(path, sizeof(path), CLUSTER_TOP "/%s", list->named);
+        EACH_ENTRY(schema, snapshot, path, entry)
+            xmlHashAddEntry(sets, BAD_CAST leaf_value(entry->node, "name"), sets);
     }
 }
 
@@ -112,8 +114,7 @@ static void drop_orders(struct cib *cib)
 {
     CIB_EACH(constraint, xml_find(cib->configuration, "constraints")) {
         const char *resource = xml_value(constraint, "rsc");
-        if (resource &&
-            !strncmp(xml_value_or(constraint, "id", ""), CIB_ORDERED, strlen(CIB_ORDERED)) &&
+        if (resource && starts_with(xml_value_or(constraint, "id", ""), CIB_ORDERED) &&
             xmlHashLookup(cib->dropped, BAD_CAST resource) && !cib_find(cib, resource))
             cib_drop(cib, constraint);
     }
@@ -223,7 +224,7 @@ static void describe(struct cib_difference first, const struct entry *entry,
                      char text[SETTING_SIZE])
 {
     const char *own = leaf_value(entry->node, "name");
-    const bool missing = first.kind && !strcmp(first.kind, "missing");
+    const bool missing = same_string(first.kind, "missing");
     const bool is_own = first.kind && own && !first.owner && !strcmp(first.name, own);
     const bool inner = first.owner && own && strcmp(first.owner, own) != 0;
     if (!first.kind || is_own)

@@ -7,6 +7,7 @@
 
 #include "backends/cluster/pacemaker/cib_merge.h"
 #include "backends/cluster/pacemaker/cib_reader.h"
+#include "base/string_match.h"
 
 /*
  * Read the nvpair sets of the <node> elements. The nodes themselves are not read, because corosync
@@ -41,7 +42,7 @@ static void read_entry(struct cib_reader *reader, const xmlNode *element)
     if (!shape || !cib_model_has(reader->top, shape->node))
         return;
     if (reader->sink->adopts && xml_is(element, "rsc_location") &&
-        !strncmp(xml_value_or(element, "id", ""), CIB_ORDERED, strlen(CIB_ORDERED))) {
+        starts_with(xml_value_or(element, "id", ""), CIB_ORDERED)) {
         cib_leave(reader, element,
                   "it is an order to move a resource, not a part of the configuration");
         cib_mark_all(element);

@@ -9,6 +9,7 @@
 #include "agent/datastore/entry.h"
 #include "backends/cluster/pacemaker/cib_reader.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
 
 static bool is(const struct cib_shape *shape, const char *node)
 {
@@ -165,7 +166,7 @@ static void read_events(struct cib_reader *reader, const xmlNode *element, struc
 {
     static const char prefix[] = "select_";
     CIB_EACH(event, cib_mark(xml_find(element, "select")))
-        if (!strncmp((const char *)event->name, prefix, strlen(prefix)))
+        if (starts_with((const char *)event->name, prefix))
             cib_leaf(reader, cib_mark(event), alert, "event",
                      (const char *)event->name + strlen(prefix));
 }

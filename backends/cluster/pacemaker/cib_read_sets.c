@@ -11,6 +11,7 @@
 #include "backends/cluster/pacemaker/cib_stamp.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
 
 /* The YANG list that receives the name-value pairs. */
 struct target {
@@ -39,10 +40,8 @@ static bool is_own(const xmlNode *pair, const char *name)
 {
     static const char *const names[] = {"dc-version",    "cluster-infrastructure", "cluster-name",
                                         "have-watchdog", "last-lrm-refresh",       CIB_STAMP};
-    for (size_t i = 0; i < COUNT(names); i++)
-        if (!strcmp(names[i], name))
-            return xml_is(pair->parent, "cluster_property_set");
-    return false;
+    return string_index(name, names, COUNT(names)) >= 0 &&
+           xml_is(pair->parent, "cluster_property_set");
 }
 
 /*

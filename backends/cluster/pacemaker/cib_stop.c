@@ -14,6 +14,7 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define OWN "noria-stop.own."
 #define INHERITED "noria-stop.all."
@@ -30,8 +31,7 @@ static bool is_stopped(const char *role)
 
 static bool is_marked(const xmlNode *pair, const char *mark)
 {
-    return is_stopped(cib_pair_value(pair)) &&
-           !strncmp(xml_value_or(pair, "id", ""), mark, strlen(mark));
+    return is_stopped(cib_pair_value(pair)) && starts_with(xml_value_or(pair, "id", ""), mark);
 }
 
 bool cib_stop_is_order(const xmlNode *pair)

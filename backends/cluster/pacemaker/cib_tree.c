@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define OPTIONS (XML_PARSE_NONET | XML_PARSE_NOBLANKS | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)
 
@@ -137,10 +138,7 @@ bool cib_is_resource(const xmlNode *element)
 {
     static const char *const names[] = {"primitive", "template", "group",
                                         "clone",     "master",   "bundle"};
-    for (size_t i = 0; element && i < COUNT(names); i++)
-        if (xml_is(element, names[i]))
-            return true;
-    return false;
+    return element && string_index((const char *)element->name, names, COUNT(names)) >= 0;
 }
 
 bool cib_is_touched(const xmlNode *element)
@@ -167,7 +165,7 @@ void cib_set(struct cib *cib, xmlNode *element, const char *attribute, const cha
 {
     const char *old = element ? xml_value(element, attribute) : NULL;
     bool names = !strcmp(attribute, "id");
-    if (!element || (old && value ? !strcmp(old, value) : old == value))
+    if (!element || same_string(old, value))
         return;
     if (names)
         unindex(cib, element);

@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define CONF_MAX ((size_t)1 << 20)
@@ -46,22 +47,20 @@ static void note(struct comparison *comparison, const char *kind, const char *na
  */
 static void compare_conf(struct comparison *comparison)
 {
-    size_t count;
-    corosync_conf_nodes(comparison->schema, comparison->check.wanted, &count);
-    char *wanted =
-        count ? corosync_conf_make(comparison->schema, comparison->check.wanted, NULL) : NULL;
+    const struct snapshot *configuration = comparison->check.wanted;
+    if (!corosync_conf_node_count(comparison->schema, configuration))
+        return;
+    AUTO_FREE char *wanted = corosync_conf_make(comparison->schema, configuration, NULL);
     if (!wanted)
         return;
-    char *text = file_read_at(AT_FDCWD, COROSYNC_CONF, CONF_MAX, NULL);
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, COROSYNC_CONF, CONF_MAX, NULL);
     corosync_conf_drop_implied(wanted);
     if (text)
         corosync_conf_drop_implied(text);
-    if (!text || strcmp(text, wanted) != 0)
+    if (!same_string(text, wanted))
         note(comparison, COROSYNC_CONF, "");
-    if (nodes_lack_key(comparison->schema, comparison->check.wanted))
+    if (nodes_lack_key(comparison->schema, configuration))
         note(comparison, NODES_FOLDER "/" NODES_KEY, "");
-    free(text);
-    free(wanted);
 }
 
 static void note_entry(void *arg, const struct entry *entry, const char *setting)

@@ -14,6 +14,7 @@
 #include "backends/cluster/pacemaker/stopping.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 
 /*
  * The number of commits that can be waiting to be written to disk at the same time, and so may
@@ -180,8 +181,8 @@ static enum outcome plan(void *arg, struct cib *cib, struct error *err)
     if (stored ? !base : !keep_base(configuration, cib))
         return fail_memory(err);
     change.base = base;
-    change.exact = stored ? !strncmp(stored, UNCONFIRMED_MARK, strlen(UNCONFIRMED_MARK))
-                          : !configuration->review.interrupted;
+    change.exact =
+        stored ? starts_with(stored, UNCONFIRMED_MARK) : !configuration->review.interrupted;
     if (!base && (change.back || configuration->review.ends_unconfirmed))
         change.base =
             find_past(configuration->commits, change.back ? changes->before : changes->after);

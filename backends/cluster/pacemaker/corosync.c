@@ -40,7 +40,7 @@ static void on_key(cmap_handle_t handle, cmap_track_handle_t track, int32_t even
                    struct cmap_notify_value now, struct cmap_notify_value before, void *arg)
 {
     struct corosync *corosync = arg;
-    corosync->renewed = corosync->renewed || !strncmp(key, "nodelist.", 9);
+    corosync->renewed = corosync->renewed || starts_with(key, "nodelist.");
 }
 
 /*

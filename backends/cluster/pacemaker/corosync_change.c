@@ -3,13 +3,13 @@
  */
 #include "backends/cluster/pacemaker/corosync_change.h"
 
-#include <arpa/inet.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "backends/cluster/model/paths.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 #include "base/string_match.h"
 
 #define LINKS 8
@@ -48,7 +48,7 @@ static void take_of_node(struct conf_node *node, const char *key, const char *va
         node->id = value;
     else if (!strcmp(key, "quorum_votes"))
         node->votes = value;
-    else if (!strncmp(key, "ring", 4) && key[4] >= '0' && key[4] < '0' + LINKS &&
+    else if (starts_with(key, "ring") && key[4] >= '0' && key[4] < '0' + LINKS &&
              !strcmp(key + 5, "_addr"))
         node->addresses[key[4] - '0'] = value;
 }
@@ -82,8 +82,7 @@ static void take(struct conf *conf, const char *section, const char *key, const 
 /* Fill in the missing settings with the defaults from corosync.conf(5). */
 static void add_defaults(struct conf *conf)
 {
-    const char *secauth = conf->settings[SECAUTH];
-    const bool secure = secauth && !strcmp(secauth, "on");
+    const bool secure = same_string(conf->settings[SECAUTH], "on");
     const char *const defaults[SETTINGS] = {
         "", "knet",    "5405", secure ? "aes256" : "none", secure ? "sha256" : "none",
         "", USUAL_KEY, ""};
@@ -167,16 +166,12 @@ static const struct cluster_node *find_member(const struct corosync_change *chan
  */
 static bool is_other_address(const char *present, const char *wanted)
 {
-    unsigned char one[16] = {0}, other[16] = {0};
-    if (!present || !wanted ||
-        inet_pton(strchr(present, ':') ? AF_INET6 : AF_INET, present, one) != 1)
-        return false;
-    return inet_pton(strchr(present, ':') ? AF_INET6 : AF_INET, wanted, other) != 1 ||
-           memcmp(one, other, sizeof(one)) != 0;
+    struct ip_address one, other;
+    return wanted && ip_parse(present, &one) && !(ip_parse(wanted, &other) && ip_equal(one, other));
 }
 
-static enum outcome refuse_alone(const struct corosync_change *change, const char *leaf,
-                                 const char *what, const char *of, struct error *err)
+static enum outcome refuse_on_one_node(const struct corosync_change *change, const char *leaf,
+                                       const char *what, const char *of, struct error *err)
 {
     return refuse(err, TAG_IN_USE, leaf,
                   "A cluster that runs cannot take another %s%s from one node: it would split, or "
@@ -188,7 +183,7 @@ static enum outcome refuse_alone(const struct corosync_change *change, const cha
 static enum outcome refuse_key(const struct corosync_change *change, struct error *err)
 {
     if (!change->peers.grouped)
-        return refuse_alone(change, CLUSTER_TOP "/totem", "key", "", err);
+        return refuse_on_one_node(change, CLUSTER_TOP "/totem", "key", "", err);
     return refuse(err, TAG_IN_USE, CLUSTER_TOP "/totem",
                   "A cluster that runs takes another key only from all nodes at once, or it would "
                   "split. Each node has to run corosync and to take part in the commit as a member "
@@ -224,8 +219,8 @@ static enum outcome check_totem(const struct corosync_change *change, const stru
         return refuse_key(change, err);
     for (size_t i = NAME; i <= (agreed ? PORT : HASH); i++)
         if (strcmp(present->settings[i], wanted->settings[i]) != 0)
-            return refuse_alone(change, i == NAME ? CLUSTER_TOP "/name" : CLUSTER_TOP "/totem",
-                                words[i], "", err);
+            return refuse_on_one_node(
+                change, i == NAME ? CLUSTER_TOP "/name" : CLUSTER_TOP "/totem", words[i], "", err);
     return DONE;
 }
 
@@ -261,9 +256,9 @@ static enum outcome check_node(const struct corosync_change *change,
                                name, change->stop, name)
                       : DONE;
     if (id_of(present) && id_of(present) != id_of(wanted))
-        return refuse_alone(change, CLUSTER_TOP "/node", "id for ", name, err);
+        return refuse_on_one_node(change, CLUSTER_TOP "/node", "id for ", name, err);
     if (member && strcmp(name, name_of(wanted)) != 0)
-        return refuse_alone(change, CLUSTER_TOP "/node", "name for ", name, err);
+        return refuse_on_one_node(change, CLUSTER_TOP "/node", "name for ", name, err);
     for (unsigned link = 0; link < LINKS; link++)
         if (is_other_address(present->addresses[link], wanted->addresses[link]))
             return refuse(err, TAG_IN_USE, CLUSTER_TOP "/node",
@@ -295,7 +290,7 @@ static struct votes count_votes(const struct corosync_change *change, const stru
                                 const struct conf *wanted, const char *without)
 {
     const char *device = change->members->device_state;
-    const bool device_votes = wanted->device && device && !strcmp(device, "voting");
+    const bool device_votes = wanted->device && same_string(device, "voting");
     unsigned long expected = 0, total = 0, lowest = ULONG_MAX;
     bool has_lowest = false;
     for (size_t i = 0; i < wanted->count; i++) {

@@ -17,12 +17,9 @@ const struct lyd_node *corosync_conf_top(const struct schema *schema,
     return lookup_container(schema, snapshot, CLUSTER_TOP);
 }
 
-size_t corosync_conf_nodes(const struct schema *schema, const struct snapshot *snapshot,
-                           size_t *count)
+size_t corosync_conf_node_count(const struct schema *schema, const struct snapshot *snapshot)
 {
-    const struct unit *unit = schema_unit_find(schema, CLUSTER_TOP "/node");
-    *count = 0;
-    return unit ? snapshot_range(snapshot, unit, count) : 0;
+    return lookup_list(schema, snapshot, CLUSTER_TOP "/node").count;
 }
 
 static void put_totem(struct text *out, const struct lyd_node *top, const char *key_file)
@@ -41,15 +38,11 @@ static void put_totem(struct text *out, const struct lyd_node *top, const char *
 
 static void put_node(struct text *out, const struct lyd_node *node)
 {
-    const struct lyd_node *child;
     text_printf(out, "  node {\n    name: %s\n    nodeid: %s\n    quorum_votes: %s\n",
                 leaf_value(node, "name"), leaf_value(node, "id"), leaf_value(node, "votes"));
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(child->schema->name, "link"))
-            text_printf(out, "    ring%s_addr: %s\n", leaf_value(child, "number"),
-                        leaf_value(child, "address"));
-    }
+    CHILDREN(node, "link", link)
+        text_printf(out, "    ring%s_addr: %s\n", leaf_value(link, "number"),
+                    leaf_value(link, "address"));
     text_add_string(out, "  }\n");
 }
 
@@ -115,15 +108,14 @@ char *corosync_conf_make(const struct schema *schema, const struct snapshot *sna
                          const char *key_file)
 {
     const struct lyd_node *top = corosync_conf_top(schema, snapshot);
-    size_t count, first = corosync_conf_nodes(schema, snapshot, &count);
     struct text text = {0}, *out = &text;
     if (!top)
         return NULL;
     text_add_string(out, COROSYNC_CONF_MARK ": the next commit writes it anew.\n");
     put_totem(out, top, key_file);
     text_add_string(out, "nodelist {\n");
-    for (size_t i = first; i < first + count; i++)
-        put_node(out, snapshot->entries[i]->node);
+    EACH_ENTRY(schema, snapshot, CLUSTER_TOP "/node", entry)
+        put_node(out, entry->node);
     text_add_string(out, "}\n");
     put_quorum(out, top);
     text_add_string(out, "logging {\n  to_syslog: yes\n}\n");

@@ -15,12 +15,8 @@
 const struct lyd_node *corosync_conf_top(const struct schema *schema,
                                          const struct snapshot *snapshot);
 
-/**
- * Locate the configured nodes among a snapshot's entries.
- * @return The index of the first node's entry. *count is set to the number of nodes.
- */
-size_t corosync_conf_nodes(const struct schema *schema, const struct snapshot *snapshot,
-                           size_t *count);
+/** Return the number of configured nodes. */
+size_t corosync_conf_node_count(const struct schema *schema, const struct snapshot *snapshot);
 
 /**
  * Return the quorum device that is configured in the container 'cluster', or NULL. The container

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 /*
  * libyang accepts only elements in a namespace, and pacemaker's XML has none. So the text is
  * wrapped in an element that declares one.
@@ -47,8 +49,7 @@ const char *document_attribute(const struct lyd_node *element, const char *name)
 
 bool document_says(const struct lyd_node *element, const char *name)
 {
-    const char *value = document_attribute(element, name);
-    return value && !strcmp(value, "true");
+    return same_string(document_attribute(element, name), "true");
 }
 
 uint32_t document_number(const struct lyd_node *element, const char *name)
@@ -61,11 +62,8 @@ uint32_t document_number(const struct lyd_node *element, const char *name)
 
 const struct lyd_node *document_child(const struct lyd_node *element, const char *name)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(element ? lyd_child(element) : NULL, child)
-    {
+    DOCUMENT_EACH(child, element)
         if (!strcmp(document_name(child), name))
             return child;
-    }
     return NULL;
 }

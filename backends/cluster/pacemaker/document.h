@@ -15,6 +15,10 @@
  */
 struct lyd_node *document_parse(const struct ly_ctx *context, const char *text);
 
+/** Loop over the child elements of PARENT, which may be NULL. */
+#define DOCUMENT_EACH(CHILD, PARENT)                                                               \
+    for (const struct lyd_node *CHILD = lyd_child(PARENT); CHILD; CHILD = CHILD->next)
+
 /** Return the tag name of an element. */
 const char *document_name(const struct lyd_node *element);
 

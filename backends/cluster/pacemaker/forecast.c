@@ -5,6 +5,7 @@
 
 #include "backends/cluster/pacemaker/document.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 void forecast_add(struct forecast *forecast, struct cluster_move move)
 {
@@ -24,7 +25,7 @@ static struct cluster_move read_move(const struct lyd_node *element)
                                 .from = document_attribute(element, "source"),
                                 .to = document_attribute(element, "dest")};
     /* "Fence (on)" is unfencing, which lets a node use its disks again. */
-    if (task && !strncmp(task, "Fence", strlen("Fence")) && !strstr(task, "(on)"))
+    if (task && starts_with(task, "Fence") && !strstr(task, "(on)"))
         return (struct cluster_move){.action = "fence", .from = node};
     if (!move.resource || !move.action || document_says(element, "blocked"))
         return (struct cluster_move){0};
@@ -64,12 +65,6 @@ static bool join(struct forecast *forecast, size_t earlier, const struct cluster
     return false;
 }
 
-static bool names_node(const struct cluster_move *move, const char *node)
-{
-    const char *named = move->from ? move->from : move->to;
-    return named && !strcmp(named, node);
-}
-
 /*
  * Add the missing stop actions for a resource that is active on several nodes. pacemaker stops the
  * resource on all of these nodes, but crm_simulate's restart or move action names only one of them.
@@ -82,10 +77,10 @@ static void add_other_stops(struct forecast *forecast, size_t first,
         const struct cluster_move move = forecast->moves[i];
         if (!move.resource || strcmp(move.resource, name) != 0 || !strcmp(move.action, "stop"))
             continue;
-        for (const struct lyd_node *child = lyd_child(resource); child; child = child->next) {
+        DOCUMENT_EACH(child, resource) {
             const char *node = document_attribute(child, "name");
             const struct cluster_move stop = {.resource = name, .action = "stop", .from = node};
-            if (node && !names_node(&move, node))
+            if (node && !same_string(move.from ? move.from : move.to, node))
                 forecast_add(forecast, stop);
         }
     }
@@ -96,7 +91,7 @@ static void walk_status(struct forecast *forecast, size_t first, const struct ly
     if (document_number(element, "nodes_running_on") > 1)
         add_other_stops(forecast, first, element);
     else
-        for (const struct lyd_node *child = lyd_child(element); child; child = child->next)
+        DOCUMENT_EACH(child, element)
             walk_status(forecast, first, child);
 }
 
@@ -108,8 +103,7 @@ enum outcome forecast_read(struct forecast *forecast, const struct ly_ctx *conte
     if (!result)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read the answer of crm_simulate.");
     forecast->results[forecast->results[0] ? 1 : 0] = result;
-    for (const struct lyd_node *child = lyd_child(document_child(result, "actions")); child;
-         child = child->next) {
+    DOCUMENT_EACH(child, document_child(result, "actions")) {
         const struct cluster_move move = read_move(child);
         if (move.action && !join(forecast, earlier, &move))
             forecast_add(forecast, move);

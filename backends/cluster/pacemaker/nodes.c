@@ -22,6 +22,7 @@
 #include "backends/cluster/pacemaker/corosync_conf.h"
 #include "backends/cluster/pacemaker/nodes_undo.h"
 #include "base/file.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define FOLDER NODES_FOLDER
@@ -85,20 +86,16 @@ static bool concerns(const struct schema *schema, const struct change_set *chang
 
 static bool has_own_mark(const char *text)
 {
-    return text && !strncmp(text, COROSYNC_CONF_MARK, strlen(COROSYNC_CONF_MARK));
+    return text && starts_with(text, COROSYNC_CONF_MARK);
 }
 
 /* Return whether a corosync.conf exists that Noria has not written. */
 static bool is_foreign(void)
 {
-    char *text = NULL;
+    AUTO_FREE char *text = NULL;
     size_t size;
-    int fd = open(FOLDER "/" FILE_NAME, O_RDONLY | O_CLOEXEC);
-    bool foreign = fd >= 0 && (!file_read(fd, FILE_MAX, &text, &size) || !has_own_mark(text));
-    if (fd >= 0)
-        close(fd);
-    free(text);
-    return foreign;
+    AUTO_CLOSE int fd = open(FOLDER "/" FILE_NAME, O_RDONLY | O_CLOEXEC);
+    return fd >= 0 && (!file_read(fd, FILE_MAX, &text, &size) || !has_own_mark(text));
 }
 
 bool nodes_file_is_sample(void)
@@ -113,14 +110,11 @@ enum outcome nodes_check(const struct schema *schema, const struct change_set *c
                          struct error *err)
 {
     const struct lyd_node *top = corosync_conf_top(schema, changes->after);
-    size_t count, first = corosync_conf_nodes(schema, changes->after, &count);
+    const size_t count = corosync_conf_node_count(schema, changes->after);
     struct utsname node;
-    bool here = false;
     if (!concerns(schema, changes) || !count || !top || uname(&node))
         return DONE;
-    for (size_t i = first; i < first + count; i++)
-        here = here || !strcmp(leaf_value(changes->after->entries[i]->node, "name"), node.nodename);
-    if (!here)
+    if (!lookup_entry(schema, changes->after, CLUSTER_TOP "/node", node.nodename))
         return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP "/node",
                       "This node, %s, is none of them: give the nodes their host names.",
                       node.nodename);
@@ -173,13 +167,10 @@ static void write_stop(const struct schema *schema, const struct snapshot *confi
                             "while corosync-cfgtool -H; do sleep 1; done",
                             NULL};
     const struct lyd_node *storage = lookup_container(schema, configuration, CLUSTER_STORAGE);
-    EACH_ENTRY(schema, configuration, CLUSTER_STORAGE "/volume-group", entry) {
-        if (!leaf_is(entry->node, "lock-type", "dlm") || child_node(storage, "cluster-resources"))
-            continue;
-        text_add_string(out, "noria call storage volume-group ");
-        text_add_string(out, leaf_value(entry->node, "name"));
-        text_add_string(out, " stop && ");
-    }
+    EACH_ENTRY(schema, configuration, CLUSTER_STORAGE "/volume-group", entry)
+        if (leaf_is(entry->node, "lock-type", "dlm") && !child_node(storage, "cluster-resources"))
+            text_printf(out, "noria call storage volume-group %s stop && ",
+                        leaf_value(entry->node, "name"));
     text_add_string(out, *service_command(all, alone));
 }
 
@@ -212,8 +203,7 @@ enum outcome nodes_review(const struct schema *schema, const struct change_set *
                           const struct cluster_state *members, struct cluster_peers peers,
                           struct error *err)
 {
-    size_t count;
-    corosync_conf_nodes(schema, changes->after, &count);
+    const size_t count = corosync_conf_node_count(schema, changes->after);
     return count && concerns(schema, changes)
                ? review(schema, changes->before, changes->after, members, peers, err)
                : DONE;
@@ -223,8 +213,7 @@ enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
                                         const struct change_set *changes,
                                         const struct cluster_state *members, const char *without)
 {
-    size_t count;
-    corosync_conf_nodes(schema, changes->after, &count);
+    const size_t count = corosync_conf_node_count(schema, changes->after);
     char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
     char *text = count && concerns(schema, changes)
                      ? corosync_conf_make(schema, changes->after, NULL)
@@ -241,8 +230,7 @@ enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
 enum outcome nodes_review_unconfirmed(const struct schema *schema, const struct change_set *changes,
                                       struct error *err)
 {
-    size_t count;
-    corosync_conf_nodes(schema, changes->before, &count);
+    const size_t count = corosync_conf_node_count(schema, changes->before);
     if (!count || nodes_review(schema, changes, NULL, (struct cluster_peers){0}, NULL) != REFUSED)
         return DONE;
     return refuse(err, TAG_IN_USE, CLUSTER_TOP,
@@ -495,7 +483,7 @@ static void run(struct nodes *nodes, enum stage stage)
     /* The device's daemon ends with corosync, so it also has to start with corosync. */
     char *tie[] = {"systemctl", "add-wants", "corosync.service", "corosync-qdevice.service", NULL};
     char *untie[] = {"systemctl", "disable", "corosync-qdevice.service", NULL};
-    const bool drops_device = nodes->device && !strcmp(nodes->device, "stop");
+    const bool drops_device = same_string(nodes->device, "stop");
     char *const *const arguments[STAGES] = {try,
                                             reload,
                                             end_waiting,
@@ -532,9 +520,8 @@ void nodes_configure(const struct nodes_change *change)
     struct error err = {0};
     const struct snapshot *wanted = change->back ? change->changes->before : change->changes->after;
     const struct snapshot *former = change->back ? change->changes->after : change->changes->before;
-    size_t count, others;
-    corosync_conf_nodes(change->schema, wanted, &count);
-    corosync_conf_nodes(change->schema, former, &others);
+    const size_t count = corosync_conf_node_count(change->schema, wanted);
+    const size_t others = corosync_conf_node_count(change->schema, former);
     if (change->peers.spares_nodes) {
         change->done(change->arg, DONE, &err);
         return;

@@ -11,6 +11,8 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/primitive.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 #define MARK "noria-advised."
 
@@ -140,7 +142,7 @@ static int64_t advised_timeout(const struct primitive *primitive, const struct p
 
 static bool is_marked(const xmlNode *operation)
 {
-    return !strncmp(xml_value_or(operation, "id", ""), MARK, strlen(MARK));
+    return starts_with(xml_value_or(operation, "id", ""), MARK);
 }
 
 /*
@@ -270,17 +272,16 @@ bool primitive_lacks_monitor(const struct primitive *primitive, char text[PRIMIT
 
 bool primitive_lacks_timeouts(const struct primitive *primitive, char text[PRIMITIVE_TEXT_SIZE])
 {
-    char list[512] = "";
+    CLEANUP(text_free) struct text list = {0};
     for (const struct purpose *purpose = purposes; purpose->name; purpose++) {
         const int64_t timeout = advised_timeout(primitive, purpose);
-        const size_t length = strlen(list);
         if (!purpose->recurs && timeout > USUAL_TIMEOUT_S && is_needed(primitive, purpose) &&
             !has_timeout(find_operation(primitive, purpose, NULL)))
-            snprintf(list + length, sizeof(list) - length, "%s%" PRId64 " s for %s",
-                     length ? ", " : "", timeout, purpose->name);
+            text_printf(&list, "%s%" PRId64 " s for %s", list.length ? ", " : "", timeout,
+                        purpose->name);
     }
     snprintf(text, PRIMITIVE_TEXT_SIZE,
              "Resource %.200s has time-outs of %d s, and its agent advises %s.",
-             cib_id(primitive->element), USUAL_TIMEOUT_S, list);
-    return *list;
+             cib_id(primitive->element), USUAL_TIMEOUT_S, text_string(&list));
+    return list.length;
 }

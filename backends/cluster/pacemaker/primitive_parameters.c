@@ -7,17 +7,13 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "backends/cluster/pacemaker/primitive.h"
+#include "base/string_match.h"
 
 /*
  * An error message lists a resource agent's parameters. The list is cut off once the message is
  * this long.
  */
 #define LIST_END 600
-
-static bool begins_with(const char *text, const char *prefix)
-{
-    return !strncmp(text, prefix, strlen(prefix));
-}
 
 /*
  * Return whether a parameter is valid for every resource agent. These are the parameters that
@@ -42,12 +38,11 @@ static bool is_common(const struct primitive *primitive, const char *name)
                                              NULL};
     static const char *const of_others[] = {"trace_ra", "trace_file", "trace_dir",
                                             "OCF_CHECK_LEVEL", NULL};
-    const bool device = begins_with(primitive->agent.text, "stonith:");
-    for (const char *const *known = device ? of_devices : of_others; *known; known++)
-        if (!strcmp(*known, name))
-            return true;
+    const bool device = starts_with(primitive->agent.text, "stonith:");
+    if (string_is_listed(name, device ? of_devices : of_others))
+        return true;
     const char *last = strrchr(name, '_');
-    return device && last && begins_with(name, "pcmk_") &&
+    return device && last && starts_with(name, "pcmk_") &&
            (!strcmp(last, "_action") || !strcmp(last, "_timeout") || !strcmp(last, "_retries"));
 }
 
@@ -157,8 +152,8 @@ bool primitive_find_mistake(const struct primitive *primitive, const struct prim
                             char text[PRIMITIVE_TEXT_SIZE])
 {
     const xmlNode *parameters = xml_find(primitive->metadata, "parameters");
-    const bool is_script = begins_with(primitive->agent.text, "ocf:") ||
-                           begins_with(primitive->agent.text, "stonith:");
+    const bool is_script = starts_with(primitive->agent.text, "ocf:") ||
+                           starts_with(primitive->agent.text, "stonith:");
     /*
      * Skip a resource agent that declares no parameters: many home-made agents read parameters
      * without declaring them.

@@ -50,8 +50,7 @@ static bool says_either(const struct lyd_node *element, const char *name, const 
 
 static bool has(const struct lyd_node *element, const char *attribute, const char *value)
 {
-    const char *found = document_attribute(element, attribute);
-    return found && !strcmp(found, value);
+    return same_string(document_attribute(element, attribute), value);
 }
 
 /*
@@ -89,9 +88,7 @@ static struct cluster_node *find_node(struct cluster_state *state, const struct 
 
 static void add_nodes(const struct lyd_node *nodes, bool coordinated, struct cluster_state *state)
 {
-    const struct lyd_node *element;
-    LY_LIST_FOR(nodes ? lyd_child(nodes) : NULL, element)
-    {
+    DOCUMENT_EACH(element, nodes) {
         struct cluster_node *node = find_node(state, element);
         if (!node)
             continue;
@@ -139,7 +136,6 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
 {
     struct cluster_resource *resource = cluster_resource(state, document_attribute(element, "id"));
     const char *target = document_attribute(element, "target_role");
-    const struct lyd_node *node;
     if (!resource)
         return;
     if (!resource->agent) {
@@ -164,8 +160,7 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
      */
     else if (found != CLUSTER_RESOURCE_STOPPED)
         resource->orphaned = true;
-    LY_LIST_FOR(lyd_child(element), node)
-    {
+    DOCUMENT_EACH(node, element) {
         struct cluster_place *place =
             cluster_place(state, resource, document_attribute(node, "name"));
         if (place && (found > place->state || found == CLUSTER_RESOURCE_UNKNOWN))
@@ -180,9 +175,7 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
 static void add_resources(const struct lyd_node *container, const char *member_of, bool disabled,
                           struct cluster_state *state)
 {
-    const struct lyd_node *element;
-    LY_LIST_FOR(container ? lyd_child(container) : NULL, element)
-    {
+    DOCUMENT_EACH(element, container) {
         const char *id = document_attribute(element, "id");
         if (!strcmp(document_name(element), "resource"))
             add_resource(element, member_of, disabled, state);
@@ -194,11 +187,8 @@ static void add_resources(const struct lyd_node *container, const char *member_o
 
 static void add_history(const struct lyd_node *history, struct cluster_state *state)
 {
-    const struct lyd_node *node, *element;
-    LY_LIST_FOR(history ? lyd_child(history) : NULL, node)
-    {
-        LY_LIST_FOR(lyd_child(node), element)
-        {
+    DOCUMENT_EACH(node, history) {
+        DOCUMENT_EACH(element, node) {
             uint32_t count = document_number(element, "fail-count");
             if (!count)
                 continue;
@@ -216,9 +206,7 @@ static void add_history(const struct lyd_node *history, struct cluster_state *st
 
 static void add_failures(const struct lyd_node *failures, struct cluster_state *state)
 {
-    const struct lyd_node *element;
-    LY_LIST_FOR(failures ? lyd_child(failures) : NULL, element)
-    {
+    DOCUMENT_EACH(element, failures) {
         const char *operation = document_attribute(element, "op_key");
         operation = operation ? operation : document_attribute(element, "id");
         const char *node = document_attribute(element, "node");
@@ -245,13 +233,9 @@ enum { INVALID_PARAMETER = 2, NOT_INSTALLED = 5 };
 static const struct lyd_node *find_failed_probe(const struct lyd_node *history, const char *node,
                                                 const char *resource)
 {
-    const struct lyd_node *of_node, *of_resource, *operation;
-    LY_LIST_FOR(history ? lyd_child(history) : NULL, of_node)
-    {
-        LY_LIST_FOR(has(of_node, "name", node) ? lyd_child(of_node) : NULL, of_resource)
-        {
-            LY_LIST_FOR(has(of_resource, "id", resource) ? lyd_child(of_resource) : NULL, operation)
-            {
+    DOCUMENT_EACH(of_node, history) {
+        DOCUMENT_EACH(of_resource, has(of_node, "name", node) ? of_node : NULL) {
+            DOCUMENT_EACH(operation, has(of_resource, "id", resource) ? of_resource : NULL) {
                 const uint32_t code = document_number(operation, "rc");
                 if (has(operation, "task", "probe") &&
                     (code == INVALID_PARAMETER || code == NOT_INSTALLED))
@@ -298,9 +282,7 @@ static void add_failed_probe(const struct lyd_node *history, struct cluster_reso
 
 static void add_fencings(const struct lyd_node *history, struct cluster_state *state)
 {
-    const struct lyd_node *element;
-    LY_LIST_FOR(history ? lyd_child(history) : NULL, element)
-    {
+    DOCUMENT_EACH(element, history) {
         if (state->fencing_count >= STATUS_FENCINGS)
             return;
         const struct cluster_fencing fencing = {
@@ -322,9 +304,7 @@ static void add_fencings(const struct lyd_node *history, struct cluster_state *s
  */
 static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
 {
-    const struct lyd_node *element;
-    LY_LIST_FOR(bans ? lyd_child(bans) : NULL, element)
-    {
+    DOCUMENT_EACH(element, bans) {
         const char *id = document_attribute(element, "id");
         const char *resource = cluster_text(state, document_attribute(element, "resource"));
         const char *node = cluster_text(state, document_attribute(element, "node"));
@@ -342,7 +322,7 @@ static bool can_fence(const struct cluster_state *state)
 {
     for (size_t i = 0; i < state->resource_count; i++) {
         const struct cluster_resource *resource = &state->resources[i];
-        if (resource->agent && !strncmp(resource->agent, "stonith:", 8) &&
+        if (resource->agent && starts_with(resource->agent, "stonith:") &&
             resource->state == CLUSTER_RESOURCE_STARTED)
             return true;
     }

@@ -5,6 +5,7 @@
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/document.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 
 /*
  * The first QUICK_LOOKS polls happen without delay, since most stops are quick. Each later poll
@@ -26,15 +27,14 @@ struct active {
  */
 static bool is_active(const struct lyd_node *resource)
 {
-    const char *role = document_attribute(resource, "role");
-    return !role || strcmp(role, "Stopped") != 0 || document_attribute(resource, "pending") ||
-           document_child(resource, "node");
+    return !same_string(document_attribute(resource, "role"), "Stopped") ||
+           document_attribute(resource, "pending") || document_child(resource, "node");
 }
 
 static void find_active(const struct lyd_node *parent, const struct cib_leaving *leaving,
                         bool parent_leaves, struct active *active)
 {
-    for (const struct lyd_node *child = lyd_child(parent); child; child = child->next) {
+    DOCUMENT_EACH(child, parent) {
         const char *name = document_attribute(child, "id");
         const bool leaves = parent_leaves || cib_leaving_has(leaving, name);
         if (strcmp(document_name(child), "resource") != 0) {

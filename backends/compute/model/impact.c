@@ -162,9 +162,11 @@ static void count(struct conf_jobs *jobs, const struct conf_job *job, const char
         snprintf(jobs->cause, sizeof(jobs->cause), "%s", cause);
     }
     jobs->ending += job->ending;
-    if (!strstr(jobs->ids, "..."))
-        snprintf(jobs->ids + length, room, "%s%s", length ? ", " : "",
-                 strlen(job->id) + sizeof(", , ...") > room ? "..." : job->id);
+    if (jobs->truncated)
+        return;
+    jobs->truncated = strlen(job->id) + sizeof(", , ...") > room;
+    snprintf(jobs->ids + length, room, "%s%s", length ? ", " : "",
+             jobs->truncated ? "..." : job->id);
 }
 
 void conf_impact_add(struct conf_impact *impact, const struct conf_job *job)

@@ -29,6 +29,7 @@ struct conf_jobs {
     char first[CONF_CAUSE_SIZE];
     /** The IDs or names, as in "12, 13". The text ends with "..." if it is truncated. */
     char ids[CONF_CAUSE_SIZE];
+    bool truncated; /**< `ids` has no room for more. */
     /**
      * Why the job or reservation in `first` is affected, such as "the partition short is removed".
      */

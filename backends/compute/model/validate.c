@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/compute/model/leaves.h"
 
 #define FILE_LEAF COMPUTE_TOP "/configuration-file"
@@ -22,20 +23,19 @@ struct walk {
 enum outcome conf_check_each(const struct conf_subject *subject, const char *list, bool changed,
                              conf_check_fn function, void *arg, struct error *err)
 {
-    const struct unit *unit = schema_unit_find(subject->schema, list);
-    size_t count = 0, first = snapshot_range(subject->running, unit, &count);
-    enum outcome outcome = DONE;
     if (changed && !subject->former)
         return DONE;
-    for (size_t i = first; i < first + count && outcome == DONE; i++) {
-        const struct entry *entry = subject->running->entries[i];
-        const struct entry *old = changed ? snapshot_find(subject->former, unit, entry->key) : NULL;
+    EACH_ENTRY(subject->schema, subject->running, list, entry) {
+        const struct entry *old =
+            changed ? snapshot_find(subject->former, entry->unit, entry->key) : NULL;
         if (old && entry_same(old, entry))
             continue;
         AUTO_FREE char *path = allocated(lyd_path(entry->node, LYD_PATH_STD, NULL, 0));
-        outcome = function(arg, entry->node, path);
+        const enum outcome outcome = function(arg, entry->node, path);
+        if (outcome != DONE)
+            return outcome;
     }
-    return outcome;
+    return DONE;
 }
 
 static enum outcome check_node(void *arg, const struct lyd_node *node, const char *path)
@@ -202,10 +202,8 @@ static enum outcome check_top(const struct conf_subject *subject, struct error *
 {
     const struct schema *schema = subject->schema;
     const struct lyd_node *top = compute_top(schema, subject->running);
-    size_t nodes = 0, partitions = 0;
-    snapshot_range(subject->running, schema_unit_find(schema, COMPUTE_TOP "/node"), &nodes);
-    snapshot_range(subject->running, schema_unit_find(schema, COMPUTE_TOP "/partition"),
-                   &partitions);
+    const size_t nodes = lookup_list(schema, subject->running, COMPUTE_TOP "/node").count;
+    const size_t partitions = lookup_list(schema, subject->running, COMPUTE_TOP "/partition").count;
     if (!leaf_value(top, "cluster-name") &&
         (nodes || partitions || child_node(top, "controller") || child_node(top, "power-saving")))
         return refuse(err, TAG_MISSING_ELEMENT, COMPUTE_TOP "/cluster-name",

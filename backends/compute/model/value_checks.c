@@ -162,13 +162,10 @@ static enum outcome check_top_effect(void *arg, const struct lyd_node *top, cons
 static enum outcome check_default(void *arg, const struct lyd_node *node, const char *path)
 {
     const struct effect *effect = arg;
-    const struct snapshot *running = effect->subject->running;
-    const struct entry_list list =
-        lookup_list(effect->subject->schema, running, COMPUTE_TOP "/partition");
     if (!leaf_is(node, "default", "true"))
         return DONE;
-    for (size_t i = 0; i < list.count; i++) {
-        const struct lyd_node *other = list.entries[i]->node;
+    EACH_ENTRY(effect->subject->schema, effect->subject->running, COMPUTE_TOP "/partition", entry) {
+        const struct lyd_node *other = entry->node;
         if (other != node && leaf_is(other, "default", "true"))
             return refuse(effect->err, TAG_INVALID_VALUE, path,
                           "A pool has one default partition, and that is %s. Run: noria delete "

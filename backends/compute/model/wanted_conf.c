@@ -188,12 +188,9 @@ static void write_kinds(struct text *out, const struct schema *schema,
 static bool needs_ipv6(const struct schema *schema, const struct snapshot *running,
                        const struct conf_pool *disk)
 {
-    const struct entry_list list = lookup_list(schema, running, COMPUTE_TOP "/node");
     bool enabled = conf_top(disk, "CommunicationParameters"), needed = false;
-    for (size_t i = 0; i < list.count; i++) {
-        const char *address = leaf_value(list.entries[i]->node, "address");
-        needed = needed || (address && strchr(address, ':'));
-    }
+    EACH_ENTRY(schema, running, COMPUTE_TOP "/node", entry)
+        needed = needed || strchr(leaf_value_or(entry->node, "address", ""), ':');
     for (size_t i = 0; i < disk->node_count && !enabled; i++)
         needed = needed && !strchr(disk->nodes[i].address, ':');
     return needed;

@@ -92,9 +92,9 @@ static void give_answer(struct console *console)
 static void on_line(void *arg, const char *line)
 {
     struct console *console = arg;
-    if (!strncmp(line, PROMPT, strlen(PROMPT))) {
+    if (starts_with(line, PROMPT)) {
         snprintf(console->last_error, sizeof(console->last_error), "%s", line + strlen(PROMPT));
-    } else if (strncmp(line, UNKNOWN, strlen(UNKNOWN)) != 0) {
+    } else if (!starts_with(line, UNKNOWN)) {
         if (console->command.line)
             console->command.line(console->command.arg, line);
     } else if (console->command.done &&
