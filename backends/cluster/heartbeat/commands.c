@@ -11,6 +11,7 @@
 #include "agent/program/command.h"
 #include "backends/cluster/heartbeat/haresources.h"
 #include "base/string_match.h"
+#include "base/timer.h"
 #include "distribution.h"
 
 #define STANDBY NORIA_HEARTBEAT_SCRIPTS "/hb_standby"
@@ -35,17 +36,8 @@ struct heartbeat_command {
     unsigned set;            /**< The SET_* of resources to move, or 0 for none. */
     bool here;               /**< The resources move to this node, not away from it. */
     struct program *program; /**< The running program, or NULL. */
-    uv_timer_t due;          /**< The timeout for the resources to settle. */
+    uv_timer_t *due;         /**< The timeout for the resources to settle. */
 };
-
-static void on_closed(uv_handle_t *handle)
-{
-    struct heartbeat_command *command = handle->data;
-    struct heartbeat_commands *commands = command->commands;
-    free(command);
-    commands->handles--;
-    commands->closed(commands->arg);
-}
 
 /* Report a command's outcome, remove the command from the list, and free it. */
 static void finish(struct heartbeat_command *command, enum outcome outcome, bool settled,
@@ -57,7 +49,8 @@ static void finish(struct heartbeat_command *command, enum outcome outcome, bool
     *at = command->next;
     command->order.done(command->order.arg, outcome, settled, err);
     error_clear(err);
-    uv_close((uv_handle_t *)&command->due, on_closed);
+    timer_free(command->due);
+    free(command);
 }
 
 static unsigned set_of(const char *name)
@@ -87,8 +80,8 @@ static void follow(struct heartbeat_command *command)
         return;
     if (is_settled(command))
         finish(command, DONE, true, &err);
-    else if (!uv_is_active((uv_handle_t *)&command->due))
-        uv_timer_start(&command->due, on_due, (uint64_t)command->order.wait * 1000, 0);
+    else if (!uv_is_active((uv_handle_t *)command->due))
+        uv_timer_start(command->due, on_due, (uint64_t)command->order.wait * 1000, 0);
 }
 
 static void on_done(void *arg, const struct program_result *result)
@@ -227,9 +220,7 @@ void heartbeat_commands_begin(struct heartbeat_commands *commands,
     command->order.target = command->order.node = NULL;
     command->next = commands->first;
     commands->first = command;
-    commands->handles++;
-    uv_timer_init(commands->watch->host->loop, &command->due);
-    command->due.data = command;
+    command->due = timer_new(commands->watch->host->loop, command);
     if (is_settled(command))
         finish(command, DONE, true, &err);
     else if (command->set)

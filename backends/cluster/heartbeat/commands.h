@@ -14,9 +14,6 @@
 struct heartbeat_commands {
     struct heartbeat_watch *watch;
     struct heartbeat_command *first;
-    unsigned handles;          /**< The number of timers that are not closed yet. */
-    void (*closed)(void *arg); /**< Called each time one of the timers has been closed. */
-    void *arg;
 };
 
 /**

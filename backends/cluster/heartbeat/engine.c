@@ -14,6 +14,7 @@
 #include "backends/cluster/heartbeat/preview.h"
 #include "backends/cluster/heartbeat/probe.h"
 #include "backends/cluster/heartbeat/watch.h"
+#include "base/timer.h"
 
 struct heartbeat {
     struct cluster_host *host;
@@ -29,33 +30,15 @@ struct heartbeat {
     /** The callback of the change in progress. */
     void (*configured)(void *arg, enum outcome outcome, struct error *err);
     void *arg;
-    unsigned handles; /**< The number of open libuv handles in `watch` and `probe`. */
 };
-
-static void end(void *arg)
-{
-    struct heartbeat *heartbeat = arg;
-    if (heartbeat->handles || heartbeat->commands.handles)
-        return;
-    heartbeat->host->closed(heartbeat->host);
-    heartbeat_undo_clear(&heartbeat->undo);
-    free(heartbeat);
-}
 
 static void on_watch_closed(uv_handle_t *handle)
 {
     struct heartbeat_watch *watch = handle->data;
     struct heartbeat *heartbeat = watch->arg;
-    heartbeat->handles--;
-    end(heartbeat);
-}
-
-static void on_probe_closed(uv_handle_t *handle)
-{
-    struct heartbeat_probe *probe = handle->data;
-    struct heartbeat *heartbeat = probe->watch->arg;
-    heartbeat->handles--;
-    end(heartbeat);
+    heartbeat->host->closed(heartbeat->host);
+    heartbeat_undo_clear(&heartbeat->undo);
+    free(heartbeat);
 }
 
 static void on_heard(void *arg)
@@ -69,10 +52,8 @@ static void *heartbeat_open(struct cluster_host *host)
 {
     struct heartbeat *heartbeat = xcalloc(1, sizeof(*heartbeat));
     heartbeat->host = host;
-    heartbeat->handles = 2;
     heartbeat->watch = (struct heartbeat_watch){.host = host, .heard = on_heard, .arg = heartbeat};
-    heartbeat->commands =
-        (struct heartbeat_commands){.watch = &heartbeat->watch, .closed = end, .arg = heartbeat};
+    heartbeat->commands.watch = &heartbeat->watch;
     heartbeat_watch_begin(&heartbeat->watch);
     heartbeat_probe_begin(&heartbeat->probe, &heartbeat->watch);
     return heartbeat;
@@ -141,7 +122,7 @@ static void heartbeat_close(void *engine)
     struct heartbeat *heartbeat = engine;
     heartbeat_commands_end(&heartbeat->commands);
     heartbeat_probe_pause(&heartbeat->probe);
-    uv_close((uv_handle_t *)&heartbeat->probe.due, on_probe_closed);
+    timer_free(heartbeat->probe.due);
     heartbeat_watch_end(&heartbeat->watch, on_watch_closed);
 }
 

@@ -14,6 +14,7 @@
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/haresources.h"
 #include "base/process.h"
+#include "base/timer.h"
 
 /*
  * The intervals between passes over the resources. SOON_MS applies after a change, or after a
@@ -70,7 +71,7 @@ static void conclude(struct heartbeat_probe *probe)
         heartbeat_watch_set_stopped(probe->watch, probe->found);
     probe->suspects = found;
     end_round(probe);
-    uv_timer_start(&probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
+    uv_timer_start(probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
 }
 
 static void on_answer(void *arg, const struct program_result *result);
@@ -130,7 +131,7 @@ static void begin_round(uv_timer_t *timer)
 void heartbeat_probe_pause(struct heartbeat_probe *probe)
 {
     end_round(probe);
-    uv_timer_stop(&probe->due);
+    uv_timer_stop(probe->due);
     probe->paused = true;
 }
 
@@ -138,13 +139,13 @@ void heartbeat_probe_resume(struct heartbeat_probe *probe)
 {
     end_round(probe);
     probe->paused = probe->suspects = false;
-    uv_timer_start(&probe->due, begin_round, SOON_MS, 0);
+    uv_timer_start(probe->due, begin_round, SOON_MS, 0);
 }
 
 void heartbeat_probe_follow(struct heartbeat_probe *probe)
 {
     const char *held = probe->watch->moves ? "" : probe->watch->held;
-    const bool idle = !probe->program && !uv_is_active((uv_handle_t *)&probe->due);
+    const bool idle = !probe->program && !uv_is_active((uv_handle_t *)probe->due);
     const bool same = !strcmp(probe->held, held);
     snprintf(probe->held, sizeof(probe->held), "%s", held);
     if (!same)
@@ -156,6 +157,5 @@ void heartbeat_probe_follow(struct heartbeat_probe *probe)
 void heartbeat_probe_begin(struct heartbeat_probe *probe, struct heartbeat_watch *watch)
 {
     probe->watch = watch;
-    uv_timer_init(watch->host->loop, &probe->due);
-    probe->due.data = probe;
+    probe->due = timer_new(watch->host->loop, probe);
 }

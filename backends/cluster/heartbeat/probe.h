@@ -14,8 +14,8 @@
  */
 struct heartbeat_probe {
     struct heartbeat_watch *watch; /**< Receives the results. */
-    /** The timer for the next pass over the resources. The owner of this struct closes it. */
-    uv_timer_t due;
+    /** The timer for the next pass over the resources. The owner of this struct frees it. */
+    uv_timer_t *due;
     struct program *program; /**< The running program, or NULL. */
     /**
      * Which groups this node owned at Heartbeat's last report, such as "all" or "local". It is ""

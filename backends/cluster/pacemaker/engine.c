@@ -29,6 +29,7 @@
 #include "backends/cluster/pacemaker/status.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
+#include "base/timer.h"
 
 /* Changes within this time are covered by a single query. */
 #define GATHER_MS 50
@@ -81,7 +82,7 @@ struct pacemaker {
     bool stale;            /**< Something has changed since the latest query started. */
     bool routine;          /**< The latest query is a periodic poll, and not caused by an event. */
     int64_t last_change;   /**< When the cluster state last changed, from clock_now(). */
-    uv_timer_t due;        /**< The timer that starts both crm_mon processes. */
+    uv_timer_t *due;       /**< The timer that starts both crm_mon processes. */
     /**
      * The time by which the long-running crm_mon has certainly subscribed, on the clock of
      * uv_now().
@@ -103,7 +104,6 @@ struct pacemaker {
     bool quorate;     /**< The cluster has quorum and a coordinator. */
     struct program *manager; /**< A pacemakerd that the agent has started itself, or NULL. */
     struct nodes_undo undo;
-    unsigned handles;
 };
 
 /*
@@ -150,9 +150,9 @@ static void start(uv_timer_t *timer);
 
 static void ask_in(struct pacemaker *pacemaker, uint64_t milliseconds)
 {
-    if (!uv_is_active((uv_handle_t *)&pacemaker->due) ||
-        uv_timer_get_due_in(&pacemaker->due) > milliseconds)
-        uv_timer_start(&pacemaker->due, start, milliseconds, 0);
+    if (!uv_is_active((uv_handle_t *)pacemaker->due) ||
+        uv_timer_get_due_in(pacemaker->due) > milliseconds)
+        uv_timer_start(pacemaker->due, start, milliseconds, 0);
 }
 
 static void forget(struct pacemaker *pacemaker)
@@ -304,7 +304,7 @@ static void on_membership(void *arg)
         program_cancel(pacemaker->watch);
         program_cancel(pacemaker->query);
         pacemaker->watch = pacemaker->query = NULL;
-        uv_timer_stop(&pacemaker->due);
+        uv_timer_stop(pacemaker->due);
         forget(pacemaker);
         pacemaker_commands_answer(&pacemaker->commands, UINT_MAX);
     } else if (pacemaker->corosync == CLUSTER_SERVICE_RUNNING) {
@@ -584,29 +584,17 @@ static void *pacemaker_open(struct cluster_host *host)
         free(pacemaker);
         return NULL;
     }
-    uv_timer_init(host->loop, &pacemaker->due);
-    pacemaker->due.data = pacemaker;
+    pacemaker->due = timer_new(host->loop, pacemaker);
     return pacemaker;
-}
-
-static void end(struct pacemaker *pacemaker)
-{
-    if (--pacemaker->handles)
-        return;
-    pacemaker->host->closed(pacemaker->host);
-    forget(pacemaker);
-    nodes_undo_clear(&pacemaker->undo);
-    free(pacemaker);
 }
 
 static void on_membership_closed(void *arg)
 {
-    end(arg);
-}
-
-static void on_timer_closed(uv_handle_t *handle)
-{
-    end(handle->data);
+    struct pacemaker *pacemaker = arg;
+    pacemaker->host->closed(pacemaker->host);
+    forget(pacemaker);
+    nodes_undo_clear(&pacemaker->undo);
+    free(pacemaker);
 }
 
 static void pacemaker_close(void *engine)
@@ -619,9 +607,8 @@ static void pacemaker_close(void *engine)
     cib_commits_clear(&pacemaker->commits);
     pacemaker_commands_end(&pacemaker->commands);
     cib_previews_end(&pacemaker->previews);
-    pacemaker->handles = 2;
     membership_close(pacemaker->membership, on_membership_closed, pacemaker);
-    uv_close((uv_handle_t *)&pacemaker->due, on_timer_closed);
+    timer_free(pacemaker->due);
 }
 
 const struct cluster_engine pacemaker_engine = {

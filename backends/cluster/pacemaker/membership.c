@@ -10,6 +10,7 @@
 #include "backends/cluster/pacemaker/corosync.h"
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/timer.h"
 
 /*
  * Polling intervals. ABSENT_MS: retry connecting while corosync is not running. MISSING_MS: retry
@@ -50,9 +51,8 @@ struct membership {
 
     /* Only the event loop uses the following fields. */
     uv_async_t news;
-    uv_timer_t watchdog;
+    uv_timer_t *watchdog;
     bool hangs;
-    unsigned handles;
     void (*changed)(void *arg);
     void (*closed)(void *arg);
     void *arg;
@@ -206,9 +206,9 @@ struct membership *membership_open(uv_loop_t *loop, void (*changed)(void *arg), 
     membership->arg = arg;
     uv_mutex_init(&membership->lock);
     uv_async_init(loop, &membership->news, on_news);
-    uv_timer_init(loop, &membership->watchdog);
-    membership->news.data = membership->watchdog.data = membership;
-    uv_timer_start(&membership->watchdog, on_watchdog, HANG_MS, HANG_MS);
+    membership->news.data = membership;
+    membership->watchdog = timer_new(loop, membership);
+    uv_timer_start(membership->watchdog, on_watchdog, HANG_MS, HANG_MS);
     atomic_fetch_add(&membership->refs, 1); /* The thread's reference. */
     if (uv_thread_create_ex(&thread, &options, run, membership))
         atomic_fetch_sub(&membership->refs, 1); /* Without the thread, no state is ever reported. */
@@ -235,8 +235,6 @@ struct cluster_state *membership_take(struct membership *membership)
 static void on_closed(uv_handle_t *handle)
 {
     struct membership *membership = handle->data;
-    if (--membership->handles)
-        return;
     membership->closed(membership->arg);
     unref(membership);
 }
@@ -245,12 +243,11 @@ void membership_close(struct membership *membership, void (*closed)(void *arg), 
 {
     membership->closed = closed;
     membership->arg = arg;
-    membership->handles = 2;
     uv_mutex_lock(&membership->lock);
     membership->gone = true;
     uv_mutex_unlock(&membership->lock);
     atomic_store(&membership->ending, true);
     eventfd_write(membership->wake, 1);
     uv_close((uv_handle_t *)&membership->news, on_closed);
-    uv_close((uv_handle_t *)&membership->watchdog, on_closed);
+    timer_free(membership->watchdog);
 }
