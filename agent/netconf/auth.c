@@ -31,15 +31,11 @@ bool auth_key(struct agent *agent, const char *user, const char *type, const cha
 {
     struct snapshot *running = agent_running(agent);
     const struct entry *entry = login_find_user(agent->schema, running, user);
-    const struct lyd_node *child;
     ssh_key key = NULL;
     bool known = false;
     bool good = ssh_pki_import_pubkey_base64(base64, ssh_key_type_from_name(type), &key) == SSH_OK;
-    LY_LIST_FOR(entry && good ? lyd_child(entry->node) : NULL, child)
-    {
-        if (!strcmp(LYD_NAME(child), "authorized-key"))
-            known = known || is_key_of_line(lyd_get_value(child), key);
-    }
+    CHILDREN(entry &&good ? entry->node : NULL, "authorized-key", line)
+        known = known || is_key_of_line(lyd_get_value(line), key);
     ssh_key_free(key);
     snapshot_unref(running);
     return known;

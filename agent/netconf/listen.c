@@ -4,7 +4,6 @@
  * Changed on the core thread; the acceptor's thread looks listeners up by their numbers, which are
  * never used twice, so that what epoll says of a closed one harms nobody.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
@@ -15,8 +14,11 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/netconf/internal.h"
+#include "base/ip_address.h"
 #include "base/log.h"
 #include "base/path_name.h"
+#include "base/string_match.h"
+#include "base/timer.h"
 #include "privilege/privilege.h"
 
 /* How often an address that cannot be had is tried again. */
@@ -43,41 +45,27 @@ struct listeners {
     int epoll;
     uint64_t last_number;
     bool ssh_silent;
-    uv_timer_t timer;
+    uv_timer_t *timer;
     pthread_mutex_t lock; /* guards what follows */
     struct listener_set set;
 };
 
-static socklen_t make_address(const struct listener *listener, struct sockaddr_storage *address)
-{
-    struct sockaddr_in *v4 = (struct sockaddr_in *)address;
-    struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)address;
-    *address = (struct sockaddr_storage){0};
-    if (inet_pton(AF_INET, listener->address, &v4->sin_addr) == 1) {
-        v4->sin_family = AF_INET;
-        v4->sin_port = htons(listener->port);
-        return sizeof(*v4);
-    }
-    inet_pton(AF_INET6, listener->address, &v6->sin6_addr);
-    v6->sin6_family = AF_INET6;
-    v6->sin6_port = htons(listener->port);
-    return sizeof(*v6);
-}
-
 /* A bound socket, or -1 with errno. "::" is for IPv6 alone: "0.0.0.0" can be had beside it. */
 static int bind_socket(const struct listener *listener)
 {
-    struct sockaddr_storage address;
-    socklen_t length = make_address(listener, &address);
+    union socket_address address;
+    /* An address that is not understood, as one with a zone, stands for "::". */
+    if (!socket_address_parse(listener->address, listener->port, &address))
+        socket_address_parse("::", listener->port, &address);
     int on = 1;
     int descriptor =
-        socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_TCP);
+        socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_TCP);
     if (descriptor < 0)
         return -1;
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-    if (address.ss_family == AF_INET6)
+    if (address.any.sa_family == AF_INET6)
         setsockopt(descriptor, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
-    if (!privilege_bind(descriptor, (struct sockaddr *)&address, length))
+    if (!privilege_bind(descriptor, &address.any, socket_address_size(&address)))
         return descriptor;
     int reason = errno;
     close(descriptor);
@@ -206,7 +194,7 @@ static void report(struct listeners *listeners)
                             missing->port, advice(missing->reason));
         return;
     }
-    uv_timer_stop(&listeners->timer);
+    uv_timer_stop(listeners->timer);
     if (listeners->ssh_silent && listeners->set.count)
         backend_report_down(listeners->backend, "noria-ssh hangs or cannot start, so no client can "
                                                 "log in by SSH. The agent starts it again.");
@@ -262,7 +250,7 @@ static struct listener *go_over(struct listeners *listeners, const struct snapsh
     }
     pthread_mutex_unlock(&listeners->lock);
     free_set(&before);
-    uv_timer_start(&listeners->timer, retry, RETRY_MS, RETRY_MS);
+    uv_timer_start(listeners->timer, retry, RETRY_MS, RETRY_MS);
     return missing;
 }
 
@@ -278,8 +266,7 @@ enum outcome listeners_new(struct backend *backend, const struct snapshot *runni
     listeners->last_number = 15; /* those below are the acceptor's own */
     listeners->epoll = epoll;
     pthread_mutex_init(&listeners->lock, NULL);
-    uv_timer_init(backend->loop, &listeners->timer);
-    listeners->timer.data = listeners;
+    listeners->timer = timer_new(backend->loop, listeners);
     *made = listeners;
     go_over(listeners, running);
     report(listeners);
@@ -311,15 +298,12 @@ static enum outcome check_overlap(const struct listener_set *set, const struct l
         const struct listener *one = all == added ? &set->all[i] : added;
         if (!covers(all, one))
             continue;
-        char *wide = path_name(all->path, false), *narrow = path_name(one->path, false);
-        refuse(err, TAG_IN_USE, added->path,
-               "listen %s (%s) overlaps listen %s (%s) on port %u. Run: noria delete "
-               "netconf-server listen '%s'",
-               wide ? wide : "", all->address, narrow ? narrow : "", one->address, one->port,
-               narrow ? narrow : "");
-        free(wide);
-        free(narrow);
-        return REFUSED;
+        AUTO_FREE char *wide = path_name(all->path, false);
+        AUTO_FREE char *narrow = path_name(one->path, false);
+        return refuse(err, TAG_IN_USE, added->path,
+                      "listen %s (%s) overlaps listen %s (%s) on port %u. Run: noria delete "
+                      "netconf-server listen '%s'",
+                      wide, all->address, narrow, one->address, one->port, narrow);
     }
     return DONE;
 }
@@ -357,17 +341,13 @@ enum outcome listeners_become(struct listeners *listeners, const struct snapshot
     return outcome;
 }
 
-static void free_listeners(uv_handle_t *handle)
-{
-    free(handle->data);
-}
-
 void listeners_free(struct listeners *listeners)
 {
     free_set(&listeners->set);
     close(listeners->epoll);
     pthread_mutex_destroy(&listeners->lock);
-    uv_close((uv_handle_t *)&listeners->timer, free_listeners);
+    timer_free(listeners->timer);
+    free(listeners);
 }
 
 /* The acceptor's side. */
@@ -384,7 +364,7 @@ bool listeners_find(struct listeners *listeners, char *address, size_t size, uin
             continue;
         if (!strcmp(own, address) || !strcmp(own, any))
             exact = listener;
-        else if (strncmp(own, "127.", 4) != 0 && strncmp(own, "::", 2) != 0 &&
+        else if (!starts_with(own, "127.") && !starts_with(own, "::") &&
                  strcmp(own, "0.0.0.0") != 0)
             other = listener;
     }
@@ -403,25 +383,21 @@ int listeners_descriptor(struct listeners *listeners)
 
 int listeners_accept(struct listeners *listeners, uint64_t number, char **host)
 {
-    struct sockaddr_storage address;
+    union socket_address address;
     socklen_t length = sizeof(address);
-    char name[INET6_ADDRSTRLEN] = "?";
+    char name[INET6_ADDRSTRLEN];
     int from = -1;
     pthread_mutex_lock(&listeners->lock);
     for (size_t i = 0; i < listeners->set.count; i++)
         if (listeners->set.all[i].number == number)
             from = listeners->set.all[i].socket;
-    int socket = from < 0 ? -1 : accept4(from, (struct sockaddr *)&address, &length, SOCK_CLOEXEC);
+    int socket = from < 0 ? -1 : accept4(from, &address.any, &length, SOCK_CLOEXEC);
     int reason = from < 0 ? EAGAIN : errno;
     pthread_mutex_unlock(&listeners->lock);
     if (socket < 0) {
         errno = reason;
         return -1;
     }
-    if (address.ss_family == AF_INET)
-        inet_ntop(AF_INET, &((struct sockaddr_in *)&address)->sin_addr, name, sizeof(name));
-    else
-        inet_ntop(AF_INET6, &((struct sockaddr_in6 *)&address)->sin6_addr, name, sizeof(name));
-    *host = xstrdup(name);
+    *host = xstrdup(ip_text(ip_of_socket(&address.any), name));
     return socket;
 }

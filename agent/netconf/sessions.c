@@ -8,6 +8,7 @@
 
 #include "agent/access/login.h"
 #include "agent/netconf/internal.h"
+#include "base/milliseconds.h"
 
 /* How long kill-session waits for the end of the session. */
 #define KILL_TIME 2
@@ -30,9 +31,7 @@ enum limit session_register(struct session *session)
 {
     struct netconf_server *server = session->server;
     struct netconf_limits limits = settings_limits(server->settings);
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    session->hello_due = (now.tv_sec + limits.hello_time) * INT64_C(1000) + now.tv_nsec / 1000000;
+    session->hello_due = milliseconds_now() + limits.hello_time * INT64_C(1000);
     pthread_mutex_lock(&server->lock);
     enum limit met = session->local ? LIMITS : check_room(server, session->user, &limits);
     if (met == LIMITS) {
@@ -48,9 +47,7 @@ enum limit session_register(struct session *session)
 
 int sessions_end_silent(struct netconf_server *server)
 {
-    struct timespec clock;
-    clock_gettime(CLOCK_MONOTONIC, &clock);
-    int64_t now = clock.tv_sec * INT64_C(1000) + clock.tv_nsec / 1000000, next = -1;
+    int64_t now = milliseconds_now(), next = -1;
     pthread_mutex_lock(&server->lock);
     for (struct session *s = server->sessions; s; s = s->next) {
         if (s->id || s->silent)

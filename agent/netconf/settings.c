@@ -27,20 +27,19 @@ struct settings {
 
 static void set_limits(struct settings *settings, const struct snapshot *snapshot)
 {
-    const struct unit *unit =
-        schema_unit_find(settings->backend->schema, "/noria-agent:netconf-server");
-    const struct entry *entry = snapshot_find(snapshot, unit, "");
+    const struct lyd_node *node =
+        lookup_container(settings->backend->schema, snapshot, "/noria-agent:netconf-server");
     pthread_mutex_lock(&settings->lock);
     settings->limits = (struct netconf_limits){
-        .connections = leaf_number(entry->node, "max-connections"),
-        .logins = leaf_number(entry->node, "max-logins"),
-        .login_time = (long)leaf_number(entry->node, "login-timeout"),
-        .hello_time = (int)leaf_number(entry->node, "hello-timeout"),
-        .idle_time = (int)leaf_number(entry->node, "idle-timeout"),
-        .login_attempts = (int)leaf_number(entry->node, "login-attempts"),
-        .message = leaf_number(entry->node, "max-message-size"),
-        .sessions = leaf_number(entry->node, "max-sessions"),
-        .user_sessions = leaf_number(entry->node, "max-sessions-per-user"),
+        .connections = leaf_number(node, "max-connections"),
+        .logins = leaf_number(node, "max-logins"),
+        .login_time = (long)leaf_number(node, "login-timeout"),
+        .hello_time = (int)leaf_number(node, "hello-timeout"),
+        .idle_time = (int)leaf_number(node, "idle-timeout"),
+        .login_attempts = (int)leaf_number(node, "login-attempts"),
+        .message = leaf_number(node, "max-message-size"),
+        .sessions = leaf_number(node, "max-sessions"),
+        .user_sessions = leaf_number(node, "max-sessions-per-user"),
     };
     pthread_mutex_unlock(&settings->lock);
 }

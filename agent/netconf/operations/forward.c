@@ -15,6 +15,7 @@
 #include "agent/group/group.h"
 #include "agent/netconf/operations/rpc.h"
 #include "base/file.h"
+#include "base/string_match.h"
 
 #define END "]]>]]>"
 #define ID "<session-id>"
@@ -122,8 +123,7 @@ enum outcome rpc_forward_session(struct rpc *rpc)
 /* Forward the client's request to the member. Return false if the session must end. */
 static bool pass_request(struct session *session)
 {
-    bool without_id;
-    const struct text *request = link_message(session->link, &without_id);
+    const struct text *request = link_message(session->link);
     if (!link_look(session->link)->wild)
         return request->length && !strstr(request->data, END) &&
                file_write(session->tunnel, request->data, request->length) &&
@@ -143,13 +143,11 @@ static bool pass_request(struct session *session)
  */
 static bool pass_answers(struct session *session, struct frame_reader *reader, bool *asked)
 {
-    static const char notification[] = "<notification";
     enum frame_result result = take_input(session->tunnel, reader) ? FRAME_MESSAGE : FRAME_BROKEN;
     while (result == FRAME_MESSAGE) {
         struct text message = {0};
         result = frame_next(reader, false, &message);
-        if (result == FRAME_MESSAGE && message.length &&
-            !strncmp(message.data, notification, strlen(notification))) {
+        if (result == FRAME_MESSAGE && starts_with(text_string(&message), "<notification")) {
             link_notify(session->link, &message);
         } else if (result == FRAME_MESSAGE && *asked) {
             link_reply(session->link, &message);

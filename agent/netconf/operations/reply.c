@@ -63,9 +63,7 @@ static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelo
         text_add(reply, empty.data, empty.length - 2); /* without "/>" */
         text_add_string(reply, ">");
         text_join(reply, content);
-        text_add_string(reply, "</");
-        text_add(reply, empty.data + 1, strcspn(empty.data + 1, " />"));
-        text_add_string(reply, ">");
+        text_printf(reply, "</%.*s>", (int)strcspn(empty.data + 1, " />"), empty.data + 1);
     }
     text_free(content);
     text_free(&empty);
@@ -88,13 +86,10 @@ static void write_data(struct rpc *rpc, const struct lyd_node *envelope, struct 
     struct text element = {.may_fail = true};
     struct text data = {.data = rpc->data, .length = length, .capacity = length + 1};
     rpc->data = NULL;
-    text_add_string(&element, "<data");
-    if (outer->prefix || strcmp(outer->module_ns, space) != 0) {
-        text_add_string(&element, " xmlns=\"");
-        text_add_string(&element, space);
-        text_add_string(&element, "\"");
-    }
-    text_add_string(&element, ">");
+    if (outer->prefix || strcmp(outer->module_ns, space) != 0)
+        text_printf(&element, "<data xmlns=\"%s\">", space);
+    else
+        text_add_string(&element, "<data>");
     text_join(&element, &data);
     text_add_string(&element, "</data>");
     print_around(rpc->agent->schema->ctx, envelope, &element, reply);

@@ -13,6 +13,7 @@
 #include "agent/schema/libyang.h"
 #include "agent/schema/libyang_fields.h"
 #include "base/log.h"
+#include "base/string_match.h"
 #include "base/xml_scan.h"
 
 /* An operation that only NETCONF has. */
@@ -84,8 +85,7 @@ static void serve(struct session *session, const struct lyd_node *envelope,
     struct rpc rpc = {.session = session, .agent = server->agent, .request = operation_in(request)};
     rpc.origin = session_origin(session);
     rpc.asker = session->link->far;
-    bool without_id;
-    link_message(session->link, &without_id);
+    const bool without_id = !link_look(session->link)->has_message_id;
     log_debug(AREA_NETCONF, "session %u: %s", session->id, LYD_NAME(rpc.request));
 
     enum outcome outcome;
@@ -94,11 +94,11 @@ static void serve(struct session *session, const struct lyd_node *envelope,
         outcome = refuse_without_id(&rpc);
     else if ((outcome = rpc_check_access(&rpc)) == DONE)
         outcome = run(&rpc);
-    if (outcome != DONE)
+    if (outcome != DONE) {
         session_count(session, COUNT_OUT_RPC_ERRORS);
-    if (outcome != DONE)
         log_info(AREA_NETCONF, "session %u: %s: %s: %s", session->id, LYD_NAME(rpc.request),
                  error_tag_name(rpc.error.tag), error_message(&rpc.error));
+    }
     session->closed = rpc.close;
     reply_write(&rpc, outcome, envelope, reply);
     rpc_clear(&rpc);
@@ -118,16 +118,11 @@ static void refuse_named(struct rpc *rpc, enum error_tag tag, const struct ly_er
     free(path);
 }
 
-static bool begins(const char *message, const char *beginning)
-{
-    return !strncmp(message, beginning, strlen(beginning));
-}
-
 static bool tells_of_attribute(const char *message)
 {
-    return begins(message, "Missing mandatory prefix for XML metadata") ||
-           begins(message, "Annotation definition for attribute") ||
-           (begins(message, "Unknown (or not implemented) YANG module") &&
+    return starts_with(message, "Missing mandatory prefix for XML metadata") ||
+           starts_with(message, "Annotation definition for attribute") ||
+           (starts_with(message, "Unknown (or not implemented) YANG module") &&
             strstr(message, " for metadata "));
 }
 
@@ -135,9 +130,7 @@ static bool tells_of_attribute(const char *message)
 static struct lyd_node *parse_bare(const struct rpc *rpc)
 {
     struct lyd_node *message = NULL;
-    bool without_id;
-    elements_read(rpc->session->server->bare, link_message(rpc->session->link, &without_id)->data,
-                  &message);
+    elements_read(rpc->session->server->bare, link_message(rpc->session->link)->data, &message);
     return message;
 }
 
@@ -166,14 +159,9 @@ static bool is_bad(const struct lyd_attr *attr)
                   {"merge", "replace", "create", "delete", "remove"}},
                  {"urn:ietf:params:xml:ns:yang:1", "insert", {"first", "last", "before", "after"}}};
     const char *space = attr->name.module_ns ? attr->name.module_ns : "";
-    for (size_t i = 0; i < COUNT(known); i++) {
-        if (strcmp(known[i].space, space) != 0 || strcmp(known[i].name, attr->name.name) != 0)
-            continue;
-        const char *const *value = known[i].values;
-        while (*value && strcmp(*value, attr->value) != 0)
-            value++;
-        return !*value;
-    }
+    for (size_t i = 0; i < COUNT(known); i++)
+        if (!strcmp(known[i].space, space) && !strcmp(known[i].name, attr->name.name))
+            return !string_is_listed(attr->value, known[i].values);
     return false;
 }
 
@@ -214,9 +202,8 @@ static const struct lyd_node *find_nameless(const struct lyd_node *node)
     const char *space = ((const struct lyd_node_opaq *)node)->name.module_ns;
     if (!space || !*space)
         return node;
-    for (size_t i = 0; i < COUNT(free); i++)
-        if (!strcmp(LYD_NAME(node), free[i]))
-            return NULL;
+    if (string_index(LYD_NAME(node), free, COUNT(free)) >= 0)
+        return NULL;
     for (child = lyd_child(node); child && !found; child = child->next)
         found = find_nameless(child);
     return found;
@@ -253,21 +240,22 @@ static bool explain_parse(struct rpc *rpc)
     free(path);
     if (tells_of_attribute(message))
         refuse_attribute(rpc, item);
-    else if (begins(message, "Missing XML namespace"))
+    else if (starts_with(message, "Missing XML namespace"))
         refuse_nameless(rpc);
-    else if (begins(message, "Unexpected child element"))
+    else if (starts_with(message, "Unexpected child element"))
         refuse_named(rpc, TAG_UNKNOWN_ELEMENT, item);
-    else if (begins(message, "Missing the operation"))
+    else if (starts_with(message, "Missing the operation"))
         rpc_refuse(rpc, TAG_MISSING_ELEMENT, "rpc", "The element rpc has no operation in it.");
     else if (!item || item->vecode == LYVE_SYNTAX || item->vecode == LYVE_SYNTAX_XML ||
-             begins(message, "Missing NETCONF <rpc>") || begins(message, "Unknown XML prefix"))
+             starts_with(message, "Missing NETCONF <rpc>") ||
+             starts_with(message, "Unknown XML prefix"))
         return false;
     else if (item->vecode == LYVE_REFERENCE && !inside)
         rpc_refuse(rpc, TAG_OPERATION_NOT_SUPPORTED, NULL, "There is no such operation here: %s",
                    message);
-    else if (begins(message, "No module with namespace"))
+    else if (starts_with(message, "No module with namespace"))
         refuse_named(rpc, TAG_UNKNOWN_NAMESPACE, item);
-    else if (item->vecode == LYVE_REFERENCE && begins(message, "Node \""))
+    else if (item->vecode == LYVE_REFERENCE && starts_with(message, "Node \""))
         refuse_named(rpc, TAG_UNKNOWN_ELEMENT, item);
     else if (!refuse_bad_attribute(rpc))
         schema_refuse(rpc->agent->schema, NULL, &rpc->error, message);
@@ -284,10 +272,9 @@ static bool explain(struct session *session, const struct lyd_node *envelope, st
     struct agent *agent = session->server->agent;
     const struct ly_ctx *ctx = agent->schema->ctx;
     struct rpc rpc = {.session = session, .agent = agent};
-    bool without_id, answers = envelope || session->chunked;
-    link_message(session->link, &without_id);
+    bool answers = envelope || session->chunked;
     bool sound = explain_parse(&rpc);
-    if (sound && without_id) {
+    if (sound && !link_look(session->link)->has_message_id) {
         error_clear(&rpc.error);
         refuse_without_id(&rpc);
     }
@@ -315,10 +302,9 @@ static bool is_rpc(const struct lyd_node *element)
 /* The element <rpc> alone, of a message that is not to be parsed; NULL: it begins otherwise. */
 static struct lyd_node *parse_envelope(const struct session *session)
 {
-    bool without_id;
     struct text text = {.may_fail = true};
     struct lyd_node *envelope = NULL;
-    if (frame_envelope(link_message(session->link, &without_id), &text) &&
+    if (frame_envelope(link_message(session->link), &text) &&
         elements_read(session->server->bare, text.data, &envelope) && !is_rpc(envelope)) {
         lyd_free_all(envelope);
         envelope = NULL;
@@ -364,10 +350,8 @@ static bool refuse_wild(struct session *session, const struct xml_look *look, st
 static bool is_well_formed(void *arg)
 {
     const struct session *session = arg;
-    bool without_id;
     struct lyd_node *tree = NULL;
-    bool is =
-        elements_read(session->server->bare, link_message(session->link, &without_id)->data, &tree);
+    bool is = elements_read(session->server->bare, link_message(session->link)->data, &tree);
     lyd_free_all(tree);
     ly_err_clean(session->server->bare, NULL);
     return is;
@@ -416,7 +400,7 @@ static char *add_namespace(const struct session *session, const struct text *mes
     const struct ly_err_item *item = ly_err_first(session->server->agent->schema->ctx);
     struct lyd_node *tree = NULL;
     char *added = NULL;
-    if (!item || !item->msg || !begins(item->msg, "Missing XML namespace"))
+    if (!item || !item->msg || !starts_with(item->msg, "Missing XML namespace"))
         return NULL;
     elements_read(session->server->bare, message->data, &tree);
     const struct lyd_node *node = tree ? find_nameless(tree) : NULL;
@@ -510,8 +494,8 @@ static struct bulk *parse_in_bulk(const struct session *session, const struct te
 bool rpc_serve(struct session *session, struct text *reply)
 {
     struct lyd_node *envelope = NULL, *request = NULL;
-    bool without_id, answered = true;
-    const struct text *message = link_message(session->link, &without_id);
+    bool answered = true;
+    const struct text *message = link_message(session->link);
     const struct xml_look *look = link_look(session->link);
     if (look->wild)
         return refuse_wild(session, look, reply);

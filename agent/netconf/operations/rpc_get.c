@@ -6,8 +6,7 @@
 /* Parse the parameters filter and with-defaults. */
 static enum outcome read_parameters(struct rpc *rpc, struct reading *reading)
 {
-    bool without_id;
-    const struct text *message = link_message(rpc->session->link, &without_id);
+    const struct text *message = link_message(rpc->session->link);
     enum outcome outcome =
         filter_read(rpc->agent->schema, rpc_parameter(rpc, "filter"), message->data,
                     rpc->session->server->bare, &reading->filter, &rpc->error);

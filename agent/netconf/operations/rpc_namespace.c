@@ -137,9 +137,7 @@ static void add_start_tag(struct correction *correction, size_t depth, const cha
         correction->any = true;
         text_add_string(text, "<");
         tag = add_name(correction, tag + 1);
-        text_add_string(text, " xmlns:" PREFIX "=\"");
-        text_add_string(text, space);
-        text_add_string(text, "\"");
+        text_printf(text, " xmlns:" PREFIX "=\"%s\"", space);
     }
     text_add(text, tag, (size_t)(end - tag));
     if (format)
@@ -229,9 +227,7 @@ bool rpc_declare_prefixes(const struct ly_ctx *ctx, const struct text *message,
             continue;
         if (!declared->length)
             text_add(declared, message->data, (size_t)(behind - 1 - message->data));
-        const char *const parts[] = {" ", declaration, "=\"", module->ns, "\""};
-        for (size_t i = 0; i < COUNT(parts); i++)
-            text_add_string(declared, parts[i]);
+        text_printf(declared, " %s=\"%s\"", declaration, module->ns);
     }
     if (declared->length)
         text_add(declared, behind - 1, (size_t)(end - behind + 1));

@@ -22,9 +22,8 @@ static enum outcome read_filter(struct rpc *rpc, struct filter *filter)
     const struct schema *schema = rpc->agent->schema;
     const struct ly_ctx *bare = rpc->session->server->bare;
     const struct lyd_node *xpath = rpc_parameter(rpc, "xpath-filter");
-    bool without_id;
     enum outcome outcome;
-    const char *message = link_message(rpc->session->link, &without_id)->data;
+    const char *message = link_message(rpc->session->link)->data;
     if (rpc_parameter(rpc, "subtree-filter") && xpath)
         return rpc_refuse(rpc, TAG_BAD_ELEMENT, "xpath-filter",
                           "subtree-filter and xpath-filter exclude each other: give one of them.");
@@ -41,13 +40,9 @@ static enum outcome read_filter(struct rpc *rpc, struct filter *filter)
 /* Which origins there are among those that a parameter lists. Returns whether it lists any. */
 static bool listed_origins(const struct rpc *rpc, const char *name, bool *intended, bool *fallback)
 {
-    const struct lyd_node *child;
     bool any = false;
     *intended = *fallback = false;
-    LY_LIST_FOR(lyd_child(rpc->request), child)
-    {
-        if (strcmp(LYD_NAME(child), name))
-            continue;
+    CHILDREN(rpc->request, name, child) {
         any = true;
         *intended |= !strcmp(lyd_get_value(child), "ietf-origin:intended");
         *fallback |= !strcmp(lyd_get_value(child), "ietf-origin:default");

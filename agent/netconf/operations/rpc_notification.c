@@ -49,8 +49,7 @@ static enum outcome try_xpath(struct rpc *rpc, const struct filter *filter)
 
 static enum outcome read_filter(struct rpc *rpc, struct filter *filter)
 {
-    bool without_id;
-    const struct text *message = link_message(rpc->session->link, &without_id);
+    const struct text *message = link_message(rpc->session->link);
     enum outcome outcome =
         filter_read(rpc->agent->schema, rpc_parameter(rpc, "filter"), message->data,
                     rpc->session->server->bare, filter, &rpc->error);

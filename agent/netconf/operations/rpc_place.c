@@ -7,19 +7,17 @@
 #include "agent/netconf/operations/rpc.h"
 #include "agent/schema/libyang_fields.h"
 #include "agent/transaction/url.h"
+#include "base/string_match.h"
 
 static bool find_datastore(const char *name, enum datastore *datastore)
 {
     static const char *const names[] = {[DATASTORE_RUNNING] = "running",
                                         [DATASTORE_CANDIDATE] = "candidate",
                                         [DATASTORE_STARTUP] = "startup"};
-    for (size_t i = 0; i < DATASTORE_COUNT; i++) {
-        if (!strcmp(names[i], name)) {
-            *datastore = (enum datastore)i;
-            return true;
-        }
-    }
-    return false;
+    const int index = string_index(name, names, COUNT(names));
+    if (index >= 0)
+        *datastore = (enum datastore)index;
+    return index >= 0;
 }
 
 enum outcome rpc_refuse_datastore(struct rpc *rpc, const struct lyd_node *leaf, const char *good)
@@ -31,9 +29,7 @@ enum outcome rpc_refuse_datastore(struct rpc *rpc, const struct lyd_node *leaf, 
 enum outcome rpc_datastore_named(struct rpc *rpc, const struct lyd_node *leaf, const char *good,
                                  enum datastore *datastore)
 {
-    static const char module[] = "ietf-datastores:";
-    const char *name = lyd_get_value(leaf);
-    if (!strncmp(name, module, strlen(module)) && find_datastore(name + strlen(module), datastore))
+    if (find_datastore(after_prefix(lyd_get_value(leaf), "ietf-datastores:"), datastore))
         return DONE;
     return rpc_refuse_datastore(rpc, leaf, good);
 }

@@ -2,7 +2,6 @@
  * Sessions: the thread of each, in which its requests are served.
  */
 #include <poll.h>
-#include <time.h>
 
 #include "agent/event/notices.h"
 #include "agent/netconf/internal.h"
@@ -13,16 +12,10 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/memory.h"
+#include "base/milliseconds.h"
 
 /* The longest sleep, so that a new idle-timeout is noticed. */
 #define SLEEP_MS 30000
-
-static int64_t seconds_now(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec;
-}
 
 static int shorter(int64_t a, int64_t b)
 {
@@ -35,7 +28,7 @@ static int shorter(int64_t a, int64_t b)
  */
 static bool wait_for_request(struct session *session)
 {
-    int64_t since = seconds_now(), now = since;
+    int64_t since = milliseconds_now() / 1000, now = since;
     for (;;) {
         struct pollfd ready[] = {{.fd = session->link->far}, /* hangs up */
                                  {.fd = session->link->bell, .events = POLLIN}};
@@ -60,7 +53,7 @@ static bool wait_for_request(struct session *session)
             link_heard(session->link);
         if (count > 0 && link_waits(session->link))
             return session_is_admitted(session);
-        now = seconds_now();
+        now = milliseconds_now() / 1000;
     }
 }
 
@@ -105,15 +98,14 @@ static void tell_end(struct session *session)
     event_session_end(session->server->agent, &origin, reason, killer);
 }
 
-/* @return false: there is no memory for the private candidate that the client asks for. */
-static bool choose_candidate(struct session *session)
+/* Open a private candidate if the client asks for one. */
+static void choose_candidate(struct session *session)
 {
-    bool without_id;
-    const struct text *hello = link_message(session->link, &without_id);
+    const struct text *hello = link_message(session->link);
     session->has_private =
         hello->length && capabilities_have(session->server, hello->data, CAPABILITY_PRIVATE);
-    return !session->has_private ||
-           private_candidate_open(session->server->agent, session->id, session->user);
+    if (session->has_private)
+        private_candidate_open(session->server->agent, session->id, session->user);
 }
 
 static void run_greeted(struct session *session, struct nc_session *nc)
@@ -131,9 +123,9 @@ static void run_greeted(struct session *session, struct nc_session *nc)
     session->groups.session = session->id;
     if (session->groups.names)
         access_add_groups(server->agent, &session->groups);
-    const bool ready = choose_candidate(session);
+    choose_candidate(session);
     link_greeted(session->link, session->chunked);
-    while (ready && !session->forwarded && wait_for_request(session) && serve_request(session)) {
+    while (!session->forwarded && wait_for_request(session) && serve_request(session)) {
     }
     subscription_end(session);
     if (session->forwarded)

@@ -73,10 +73,10 @@ static void send_xml(struct session *session, int64_t time, const char *xml)
 {
     struct text message = {.may_fail = true};
     char text[CLOCK_TEXT_SIZE];
-    text_add_string(&message, "<notification xmlns=\"urn:ietf:params:xml:ns:netconf:notification:"
-                              "1.0\"><eventTime>");
-    text_add_string(&message, clock_text(time, text));
-    text_add_string(&message, "</eventTime>");
+    text_printf(&message,
+                "<notification xmlns=\"urn:ietf:params:xml:ns:netconf:notification:1.0\">"
+                "<eventTime>%s</eventTime>",
+                clock_text(time, text));
     text_add_string(&message, xml);
     text_add_string(&message, "</notification>");
     session_count(session, COUNT_OUT_NOTIFICATIONS); /* so that who has it finds it counted */

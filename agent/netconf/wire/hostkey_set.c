@@ -9,6 +9,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/netconf/wire/hostkey.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 void hostkey_clear(struct hostkey *key)
 {
@@ -62,10 +63,9 @@ enum outcome hostkey_read_entry(const char *state_dir, const struct entry *entry
                                 struct hostkey *key, struct error *err)
 {
     const char *algorithm = leaf_value(entry->node, "algorithm");
-    const char *size = leaf_value(entry->node, "size");
     const char *file = leaf_value(entry->node, "file");
     key->where = xformat("%s%s", entry->unit->path, entry->key);
-    key->bits = size ? atoi(size) : 0;
+    key->bits = (int)leaf_number(entry->node, "size");
     key->algorithm = algorithm ? algorithm_named(algorithm) : HOSTKEY_ALGORITHMS;
     if (!file && !algorithm)
         return refuse(err, TAG_MISSING_ELEMENT, key->where,
@@ -92,15 +92,10 @@ enum outcome hostkey_set_read(const struct schema *schema, const char *state_dir
     return outcome;
 }
 
-static bool same_texts(const char *a, const char *b)
-{
-    return a && b ? !strcmp(a, b) : a == b;
-}
-
 static bool same_key(const struct hostkey *a, const struct hostkey *b)
 {
     return !strcmp(a->name, b->name) && !strcmp(a->file, b->file) && a->made == b->made &&
-           a->bits == b->bits && same_texts(a->where, b->where) &&
+           a->bits == b->bits && same_string(a->where, b->where) &&
            (!a->made || a->algorithm == b->algorithm);
 }
 

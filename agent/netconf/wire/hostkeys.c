@@ -284,11 +284,8 @@ void hostkeys_generate(struct hostkeys *keys, struct backend_call *asked)
 {
     struct hostkey wanted = {0};
     const char *name = leaf_value(lyd_parent(asked->request), "name");
-    char *key = entry_key_of(lyd_parent(asked->request));
     const struct entry *entry =
-        snapshot_find(asked->running,
-                      schema_unit_find(keys->schema, "/noria-agent:netconf-server/host-key"), key);
-    free(key);
+        lookup_entry(keys->schema, asked->running, "/noria-agent:netconf-server/host-key", name);
     enum outcome outcome =
         entry ? hostkey_read_entry(keys->state_dir, entry, &wanted, &asked->error)
               : refuse(&asked->error, TAG_DATA_MISSING, NULL, "There is no host key %s.", name);

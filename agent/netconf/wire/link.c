@@ -4,7 +4,6 @@
 #include "agent/netconf/wire/link.h"
 
 #include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -295,9 +294,8 @@ bool link_waits(struct link *link)
     return waits;
 }
 
-const struct text *link_message(struct link *link, bool *without_id)
+const struct text *link_message(const struct link *link)
 {
-    *without_id = !link->look.has_message_id;
     return &link->message;
 }
 
@@ -319,17 +317,14 @@ void link_greeted(struct link *link, bool chunked)
 /* Say a message, with its framing (RFC 6242, 4.2 and 4.3). */
 static void say(struct link *link, struct text *xml, bool is_reply)
 {
-    char line[32];
     if (xml->failed) {
         link_cut(link); /* a part of it is nothing for the client */
         return;
     }
     pthread_mutex_lock(&link->lock);
     struct text *said = &link->said;
-    if (link->chunked) {
-        snprintf(line, sizeof(line), "\n#%zu\n", xml->length);
-        text_add_string(said, line);
-    }
+    if (link->chunked)
+        text_printf(said, "\n#%zu\n", xml->length);
     text_join(said, xml);
     text_add_string(said, link->chunked ? "\n##\n" : "]]>]]>");
     link->done |= is_reply;

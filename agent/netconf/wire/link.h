@@ -117,11 +117,8 @@ void link_sent(struct link *link, size_t count);
  */
 bool link_waits(struct link *link);
 
-/**
- * Return the message that the session is working on. It is borrowed until link_reply().
- * `without_id` is set to true if the message has no message-id.
- */
-const struct text *link_message(struct link *link, bool *without_id);
+/** Return the message that the session is working on. It is borrowed until link_reply(). */
+const struct text *link_message(const struct link *link);
 
 /** Return the result of scanning the current message. It is borrowed until link_reply(). */
 const struct xml_look *link_look(const struct link *link);
