@@ -164,7 +164,7 @@ bool command_value(struct session *session, const char *path, const char *value,
                    struct format *text)
 {
     struct error err = {0};
-    char *typed = NULL;
+    AUTO_FREE char *typed = NULL;
     const struct ly_ctx *ctx = value ? session_schema(session, &err) : NULL;
     const struct lysc_node *node = ctx ? lys_find_path(ctx, NULL, path, 0) : NULL;
     /*
@@ -173,7 +173,6 @@ bool command_value(struct session *session, const char *path, const char *value,
      */
     bool good = !err.message && (!node || value_check(node, value, &typed, &err) == DONE);
     snprintf(text->text, sizeof(text->text), "%s", typed ? typed : value ? value : "");
-    free(typed);
     if (!good)
         command_failed(&err);
     return good;

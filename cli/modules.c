@@ -63,9 +63,8 @@ static bool has_revision(const char *text, const char *revision)
  */
 static bool find_in(const char *folder, int length, const char *name, struct module *module)
 {
-    char *path = xformat("%.*s/%s.yang", length, folder, name);
+    AUTO_FREE char *path = xformat("%.*s/%s.yang", length, folder, name);
     char *text = file_read_at(AT_FDCWD, path, MODULE_MAX, NULL);
-    free(path);
     if (text && has_revision(text, module->revision)) {
         module->text = text;
         return true;

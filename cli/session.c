@@ -115,18 +115,15 @@ static struct nc_session *connect_private(struct session *session)
         "<capability>urn:ietf:params:netconf:base:1.0</capability>"
         "<capability>urn:ietf:params:netconf:base:1.1</capability>"
         "<capability>" CAPABILITY_PRIVATE "</capability></capabilities></hello>]]>]]>";
-    const int out = session->reach.out, server = fcntl(out, F_DUPFD_CLOEXEC, 0);
-    const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    const int out = session->reach.out;
+    AUTO_CLOSE const int server = fcntl(out, F_DUPFD_CLOEXEC, 0);
+    AUTO_CLOSE const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
     struct nc_session *netconf = NULL;
     if (server >= 0 && nowhere >= 0 && file_write(out, hello, strlen(hello)) &&
         dup3(nowhere, out, O_CLOEXEC) == out) {
         netconf = libnetconf2_connect(session->reach.in, out, session->ctx);
         dup3(server, out, O_CLOEXEC);
     }
-    if (server >= 0)
-        close(server);
-    if (nowhere >= 0)
-        close(nowhere);
     return netconf;
 }
 
@@ -453,11 +450,10 @@ enum outcome session_forward(struct session *session, const char *member, struct
         xformat("<forward-session xmlns=\"urn:noria:yang:noria-device-group\"><member>%s</member>"
                 "</forward-session>",
                 name);
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     const enum outcome outcome = session_call(session, xml, &reply, err);
     if (data_find(reply, "session-id"))
         session->forwarded_id = (uint32_t)data_number(reply, "session-id");
-    lyd_free_all(reply);
     if (outcome == DONE) {
         free(session->peer);
         session->peer = xstrdup(member);
@@ -490,7 +486,7 @@ const char *session_member(const struct session *session)
 enum outcome session_notification(struct session *session, int wait_ms, char **time,
                                   struct lyd_node **notification, struct error *err)
 {
-    struct lyd_node *envelope = NULL;
+    AUTO_TREE struct lyd_node *envelope = NULL;
     *notification = NULL;
     *time = NULL;
     NC_MSG_TYPE type;
@@ -500,7 +496,6 @@ enum outcome session_notification(struct session *session, int wait_ms, char **t
     while (type == NC_MSG_WOULDBLOCK && wait_ms < 0);
     if (type == NC_MSG_NOTIF)
         *time = xstrdup(data_text(envelope, "eventTime"));
-    lyd_free_all(envelope);
     if (type == NC_MSG_NOTIF || type == NC_MSG_WOULDBLOCK)
         return DONE;
     return fail(err, TAG_OPERATION_FAILED, NULL, "%s closed the session.", session->peer);

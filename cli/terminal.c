@@ -348,8 +348,8 @@ static void show_row(const struct table *table, const int *widths, struct cell *
 
 void table_show(struct table *table, int indent)
 {
-    int *widths = xcalloc(table->width, sizeof(*widths));
-    struct cell *headings = xcalloc(table->width, sizeof(*headings));
+    AUTO_FREE int *widths = xcalloc(table->width, sizeof(*widths));
+    AUTO_FREE struct cell *headings = xcalloc(table->width, sizeof(*headings));
     if (table_rows(table) && !terminal.mute) {
         int width = measure(table, widths) + indent, *last = &widths[table->width - 1];
         bool below = terminal.width && width > terminal.width &&
@@ -368,8 +368,6 @@ void table_show(struct table *table, int indent)
     }
     for (size_t i = 0; i < table->width; i++)
         free(headings[i].text);
-    free(headings);
-    free(widths);
     table_free(table);
 }
 

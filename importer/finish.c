@@ -174,10 +174,9 @@ static bool take_out(struct import *import, struct lyd_node *node, const char *w
         return false;
     const struct lyd_node *key = node->schema->nodetype == LYS_LIST ? lyd_child(node) : node;
     const char *value = strcmp(node->schema->name, "password") ? lyd_get_value(key) : NULL;
-    char *instead = import_instead(why, node->schema, NULL);
+    AUTO_FREE char *instead = import_instead(why, node->schema, NULL);
     import_left(import, import_place(node), "%s%s%s: %s%s", node->schema->name, value ? " " : "",
                 value ? value : "", why, node->schema->nodetype == LYS_LEAF ? instead : "");
-    free(instead);
     take_out_alike(node);
     if (import->tree == node)
         import->tree = node->next;
@@ -229,11 +228,10 @@ static void take_out_kind(struct import *import, const struct lysc_node *schema)
 /* Take out what an error names, and what is like it. @return false if it names nothing. */
 static bool take_out_refused(struct import *import, const struct error *err)
 {
-    char *why;
+    AUTO_FREE char *why = NULL;
     struct lyd_node *node = refused_by(import, err, &why);
     const struct lysc_node *schema = node ? node->schema : NULL;
     bool taken = take_out(import, node, why);
-    free(why);
     if (taken && lysc_node_musts(schema))
         take_out_kind(import, schema);
     return taken;

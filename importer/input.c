@@ -189,11 +189,9 @@ char *input_take(struct import *import, FILE *stream, const char *name)
 
 char *input_read(struct import *import, struct place place, const char *name)
 {
-    FILE *stream = fopen(name, "re");
+    AUTO_FCLOSE FILE *stream = fopen(name, "re");
     char *text = stream ? input_take(import, stream, name) : NULL;
     if (!text)
         import_left(import, place, "%s cannot be read: %s", name, strerror(errno));
-    if (stream)
-        fclose(stream);
     return text;
 }

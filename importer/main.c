@@ -106,9 +106,8 @@ static int refuse_format(const char *word)
     struct stat about;
     if (stat(word, &about) || !S_ISREG(about.st_mode))
         return wrong("nothing is known of ", word);
-    char *text = file_read_at(AT_FDCWD, word, RECOGNISED_MAX, NULL);
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, word, RECOGNISED_MAX, NULL);
     const struct foreign_file *foreign = text ? foreign_file_of(text, NULL) : NULL;
-    free(text);
     if (!foreign)
         return wrong("name the format before the file: noria-import FORMAT ", word);
     if (foreign->format)
@@ -262,14 +261,13 @@ static int run(const struct options *options, const struct schema *schema, FILE 
     import.config_id = options->config_id;
     import.for_pacemaker = options->for_pacemaker;
     import.other_node = options->other_node;
-    char *text = input_take(&import, stream, file);
+    AUTO_FREE char *text = input_take(&import, stream, file);
     if (text) {
         options->format->read(&import, text, file);
         status = write_output(&import, options, text);
     } else {
         fprintf(stderr, "noria-import: cannot read %s: %s\n", file, strerror(errno));
     }
-    free(text);
     import_end(&import);
     return status;
 }

@@ -17,17 +17,13 @@ static char *find_in(const char *path, const char *name)
 {
     while (*path) {
         size_t length = strcspn(path, ":");
-        char *folder = xformat("%.*s", (int)length, path);
+        AUTO_FREE char *folder = xformat("%.*s", (int)length, path);
         /* Resolve symbolic links in the folder's path, such as /bin to /usr/bin. */
-        char *real = *folder == '/' ? realpath(folder, NULL) : NULL;
-        char *file = real ? xformat("%s/%s", real, name) : NULL;
+        AUTO_FREE char *real = *folder == '/' ? realpath(folder, NULL) : NULL;
+        AUTO_FREE char *file = real ? xformat("%s/%s", real, name) : NULL;
         struct stat state;
-        bool found = file && !stat(file, &state) && S_ISREG(state.st_mode) && !access(file, X_OK);
-        free(folder);
-        free(real);
-        if (found)
-            return file;
-        free(file);
+        if (file && !stat(file, &state) && S_ISREG(state.st_mode) && !access(file, X_OK))
+            return TAKE(file);
         path += length + (path[length] == ':');
     }
     return NULL;

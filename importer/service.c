@@ -98,11 +98,10 @@ struct lyd_node *service_list(struct import *import, struct place place)
 struct lyd_node *service_make(struct import *import, struct place place,
                               const struct service *service, const char *name)
 {
-    char *own = name_of(service);
+    AUTO_FREE char *own = name_of(service);
     struct lyd_node *list = service_list(import, place);
     struct lyd_node *server =
         import_entry(import, place, list, "virtual-server", name ? name : own, NULL);
-    free(own);
     if (!server)
         return NULL;
     if (service->mark[0]) {

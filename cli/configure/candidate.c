@@ -55,7 +55,7 @@ static void read_holder(const struct lyd_node *state, const struct lyd_node *dat
 
 void company_read(struct session *session, struct company *company)
 {
-    struct lyd_node *data = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     char self[16];
     company_clear(company);
     if (session_get(session, state_filter, &data, NULL) != DONE || !data)
@@ -70,7 +70,6 @@ void company_read(struct session *session, struct company *company)
         read_editors(datastore, company);
         read_holder(data, datastore, self, company);
     }
-    lyd_free_all(data);
 }
 
 void company_clear(struct company *company)
@@ -174,7 +173,7 @@ static enum outcome print_edit(struct session *session, const struct lyd_node *e
 
 enum outcome candidate_edit(struct session *session, const struct lyd_node *edit, struct error *err)
 {
-    char *xml = NULL;
+    AUTO_FREE char *xml = NULL;
     enum outcome outcome = edit ? print_edit(session, edit, &xml, err) : DONE;
     if (!xml)
         return outcome;
@@ -183,7 +182,6 @@ enum outcome candidate_edit(struct session *session, const struct lyd_node *edit
                                        NC_RPC_EDIT_TESTOPT_UNKNOWN, NC_RPC_EDIT_ERROPT_UNKNOWN, xml,
                                        NC_PARAMTYPE_CONST),
                            NULL, err);
-    free(xml);
     if (outcome != DONE && err)
         company_explain(session, err);
     return outcome;

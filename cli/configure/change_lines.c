@@ -128,7 +128,7 @@ static void end_at_outer_container(struct lyd_node *path)
 static enum outcome delete_words(struct session *session, char *const *words, size_t count,
                                  struct lyd_node **old, struct draft *draft, struct error *err)
 {
-    struct lyd_node *path = NULL;
+    AUTO_TREE struct lyd_node *path = NULL;
     enum outcome outcome = draft_path(draft->ctx, words, count, &path, err);
     end_at_outer_container(path);
     if (outcome == DONE)
@@ -136,7 +136,6 @@ static enum outcome delete_words(struct session *session, char *const *words, si
     if (outcome == DONE && *old &&
         lyd_dup_siblings(*old, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &draft->tree))
         outcome = fail_memory(err);
-    lyd_free_all(path);
     return outcome == DONE ? draft_delete(draft, words, count, err) : outcome;
 }
 

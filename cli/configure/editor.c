@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
@@ -58,21 +59,16 @@ static bool run_editor(const char *file)
 /* Read a file without the error lines that start with "#! ". */
 static char *read_text(const char *file)
 {
-    char *text = NULL, *line = NULL;
-    size_t size, room = 0;
-    FILE *in = fopen(file, "re"), *out = in ? open_memstream(&text, &size) : NULL;
-    while (out && getline(&line, &room, in) >= 0) {
-        if (strncmp(line, mistake, strlen(mistake)) != 0)
-            fputs(line, out);
-    }
-    free(line);
-    if (in)
-        fclose(in);
-    if (out && !fclose(out))
-        return text;
-    terminal_error("cannot read %s: %s", file, strerror(errno));
-    free(text);
-    return NULL;
+    struct text text = {.may_fail = true};
+    AUTO_FREE char *line = NULL;
+    AUTO_FCLOSE FILE *in = fopen(file, "re");
+    size_t room = 0;
+    while (in && getline(&line, &room, in) >= 0)
+        if (!starts_with(line, mistake))
+            text_add_string(&text, line);
+    if (!in || text.failed)
+        terminal_error("cannot read %s: %s", file, strerror(errno));
+    return in ? text_take(&text) : NULL;
 }
 
 static bool write_text(const char *file, const char *message, const char *text)
@@ -95,12 +91,11 @@ static enum outcome read_tree(struct session *session, const char *text, struct 
     struct passwords passwords = {0};
     struct draft draft = {
         .ctx = session_schema(session, NULL), .doubts = &doubts, .passwords = &passwords};
-    struct error reason = {0};
+    CLEANUP(error_clear) struct error reason = {0};
     unsigned line;
     enum outcome outcome = draft_read(&draft, text, &line, &reason);
     if (outcome != DONE)
         refuse(err, reason.tag, NULL, "Line %u: %s", line, error_message(&reason));
-    error_clear(&reason);
     passwords_leave_input();
     if (outcome == DONE)
         outcome = passwords_make(session, &draft, err);
@@ -136,20 +131,15 @@ static char ask(const char *question, const char *letters)
 static bool edit_text(struct session *session, const char *file, struct lyd_node **tree)
 {
     for (;;) {
-        struct error err = {0};
-        char *text = run_editor(file) ? read_text(file) : NULL;
+        CLEANUP(error_clear) struct error err = {0};
+        AUTO_FREE char *text = run_editor(file) ? read_text(file) : NULL;
         if (!text)
             return false;
-        if (read_tree(session, text, tree, &err) == DONE) {
-            free(text);
+        if (read_tree(session, text, tree, &err) == DONE)
             return true;
-        }
         terminal_error("%s", error_message(&err));
-        bool again = ask("Edit again, or give up? [e/g]", "eg") == 'e' &&
-                     write_text(file, error_message(&err), text);
-        free(text);
-        error_clear(&err);
-        if (!again)
+        if (ask("Edit again, or give up? [e/g]", "eg") != 'e' ||
+            !write_text(file, error_message(&err), text))
             return false;
     }
 }
@@ -212,22 +202,17 @@ static enum status commit_edit(struct editing *editing, const struct lyd_node *t
 static enum status edit_tree(struct editing *editing)
 {
     struct error err = {0};
-    struct lyd_node *tree = NULL, *edit = NULL;
-    enum status status = STATUS_WARNING;
+    AUTO_TREE struct lyd_node *tree = NULL, *edit = NULL;
     if (!edit_text(editing->session, editing->file, &tree))
         return STATUS_WARNING;
-    if (change_between(editing->old, tree, &edit, &err) != DONE) {
-        status = command_failed(&err);
-    } else if (!edit) {
+    if (change_between(editing->old, tree, &edit, &err) != DONE)
+        return command_failed(&err);
+    if (!edit) {
         terminal_print(PLAIN, "Nothing was changed.\n");
-        status = STATUS_WELL;
-    } else {
-        configure_print_difference(editing->old, tree);
-        status = commit_edit(editing, tree, edit);
+        return STATUS_WELL;
     }
-    lyd_free_all(tree);
-    lyd_free_all(edit);
-    return status;
+    configure_print_difference(editing->old, tree);
+    return commit_edit(editing, tree, edit);
 }
 
 /*

@@ -22,10 +22,8 @@ struct needs_methods needs_read_methods(struct session *session)
     char table[TABLE_MOST + 1];
     if (!session_is_local(session) || session_member(session))
         return (struct needs_methods){.unknown = true};
-    FILE *file = fopen("/proc/net/ip_vs", "re");
+    AUTO_FCLOSE FILE *file = fopen("/proc/net/ip_vs", "re");
     const size_t length = file ? fread(table, 1, TABLE_MOST, file) : 0;
-    if (file)
-        fclose(file);
     table[length] = '\0';
     return (struct needs_methods){.nat = strstr(table, " Masq "),
                                   .dr = strstr(table, " Route "),

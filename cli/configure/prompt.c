@@ -67,14 +67,13 @@ static char *find_history(void)
 static void read_typed(EditLine *editor, struct typed *typed)
 {
     const LineInfo *info = el_line(editor);
-    char *text = xstrndup(info->buffer, (size_t)(info->cursor - info->buffer));
+    AUTO_FREE char *text = xstrndup(info->buffer, (size_t)(info->cursor - info->buffer));
     const char *at = text;
     unsigned number = 1;
     *typed = (struct typed){0};
     typed->open = line_read(&at, &number, &typed->words, NULL) == REFUSED;
     if (!typed->words.touched)
         line_add(&typed->words, "");
-    free(text);
     typed->last = typed->words.list[typed->words.count - 1];
 }
 

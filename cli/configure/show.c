@@ -46,9 +46,9 @@ static void print_data(struct lyd_node *tree, LYD_FORMAT format)
 enum status configure_config(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *path = NULL, *tree = NULL;
+    AUTO_TREE struct lyd_node *path = NULL, *tree = NULL;
     struct path_end end = {0};
-    struct line meant = {0};
+    CLEANUP(line_clear) struct line meant = {0};
     const bool candidate = command_take_option(&argc, argv, "--candidate");
     const NC_DATASTORE source = candidate ? NC_DATASTORE_CANDIDATE : NC_DATASTORE_RUNNING;
     const bool xml = command_take_option(&argc, argv, "--xml");
@@ -61,7 +61,6 @@ enum status configure_config(struct session *session, int argc, char **argv)
     enum outcome outcome = ctx ? draft_path_to_leaf(ctx, words, count, &path, &end, &err) : FAILED;
     if (outcome == REFUSED && named_entry_words(session, source, words, count, &meant, &err))
         outcome = draft_path_to_leaf(ctx, meant.list, meant.count, &path, &end, &err);
-    line_clear(&meant);
     if (outcome == DONE && member)
         outcome = group_read_for_member(session, member, candidate, path, &tree, &err);
     else if (outcome == DONE)
@@ -79,8 +78,6 @@ enum status configure_config(struct session *session, int argc, char **argv)
         absent = !group_print_rows(session, candidate, path, end.leaf) && absent;
     if (absent && !end.leaf)
         terminal_error("nothing is configured there");
-    lyd_free_all(path);
-    lyd_free_all(tree);
     if (outcome == DONE)
         return absent ? STATUS_WARNING : STATUS_WELL;
     const enum status status = command_failed(&err);

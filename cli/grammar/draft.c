@@ -200,7 +200,7 @@ static bool is_half_a_hash(const struct walk *walk, const struct lysc_node *node
 static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, struct named *named,
                              struct error *err)
 {
-    char *value = NULL;
+    AUTO_FREE char *value = NULL;
     enum outcome outcome = leave_other_cases(walk, node, named, err);
     if (outcome != DONE)
         return outcome;
@@ -225,11 +225,10 @@ static enum outcome set_leaf(struct walk *walk, const struct lysc_node *node, st
     outcome = value_check(node, *walk->words, &value, err);
     if (outcome == DONE)
         outcome = put_value(walk, node, value, named, err);
-    char *doubt = outcome == DONE && walk->draft->doubts ? value_doubt(node, *walk->words) : NULL;
+    AUTO_FREE char *doubt =
+        outcome == DONE && walk->draft->doubts ? value_doubt(node, *walk->words) : NULL;
     if (doubt)
         draft_doubt(walk->draft, "%s", doubt);
-    free(doubt);
-    free(value);
     walk->words++;
     walk->count--;
     return outcome;

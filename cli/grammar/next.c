@@ -244,9 +244,8 @@ static enum outcome take_value(struct course *course, char *const *word, struct 
     const struct lysc_node *node = course->wanted;
     if (node->nodetype == LYS_LIST)
         node = place_key(node, course->keys);
-    char *value = NULL;
+    AUTO_FREE char *value = NULL;
     enum outcome outcome = node ? value_check(node, *word, &value, err) : DONE;
-    free(value);
     if (outcome != DONE)
         return outcome;
     if (course->wanted->nodetype != LYS_LIST) {

@@ -221,7 +221,7 @@ static bool wait_for_return(struct session *session, const char *member, const c
                             int64_t deadline)
 {
     for (;; progress_pause(PAUSE_US)) {
-        struct lyd_node *data = NULL;
+        AUTO_TREE struct lyd_node *data = NULL;
         const struct lyd_node *row = find_row(
             find_service(group_read(session, &data), "vrrp-instance", instance), "name", member);
         const bool serves = data_is(row, "serves", "true");
@@ -229,7 +229,6 @@ static bool wait_for_return(struct session *session, const char *member, const c
         if (row && ends && !serves)
             terminal_print(PLAIN, "%s: %s is not master yet.%s%s\n", instance, member,
                            data_find(row, "reason") ? " " : "", data_text(row, "reason"));
-        lyd_free_all(data);
         if (ends)
             return serves;
     }

@@ -225,7 +225,7 @@ static enum outcome check_shown(struct join *join, const struct lyd_node *shown,
  */
 static bool may_join(struct join *join, enum status *status)
 {
-    struct lyd_node *reply = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
     struct error err = {0};
     enum outcome outcome = run_round(join, true, &reply, &err);
     const bool asks = data_find(reply, "line") && !data_is(reply, "only-adds", "true") &&
@@ -234,7 +234,6 @@ static bool may_join(struct join *join, enum status *status)
     const bool agreed = !asks || group_is_agreed("join", "Join the group?");
     if (asks && agreed)
         outcome = check_shown(join, reply, &err);
-    lyd_free_all(reply);
     *status = outcome == DONE ? STATUS_WARNING : command_failed(&err);
     return agreed && outcome == DONE;
 }

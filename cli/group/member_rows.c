@@ -208,7 +208,7 @@ static const char *find_heir(const struct lyd_node *status, const struct lyd_nod
 
 char *group_describe_orphans(struct session *session, const char *gone)
 {
-    struct lyd_node *rows = NULL, *data = NULL;
+    AUTO_TREE struct lyd_node *rows = NULL, *data = NULL;
     struct text text = {0};
     session_get_config(session, NC_DATASTORE_RUNNING,
                        "<group-sync xmlns=\"" GROUP_SYNC_NAMESPACE "\"><placement/></group-sync>",
@@ -227,8 +227,6 @@ char *group_describe_orphans(struct session *session, const char *gone)
                         "set --member %s %s' and 'noria commit' on a member.\n",
                         words, gone, heir, words);
     }
-    lyd_free_all(rows);
-    lyd_free_all(data);
     return text_take(&text);
 }
 
@@ -255,7 +253,8 @@ enum outcome group_delete_for_member(struct session *session, const char *member
                                      char *const *words, size_t count, struct lyd_node **old,
                                      struct lyd_node **new, struct error *err)
 {
-    struct lyd_node *row, *next, *before = NULL, *after = NULL;
+    struct lyd_node *row, *next;
+    AUTO_TREE struct lyd_node *before = NULL, *after = NULL;
     size_t found = 0;
     bool last = false;
     const enum outcome outcome =
@@ -280,8 +279,6 @@ enum outcome group_delete_for_member(struct session *session, const char *member
         lyd_free_tree(places ? own : row);
         found++;
     }
-    lyd_free_all(before);
-    lyd_free_all(after);
     if (last)
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "Only %s has this entry: delete it without --member.", member);

@@ -103,12 +103,10 @@ enum status group_invite_command(struct session *session, int argc, char **argv)
 {
     AUTO_TREE struct lyd_node *reply = NULL, *data = NULL;
     struct error err = {0};
-    char *xml = invite_request(session, argc, argv);
+    AUTO_FREE char *xml = invite_request(session, argc, argv);
     if (!xml)
         return STATUS_UNKNOWN;
-    const enum outcome outcome = session_call(session, xml, &reply, &err);
-    free(xml);
-    if (outcome != DONE)
+    if (session_call(session, xml, &reply, &err) != DONE)
         return command_failed(&err);
     if (terminal.json)
         lyd_print_file(stdout, reply, LYD_JSON, 0);

@@ -98,12 +98,10 @@ enum status look_connections(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
     AUTO_TREE struct lyd_node *reply = NULL;
-    char *request = make_request(session, argc, argv);
+    AUTO_FREE char *request = make_request(session, argc, argv);
     if (!request)
         return STATUS_UNKNOWN;
-    enum outcome outcome = session_call(session, request, &reply, &err);
-    free(request);
-    if (outcome != DONE)
+    if (session_call(session, request, &reply, &err) != DONE)
         return command_failed(&err), STATUS_UNKNOWN;
     if (!look_json(reply))
         show_table(reply);

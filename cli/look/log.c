@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/display.h"
@@ -59,14 +60,13 @@ static void show_line(const char *line)
     }
     for (const char *at = line; *at;) {
         size_t spaces = strspn(at, " "), length = spaces + strcspn(at + spaces, " ");
-        char *word = xstrndup(at, length);
+        AUTO_FREE char *word = xstrndup(at, length);
         int width = terminal_columns(word);
         bool breaks = column > INDENT && column + width > terminal.width;
         if (breaks)
             printf("\n%*s", INDENT, "");
         fputs(word + (breaks ? spaces : 0), stdout);
         column = breaks ? INDENT + width - (int)spaces : column + width;
-        free(word);
         at += length;
     }
     putchar('\n');
@@ -179,9 +179,9 @@ static void show_held(struct choice *choice)
 static enum status read_events(struct session *session, struct choice *choice)
 {
     for (;;) {
-        struct lyd_node *event;
+        AUTO_TREE struct lyd_node *event = NULL;
         struct error err = {0};
-        char *when;
+        AUTO_FREE char *when = NULL;
         if (session_notification(session, LOOK_MS, &when, &event, &err) != DONE) {
             show_held(choice);
             command_failed(&err);
@@ -193,8 +193,6 @@ static enum status read_events(struct session *session, struct choice *choice)
         else if (event)
             take_event(choice, when ? when : "", event);
         fflush(stdout);
-        free(when);
-        lyd_free_all(event);
         if (last || ferror(stdout) || terminal_is_left())
             return show_held(choice), STATUS_WELL;
     }

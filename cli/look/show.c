@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"
 #include "cli/configure/named_entry.h"
 #include "cli/configure/named_leaf.h"
@@ -186,7 +187,7 @@ static const struct command *command_behind_show(const char *word)
 enum status look_show(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
-    struct lyd_node *data = NULL, *place = NULL;
+    AUTO_TREE struct lyd_node *data = NULL, *place = NULL;
     struct path_end end = {0};
     const struct command *other = argc > 1 ? command_behind_show(argv[1]) : NULL;
     if (other)
@@ -203,19 +204,16 @@ enum status look_show(struct session *session, int argc, char **argv)
      */
     const bool untyped = whole && !lists && terminal.secrets && !terminal.json;
     const struct ly_ctx *ctx = untyped ? NULL : session_schema(session, &err);
-    char *filter =
+    AUTO_FREE char *filter =
         ctx && !whole ? make_filter(ctx, argv + 1, (size_t)argc - 1, &place, &end, &err) : NULL;
-    struct line meant = {0};
+    CLEANUP(line_clear) struct line meant = {0};
     if (ctx && !whole && !filter && !place &&
         named_entry_words(session, NC_DATASTORE_RUNNING, argv + 1, (size_t)argc - 1, &meant, &err))
         filter = make_filter(ctx, meant.list, meant.count, &place, &end, &err);
-    line_clear(&meant);
     const bool read = (ctx || untyped) && (whole || filter) &&
                       session_get(session, whole ? argv[1] : filter, &data, &err) == DONE;
-    free(filter);
     if (read && end.leaf)
         named_leaf_keep(place, &end, &data);
-    lyd_free_all(place);
     if (!read)
         return command_failed(&err), STATUS_UNKNOWN;
     const bool hidden = look_hide_secrets(&data);
@@ -227,6 +225,5 @@ enum status look_show(struct session *session, int argc, char **argv)
         terminal_error(SECRETS_LEFT_OUT);
     else if (!data && !end.leaf)
         terminal_error("there are no data there");
-    lyd_free_all(data);
     return STATUS_WELL;
 }

@@ -79,12 +79,11 @@ bool archive_add(struct archive *archive, const char *name, const char *text, si
 /* Wait for a process, and kill it after LIMIT_MS. @return Whether it ended with status 0. */
 static bool wait_for_end(pid_t process)
 {
-    int status = 0, fd = pidfd_of(process);
+    int status = 0;
+    AUTO_CLOSE const int fd = pidfd_of(process);
     struct pollfd ended = {.fd = fd, .events = POLLIN};
     if (fd >= 0 && poll(&ended, 1, LIMIT_MS) <= 0)
         kill(process, SIGKILL);
-    if (fd >= 0)
-        close(fd);
     while (waitpid(process, &status, 0) < 0 && errno == EINTR) {
     }
     errno = 0;

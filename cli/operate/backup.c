@@ -234,8 +234,8 @@ enum status operate_restore(struct session *session, int argc, char **argv)
         command_take_option(&argc, argv, "--yes") || command_take_option(&argc, argv, "-y");
     const bool force = command_take_option(&argc, argv, "--force");
     struct error err = {0};
-    struct lyd_node *backup = NULL;
-    char *data = NULL;
+    AUTO_TREE struct lyd_node *backup = NULL;
+    AUTO_FREE char *data = NULL;
     size_t size;
     if (argc != 2 || (*argv[1] == '-' && argv[1][1]))
         return command_usage(argv[0], "name one file");
@@ -253,8 +253,6 @@ enum status operate_restore(struct session *session, int argc, char **argv)
     fflush(stdout);
     if (outcome == DONE)
         outcome = restore(session, data, size, backup, force, &err);
-    lyd_free_all(backup);
-    free(data);
     if (outcome == DONE) {
         terminal_print(GOOD, "Restored.\n");
         return STATUS_WELL;

@@ -560,13 +560,12 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
                                             {"WHAT TO DO", false, SHRINK_BELOW},
                                             {NULL, false, SHRINK_NOT}};
     struct operate_server found;
-    char *only = argc > 1 ? NULL : find_only_server(session);
+    AUTO_FREE char *only = argc > 1 ? NULL : find_only_server(session);
     if (argc < 2 && !only)
         return command_usage(argv[0], "SERVER is missing");
     struct format room;
     const char *name = only ? only : look_server_name(session, argv[0], argv[1], &room);
     const bool read = name && operate_read(session, name, &found);
-    free(only);
     if (!read)
         return STATUS_UNKNOWN;
     struct look_node_status node_status;

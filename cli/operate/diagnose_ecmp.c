@@ -394,7 +394,7 @@ static void check_members(struct diagnosis *diagnosis)
 void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
 {
     const struct lyd_node *announce = data_find(diagnosis->server, "announce");
-    struct lyd_node *directors = NULL;
+    AUTO_TREE struct lyd_node *directors = NULL;
     if (!announce)
         return;
     check_route(diagnosis, announce);
@@ -413,7 +413,6 @@ void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)
     check_sorry_server(diagnosis);
     if (local)
         check_own_ports(diagnosis);
-    lyd_free_all(directors);
     check_members(diagnosis);
 }
 

@@ -111,7 +111,7 @@ static enum status give_order(struct session *session, const struct director_dra
  */
 static enum status check_routes(struct session *session, const char *name)
 {
-    struct lyd_node *servers = NULL;
+    AUTO_TREE struct lyd_node *servers = NULL;
     struct error err = {0};
     size_t announcing = 0, routes = 0;
     if (director_read_offers(session, &servers, &err) != DONE)
@@ -122,7 +122,6 @@ static enum status check_routes(struct session *session, const char *name)
         announcing += data_find(server, "announce") != NULL;
         routes += data_number(server, "announce/routes");
     }
-    lyd_free_all(servers);
     if (!announcing)
         terminal_error("no virtual server of the director %s has 'announce', so clients go on to "
                        "come as before",
@@ -215,13 +214,12 @@ enum status director_wait_for_silence(struct session *session, const char *name,
 static enum status resume(struct session *session, const char *name, bool force)
 {
     const char *member = session_member(session);
-    struct lyd_node *directors;
+    AUTO_TREE struct lyd_node *directors = NULL;
     const struct lyd_node *order = read_order(session, name, &directors);
     const enum status status =
         call(session, "resume-director", &(struct director_drain){.name = name, .force = force});
     if (status == STATUS_WELL)
         print_order("This ends the drain by", order, "");
-    lyd_free_all(directors);
     if (status == STATUS_WELL)
         terminal_print(PLAIN, "The director %s%s%s offers the addresses that it can serve again.\n",
                        name, member ? " of " : "", member ? member : "");
@@ -261,12 +259,11 @@ void director_mention_drains(struct session *session)
 
 void director_mention_option(struct session *session, const char *command, const char *word)
 {
-    struct lyd_node *directors = NULL;
+    AUTO_TREE struct lyd_node *directors = NULL;
     bool named = !strcmp(word, "main");
     session_get(session, filter_drains, &directors, NULL);
     DATA_FOR(directors, "director", director)
         named |= data_is(director, "name", word);
-    lyd_free_all(directors);
     if (named || !strcmp(word, "director"))
         terminal_error("for a director, use 'noria %s --director%s%s'", command, named ? " " : "",
                        named ? word : "");

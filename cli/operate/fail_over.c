@@ -235,11 +235,10 @@ static enum status check_takers(struct session *session, const struct lyd_node *
 {
     DATA_FOR(instances, "instance", instance) {
         struct error err = {0};
-        char *xml = write_action("fail-over", "<dry-run>true</dry-run>",
-                                 &(struct fail_over){.name = data_text(instance, "name")});
-        if (xml)
-            fail_over_call_patiently(session, xml, &err);
-        free(xml);
+        AUTO_FREE char *xml =
+            write_action("fail-over", "<dry-run>true</dry-run>",
+                         &(struct fail_over){.name = data_text(instance, "name")});
+        fail_over_call_patiently(session, xml, &err);
         if (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))
             return command_failed(&err);
         error_clear(&err);
@@ -251,7 +250,7 @@ enum status fail_over_begin(struct session *session, const struct fail_over *req
 {
     enum status status = STATUS_WELL;
     bool read, found = false;
-    struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
     if (!request->name && !request->force && data_count(data, "instance") > 1) {
         found = true;
         status = check_takers(session, data);
@@ -264,7 +263,6 @@ enum status fail_over_begin(struct session *session, const struct fail_over *req
         found = true;
         status = hand_over(session, instance, request);
     }
-    lyd_free_all(data);
     return found ? status : read ? report_missing(request->name) : STATUS_UNKNOWN;
 }
 
@@ -301,7 +299,7 @@ enum status fail_over_end(struct session *session, const struct fail_over *reque
     if (name && !(name = look_entry_name(session, NC_DATASTORE_RUNNING, "instance", name, &room)))
         return STATUS_UNKNOWN;
     bool read;
-    struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
     enum status status = read ? STATUS_WELL : STATUS_UNKNOWN;
     *found = !read;
     DATA_FOR(data, "instance", instance) {
@@ -319,6 +317,5 @@ enum status fail_over_end(struct session *session, const struct fail_over *reque
         status = look_worse(status, ended);
         *found = true;
     }
-    lyd_free_all(data);
     return *found || !name ? status : report_missing(name);
 }

@@ -1,11 +1,12 @@
 #include "cli/operate/giver.h"
 
+#include "base/cleanup_tree.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
 enum giver_state giver_read(struct session *session, const char *name)
 {
-    struct lyd_node *conditions = NULL;
+    AUTO_TREE struct lyd_node *conditions = NULL;
     bool releasing = false, stuck = false;
     session_get(session, "<conditions xmlns=\"urn:noria:yang:noria-alarms\"/>", &conditions, NULL);
     DATA_FOR(conditions, "condition", condition) {
@@ -23,7 +24,6 @@ enum giver_state giver_read(struct session *session, const char *name)
         if (name)
             terminal_error("on %s: %s", name, data_text(condition, "text"));
     }
-    lyd_free_all(conditions);
     if (stuck)
         return GIVER_STUCK;
     return releasing ? GIVER_RELEASING : GIVER_IDLE;

@@ -86,7 +86,8 @@ static bool add_file(struct support *support, const char *name, int fd)
 static void run_command(struct support *support, const char *const *words, int fd)
 {
     char *argv[5] = {NULL};
-    int argc = 0, out = dup(STDOUT_FILENO), err = dup(STDERR_FILENO);
+    int argc = 0;
+    AUTO_CLOSE const int out = dup(STDOUT_FILENO), err = dup(STDERR_FILENO);
     const struct command *command = command_find(words[0]);
     for (; argc < 4 && words[argc]; argc++)
         argv[argc] = (char *)words[argc];
@@ -101,25 +102,19 @@ static void run_command(struct support *support, const char *const *words, int f
         dup2(err, STDERR_FILENO);
         terminal_begin();
     }
-    if (out >= 0)
-        close(out);
-    if (err >= 0)
-        close(err);
 }
 
 static bool add_output(struct support *support, const char *name, const char *const *words,
                        bool program)
 {
-    int fd = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
+    AUTO_CLOSE const int fd = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
     if (fd < 0)
         return false;
     if (!program)
         run_command(support, words, fd);
     else if (!archive_run(words, -1, fd) && errno)
         dprintf(fd, "%s: %s\n", words[0], strerror(errno));
-    bool added = add_file(support, name, fd);
-    close(fd);
-    return added;
+    return add_file(support, name, fd);
 }
 
 /*

@@ -156,11 +156,10 @@ static void write_synonyms(FILE *out, const struct lysc_node *node)
 static void write_leaf(FILE *out, const struct lysc_node *node)
 {
     const struct lysc_type *type = value_type(node);
-    char *may_be = value_is_absent(node) ? NULL : value_describe(node);
+    AUTO_FREE char *may_be = value_is_absent(node) ? NULL : value_describe(node);
     fputs(".TP\n\\fB", out);
     roff_text(out, node->name);
     roff_line(out, "\\fR \\fI", may_be, "\\fR");
-    free(may_be);
     roff_line(out, "", node->dsc, "");
     write_default(out, node);
     if (node->flags & LYS_MAND_TRUE)

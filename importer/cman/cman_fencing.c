@@ -107,9 +107,8 @@ static const char *take_device(const struct cman *cman, const xmlNode *device, c
     struct place place = xml_place(&cman->file, device);
     const xmlNode *shared = shared_of(cman, device);
     const char *target = xml_value_or(node, "name", "");
-    char *name = cluster_new_name(import, "fence", target);
+    AUTO_FREE char *name = cluster_new_name(import, "fence", target);
     struct lyd_node *entry = import_entry(import, place, cman->top, "resource", name, NULL);
-    free(name);
     if (!entry)
         return NULL;
     import_leaf(import, place, entry, "class", "stonith");

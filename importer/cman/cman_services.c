@@ -116,9 +116,8 @@ static bool take_netfs(const struct resource *resource)
     const char *host = xml_take_or(resource->element, "host", "");
     const char *export = xml_take_or(resource->element, "export", "");
     bool cifs = !strcmp(type, "cifs");
-    char *device = xformat(cifs ? "//%s/%s" : "%s:%s", host, export);
+    AUTO_FREE char *device = xformat(cifs ? "//%s/%s" : "%s:%s", host, export);
     set(resource, "device", device);
-    free(device);
     set(resource, "fstype", *type ? type : "nfs");
     if (!copy(resource, "options", "options"))
         set(resource, "options", cifs ? "guest" : "sync,soft,noac");
@@ -128,9 +127,8 @@ static bool take_netfs(const struct resource *resource)
 static bool take_ip(const struct resource *resource)
 {
     const char *address = xml_take_or(resource->element, "address", "");
-    char *alone = xformat("%.*s", (int)strcspn(address, "/"), address);
+    AUTO_FREE char *alone = xformat("%.*s", (int)strcspn(address, "/"), address);
     bool whole = set(resource, "ip", alone);
-    free(alone);
     if (strchr(address, '/'))
         set(resource, "cidr_netmask", strchr(address, '/') + 1);
     copy(resource, "prefer_interface", "nic");
@@ -195,9 +193,8 @@ static void take_resource(struct service *service, const xmlNode *element, const
     struct place place = xml_place(&service->cman->file, element);
     bool shared = xml_is_marked(element);
     const char *own = xml_take_or(element, "name", xml_value_or(element, "address", ""));
-    char *name = cluster_new_name(import, kind->name, own);
+    AUTO_FREE char *name = cluster_new_name(import, kind->name, own);
     struct lyd_node *member = import_entry(import, place, service->group, "member", name, NULL);
-    free(name);
     if (!member || !kind->take(&(struct resource){import, place, element, member})) {
         leave(service, element,
               kind->type ? "it lacks an attribute that it needs; add a resource for it"

@@ -48,11 +48,10 @@ void drbd_leave(struct drbd_resource *resource, struct place place, const char *
     if (resource->left)
         return;
     va_start(args, format);
-    char *why = xvformat(format, args);
+    AUTO_FREE char *why = xvformat(format, args);
     va_end(args);
     import_left(resource->import, place, "resource %s is left out: %s",
                 resource->statement->words[1], why);
-    free(why);
     resource->left = true;
 }
 

@@ -66,10 +66,9 @@ static void leave(struct line *line, const char *name, const char *why)
 static struct lyd_node *add_member(struct line *line, const char *name, const char *argument,
                                    const char *provider, const char *type)
 {
-    char *unique = cluster_new_name(line->import, name, argument);
+    AUTO_FREE char *unique = cluster_new_name(line->import, name, argument);
     struct lyd_node *member =
         import_entry(line->import, line->place, line->group, "member", unique, NULL);
-    free(unique);
     if (member && import_leaf(line->import, line->place, member, "type", type)) {
         import_leaf(line->import, line->place, member, provider ? "provider" : "class",
                     provider ? provider : "service");

@@ -116,10 +116,9 @@ static void take_url(const struct reading *reading, const struct statement *stat
     /* keepalived sends any text. Noria's paths begin with a slash, or are a proxy's URL. */
     const bool valid = *value == '/' || (!strncmp(value, "http://", strlen("http://")) &&
                                          strchr(value + strlen("http://"), '/'));
-    char *key = xformat("%s%s", valid ? "" : "/", value);
+    AUTO_FREE char *key = xformat("%s%s", valid ? "" : "/", value);
     struct lyd_node *url =
         import_entry(reading->import, path->place, reading->node, "url", key, NULL);
-    free(key);
     if (!url) {
         import_left(reading->import, path->place, "path: the check asks for / instead");
         return;

@@ -333,7 +333,7 @@ static bool complete_redirection(struct import *import, struct statement *statem
 /* Replace a command's program with its full path. Return whether the program was found. */
 static bool complete_program(struct import *import, struct statement *statement)
 {
-    char *complete = program_complete(statement->words[1]);
+    AUTO_FREE char *complete = program_complete(statement->words[1]);
     if (complete)
         statement_set(statement, 1, complete);
     else /* Another node may have the program. */
@@ -342,8 +342,7 @@ static bool complete_program(struct import *import, struct statement *statement)
             "%s: there is no program %.*s in PATH, so keepalived runs nothing; write its whole "
             "path",
             statement->words[0], (int)strcspn(statement->words[1], " \t"), statement->words[1]);
-    free(complete);
-    return complete;
+    return complete != NULL;
 }
 
 /*

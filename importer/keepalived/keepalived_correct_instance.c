@@ -61,9 +61,8 @@ struct family {
 /* Return whether an address is valid and of the instance's family. If not, report it. */
 static bool fits(struct family *family, const struct statement *line, const char *text)
 {
-    char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
+    AUTO_FREE char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
     bool ipv6 = service_text_is_ipv6(address), valid = ipv6 || service_text_is_ipv4(address);
-    free(address);
     if (valid && (!family->known || family->ipv6 == ipv6)) {
         *family = (struct family){family->instance, true, ipv6};
         return true;

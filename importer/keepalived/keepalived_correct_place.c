@@ -83,9 +83,8 @@ static void correct_options(struct import *import, struct statement *line)
 /* Correct one line with an address. Return whether keepalived accepts the address. */
 static bool correct_address(struct import *import, struct statement *line)
 {
-    char *address = xformat("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
+    AUTO_FREE char *address = xformat("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
     bool ipv6 = service_text_is_ipv6(address), taken = ipv6 || service_text_is_ipv4(address);
-    free(address);
     if (!taken) {
         import_same(import, line->place, "%s: it is no IP address; keepalived ignores it",
                     line->words[0]);
@@ -207,9 +206,8 @@ static const char *wrong_network(const struct statement *line)
         if ((strcmp(line->words[i], "from") && strcmp(line->words[i], "to")) ||
             !strcmp(text, "all") || !strcmp(text, "any") || !strcmp(text, "default"))
             continue;
-        char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
+        AUTO_FREE char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
         bool valid = service_text_is_ipv4(address) || service_text_is_ipv6(address);
-        free(address);
         if (!valid)
             return text;
     }

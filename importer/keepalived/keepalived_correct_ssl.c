@@ -33,9 +33,8 @@ static bool correct_file(struct import *import, const struct statement *statemen
                     keyword, path);
         return false;
     }
-    char *real = here ? realpath(path, NULL) : NULL;
+    AUTO_FREE char *real = here ? realpath(path, NULL) : NULL;
     const bool hidden = is_hidden(path) || (real && is_hidden(real));
-    free(real);
     if (!hidden)
         return true;
     AUTO_FREE char *advice = program_advise_copy(path, "600");

@@ -82,10 +82,9 @@ static void take_daemon(const struct reading *reading, const struct statement *s
         given = statement->words[3];
     else if (statement->count > 2 && statement->count % 2)
         given = statement->words[2];
-    char *instance = given ? import_name(given) : NULL;
+    AUTO_FREE char *instance = given ? import_name(given) : NULL;
     keepalived_sync_daemon(reading->import, statement->place, statement->words[1], instance,
                            given ? id_of(reading->all, given) : NULL);
-    free(instance);
     set_daemon(reading, statement, "master");
     set_daemon(reading, statement, "backup");
 }

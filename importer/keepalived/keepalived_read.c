@@ -183,10 +183,9 @@ static char *expand(struct reader *reader, struct place place, const char *line)
             return NULL;
         }
         from = (size_t)(found.begin - text);
-        char *value = value_of(reader, place, &found);
+        AUTO_FREE char *value = value_of(reader, place, &found);
         char *longer = xformat("%.*s%s%s", (int)from, text, value, found.end);
         repeats = *value == '~';
-        free(value);
         free(text);
         text = longer;
     }

@@ -43,10 +43,8 @@ static size_t find_use_in_file(const regex_t *pattern, const char *path)
 /* Return where a command acts on keepalived, or NULL. The caller frees the text. */
 static char *find_place(const regex_t *pattern, const char *line, const struct words *command)
 {
-    char *copy = xformat("%s", line);
-    const bool direct = find_use(pattern, copy);
-    free(copy);
-    if (direct)
+    AUTO_FREE char *copy = xformat("%s", line);
+    if (find_use(pattern, copy))
         return xformat("the command");
     for (size_t i = 0; i < command->count; i++) {
         const size_t number = find_use_in_file(pattern, command->list[i]);
@@ -62,12 +60,11 @@ void service_note_use(struct import *import, const struct statement *statement,
     regex_t pattern;
     if (regcomp(&pattern, use, REG_EXTENDED | REG_NOSUB))
         return;
-    char *place = find_place(&pattern, statement->words[1], command);
+    AUTO_FREE char *place = find_place(&pattern, statement->words[1], command);
     if (place)
         import_left(import, statement->place,
                     "%s: %s acts on keepalived's service or process, which moves no address under "
                     "Noria; to give the addresses up, let a tracked script end with 'exit 1'",
                     statement->words[0], place);
-    free(place);
     regfree(&pattern);
 }

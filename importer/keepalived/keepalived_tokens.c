@@ -155,13 +155,12 @@ static bool take_word(const char **text, char *to)
 
 bool words_quoted(const char *line, struct words *words)
 {
-    char *word = xmalloc(strlen(line) + 1);
+    AUTO_FREE char *word = xmalloc(strlen(line) + 1);
     bool whole = true;
     for (line += strspn(line, BLANKS); *line && whole; line += strspn(line, BLANKS)) {
         whole = take_word(&line, word);
         words_add(words, xstrdup(word));
     }
-    free(word);
     if (!whole)
         words_clear(words);
     return whole;

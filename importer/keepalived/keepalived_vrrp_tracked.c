@@ -265,10 +265,10 @@ static void take_tracked(const struct reading *reading, const struct tracked *ki
 {
     struct import *import = reading->import;
     bool interface = !strcmp(kind->keyword, "track_interface");
-    char *name = interface ? xformat("%s", statement->words[0]) : import_name(statement->words[0]);
+    AUTO_FREE char *name =
+        interface ? xformat("%s", statement->words[0]) : import_name(statement->words[0]);
     struct lyd_node *node =
         import_entry(import, statement->place, reading->node, kind->list, name, NULL);
-    free(name);
     if (!node || statement->count < 3)
         return;
     const char *weight = statement->words[2];

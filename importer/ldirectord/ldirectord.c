@@ -179,10 +179,9 @@ static void take_range(struct import *import, const struct section *section,
     for (uint32_t at = ntohl(from.s_addr); at <= ntohl(to.s_addr); at++) {
         struct in_addr address = {htonl(at)};
         struct service real = end;
-        char *copy = xstrdup(rest);
+        AUTO_FREE char *copy = xstrdup(rest);
         inet_ntop(AF_INET, &address, real.address, sizeof(real.address));
         make_real(import, section, setting, &real, copy, server);
-        free(copy);
         if (at == UINT32_MAX)
             return;
     }

@@ -202,14 +202,13 @@ static void take_session(const struct source *source, const struct kind *kind,
                          struct lyd_node *check)
 {
     struct lyd_node *node = make(source, kind, check);
-    char *name = own_name();
+    AUTO_FREE char *name = own_name();
     bool anonymous = !strcmp(kind->name, "ftp") && ldirectord_setting(source->section, "service") &&
                      !ldirectord_setting(source->section, "login");
     if (anonymous) {
         set(source, node, "username", "anonymous");
         set(source, node, "password", ldirectord_value(source->section, "passwd", name));
     }
-    free(name);
     set_login(source, node);
     if (kind->tls)
         set(source, node, "tls", "implicit");
