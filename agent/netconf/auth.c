@@ -2,7 +2,6 @@
  * Keys by which users of the running configuration log in. Passwords: agent/access/login.h.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/login.h"
@@ -17,19 +16,18 @@ static bool is_key_of_line(const char *line, ssh_key key)
         return false;
     memcpy(type, line, length);
     type[length] = '\0';
-    char *blob = xstrndup(line + length + 1, strcspn(line + length + 1, " "));
+    AUTO_FREE char *blob = xstrndup(line + length + 1, strcspn(line + length + 1, " "));
     ssh_key known = NULL;
     bool same =
         ssh_pki_import_pubkey_base64(blob, ssh_key_type_from_name(type), &known) == SSH_OK &&
         !ssh_key_cmp(key, known, SSH_KEY_CMP_PUBLIC);
     ssh_key_free(known);
-    free(blob);
     return same;
 }
 
 bool auth_key(struct agent *agent, const char *user, const char *type, const char *base64)
 {
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const struct entry *entry = login_find_user(agent->schema, running, user);
     ssh_key key = NULL;
     bool known = false;
@@ -37,6 +35,5 @@ bool auth_key(struct agent *agent, const char *user, const char *type, const cha
     CHILDREN(entry &&good ? entry->node : NULL, "authorized-key", line)
         known = known || is_key_of_line(lyd_get_value(line), key);
     ssh_key_free(key);
-    snapshot_unref(running);
     return known;
 }

@@ -108,14 +108,14 @@ static size_t compare(const struct set *set, const struct set *with, const char 
 /* @return Whether they differ. */
 static bool tell(struct agent *agent, const struct set *past, const struct set *present)
 {
-    struct capability_change *changes = xcalloc(past->count + present->count, sizeof(*changes));
+    AUTO_FREE struct capability_change *changes =
+        xcalloc(past->count + present->count, sizeof(*changes));
     size_t count = compare(present, past, "added-capability", "modified-capability", changes);
     count += compare(past, present, "deleted-capability", NULL, changes + count);
     if (count) {
         log_notice(AREA_NETCONF, "%zu NETCONF capabilities changed since the last run", count);
         event_capability_change(agent, changes, count);
     }
-    free(changes);
     return count;
 }
 

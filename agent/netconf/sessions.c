@@ -102,12 +102,11 @@ bool session_is_admitted(const struct session *session)
     struct agent *agent = session->server->agent;
     if (session->local || !strcmp(session->user, ACCESS_INVITED_USER))
         return true;
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     bool admitted =
         !session->groups.names && login_find_user(agent->schema, running, session->user);
     for (char **group = session->groups.names; group && *group && !admitted; group++)
         admitted = system_group_is_admitted(agent, running, *group);
-    snapshot_unref(running);
     if (!admitted)
         log_notice(AREA_NETCONF, "session %u: the user %s is no longer admitted", session->id,
                    session->user);

@@ -71,7 +71,7 @@ static int find_user(struct account *account, char *room)
 static void look_up(const char *subject, void *data)
 {
     struct account *account = data;
-    char *room = malloc(ENTRY_SIZE);
+    AUTO_FREE char *room = malloc(ENTRY_SIZE);
     account->error = room ? find_user(account, room) : ENOMEM;
     for (int i = 0; !account->error && i < account->count; i++) {
         struct group entry, *found = NULL;
@@ -81,7 +81,6 @@ static void look_up(const char *subject, void *data)
         else if (is_failure(error))
             account->error = error;
     }
-    free(room);
 }
 
 /*
@@ -144,12 +143,10 @@ static enum outcome admit(const struct connection *connection, struct account *a
                           struct error *err)
 {
     struct agent *agent = connection->server->agent;
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const bool enabled = system_users_enabled(agent, running);
     const int error = enabled ? identify(connection, account) : 0;
-    const bool admitted = enabled && !error && is_admitted(agent, running, account);
-    snapshot_unref(running);
-    if (admitted)
+    if (enabled && !error && is_admitted(agent, running, account))
         return DONE;
     if (!enabled)
         return refuse(err, TAG_ACCESS_DENIED, NULL,

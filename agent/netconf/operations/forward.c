@@ -49,7 +49,7 @@ static unsigned long greet(const struct session *session, int tunnel, enum obsta
         session->has_private ? HELLO("<capability>" CAPABILITY_PRIVATE "</capability>") : HELLO("");
     struct pollfd ready[] = {{.fd = tunnel, .events = POLLIN}, {.fd = session->link->far}};
     struct frame_reader reader = {.limit = RING_MESSAGE_MAX};
-    struct text message = {0};
+    CLEANUP(text_free) struct text message = {0};
     enum frame_result result = FRAME_MORE;
     while (result == FRAME_MORE && poll(ready, 2, HELLO_MS) > 0 && !ready[1].revents &&
            take_input(tunnel, &reader))
@@ -63,7 +63,6 @@ static unsigned long greet(const struct session *session, int tunnel, enum obsta
         *obstacle = NO_PRIVATE_CANDIDATE;
         id = 0;
     }
-    text_free(&message);
     text_free(&reader.received);
     return id && file_write(tunnel, hello, strlen(hello)) ? id : 0;
 }
@@ -128,12 +127,11 @@ static bool pass_request(struct session *session)
         return request->length && !strstr(request->data, END) &&
                file_write(session->tunnel, request->data, request->length) &&
                file_write(session->tunnel, END, strlen(END));
-    struct text reply = {.may_fail = true};
+    CLEANUP(text_free) struct text reply = {.may_fail = true};
     /* The request is not forwarded; this replies with an error. */
     const bool answered = rpc_serve(session, &reply);
     if (answered)
         link_reply(session->link, &reply);
-    text_free(&reply);
     return answered;
 }
 
@@ -145,7 +143,7 @@ static bool pass_answers(struct session *session, struct frame_reader *reader, b
 {
     enum frame_result result = take_input(session->tunnel, reader) ? FRAME_MESSAGE : FRAME_BROKEN;
     while (result == FRAME_MESSAGE) {
-        struct text message = {0};
+        CLEANUP(text_free) struct text message = {0};
         result = frame_next(reader, false, &message);
         if (result == FRAME_MESSAGE && starts_with(text_string(&message), "<notification")) {
             link_notify(session->link, &message);
@@ -153,7 +151,6 @@ static bool pass_answers(struct session *session, struct frame_reader *reader, b
             link_reply(session->link, &message);
             *asked = false;
         }
-        text_free(&message);
     }
     return result == FRAME_MORE;
 }

@@ -1,7 +1,6 @@
 /*
  * Replies: an outcome as <ok/>, <data> or, by rpc_error.c, <rpc-error>.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/netconf/operations/rpc.h"
@@ -16,7 +15,7 @@ static void print(const struct ly_ctx *ctx, const struct lyd_node *envelope,
 {
     const struct lyd_node_opaq *rpc = (const struct lyd_node_opaq *)envelope;
     struct lyd_node *top = NULL, *node, *next;
-    char *xml = NULL;
+    AUTO_FREE char *xml = NULL;
     if (lyd_new_opaq2(NULL, ctx, "rpc-reply", NULL, rpc ? rpc->name.prefix : NULL,
                       rpc ? rpc->name.module_ns : NETCONF_BASE, &top)) {
         lyd_free_all(content);
@@ -34,7 +33,6 @@ static void print(const struct ly_ctx *ctx, const struct lyd_node *envelope,
         text_add_string(reply, xml);
     ((struct lyd_node_opaq *)top)->attr = NULL;
     lyd_free_tree(top);
-    free(xml);
 }
 
 static void write_ok(const struct ly_ctx *ctx, const struct lyd_node *envelope, struct text *reply)
@@ -55,7 +53,7 @@ static void write_ok(const struct ly_ctx *ctx, const struct lyd_node *envelope, 
 static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelope,
                          struct text *content, struct text *reply)
 {
-    struct text empty = {.may_fail = true};
+    CLEANUP(text_free) struct text empty = {.may_fail = true};
     print(ctx, envelope, NULL, &empty);
     if (empty.failed || empty.length < 3) {
         reply->failed = true;
@@ -66,7 +64,6 @@ static void print_around(const struct ly_ctx *ctx, const struct lyd_node *envelo
         text_printf(reply, "</%.*s>", (int)strcspn(empty.data + 1, " />"), empty.data + 1);
     }
     text_free(content);
-    text_free(&empty);
 }
 
 void reply_write_error(const struct ly_ctx *ctx, const struct lyd_node *envelope,

@@ -12,6 +12,7 @@
 #include "agent/rpc/selection/elements.h"
 #include "agent/schema/libyang.h"
 #include "agent/schema/libyang_fields.h"
+#include "base/cleanup_tree.h"
 #include "base/log.h"
 #include "base/string_match.h"
 #include "base/xml_scan.h"
@@ -143,10 +144,9 @@ static void refuse_attribute(struct rpc *rpc, const struct ly_err_item *item)
     refuse_named(rpc, TAG_UNKNOWN_ATTRIBUTE, item);
     free(rpc->error.detail);
     rpc->error.detail = start ? xstrndup(start, (size_t)(end - start)) : NULL;
-    struct lyd_node *message = rpc->error.path ? NULL : parse_bare(rpc);
+    AUTO_TREE struct lyd_node *message = rpc->error.path ? NULL : parse_bare(rpc);
     if (message && lyd_child(message))
         rpc->error.element = xstrdup(LYD_NAME(lyd_child(message)));
-    lyd_free_all(message);
 }
 
 /* An attribute of edits whose value can be no such one (RFC 6241, 7.2; RFC 7950, 7.8.6). */
@@ -182,7 +182,7 @@ static const struct lyd_attr *bad_attribute(const struct lyd_node *message)
 /* To libyang it is a value like any other, and it does not say where. */
 static bool refuse_bad_attribute(struct rpc *rpc)
 {
-    struct lyd_node *message = parse_bare(rpc);
+    AUTO_TREE struct lyd_node *message = parse_bare(rpc);
     const struct lyd_attr *bad = message ? bad_attribute(message) : NULL;
     if (bad) {
         rpc_refuse(rpc, TAG_BAD_ATTRIBUTE, LYD_NAME(&bad->parent->node),
@@ -190,7 +190,6 @@ static bool refuse_bad_attribute(struct rpc *rpc)
                    LYD_NAME(&bad->parent->node), bad->value);
         rpc->error.detail = xstrdup(bad->name.name);
     }
-    lyd_free_all(message);
     return bad != NULL;
 }
 
@@ -212,7 +211,7 @@ static const struct lyd_node *find_nameless(const struct lyd_node *node)
 /* As in <nc:rpc xmlns:nc="..."><get/>: libyang says that a namespace is missing, and not where. */
 static void refuse_nameless(struct rpc *rpc)
 {
-    struct lyd_node *message = parse_bare(rpc);
+    AUTO_TREE struct lyd_node *message = parse_bare(rpc);
     const struct lyd_node *node = message ? find_nameless(message) : NULL;
     const char *name = node ? LYD_NAME(node) : "rpc";
     rpc_refuse(rpc, TAG_UNKNOWN_ELEMENT, name,
@@ -222,7 +221,6 @@ static void refuse_nameless(struct rpc *rpc)
                node && node->parent
                    ? ((const struct lyd_node_opaq *)lyd_parent(node))->name.module_ns
                    : NETCONF_BASE);
-    lyd_free_all(message);
 }
 
 /*
@@ -302,14 +300,13 @@ static bool is_rpc(const struct lyd_node *element)
 /* The element <rpc> alone, of a message that is not to be parsed; NULL: it begins otherwise. */
 static struct lyd_node *parse_envelope(const struct session *session)
 {
-    struct text text = {.may_fail = true};
+    CLEANUP(text_free) struct text text = {.may_fail = true};
     struct lyd_node *envelope = NULL;
     if (frame_envelope(link_message(session->link), &text) &&
         elements_read(session->server->bare, text.data, &envelope) && !is_rpc(envelope)) {
         lyd_free_all(envelope);
         envelope = NULL;
     }
-    text_free(&text);
     return envelope;
 }
 
@@ -398,7 +395,7 @@ static const char *behind_bare(const struct text *message, const char *name)
 static char *add_namespace(const struct session *session, const struct text *message)
 {
     const struct ly_err_item *item = ly_err_first(session->server->agent->schema->ctx);
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     char *added = NULL;
     if (!item || !item->msg || !starts_with(item->msg, "Missing XML namespace"))
         return NULL;
@@ -412,7 +409,6 @@ static char *add_namespace(const struct session *session, const struct text *mes
         asprintf(&added, "%.*s xmlns=\"%s\"%s", (int)(place - message->data), message->data,
                  ((const struct lyd_node_opaq *)lyd_parent(node))->name.module_ns, place) < 0)
         added = NULL;
-    lyd_free_all(tree);
     return added;
 }
 
@@ -429,7 +425,7 @@ static bool parse_or_correct(const struct session *session, const struct text *m
 {
     if (parse_text(session, message->data, envelope, request))
         return true;
-    char *added = add_namespace(session, message);
+    AUTO_FREE char *added = add_namespace(session, message);
     if (!added)
         added = rpc_correct_namespaces(session->server->agent->schema->ctx, session->server->bare,
                                        message);
@@ -439,21 +435,17 @@ static bool parse_or_correct(const struct session *session, const struct text *m
     lyd_free_all(*request);
     *envelope = *request = NULL;
     ly_err_clean(session->server->agent->schema->ctx, NULL);
-    bool parsed = parse_text(session, added, envelope, request);
-    free(added);
-    return parsed;
+    return parse_text(session, added, envelope, request);
 }
 
 /* @param[out] envelope, request To be freed, also if there is something wrong. */
 static bool parse(const struct session *session, const struct text *message,
                   struct lyd_node **envelope, struct lyd_node **request)
 {
-    struct text declared = {.may_fail = true};
+    CLEANUP(text_free) struct text declared = {.may_fail = true};
     if (rpc_declare_prefixes(session->server->agent->schema->ctx, message, &declared))
         message = &declared;
-    const bool parsed = parse_or_correct(session, message, envelope, request);
-    text_free(&declared);
-    return parsed;
+    return parse_or_correct(session, message, envelope, request);
 }
 
 /*

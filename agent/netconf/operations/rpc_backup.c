@@ -30,8 +30,8 @@ static enum outcome check_asker(struct rpc *rpc)
 
 enum outcome rpc_backup(struct rpc *rpc)
 {
-    struct backup backup = {0};
-    char *data = NULL;
+    CLEANUP(backup_clear) struct backup backup = {0};
+    AUTO_FREE char *data = NULL;
     size_t size = 0;
     enum outcome outcome = check_asker(rpc);
     if (outcome == DONE)
@@ -45,8 +45,6 @@ enum outcome rpc_backup(struct rpc *rpc)
         outcome = fail_memory(&rpc->error);
     if (outcome == DONE)
         log_notice(AREA_AGENT, "%s has made a backup", rpc->origin.user);
-    backup_clear(&backup);
-    free(data);
     return outcome;
 }
 

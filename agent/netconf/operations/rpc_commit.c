@@ -6,6 +6,7 @@
 
 #include "agent/netconf/operations/rpc.h"
 #include "agent/transaction/confirmed.h"
+#include "base/cleanup_tree.h"
 
 enum outcome rpc_commit(struct rpc *rpc)
 {
@@ -61,15 +62,13 @@ enum outcome rpc_update(struct rpc *rpc)
 enum outcome rpc_validate(struct rpc *rpc)
 {
     struct rpc_place source;
-    struct lyd_node *owner = NULL, *config = NULL;
+    AUTO_TREE struct lyd_node *owner = NULL;
+    struct lyd_node *config = NULL;
     enum outcome outcome = rpc_place(rpc, "source", &source);
     if (outcome != DONE)
         return outcome;
     if (source.is_datastore)
         return datastore_validate(rpc->agent, source.datastore, rpc->origin.session, &rpc->error);
     outcome = rpc_place_config(rpc, &source, &owner, &config);
-    if (outcome == DONE)
-        outcome = datastore_validate_config(rpc->agent, config, &rpc->error);
-    lyd_free_all(owner);
-    return outcome;
+    return outcome == DONE ? datastore_validate_config(rpc->agent, config, &rpc->error) : outcome;
 }

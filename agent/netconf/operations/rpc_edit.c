@@ -86,8 +86,8 @@ static enum outcome make_document(struct rpc *rpc, struct snapshot *snapshot, ch
 static enum outcome copy_to_url(struct rpc *rpc, const struct rpc_place *target,
                                 const struct rpc_place *source, const struct lyd_node *config)
 {
-    struct snapshot *snapshot = NULL;
-    char *xml = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
+    AUTO_FREE char *xml = NULL;
     size_t size = 0;
     if (!access_executes_by_rule(&rpc->access, rpc->request)) { /* it may be another's backup */
         access_denied(&rpc->access, DENIED_OPERATIONS, "execute ietf-netconf:copy-config");
@@ -104,8 +104,6 @@ static enum outcome copy_to_url(struct rpc *rpc, const struct rpc_place *target,
         outcome = make_document(rpc, snapshot, &xml, &size);
     if (outcome == DONE)
         outcome = url_write(rpc->agent, target->url, xml, size, &rpc->error);
-    free(xml);
-    snapshot_unref(snapshot);
     return outcome;
 }
 

@@ -5,6 +5,7 @@
 
 #include "agent/netconf/operations/rpc.h"
 #include "agent/rpc/selection/elements.h"
+#include "base/cleanup_tree.h"
 #include "base/xml_scan.h"
 
 /*
@@ -179,7 +180,7 @@ char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare
                              const struct text *message)
 {
     struct correction correction = {.text.may_fail = true};
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     if (message->length <= MESSAGE_MAX && elements_read(bare, message->data, &tree))
         correction.element = lyd_child(tree);
     if (correction.element && !correction.element->next)
@@ -188,7 +189,6 @@ char *rpc_correct_namespaces(const struct ly_ctx *ctx, const struct ly_ctx *bare
         copy_message(&correction, message->data, message->data + message->length);
     char *corrected = correction.any ? text_take(&correction.text) : NULL;
     text_free(&correction.text);
-    lyd_free_all(tree);
     return corrected;
 }
 

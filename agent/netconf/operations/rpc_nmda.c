@@ -90,10 +90,8 @@ static enum outcome read_view(struct rpc *rpc, bool operational, struct view *vi
 
 static enum outcome read_intended(struct rpc *rpc, const struct reading *reading)
 {
-    struct snapshot *effective = agent_running(rpc->agent);
-    const enum outcome outcome = reading_snapshot(rpc, reading, effective);
-    snapshot_unref(effective);
-    return outcome;
+    AUTO_SNAPSHOT struct snapshot *effective = agent_running(rpc->agent);
+    return reading_snapshot(rpc, reading, effective);
 }
 
 enum outcome rpc_get_data(struct rpc *rpc)

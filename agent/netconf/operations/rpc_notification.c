@@ -6,6 +6,7 @@
 #include "agent/event/notices.h"
 #include "agent/netconf/operations/rpc.h"
 #include "agent/netconf/operations/subscription.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 
 /* A parameter that is a time. Returns whether it is there. */
@@ -35,16 +36,14 @@ static enum outcome read_times(struct rpc *rpc, struct subscription_terms *terms
 static enum outcome try_xpath(struct rpc *rpc, const struct filter *filter)
 {
     const struct ly_ctx *ctx = rpc->agent->schema->ctx;
-    struct lyd_node *example = notice_events_lost(ctx, 0);
+    AUTO_TREE struct lyd_node *example = notice_events_lost(ctx, 0);
     ly_bool selected;
-    enum outcome outcome = DONE;
     if (!example)
         return fail_memory(&rpc->error);
     if (lyd_eval_xpath(example, filter->xpath, &selected))
-        outcome = rpc_refuse(rpc, TAG_INVALID_VALUE, "filter", "The filter's XPath is wrong: %s",
-                             ly_errmsg(ctx) ? ly_errmsg(ctx) : "see XPath 1.0");
-    lyd_free_all(example);
-    return outcome;
+        return rpc_refuse(rpc, TAG_INVALID_VALUE, "filter", "The filter's XPath is wrong: %s",
+                          ly_errmsg(ctx) ? ly_errmsg(ctx) : "see XPath 1.0");
+    return DONE;
 }
 
 static enum outcome read_filter(struct rpc *rpc, struct filter *filter)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/event/notices.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 #include "base/log.h"
 
@@ -71,7 +72,7 @@ static bool selects(const struct filter *filter, const struct lyd_node *notifica
 /* Send a notification (RFC 5277, 2.2.1). */
 static void send_xml(struct session *session, int64_t time, const char *xml)
 {
-    struct text message = {.may_fail = true};
+    CLEANUP(text_free) struct text message = {.may_fail = true};
     char text[CLOCK_TEXT_SIZE];
     text_printf(&message,
                 "<notification xmlns=\"urn:ietf:params:xml:ns:netconf:notification:1.0\">"
@@ -81,18 +82,16 @@ static void send_xml(struct session *session, int64_t time, const char *xml)
     text_add_string(&message, "</notification>");
     session_count(session, COUNT_OUT_NOTIFICATIONS); /* so that who has it finds it counted */
     link_notify(session->link, &message);
-    text_free(&message);
 }
 
 /* Send what only this session is told, whatever its filter; the node is taken. */
 static void send_own(struct session *session, struct lyd_node *node)
 {
-    char *xml = NULL;
+    AUTO_FREE char *xml = NULL;
     if (node && !lyd_print_mem(&xml, node, LYD_XML, LYD_PRINT_SHRINK) && xml)
         send_xml(session, clock_now(), xml);
     else
         link_cut(session->link); /* a client must not wait for it for ever */
-    free(xml);
     lyd_free_all(node);
 }
 
@@ -111,7 +110,7 @@ static bool reads_configuration(struct access *access, const struct schema *sche
 static bool may_receive(const struct session *session, const struct event *event, bool *whole)
 {
     struct access access;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     const struct origin origin = session_origin(session);
     bool may = access_begin_for(session->server->agent, &origin, &access, &error) == DONE &&
                access_receives(&access, event->node);
@@ -120,7 +119,6 @@ static bool may_receive(const struct session *session, const struct event *event
     *whole = !may || strcmp(event->node->schema->name, "netconf-config-change") != 0 ||
              reads_configuration(&access, session->server->agent->schema);
     access_end(&access);
-    error_clear(&error);
     return may;
 }
 
@@ -135,14 +133,12 @@ static void offer(struct session *session, const struct event *event)
     bool whole;
     if (!may_receive(session, event, &whole))
         return;
-    struct lyd_node *less = whole ? NULL : notice_without_values(event->tree);
-    char *xml = NULL;
+    AUTO_TREE struct lyd_node *less = whole ? NULL : notice_without_values(event->tree);
+    AUTO_FREE char *xml = NULL;
     if (!whole && (!less || lyd_print_mem(&xml, less, LYD_XML, LYD_PRINT_SHRINK) || !xml))
         link_cut(session->link); /* the client must not miss an event in silence */
     else if (selects(&terms->filter, whole ? event->tree : less))
         send_xml(session, event->time, whole ? event->xml : xml);
-    free(xml);
-    lyd_free_all(less);
 }
 
 /* Offer a past event, or say that some are missing, or that there are no more. */

@@ -65,26 +65,22 @@ static enum outcome read_private(const char *file, const char *where, char **tex
                                  struct error *err)
 {
     struct stat st;
-    int descriptor = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    enum outcome outcome = DONE;
-    ssize_t length = 0;
     *text = xcalloc(1, FILE_MAX + 1);
-    if (descriptor < 0 || fstat(descriptor, &st))
-        outcome = refuse(err, TAG_INVALID_VALUE, where, "Cannot read the host key %s: %s.", file,
-                         strerror(errno));
-    else if (!S_ISREG(st.st_mode) || st.st_size > FILE_MAX)
-        outcome = refuse(err, TAG_INVALID_VALUE, where, "%s is no file with a host key.", file);
-    else if ((st.st_mode & 077) || st.st_uid != geteuid())
-        outcome = refuse(err, TAG_INVALID_VALUE, where,
-                         "The host key %s may be read by others, so it is no secret: make it the "
-                         "agent's own user's with mode 0600, or remove it and have a new one made.",
-                         file);
-    else if ((length = read(descriptor, *text, FILE_MAX)) < 0)
-        outcome = refuse(err, TAG_INVALID_VALUE, where, "Cannot read the host key %s: %s.", file,
-                         strerror(errno));
-    if (descriptor >= 0)
-        close(descriptor);
-    return outcome;
+    AUTO_CLOSE int descriptor = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (descriptor >= 0 && !fstat(descriptor, &st)) {
+        if (!S_ISREG(st.st_mode) || st.st_size > FILE_MAX)
+            return refuse(err, TAG_INVALID_VALUE, where, "%s is no file with a host key.", file);
+        if ((st.st_mode & 077) || st.st_uid != geteuid())
+            return refuse(
+                err, TAG_INVALID_VALUE, where,
+                "The host key %s may be read by others, so it is no secret: make it the "
+                "agent's own user's with mode 0600, or remove it and have a new one made.",
+                file);
+        if (read(descriptor, *text, FILE_MAX) >= 0)
+            return DONE;
+    }
+    return refuse(err, TAG_INVALID_VALUE, where, "Cannot read the host key %s: %s.", file,
+                  strerror(errno));
 }
 
 /* One that asks for a passphrase has nobody to give it. */
@@ -159,20 +155,11 @@ static bool append_check(int descriptor)
 /* On stable storage before it has its name: a key that clients know must not be lost. */
 static bool settle(const char *folder, const char *fresh, const char *file)
 {
-    int descriptor = open(fresh, O_RDONLY | O_CLOEXEC), parent = -1;
-    bool done =
-        descriptor >= 0 && !fchmod(descriptor, 0600) && !fsync(descriptor) && !rename(fresh, file);
-    if (done) {
-        parent = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        done = parent >= 0 && !fsync(parent);
-    }
-    int reason = errno;
-    if (descriptor >= 0)
-        close(descriptor);
-    if (parent >= 0)
-        close(parent);
-    errno = reason;
-    return done;
+    AUTO_CLOSE int descriptor = open(fresh, O_RDONLY | O_CLOEXEC);
+    if (descriptor < 0 || fchmod(descriptor, 0600) || fsync(descriptor) || rename(fresh, file))
+        return false;
+    AUTO_CLOSE int parent = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return parent >= 0 && !fsync(parent);
 }
 
 enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, struct error *err)
@@ -180,22 +167,17 @@ enum outcome hostkey_write(ssh_key key, const char *folder, const char *file, st
     if (!state_folder_answers())
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write the host key %s: %s.", file,
                     state_folder_strerror(errno));
-    char *fresh = xformat("%s.new", file);
+    AUTO_FREE char *fresh = xformat("%s.new", file);
     /* libssh opens the file by its name: it has to be there and be private beforehand. */
     unlink(fresh);
-    int descriptor = open(fresh, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    bool done = descriptor >= 0 &&
-                ssh_pki_export_privkey_file(key, NULL, NULL, NULL, fresh) == SSH_OK &&
-                append_check(descriptor) && settle(folder, fresh, file);
-    int reason = errno;
-    if (descriptor >= 0)
-        close(descriptor);
-    if (!done)
-        unlink(fresh);
-    free(fresh);
-    return done ? DONE
-                : fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write the host key %s: %s.", file,
-                       strerror(reason));
+    AUTO_CLOSE int descriptor = open(fresh, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (descriptor >= 0 && ssh_pki_export_privkey_file(key, NULL, NULL, NULL, fresh) == SSH_OK &&
+        append_check(descriptor) && settle(folder, fresh, file))
+        return DONE;
+    const int reason = errno;
+    unlink(fresh);
+    return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot write the host key %s: %s.", file,
+                strerror(reason));
 }
 
 void hostkey_add_checksum(const char *folder, const char *file)
@@ -207,12 +189,10 @@ void hostkey_add_checksum(const char *folder, const char *file)
     const size_t length = own && read_private(file, NULL, &text, NULL) == DONE ? strlen(text) : 0;
     if (length && length + CHECKED_LINE_SIZE <= FILE_MAX && text[length - 1] == '\n' &&
         !checked_text_has_line(text) && state_folder_answers()) {
-        const int parent = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        AUTO_CLOSE int parent = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         checked_text_line(text, length, text + length);
-        if (parent >= 0) {
+        if (parent >= 0)
             file_replace(parent, strrchr(file, '/') + 1, "host-key.new", text, strlen(text));
-            close(parent);
-        }
     }
     if (text)
         explicit_bzero(text, FILE_MAX);

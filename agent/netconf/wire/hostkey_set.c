@@ -198,7 +198,7 @@ size_t hostkey_set_load_some(struct hostkey_set *set)
     size_t usable = 0;
     for (size_t i = 0; i < set->count; i++) {
         struct hostkey *key = &set->all[i];
-        struct error err = {0};
+        CLEANUP(error_clear) struct error err = {0};
         if (load_in_set(set, key, &err) == DONE) {
             usable++;
         } else {
@@ -207,7 +207,6 @@ size_t hostkey_set_load_some(struct hostkey_set *set)
             ssh_key_free(key->key);
             key->key = NULL;
         }
-        error_clear(&err);
     }
     return usable;
 }
