@@ -30,8 +30,6 @@ static int add_interface(struct nl_msg *message, void *arg)
     nla_memcpy(&counts, attributes[IFLA_STATS64], sizeof(counts));
     const char *name = nla_get_string(attributes[IFLA_IFNAME]);
     double *row = metric_table_add(table, &name);
-    if (!row)
-        return NL_STOP;
     const uint64_t values[] = {
         (link->ifi_flags & IFF_RUNNING) != 0,
         counts.rx_bytes,
@@ -52,9 +50,7 @@ static enum outcome read_interfaces(struct backend *backend, const struct snapsh
                                     struct metric_table *table, struct error *err)
 {
     struct ifinfomsg all = {.ifi_family = AF_UNSPEC};
-    struct nl_sock *sock = nl_socket_alloc();
-    if (!sock)
-        return fail_memory(err);
+    struct nl_sock *sock = allocated(nl_socket_alloc());
     nl_socket_modify_cb(sock, NL_CB_VALID, NL_CB_CUSTOM, add_interface, table);
     int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
     int error = fd < 0 ? -NLE_FAILURE : nl_socket_set_fd(sock, NETLINK_ROUTE, fd);

@@ -12,6 +12,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
 #include "privilege/privilege.h"
 
 #define READ_MOST 10000 /* the most packets that one call reads from each socket */
@@ -151,8 +152,8 @@ void neighbours_close(struct neighbours *neighbours, uv_loop_t *loop)
     for (int *fd = neighbours->fds; fd < neighbours->fds + 2; fd++) {
         if (*fd < 0)
             continue;
-        uv_fs_t *request = malloc(sizeof *request);
-        if (!request || uv_fs_close(loop, request, *fd, on_closed)) {
+        uv_fs_t *request = xmalloc(sizeof *request);
+        if (uv_fs_close(loop, request, *fd, on_closed)) {
             free(request);
             close(*fd);
         }

@@ -60,8 +60,6 @@ static enum outcome read_node(struct backend *backend, const struct snapshot *ru
 {
     double *row = metric_table_add(table, NULL);
     double load[3];
-    if (!row)
-        return DONE;
     for (int i = 0, count = getloadavg(load, 3); i < count; i++)
         row[i] = load[i];
     row[3] = metric_whole((uint64_t)sysconf(_SC_NPROCESSORS_ONLN));
@@ -85,8 +83,7 @@ static enum outcome read_cpu(struct backend *backend, const struct snapshot *run
     char *at = text && !strncmp(text, "cpu ", 4) ? text + 4 : NULL;
     for (size_t i = 0; at && i < COUNT(modes); i++) {
         double *row = metric_table_add(table, &modes[i]);
-        if (row)
-            row[0] = (double)strtoull(at, &at, 10) / ticks;
+        row[0] = (double)strtoull(at, &at, 10) / ticks;
     }
     free(text);
     return DONE;

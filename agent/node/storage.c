@@ -50,8 +50,6 @@ static bool is_partition(const char *name, const char *disk)
 static void add_disk(struct metric_table *table, const struct disk *disk)
 {
     double *row = metric_table_add(table, (const char *[]){disk->name});
-    if (!row)
-        return;
     row[0] = metric_whole(disk->reads);
     row[1] = metric_whole(disk->writes);
     row[2] = metric_whole(disk->read_sectors * SECTOR);
@@ -154,8 +152,6 @@ static void add_file_system(struct metric_table *table, const struct mounted *mo
         !node_file_system_stat_blocking(mounted->folder, &status))
         return;
     double *row = metric_table_add(table, (const char *[]){mounted->device, mounted->folder});
-    if (!row)
-        return;
     row[0] = metric_whole((uint64_t)status.f_blocks * status.f_frsize);
     row[1] = metric_whole((uint64_t)status.f_bavail * status.f_frsize);
     row[2] = metric_whole(status.f_files);

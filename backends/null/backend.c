@@ -11,11 +11,11 @@
 #include "agent/datastore/lookup.h"
 #include "backends/null/area.h"
 #include "backends/null/operations.h"
+#include "base/timer.h"
 
 /* The items before an apply, for its revert; and a step that ends later. */
 struct null_plan {
     struct held *before;
-    uv_timer_t *timer;
     enum outcome outcome;
 };
 
@@ -30,19 +30,12 @@ static void free_items(struct held *items)
     }
 }
 
-static struct held *copy_items(const struct held *items)
+/* Put a copy of a key and its value at the head of a list. */
+static void add_item(struct held **items, const char *key, const char *value)
 {
-    struct held *copy = NULL;
-    for (; items; items = items->next) {
-        struct held *item = calloc(1, sizeof(*item));
-        if (!item)
-            return copy;
-        item->key = strdup(items->key);
-        item->value = strdup(items->value);
-        item->next = copy;
-        copy = item;
-    }
-    return copy;
+    struct held *item = xmalloc(sizeof(*item));
+    *item = (struct held){.key = xstrdup(key), .value = xstrdup(value), .next = *items};
+    *items = item;
 }
 
 static void drop_item(struct null_backend *null, const char *key)
@@ -60,14 +53,8 @@ static void drop_item(struct null_backend *null, const char *key)
 
 static void hold_item(struct null_backend *null, const struct entry *entry)
 {
-    struct held *item = calloc(1, sizeof(*item));
     drop_item(null, entry->key);
-    if (!item)
-        return;
-    item->key = strdup(entry->key);
-    item->value = strdup(leaf_value(entry->node, "value"));
-    item->next = null->items;
-    null->items = item;
+    add_item(&null->items, entry->key, leaf_value(entry->node, "value"));
 }
 
 /* The module's other lists are there for their rules alone. */
@@ -94,11 +81,8 @@ static void hold_changes(struct null_backend *null, const struct change_set *cha
 static enum outcome null_start(struct backend *backend, const struct snapshot *running,
                                struct error *err)
 {
-    struct null_backend *null = calloc(1, sizeof(*null));
-    if (!null || uv_mutex_init(&null->lock)) {
-        free(null);
-        return fail_memory(err);
-    }
+    struct null_backend *null = xcalloc(1, sizeof(*null));
+    uv_mutex_init(&null->lock);
     backend->data = null;
     EACH_ENTRY(backend->schema, running, "/noria-null:null/item", entry)
         hold_item(null, entry);
@@ -131,17 +115,11 @@ static enum outcome behave(const struct entry *entry, const char *step_name, str
     return outcome;
 }
 
-static void forget_timer(uv_handle_t *timer)
-{
-    free(timer);
-}
-
 static void dawdled(uv_timer_t *timer)
 {
     struct backend_step *step = timer->data;
     struct null_plan *plan = step->plan;
-    plan->timer = NULL;
-    uv_close((uv_handle_t *)timer, forget_timer);
+    timer_free(timer);
     step_done(step, plan->outcome);
 }
 
@@ -161,24 +139,15 @@ static void end_step(struct backend_step *step, const char *step_name)
     }
     log_debug(AREA_NULL, "%s of %zu changes, after %lu ms", step_name, step->changes->count,
               (unsigned long)delay);
-    uv_timer_t *timer = delay ? calloc(1, sizeof(*timer)) : NULL;
-    if (!timer) {
+    if (delay)
+        uv_timer_start(timer_new(step->backend->loop, step), dawdled, delay, 0);
+    else
         step_done(step, plan->outcome);
-        return;
-    }
-    uv_timer_init(step->backend->loop, timer);
-    timer->data = step;
-    plan->timer = timer;
-    uv_timer_start(timer, dawdled, delay, 0);
 }
 
 static void null_prepare(struct backend *backend, struct backend_step *step)
 {
-    step->plan = calloc(1, sizeof(struct null_plan));
-    if (!step->plan) {
-        step_done(step, fail_memory(&step->error));
-        return;
-    }
+    step->plan = xcalloc(1, sizeof(struct null_plan));
     end_step(step, "prepare");
 }
 
@@ -198,7 +167,8 @@ static void null_apply(struct backend *backend, struct backend_step *step)
     struct null_backend *null = backend->data;
     struct null_plan *plan = step->plan;
     if (!is_to_fail(step)) { /* else nothing is done half */
-        plan->before = copy_items(null->items);
+        for (const struct held *item = null->items; item; item = item->next)
+            add_item(&plan->before, item->key, item->value);
         hold_changes(null, step->changes);
     }
     end_step(step, "apply");

@@ -21,8 +21,6 @@ static void add_real(struct metric_table *table, const char *name, const struct 
     const char *weight = leaf_value(real, "weight");
     const char *labels[] = {name, leaf_value(real, "address"), leaf_value(real, "port")};
     double *row = metric_table_add(table, labels);
-    if (!row)
-        return;
     uint64_t share = weight ? strtoull(weight, NULL, 10) : 1;
     uint64_t connections = share * (uv_hrtime() / SECOND);
     const uint64_t values[] = {
