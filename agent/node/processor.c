@@ -8,6 +8,7 @@
 
 #include "agent/node/metrics.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define KIB 1024
 #define MICROSECONDS 1e6
@@ -15,22 +16,17 @@
 /* Read a file that holds one number. Return METRIC_ABSENT on failure. */
 static double read_number(const char *path)
 {
-    char *text = proc_file_read(path), *end = text;
-    double value = METRIC_ABSENT;
+    AUTO_FREE char *text = proc_file_read(path);
+    char *end = text;
     unsigned long long number = text ? strtoull(text, &end, 10) : 0;
-    if (end != text)
-        value = metric_whole(number);
-    free(text);
-    return value;
+    return end != text ? metric_whole(number) : METRIC_ABSENT;
 }
 
 static double boot_time(void)
 {
-    char *text = proc_file_read("/proc/stat");
+    AUTO_FREE char *text = proc_file_read("/proc/stat");
     const char *line = text ? strstr(text, "\nbtime ") : NULL;
-    double value = line ? metric_whole(strtoull(line + 7, NULL, 10)) : METRIC_ABSENT;
-    free(text);
-    return value;
+    return line ? metric_whole(strtoull(line + 7, NULL, 10)) : METRIC_ABSENT;
 }
 
 /* Columns of /proc/net/stat/nf_conntrack; the kernel names them in its first line. */
@@ -78,14 +74,13 @@ static enum outcome read_cpu(struct backend *backend, const struct snapshot *run
 {
     static const char *const modes[] = {"user",   "nice", "system",  "idle",
                                         "iowait", "irq",  "softirq", "steal"};
-    char *text = proc_file_read("/proc/stat");
+    AUTO_FREE char *text = proc_file_read("/proc/stat");
     double ticks = (double)sysconf(_SC_CLK_TCK);
-    char *at = text && !strncmp(text, "cpu ", 4) ? text + 4 : NULL;
+    char *at = text && starts_with(text, "cpu ") ? text + 4 : NULL;
     for (size_t i = 0; at && i < COUNT(modes); i++) {
         double *row = metric_table_add(table, &modes[i]);
         row[0] = (double)strtoull(at, &at, 10) / ticks;
     }
-    free(text);
     return DONE;
 }
 
@@ -95,7 +90,7 @@ static enum outcome read_memory(struct backend *backend, const struct snapshot *
     static const char *const names[] = {
         "\nMemTotal:", "\nMemAvailable:", "\nMemFree:", "\nBuffers:",
         "\nCached:",   "\nSwapTotal:",    "\nSwapFree:"};
-    char *text = proc_file_read("/proc/meminfo");
+    AUTO_FREE char *text = proc_file_read("/proc/meminfo");
     double *row = text ? metric_table_add(table, NULL) : NULL;
     for (size_t i = 0; row && i < COUNT(names); i++) {
         /* The first line has no newline before it. */
@@ -103,7 +98,6 @@ static enum outcome read_memory(struct backend *backend, const struct snapshot *
         if (line)
             row[i] = metric_whole(strtoull(line + strlen(name), NULL, 10) * KIB);
     }
-    free(text);
     return DONE;
 }
 
@@ -124,13 +118,12 @@ static enum outcome read_pressure(struct backend *backend, const struct snapshot
     for (size_t i = 0; i < COUNT(kinds); i++) {
         char path[32];
         snprintf(path, sizeof(path), "/proc/pressure/%s", kinds[i]);
-        char *text = proc_file_read(path);
+        AUTO_FREE char *text = proc_file_read(path);
         double *row = text ? metric_table_add(table, &kinds[i]) : NULL;
         if (row) {
             row[0] = pressure_total(text, "some ");
             row[1] = pressure_total(text, "full ");
         }
-        free(text);
     }
     return DONE;
 }

@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 #include "privilege/privilege.h"
 
@@ -37,13 +38,8 @@ static char *read_table(const char *namespace, enum privilege_table table)
 {
     char *text = NULL;
     size_t size;
-    const int fd = privilege_open_table(namespace, table);
-    if (fd < 0)
-        return NULL;
-    const int error = file_read(fd, TEXT_MOST, &text, &size) ? 0 : errno;
-    close(fd);
-    errno = error;
-    return error ? NULL : text;
+    AUTO_CLOSE int fd = privilege_open_table(namespace, table);
+    return fd >= 0 && file_read(fd, TEXT_MOST, &text, &size) ? text : NULL;
 }
 
 /* Sum up the column "drop" of the statistics, which have a heading and one line per processor. */
@@ -65,19 +61,18 @@ static uint64_t sum_drops(char *statistics)
  */
 struct shortage_level shortage_read_conntrack(const char *namespace)
 {
-    char *limit = file_read_at(AT_FDCWD, "/proc/sys/net/netfilter/nf_conntrack_max", 64, NULL);
-    char *count = limit ? read_table(namespace, PRIVILEGE_CONNTRACK_COUNT) : NULL;
+    AUTO_FREE char *limit =
+        file_read_at(AT_FDCWD, "/proc/sys/net/netfilter/nf_conntrack_max", 64, NULL);
+    AUTO_FREE char *count = limit ? read_table(namespace, PRIVILEGE_CONNTRACK_COUNT) : NULL;
     struct shortage_level level = {.unknown = !count && errno != ENOENT};
     if (count) {
         level.used = strtoull(count, NULL, 10);
         level.limit = strtoull(limit, NULL, 10);
     }
-    char *statistics = count ? read_table(namespace, PRIVILEGE_CONNTRACK_STATISTICS) : NULL;
+    AUTO_FREE char *statistics =
+        count ? read_table(namespace, PRIVILEGE_CONNTRACK_STATISTICS) : NULL;
     level.counts_drops = statistics;
     level.drops = statistics ? sum_drops(statistics) : 0;
-    free(statistics);
-    free(count);
-    free(limit);
     return level;
 }
 
@@ -100,7 +95,7 @@ static void dump(uint16_t type, int family, take_message *take, struct shortage_
                   .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP},
                  {.ndm_family = (uint8_t)family}};
     _Alignas(struct nlmsghdr) char datagram[8192];
-    const int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
+    AUTO_CLOSE int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
     level->unknown = fd < 0 || send(fd, &request, sizeof request, 0) < 0;
     for (bool more = true; more && !level->unknown;) {
         int left = (int)recv(fd, datagram, sizeof datagram, MSG_DONTWAIT);
@@ -111,8 +106,6 @@ static void dump(uint16_t type, int family, take_message *take, struct shortage_
             more = at->nlmsg_type >= NLMSG_MIN_TYPE && take(at, level);
         }
     }
-    if (fd >= 0)
-        close(fd);
 }
 
 /*
@@ -181,10 +174,8 @@ struct ports {
 static void count_sockets(const char *path, bool tcp, struct ports *ports)
 {
     char line[256], own[8], peer[48];
-    FILE *table = fopen(path, "re");
-    if (!table)
-        return;
-    while (fgets(line, sizeof line, table)) {
+    AUTO_FCLOSE FILE *table = fopen(path, "re");
+    while (table && fgets(line, sizeof line, table)) {
         if (sscanf(line, "%*s %*[0-9A-F]:%7s %47s", own, peer) != 2)
             continue;
         const unsigned long port = strtoul(own, NULL, 16);
@@ -196,7 +187,6 @@ static void count_sockets(const char *path, bool tcp, struct ports *ports)
         else if (++*count > ports->busiest)
             ports->busiest = *count;
     }
-    fclose(table);
 }
 
 static uint64_t count_ports(bool tcp, unsigned long first, unsigned long last)
@@ -219,8 +209,9 @@ static uint64_t number_behind(const char *text, const char *words)
  */
 static struct shortage_level read_ports(void)
 {
-    char *range = file_read_at(AT_FDCWD, "/proc/sys/net/ipv4/ip_local_port_range", 64, NULL);
-    char *sockets = file_read_at(AT_FDCWD, "/proc/net/sockstat", TEXT_MOST, NULL);
+    AUTO_FREE char *range =
+        file_read_at(AT_FDCWD, "/proc/sys/net/ipv4/ip_local_port_range", 64, NULL);
+    AUTO_FREE char *sockets = file_read_at(AT_FDCWD, "/proc/net/sockstat", TEXT_MOST, NULL);
     struct shortage_level level = {.unknown = !range || !sockets};
     if (range && sockets) {
         char *rest;
@@ -234,8 +225,6 @@ static struct shortage_level read_ports(void)
             level.used = tcp > udp ? tcp : udp;
         }
     }
-    free(sockets);
-    free(range);
     return level;
 }
 
@@ -244,12 +233,11 @@ static struct shortage_level read_ports(void)
 int64_t shortage_count_descriptors(void)
 {
     int64_t count = 0;
-    DIR *folder = opendir("/proc/self/fd");
+    AUTO_CLOSEDIR DIR *folder = opendir("/proc/self/fd");
     if (!folder)
         return -1;
     for (const struct dirent *entry; (entry = readdir(folder));)
         count += *entry->d_name != '.';
-    closedir(folder);
     return count - 1; /* not counting the descriptor of opendir() */
 }
 

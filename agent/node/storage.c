@@ -10,6 +10,7 @@
 
 #include "agent/node/metrics.h"
 #include "agent/program/node_file.h"
+#include "base/string_match.h"
 
 #define SECTOR 512
 #define MILLISECONDS 1e3
@@ -126,7 +127,7 @@ static bool read_mounted(char *line, struct mounted *mounted)
 /* Whether the file system can be queried without waiting for another node or program. */
 static bool is_local(const struct mounted *mounted)
 {
-    return !strncmp(mounted->device, "/dev/", 5) && strncmp(mounted->type, "fuse", 4) != 0;
+    return starts_with(mounted->device, "/dev/") && !starts_with(mounted->type, "fuse");
 }
 
 /*
@@ -162,17 +163,14 @@ static void add_file_system(struct metric_table *table, const struct mounted *mo
 static enum outcome read_file_systems(struct backend *backend, const struct snapshot *running,
                                       struct metric_table *table, struct error *err)
 {
-    FILE *file = node_file_open("/proc/self/mountinfo");
-    char *line = NULL;
+    AUTO_FCLOSE FILE *file = node_file_open("/proc/self/mountinfo");
+    AUTO_FREE char *line = NULL;
     size_t room = 0;
     while (file && getline(&line, &room, file) > 0) {
         struct mounted mounted;
         if (read_mounted(line, &mounted) && is_local(&mounted))
             add_file_system(table, &mounted);
     }
-    free(line);
-    if (file)
-        fclose(file);
     return DONE;
 }
 

@@ -103,16 +103,14 @@ static void null_stop(struct backend *backend)
 static enum outcome behave(const struct entry *entry, const char *step_name, struct error *err)
 {
     const char *behaviour = leaf_value(entry->node, step_name);
-    char *path = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = DONE;
+    AUTO_FREE char *path = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
     if (!strcmp(behaviour, "refuse"))
-        outcome = refuse(err, TAG_INVALID_VALUE, path,
-                         "The null backend was told to refuse this item in %s.", step_name);
-    else if (!strcmp(behaviour, "fail"))
-        outcome = fail(err, TAG_OPERATION_FAILED, path, "The null backend was told to fail in %s.",
-                       step_name);
-    free(path);
-    return outcome;
+        return refuse(err, TAG_INVALID_VALUE, path,
+                      "The null backend was told to refuse this item in %s.", step_name);
+    if (!strcmp(behaviour, "fail"))
+        return fail(err, TAG_OPERATION_FAILED, path, "The null backend was told to fail in %s.",
+                    step_name);
+    return DONE;
 }
 
 static void dawdled(uv_timer_t *timer)

@@ -4,6 +4,8 @@
 #ifndef NORIA_NULL_INTERNAL_H
 #define NORIA_NULL_INTERNAL_H
 
+#include <sys/queue.h>
+
 #include "backends/null/backend.h"
 
 /** A stored key and value. It stands for the state that a real engine would keep. */
@@ -20,7 +22,7 @@ struct null_backend {
     uv_mutex_t lock; /**< Guards `items`, which other threads read. */
     struct held *items;
     /** The rpcs and actions whose replies are being delayed. Core thread. */
-    struct null_call *calls;
+    LIST_HEAD(, null_call) calls;
 };
 
 #endif

@@ -3,8 +3,6 @@
  * kernel would give, so that the agent's own cost of sampling and scraping can be measured. Each
  * real server gets one connection per second for each unit of its weight.
  */
-#include <stdlib.h>
-#include <string.h>
 #include <uv.h>
 
 #include "agent/core/metric.h"
@@ -18,10 +16,9 @@
 
 static void add_real(struct metric_table *table, const char *name, const struct lyd_node *real)
 {
-    const char *weight = leaf_value(real, "weight");
     const char *labels[] = {name, leaf_value(real, "address"), leaf_value(real, "port")};
     double *row = metric_table_add(table, labels);
-    uint64_t share = weight ? strtoull(weight, NULL, 10) : 1;
+    uint64_t share = leaf_number_or(real, "weight", 1);
     uint64_t connections = share * (uv_hrtime() / SECOND);
     const uint64_t values[] = {
         share, share, 0, 0, connections, PACKETS * connections, 0, OCTETS * connections, 0};
@@ -32,14 +29,9 @@ static void add_real(struct metric_table *table, const char *name, const struct 
 static enum outcome read_real(struct backend *backend, const struct snapshot *running,
                               struct metric_table *table, struct error *err)
 {
-    EACH_ENTRY(backend->schema, running, SERVERS, entry) {
-        const struct lyd_node *node = entry->node, *child;
-        LY_LIST_FOR(lyd_child(node), child)
-        {
-            if (!strcmp(child->schema->name, "real-server"))
-                add_real(table, leaf_value(node, "name"), child);
-        }
-    }
+    EACH_ENTRY(backend->schema, running, SERVERS, entry)
+        CHILDREN(entry->node, "real-server", real)
+            add_real(table, leaf_value(entry->node, "name"), real);
     return DONE;
 }
 

@@ -5,28 +5,29 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
+#include "base/timer.h"
 
 /* A call that ends later. */
 struct null_call {
-    uv_timer_t timer;
-    struct null_backend *null;
+    uv_timer_t *timer;
     struct backend_call *call;
-    struct null_call *next;
+    LIST_ENTRY(null_call) link;
 };
 
 /* The value that is held of the item that an action was asked of. */
 static void put_held(struct null_backend *null, struct backend_call *call)
 {
-    char *key = lyd_parent(call->request) ? entry_key_of(lyd_parent(call->request)) : NULL;
+    AUTO_FREE char *key =
+        lyd_parent(call->request) ? entry_key_of(lyd_parent(call->request)) : NULL;
     uv_mutex_lock(&null->lock);
     for (const struct held *item = null->items; key && item; item = item->next)
         if (!strcmp(item->key, key))
             state_put(call->reply, "held", item->value);
     uv_mutex_unlock(&null->lock);
-    free(key);
 }
 
 static enum outcome perform(struct backend_call *call)
@@ -42,46 +43,39 @@ static enum outcome perform(struct backend_call *call)
     return DONE;
 }
 
-static void free_call(uv_handle_t *timer)
+static void end_call(struct null_call *late, enum outcome outcome)
 {
-    free(timer->data);
+    LIST_REMOVE(late, link);
+    call_done(late->call, outcome);
+    timer_free(late->timer);
+    free(late);
 }
 
 static void dawdled(uv_timer_t *timer)
 {
-    struct null_call *late = timer->data, **at = &late->null->calls;
-    while (*at != late)
-        at = &(*at)->next;
-    *at = late->next;
-    call_done(late->call, perform(late->call));
-    uv_close((uv_handle_t *)timer, free_call);
+    struct null_call *late = timer->data;
+    end_call(late, perform(late->call));
 }
 
 static void run_perform(struct backend *backend, struct backend_call *call)
 {
     struct null_backend *null = backend->data;
     uint64_t delay = leaf_number(call->request, "delay");
-    struct null_call *late = delay ? calloc(1, sizeof(*late)) : NULL;
-    if (!late) {
+    if (!delay) {
         call_done(call, perform(call));
         return;
     }
-    *late = (struct null_call){.null = null, .call = call, .next = null->calls};
-    null->calls = late;
-    uv_timer_init(backend->loop, &late->timer);
-    late->timer.data = late;
-    uv_timer_start(&late->timer, dawdled, delay, 0);
+    struct null_call *late = xmalloc(sizeof(*late));
+    *late = (struct null_call){.timer = timer_new(backend->loop, late), .call = call};
+    LIST_INSERT_HEAD(&null->calls, late, link);
+    uv_timer_start(late->timer, dawdled, delay, 0);
 }
 
 void null_operations_stop(struct null_backend *null)
 {
-    while (null->calls) {
-        struct null_call *late = null->calls;
-        null->calls = late->next;
-        fail(&late->call->error, TAG_OPERATION_FAILED, NULL, "The agent is ending.");
-        call_done(late->call, FAILED);
-        uv_close((uv_handle_t *)&late->timer, free_call);
-    }
+    for (struct null_call *late; (late = LIST_FIRST(&null->calls));)
+        end_call(late,
+                 fail(&late->call->error, TAG_OPERATION_FAILED, NULL, "The agent is ending."));
 }
 
 static void run_list_held(struct backend *backend, struct backend_call *call)
