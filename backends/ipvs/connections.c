@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/kernel/connection.h"
 #include "backends/ipvs/model/desired.h"
@@ -124,54 +125,43 @@ static enum outcome read_wanted(const struct backend_call *call, const struct ip
 
 /* -- Listing ---------------------------------------------------------------------------------- */
 
-static bool put(struct lyd_node *parent, const char *name, const char *value)
+static void put_end(struct lyd_node *node, const char *which, const struct ipvs_end *end)
 {
-    return !lyd_new_term(parent, NULL, name, value, 1, NULL);
-}
-
-static bool put_end(struct lyd_node *node, const char *which, const struct ipvs_end *end)
-{
-    char name[32], text[INET6_ADDRSTRLEN] = "?", port[8];
+    char name[32], text[INET6_ADDRSTRLEN] = "?";
     inet_ntop(end->family, end->address, text, sizeof text);
-    snprintf(port, sizeof port, "%u", end->port);
     snprintf(name, sizeof name, "%s-address", which);
-    if (!put(node, name, text))
-        return false;
+    state_put(node, name, text);
     snprintf(name, sizeof name, "%s-port", which);
-    return put(node, name, port);
+    state_put_number(node, name, end->port);
 }
 
-static bool put_connection(struct lyd_node *reply, const struct ipvs_connection *connection)
+static void put_connection(struct lyd_node *reply, const struct ipvs_connection *connection)
 {
-    struct lyd_node *node;
-    char expires[16];
-    snprintf(expires, sizeof expires, "%u", connection->expires);
-    return !lyd_new_list(reply, NULL, "connection", 1, &node) &&
-           put(node, "protocol", connection->protocol) &&
-           put_end(node, "client", &connection->client) &&
-           put_end(node, "virtual", &connection->virtual) &&
-           put_end(node, "real", &connection->real) && put(node, "state", connection->state) &&
-           put(node, "expires", expires) &&
-           (!connection->engine[0] || (put(node, "persistence-engine", connection->engine) &&
-                                       put(node, "persistence-data", connection->data)));
+    struct lyd_node *node = state_put_row(reply, "connection", NULL, NULL);
+    state_put(node, "protocol", connection->protocol);
+    put_end(node, "client", &connection->client);
+    put_end(node, "virtual", &connection->virtual);
+    put_end(node, "real", &connection->real);
+    state_put(node, "state", connection->state);
+    state_put_number(node, "expires", connection->expires);
+    if (connection->engine[0]) {
+        state_put(node, "persistence-engine", connection->engine);
+        state_put(node, "persistence-data", connection->data);
+    }
 }
 
 static enum outcome list(FILE *table, const struct wanted *wanted, struct backend_call *call)
 {
-    char number[24];
     uint64_t matched = 0;
-    for (struct ipvs_connection connection; ipvs_connections_next(table, &connection);) {
-        if (!is_wanted(wanted, &connection))
-            continue;
-        if (matched++ < wanted->limit && !put_connection(call->reply, &connection))
-            return fail_memory(&call->error);
-    }
+    for (struct ipvs_connection connection; ipvs_connections_next(table, &connection);)
+        if (is_wanted(wanted, &connection) && matched++ < wanted->limit)
+            put_connection(call->reply, &connection);
     if (ferror(table))
         return fail(&call->error, TAG_OPERATION_FAILED, NULL,
                     "The kernel's connection table could not be read to its end: %s.",
                     strerror(errno));
-    snprintf(number, sizeof number, "%llu", (unsigned long long)matched);
-    return put(call->reply, "matched", number) ? DONE : fail_memory(&call->error);
+    state_put_number(call->reply, "matched", matched);
+    return DONE;
 }
 
 enum outcome ipvs_list_connections(struct ipvs_engine *engine, struct backend_call *call)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/tuning.h"
@@ -31,73 +32,53 @@ uint32_t ipvs_connection_table_size(struct ipvs_engine *engine)
     return size;
 }
 
-static enum outcome add_info(struct ipvs_engine *engine, const struct ipvs_info *info,
-                             struct lyd_node *node, struct error *err)
+static void add_info(struct ipvs_engine *engine, const struct ipvs_info *info,
+                     struct lyd_node *node)
 {
     char version[16];
     snprintf(version, sizeof version, "%u.%u.%u", info->version >> 16 & 0xff,
              info->version >> 8 & 0xff, info->version & 0xff);
-    enum outcome outcome = state_add(node, "kernel-version", version, err);
-    if (outcome == DONE)
-        outcome = state_add_number(node, "connection-table-size",
-                                   ipvs_connection_table_size(engine), err);
-    return outcome;
+    state_put(node, "kernel-version", version);
+    state_put_number(node, "connection-table-size", ipvs_connection_table_size(engine));
 }
 
 /* A kernel that cannot be read now shows less; the core thread finds out why. */
-static enum outcome add_settings(struct ipvs_engine *engine, const struct snapshot *running,
-                                 struct lyd_node *node, struct error *err)
+static void add_settings(struct ipvs_engine *engine, const struct snapshot *running,
+                         struct lyd_node *node)
 {
     struct ipvs_lease lease;
-    int error = ipvs_pool_take(engine->pool, &lease);
-    if (error)
-        return DONE;
-    enum outcome outcome = ipvs_tuning_state(engine, lease.sock, running, node, &error, err);
+    if (ipvs_pool_take(engine->pool, &lease))
+        return;
+    const int error = ipvs_tuning_state(engine, lease.sock, running, node);
     ipvs_pool_give(engine->pool, &lease, error);
-    return outcome;
 }
 
-static enum outcome add_drift(struct ipvs_engine *engine, struct lyd_node *node, struct error *err)
+static void add_drift(struct ipvs_engine *engine, struct lyd_node *node)
 {
     uv_mutex_lock(&engine->lock);
     struct ipvs_drift_counts counts = engine->drift_counts;
     uv_mutex_unlock(&engine->lock);
-    const struct {
-        const char *leaf;
-        uint64_t count;
-    } leaves[] = {
-        {"reconciliation/comparisons", counts.comparisons},
-        {"reconciliation/differences", counts.differences},
-        {"reconciliation/drifts", counts.drifts},
-        {"reconciliation/repairs", counts.repairs},
-    };
-    enum outcome outcome = DONE;
-    if (counts.last)
-        outcome = state_add_time(node, "reconciliation/last-comparison", counts.last, err);
-    for (size_t i = 0; i < COUNT(leaves) && outcome == DONE; i++)
-        outcome = state_add_number(node, leaves[i].leaf, leaves[i].count, err);
-    return outcome;
+    state_put_time(node, "reconciliation/last-comparison", counts.last);
+    state_put_number(node, "reconciliation/comparisons", counts.comparisons);
+    state_put_number(node, "reconciliation/differences", counts.differences);
+    state_put_number(node, "reconciliation/drifts", counts.drifts);
+    state_put_number(node, "reconciliation/repairs", counts.repairs);
 }
 
 static enum outcome fill(struct ipvs_engine *engine, const struct snapshot *running,
                          struct lyd_node *node, struct error *err)
 {
     struct ipvs_status status = status_of(engine);
-    enum outcome outcome = state_add(node, "oper-status", status.up ? "up" : "down", err);
-    if (outcome == DONE && status.reason)
-        outcome = state_add(node, "reason", status.reason, err);
-    if (outcome == DONE && status.last_change)
-        outcome = state_add_time(node, "last-change", status.last_change, err);
-    if (outcome == DONE)
-        outcome = add_drift(engine, node, err);
-    if (outcome == DONE && status.up)
-        outcome = add_info(engine, &status.info, node, err);
-    if (outcome == DONE && status.up)
-        outcome = add_settings(engine, running, node, err);
-    if (outcome == DONE)
-        outcome = ipvs_announce_director_state(engine, node, err);
+    state_put(node, "oper-status", status.up ? "up" : "down");
+    state_put(node, "reason", status.reason);
+    state_put_time(node, "last-change", status.last_change);
+    add_drift(engine, node);
+    if (status.up) {
+        add_info(engine, &status.info, node);
+        add_settings(engine, running, node);
+    }
     free(status.reason);
-    return outcome;
+    return ipvs_announce_director_state(engine, node, err);
 }
 
 /* Whether main has an entry; else it is there all the same. */
@@ -109,10 +90,8 @@ static bool has_main(const struct backend *backend, const struct snapshot *runni
 static enum outcome add_main(struct ipvs_engine *engine, const struct snapshot *running,
                              struct lyd_node *container, struct error *err)
 {
-    struct lyd_node *node;
-    if (lyd_new_list(container, NULL, "director", 0, &node, IPVS_MAIN))
-        return fail_memory(err);
-    return fill(engine, running, node, err);
+    struct lyd_node *node = state_put_row(container, "director", IPVS_MAIN, NULL);
+    return node ? fill(engine, running, node, err) : DONE;
 }
 
 enum outcome ipvs_directors_state(struct ipvs_engine *const *engines, size_t count,

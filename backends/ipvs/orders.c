@@ -1,10 +1,10 @@
 #include "backends/ipvs/orders.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/schema/libyang.h"
 #include "agent/transaction/operations.h"
 #include "backends/ipvs/adopt.h"
@@ -70,10 +70,8 @@ static enum outcome read_held(struct ipvs_engine *engine, struct ipvs_table *tab
 
 static enum outcome answer_adopt(struct backend_call *call, size_t count, struct lyd_node **tree)
 {
-    char number[24];
-    snprintf(number, sizeof number, "%zu", count);
-    if (lyd_new_term(call->reply, NULL, "virtual-servers", number, 1, NULL) ||
-        (*tree && libyang_add_any(call->reply, "configuration", *tree, LYD_ANYDATA_DATATREE)))
+    state_put_number(call->reply, "virtual-servers", count);
+    if (*tree && libyang_add_any(call->reply, "configuration", *tree, LYD_ANYDATA_DATATREE))
         return fail_memory(&call->error);
     *tree = NULL;
     return DONE;

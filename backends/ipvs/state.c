@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/announce/state.h"
@@ -31,7 +32,6 @@ struct reading {
     uint64_t begun;                 /* When, by uv_hrtime(). */
     bool group;                     /* What is filled in is the sum over a group. */
     struct agent *agent;
-    struct error *err;
 };
 
 struct statistics_leaf {
@@ -54,48 +54,32 @@ static const struct statistics_leaf statistics_leaves[] = {
 };
 
 /* @param destination NULL: they are the service's own. */
-static enum outcome add_statistics(const struct reading *reading, struct lyd_node *node,
-                                   const struct ipvs_service_id *service,
-                                   const struct ipvs_destination_id *destination,
-                                   const struct ipvs_statistics *statistics)
+static void add_statistics(const struct reading *reading, struct lyd_node *node,
+                           const struct ipvs_service_id *service,
+                           const struct ipvs_destination_id *destination,
+                           const struct ipvs_statistics *statistics)
 {
     const struct ipvs_seen seen = {statistics, reading->begun, reading->group};
     int64_t since = ipvs_since_get(reading->engine->since, service, destination, &seen);
-    enum outcome outcome = DONE;
     for (size_t i = 0; i < COUNT(statistics_leaves); i++) {
         const struct statistics_leaf *leaf = &statistics_leaves[i];
         uint64_t value;
         memcpy(&value, (const char *)statistics + leaf->offset, sizeof value);
-        if (outcome == DONE)
-            outcome = state_add_number(node, leaf->path, value, reading->err);
+        state_put_number(node, leaf->path, value);
     }
-    if (outcome == DONE)
-        outcome = state_add_time(node, "statistics/discontinuity-time", since, reading->err);
-    return outcome;
+    state_put_time(node, "statistics/discontinuity-time", since);
 }
 
-static enum outcome add_destination(const struct reading *reading, struct lyd_node *real,
-                                    const struct ipvs_service *service,
-                                    const struct ipvs_destination *destination)
+static void add_destination(const struct reading *reading, struct lyd_node *real,
+                            const struct ipvs_service *service,
+                            const struct ipvs_destination *destination)
 {
-    struct error *err = reading->err;
-    const char *method = ipvs_method_name(destination->method);
-
-    enum outcome outcome = state_add_number(real, "effective-weight", destination->weight, err);
-    if (outcome == DONE && method)
-        outcome = state_add(real, "effective-forwarding-method", method, err);
-    if (outcome == DONE)
-        outcome = state_add_number(real, "statistics/active-connections", destination->active, err);
-    if (outcome == DONE)
-        outcome =
-            state_add_number(real, "statistics/inactive-connections", destination->inactive, err);
-    if (outcome == DONE)
-        outcome = state_add_number(real, "statistics/persistent-connections",
-                                   destination->persistent, err);
-    if (outcome == DONE)
-        outcome =
-            add_statistics(reading, real, &service->id, &destination->id, &destination->statistics);
-    return outcome;
+    state_put_number(real, "effective-weight", destination->weight);
+    state_put(real, "effective-forwarding-method", ipvs_method_name(destination->method));
+    state_put_number(real, "statistics/active-connections", destination->active);
+    state_put_number(real, "statistics/inactive-connections", destination->inactive);
+    state_put_number(real, "statistics/persistent-connections", destination->persistent);
+    add_statistics(reading, real, &service->id, &destination->id, &destination->statistics);
 }
 
 /* Whether it is left out because of checks, an order or the quorum. */
@@ -122,39 +106,32 @@ static const char *status_of(const struct reading *reading, const struct entry *
     return is_withdrawn(reading, entry, real) ? "withdrawn" : "absent";
 }
 
-static enum outcome fill_real(const struct reading *reading, const struct entry *entry,
-                              struct lyd_node *real, bool enabled,
-                              const struct ipvs_service *service)
+static void fill_real(const struct reading *reading, const struct entry *entry,
+                      struct lyd_node *real, bool enabled, const struct ipvs_service *service)
 {
     struct ipvs_destination_id id;
     const struct ipvs_destination *destination = NULL;
     uint32_t number = entry_row_number(entry, real);
-    enum outcome outcome = DONE;
 
     if (service && ipvs_desired_destination_id(real, &service->id, &id))
         destination = ipvs_service_find(service, &id);
     enabled = enabled && ipvs_desired_enabled(real);
     const char *status = enabled ? status_of(reading, entry, real, destination) : "disabled";
     if (number)
-        outcome = state_add_number(real, "number", number, reading->err);
-    if (outcome == DONE)
-        outcome = state_add(real, "oper-status", status, reading->err);
-    if (outcome == DONE && enabled && destination &&
-        !reading->request->choices[entry->unit->rank].shallow)
-        outcome = add_destination(reading, real, service, destination);
-    return outcome;
+        state_put_number(real, "number", number);
+    state_put(real, "oper-status", status);
+    if (enabled && destination && !reading->request->choices[entry->unit->rank].shallow)
+        add_destination(reading, real, service, destination);
 }
 
 /* Whether a sorry server is in the place of the real servers, and not there with weight 0. */
-static enum outcome fill_sorry(const struct reading *reading, struct lyd_node *sorry, bool lost,
-                               const struct ipvs_service *service)
+static void fill_sorry(struct lyd_node *sorry, bool lost, const struct ipvs_service *service)
 {
     struct ipvs_destination_id id;
     const struct ipvs_destination *held = NULL;
     if (service && ipvs_desired_destination_id(sorry, &service->id, &id))
         held = ipvs_service_find(service, &id);
-    return state_add(sorry, "in-use", lost && held && held->weight ? "true" : "false",
-                     reading->err);
+    state_put_flag(sorry, "in-use", lost && held && held->weight);
 }
 
 static bool takes_connections(const struct ipvs_service *service)
@@ -167,54 +144,51 @@ static bool takes_connections(const struct ipvs_service *service)
 }
 
 /* Add the state of each member of a group. */
-static enum outcome fill_members(const struct reading *reading, struct lyd_node *node)
+static void fill_members(const struct reading *reading, struct lyd_node *node)
 {
-    enum outcome outcome = DONE;
     const struct lyd_node *member = ipvs_group_member(lyd_child(node));
-    for (; member && outcome == DONE; member = ipvs_group_member(member->next)) {
+    for (; member; member = ipvs_group_member(member->next)) {
         struct lyd_node *own = (struct lyd_node *)member;
         struct ipvs_group_sum sum;
         ipvs_group_sum_member(member, reading->index, &sum);
-        outcome = state_add_number(own, "services", sum.present, reading->err);
-        if (outcome == DONE && sum.present)
-            outcome = add_statistics(reading, own, &sum.service.id, NULL, &sum.service.statistics);
+        state_put_number(own, "services", sum.present);
+        if (sum.present)
+            add_statistics(reading, own, &sum.service.id, NULL, &sum.service.statistics);
         ipvs_group_sum_clear(&sum);
     }
-    return outcome;
 }
 
-static enum outcome fill_service(const struct reading *reading, const struct entry *entry,
-                                 struct lyd_node *node, bool enabled,
-                                 const struct ipvs_service *service);
+static void fill_service(const struct reading *reading, const struct entry *entry,
+                         struct lyd_node *node, bool enabled, const struct ipvs_service *service);
 
-static enum outcome fill_group(const struct reading *reading, const struct entry *entry,
-                               struct lyd_node *node, bool enabled)
+static void fill_group(const struct reading *reading, const struct entry *entry,
+                       struct lyd_node *node, bool enabled)
 {
     struct ipvs_group_sum sum;
     struct reading whole = *reading;
     whole.group = true;
     ipvs_group_sum(entry->node, reading->index, &sum);
     bool complete = enabled && sum.present && sum.present == sum.wanted;
-    enum outcome outcome =
-        fill_service(&whole, entry, node, enabled, complete ? &sum.service : NULL);
-    if (outcome == DONE && enabled && reading->known)
-        outcome = fill_members(reading, node);
+    fill_service(&whole, entry, node, enabled, complete ? &sum.service : NULL);
+    if (enabled && reading->known)
+        fill_members(reading, node);
     ipvs_group_sum_clear(&sum);
-    return outcome;
 }
 
-static enum outcome fill_virtual(const struct reading *reading, const struct entry *entry,
-                                 struct lyd_node *node)
+static void fill_virtual(const struct reading *reading, const struct entry *entry,
+                         struct lyd_node *node)
 {
     struct ipvs_service_id id;
     const struct ipvs_service *service = NULL;
     bool enabled = steering_serves(reading->agent, entry->node);
 
-    if (ipvs_group_member(lyd_child(entry->node)))
-        return fill_group(reading, entry, node, enabled);
+    if (ipvs_group_member(lyd_child(entry->node))) {
+        fill_group(reading, entry, node, enabled);
+        return;
+    }
     if (enabled && reading->known && ipvs_desired_service_id(entry->node, &id))
         service = ipvs_index_find(reading->index, &id);
-    return fill_service(reading, entry, node, enabled, service);
+    fill_service(reading, entry, node, enabled, service);
 }
 
 static const char *placed_name(const struct reading *reading, const struct entry *entry,
@@ -230,39 +204,33 @@ static const char *placed_name(const struct reading *reading, const struct entry
 }
 
 /* A service, or the sum of those of a group; NULL if it is not there, or not all of it. */
-static enum outcome fill_service(const struct reading *reading, const struct entry *entry,
-                                 struct lyd_node *node, bool enabled,
-                                 const struct ipvs_service *service)
+static void fill_service(const struct reading *reading, const struct entry *entry,
+                         struct lyd_node *node, bool enabled, const struct ipvs_service *service)
 {
-    enum outcome outcome = DONE;
     const char *status = !enabled                     ? "disabled"
                          : !reading->known            ? "unknown"
                          : !service                   ? "absent"
                          : takes_connections(service) ? "active"
                                                       : "no-real-server";
     if (entry->number)
-        outcome = state_add_number(node, "number", entry->number, reading->err);
-    if (outcome == DONE)
-        outcome = state_add(node, "oper-status", status, reading->err);
-    if (outcome == DONE && service)
-        outcome = add_statistics(reading, node, &service->id, NULL, &service->statistics);
-    if (outcome == DONE && ipvs_places(entry))
-        outcome = state_add(node, "bind-address/oper-status", placed_name(reading, entry, enabled),
-                            reading->err);
-    if (outcome == DONE)
-        outcome = ipvs_announce_server_state(reading->engine, node, status, reading->err);
+        state_put_number(node, "number", entry->number);
+    state_put(node, "oper-status", status);
+    if (service)
+        add_statistics(reading, node, &service->id, NULL, &service->statistics);
+    if (ipvs_places(entry))
+        state_put(node, "bind-address/oper-status", placed_name(reading, entry, enabled));
+    ipvs_announce_server_state(reading->engine, node, status);
     bool lost = steering_quorum_lost(reading->agent, leaf_value(entry->node, "name"));
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(node), child)
     {
-        if (outcome != DONE || !child->schema)
+        if (!child->schema)
             continue;
         if (strcmp(child->schema->name, "real-server") == 0)
-            outcome = fill_real(reading, entry, child, enabled, service);
+            fill_real(reading, entry, child, enabled, service);
         else if (strcmp(child->schema->name, "sorry-server") == 0)
-            outcome = fill_sorry(reading, child, lost, service);
+            fill_sorry(child, lost, service);
     }
-    return outcome;
 }
 
 static bool is_virtual(const struct entry *entry)
@@ -340,12 +308,10 @@ static int read_kernel(struct reading *reading)
 }
 
 /* Add the state of one director's virtual servers. */
-static enum outcome fill_director(const struct state_request *request, struct ipvs_engine *engine,
-                                  struct error *err)
+static void fill_director(const struct state_request *request, struct ipvs_engine *engine)
 {
     struct reading reading = {
-        .request = request, .engine = engine, .agent = engine->backend->agent, .err = err};
-    enum outcome outcome = DONE;
+        .request = request, .engine = engine, .agent = engine->backend->agent};
     reading.index = &reading.own;
 
     /* While it is down it is not asked: that would load, or try to load, a module each time. */
@@ -357,13 +323,12 @@ static enum outcome fill_director(const struct state_request *request, struct ip
                         "the state of the virtual servers of director %s cannot be read: %s",
                         engine->name, ipvs_explain_down(error));
     }
-    for (size_t i = 0; i < request->count && outcome == DONE; i++)
+    for (size_t i = 0; i < request->count; i++)
         if (is_read(&reading, request->entries[i]))
-            outcome = fill_virtual(&reading, request->entries[i], request->nodes[i]);
+            fill_virtual(&reading, request->entries[i], request->nodes[i]);
     ipvs_reading_unref(reading.shared);
     ipvs_index_clear(&reading.own);
     ipvs_table_clear(&reading.table);
-    return outcome;
 }
 
 static bool wants_any(const struct state_request *request, const struct ipvs_engine *engine)
@@ -383,7 +348,9 @@ enum outcome ipvs_operational(struct backend *backend, const struct state_reques
     enum outcome outcome = ipvs_directors_state(engines, count, request, err);
     for (size_t i = 0; i < count && outcome == DONE; i++)
         if (wants_any(request, engines[i]))
-            outcome = fill_director(request, engines[i], err);
+            fill_director(request, engines[i]);
     ipvs_directors_give(engines, count);
-    return outcome == DONE ? ipvs_filter_state(backend, request, err) : outcome;
+    if (outcome == DONE)
+        ipvs_filter_state(backend, request);
+    return outcome;
 }

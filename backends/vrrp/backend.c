@@ -67,8 +67,9 @@ static enum outcome vrrp_operational(struct backend *backend, const struct state
 {
     struct vrrp *vrrp = backend->data;
     vrrp_account_wanted(vrrp);
-    enum outcome outcome = vrrp_states_add(&vrrp->states, request, err);
-    return outcome == DONE ? vrrp_sync_add(backend->agent, request, err) : outcome;
+    vrrp_states_add(&vrrp->states, request);
+    vrrp_sync_add(backend->agent, request);
+    return DONE;
 }
 
 /* What the agent itself finds. */

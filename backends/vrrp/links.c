@@ -10,7 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "backends/vrrp/model/owners.h"
+#include "base/string_match.h"
 
 static const struct sockaddr_ll *find_link(const struct ifaddrs *links, const char *name)
 {
@@ -21,11 +23,11 @@ static const struct sockaddr_ll *find_link(const struct ifaddrs *links, const ch
     return NULL;
 }
 
-static enum outcome add_index(const struct ifaddrs *links, struct lyd_node *node, const char *name,
-                              struct error *err)
+static void add_index(const struct ifaddrs *links, struct lyd_node *node, const char *name)
 {
     const struct sockaddr_ll *link = find_link(links, name);
-    return link ? state_add_number(node, "if-index", (uint64_t)link->sll_ifindex, err) : DONE;
+    if (link)
+        state_put_number(node, "if-index", (uint64_t)link->sll_ifindex);
 }
 
 /* keepalived chooses the name of an interface with a MAC of its own: "vrrp.5", "vrrp6.5", ... */
@@ -49,8 +51,7 @@ static const struct sockaddr_ll *find_virtual(const struct ifaddrs *links,
 }
 
 /* Of the interface that has the addresses. */
-static enum outcome add_hardware(const struct ifaddrs *links, struct lyd_node *node,
-                                 struct error *err)
+static void add_hardware(const struct ifaddrs *links, struct lyd_node *node)
 {
     char text[3 * sizeof(((struct sockaddr_ll *)0)->sll_addr) + 1] = "";
     const char *own = leaf_value(node, "virtual-mac/interface");
@@ -59,11 +60,11 @@ static enum outcome add_hardware(const struct ifaddrs *links, struct lyd_node *n
             ? find_virtual(links, node)
             : find_link(links, own ? own : leaf_value(node, "interface"));
     if (!link || !link->sll_halen || link->sll_halen > sizeof(link->sll_addr))
-        return DONE;
+        return;
     for (size_t i = 0; i < link->sll_halen; i++)
         snprintf(text + 3 * i, 4, "%02x:", link->sll_addr[i]);
     text[3 * link->sll_halen - 1] = '\0';
-    return state_add(node, "phys-address", text, err);
+    state_put(node, "phys-address", text);
 }
 
 /* The text of an address that can be a source of advertisements; of IPv6 those are of the link. */
@@ -78,21 +79,18 @@ static bool source_of(const struct sockaddr *address, int family, char *text)
     return IN6_IS_ADDR_LINKLOCAL(wide) && inet_ntop(family, wide, text, INET6_ADDRSTRLEN);
 }
 
-static enum outcome add_primary(const struct ifaddrs *links, struct lyd_node *node,
-                                struct error *err)
+/* Return the source of an instance's advertisements, or NULL. `text` may store it. */
+static const char *find_primary(const struct ifaddrs *links, const struct lyd_node *node,
+                                char text[INET6_ADDRSTRLEN])
 {
     const char *configured = leaf_value(node, "source-address");
     const char *interface = leaf_value(node, "interface");
-    const char *kind = leaf_value(node, "address-family");
-    int family = kind && !strcmp(kind, "ipv6") ? AF_INET6 : AF_INET;
-    char text[INET6_ADDRSTRLEN];
-    if (configured)
-        return state_add(node, "primary-address", configured, err);
-    for (; links; links = links->ifa_next)
+    const int family = leaf_is(node, "address-family", "ipv6") ? AF_INET6 : AF_INET;
+    for (; links && !configured; links = links->ifa_next)
         if (!strcmp(links->ifa_name, interface) && source_of(links->ifa_addr, family, text) &&
             !vrrp_owns_address(node, text))
-            return state_add(node, "primary-address", text, err);
-    return DONE;
+            return text;
+    return configured;
 }
 
 static bool has_index(const struct lyd_node *node)
@@ -102,39 +100,34 @@ static bool has_index(const struct lyd_node *node)
 }
 
 /* The interface that something has; addresses have the instance's unless they say so. */
-static enum outcome add_one(const struct ifaddrs *links, struct lyd_node *node,
-                            const char *inherited, struct error *err)
+static void add_one(const struct ifaddrs *links, struct lyd_node *node, const char *inherited)
 {
     const char *own = leaf_value(node, "interface");
     bool inherits = strstr(node->schema->name, "-address") != NULL;
-    return add_index(links, node, own || !inherits ? own : inherited, err);
+    add_index(links, node, own || !inherits ? own : inherited);
 }
 
-static enum outcome add_named(const struct ifaddrs *links, struct lyd_node *node, struct error *err)
+static void add_named(const struct ifaddrs *links, struct lyd_node *node)
 {
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(node), child)
     {
         if (!has_index(child))
             continue;
-        enum outcome outcome = add_one(links, child, leaf_value(node, "interface"), err);
-        if (outcome == DONE) /* the next hops of a route */
-            outcome = add_named(links, child, err);
-        if (outcome != DONE)
-            return outcome;
+        add_one(links, child, leaf_value(node, "interface"));
+        add_named(links, child); /* the next hops of a route */
     }
-    return DONE;
 }
 
-enum outcome vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node, struct error *err)
+void vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node)
 {
-    enum outcome outcome = add_named(links, node, err);
-    if (outcome == DONE && !strncmp(node->schema->name, "static-", 7) && has_index(node))
-        return add_one(links, node, NULL, err);
-    if (outcome != DONE || strcmp(node->schema->name, "instance") != 0)
-        return outcome;
-    outcome = add_index(links, node, leaf_value(node, "interface"), err);
-    if (outcome == DONE)
-        outcome = add_hardware(links, node, err);
-    return outcome == DONE ? add_primary(links, node, err) : outcome;
+    char text[INET6_ADDRSTRLEN];
+    add_named(links, node);
+    if (starts_with(node->schema->name, "static-") && has_index(node))
+        add_one(links, node, NULL);
+    if (strcmp(node->schema->name, "instance") != 0)
+        return;
+    add_index(links, node, leaf_value(node, "interface"));
+    add_hardware(links, node);
+    state_put(node, "primary-address", find_primary(links, node, text));
 }

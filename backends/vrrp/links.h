@@ -15,6 +15,6 @@
  * @param node The data node to which the state is added: a private copy, made for this read, of an
  *     instance, a group, or a static address or route.
  */
-enum outcome vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node, struct error *err);
+void vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node);
 
 #endif

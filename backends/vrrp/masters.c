@@ -23,13 +23,11 @@ static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name, const 
     const struct lyd_node *node =
         lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, instance);
     struct ifaddrs *links = NULL;
-    struct error ignored = {0};
     if (!agent->events || !node || lyd_dup_single(node, NULL, LYD_DUP_RECURSIVE, copy))
         return NULL;
     if (getifaddrs(&links))
         links = NULL;
-    vrrp_links_add(links, *copy, &ignored);
-    error_clear(&ignored);
+    vrrp_links_add(links, *copy);
     if (links)
         freeifaddrs(links);
     struct lyd_node *notice = notice_new(agent, "noria-vrrp", name);

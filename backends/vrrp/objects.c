@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "backends/vrrp/model/generate.h"
 #include "backends/vrrp/objects.h"
 #include "base/array.h"
@@ -92,43 +93,37 @@ bool vrrp_object_works(const struct vrrp_object *object)
 
 /* For readers. */
 
-static enum outcome add_result(struct lyd_node *node, const struct vrrp_object *object,
-                               struct error *err)
+static void add_result(struct lyd_node *node, const struct vrrp_object *object)
 {
     static const char *const names[] = {"not-run", "not-run", "failed", "succeeded"};
-    return state_add(node, "result", names[object->number], err);
+    state_put(node, "result", names[object->number]);
 }
 
-static enum outcome add_value(struct lyd_node *node, const struct vrrp_object *object,
-                              struct error *err)
+static void add_value(struct lyd_node *node, const struct vrrp_object *object)
 {
     char text[16];
     snprintf(text, sizeof(text), "%d", object->number);
-    return state_add(node, "value", text, err);
+    state_put(node, "value", text);
 }
 
-static enum outcome add_running(struct lyd_node *node, const struct vrrp_object *object,
-                                struct error *err)
+static void add_running(struct lyd_node *node, const struct vrrp_object *object)
 {
-    enum outcome outcome = state_add_number(node, "running", (uint64_t)object->number, err);
-    return outcome == DONE ? state_add(node, "quorum-met", object->met ? "true" : "false", err)
-                           : outcome;
+    state_put_number(node, "running", (uint64_t)object->number);
+    state_put_flag(node, "quorum-met", object->met);
 }
 
-static enum outcome add_up(struct lyd_node *node, const struct vrrp_object *object,
-                           struct error *err)
+static void add_up(struct lyd_node *node, const struct vrrp_object *object)
 {
-    return state_add(node, "up", object->number ? "true" : "false", err);
+    state_put_flag(node, "up", object->number);
 }
 
-enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,
-                              struct lyd_node *node, struct error *err)
+void vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,
+                      struct lyd_node *node)
 {
     static const struct {
         const char *path;
         enum vrrp_kind kind;
-        enum outcome (*add)(struct lyd_node *node, const struct vrrp_object *object,
-                            struct error *err);
+        void (*add)(struct lyd_node *node, const struct vrrp_object *object);
     } lists[] = {{VRRP_TOP "/script", VRRP_KIND_SCRIPT, add_result},
                  {VRRP_TOP "/file", VRRP_KIND_FILE, add_value},
                  {VRRP_TOP "/process", VRRP_KIND_PROCESS, add_running},
@@ -138,7 +133,7 @@ enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct ent
             continue;
         const struct vrrp_object *object =
             vrrp_object_find(states, lists[i].kind, leaf_value(node, "name"));
-        return object ? lists[i].add(node, object, err) : DONE;
+        if (object)
+            lists[i].add(node, object);
     }
-    return DONE;
 }

@@ -11,8 +11,8 @@
  * Add the state of a tracked script, file, process or BFD session to `node`, the data node of a
  * read. Do nothing if `entry` configures anything else. The caller holds `states->lock`.
  */
-enum outcome vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,
-                              struct lyd_node *node, struct error *err);
+void vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,
+                      struct lyd_node *node);
 
 /**
  * Return a tracked object as keepalived last reported it, or NULL. Call it with the lock held, or

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
@@ -206,12 +207,11 @@ void vrrp_orders_open(struct vrrp *vrrp)
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
 }
 
-enum outcome vrrp_order_add(const struct order *order, struct lyd_node *node, struct error *err)
+void vrrp_order_add(const struct order *order, struct lyd_node *node)
 {
-    enum outcome outcome = order_add_state(order, kinds[order->kind].name, node, err);
-    if (outcome == DONE && order->kind == VRRP_ORDER_PRIORITY)
-        outcome = state_add_number(node, "order/priority", (uint64_t)order->value, err);
-    return outcome;
+    order_add_state(order, kinds[order->kind].name, node, NULL);
+    if (order->kind == VRRP_ORDER_PRIORITY)
+        state_put_number(node, "order/priority", (uint64_t)order->value);
 }
 
 /* The actions. */

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/orders/orders.h"
 #include "backends/ipvs/director/announcer.h"
@@ -42,31 +42,28 @@ const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_st
     return text;
 }
 
-enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
-                                        const char *kernel, struct error *err)
+void ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
+                                const char *kernel)
 {
     struct lyd_node *node = (struct lyd_node *)ipvs_announce_of(server);
     struct ipvs_offer_cause cause;
     char text[REASON_SIZE];
     size_t routes;
     if (!node)
-        return DONE;
+        return;
     const char *name = leaf_value(server, "name");
     const bool lacking = !strcmp(kernel, "absent") || !strcmp(kernel, "no-real-server");
     enum ipvs_offer_status status = ipvs_announcer_state(engine->announcer, name, &routes, &cause);
     if ((lacking || !strcmp(kernel, "active")) &&
         ipvs_announcer_seen(engine->announcer, name, !lacking))
         status = IPVS_OFFER_SERVICE_ABSENT;
-    enum outcome outcome = state_add(node, "oper-status", ipvs_offer_status_name(status), err);
-    if (outcome == DONE && status != IPVS_OFFER_OFFERED)
-        outcome =
-            state_add(node, "reason", ipvs_announce_explain(engine, status, &cause, text), err);
-    if (outcome == DONE && status != IPVS_OFFER_DIRECTOR_DOWN)
-        outcome = state_add_number(node, "routes", routes, err);
-    if (outcome == DONE && cause.export != IPVS_EXPORT_UNKNOWN)
-        outcome =
-            state_add(node, "exported", cause.export == IPVS_EXPORT_YES ? "true" : "false", err);
-    return outcome;
+    state_put(node, "oper-status", ipvs_offer_status_name(status));
+    if (status != IPVS_OFFER_OFFERED)
+        state_put(node, "reason", ipvs_announce_explain(engine, status, &cause, text));
+    if (status != IPVS_OFFER_DIRECTOR_DOWN)
+        state_put_number(node, "routes", routes);
+    if (cause.export != IPVS_EXPORT_UNKNOWN)
+        state_put_flag(node, "exported", cause.export == IPVS_EXPORT_YES);
 }
 
 static const char *explain_silence(int error)
@@ -77,32 +74,35 @@ static const char *explain_silence(int error)
                               : strerrordesc_np(error);
 }
 
+/* Add a container of the module noria-announce to a director. Return NULL if that fails. */
+static struct lyd_node *add_container(struct lyd_node *director, const char *name)
+{
+    const struct lys_module *module =
+        ly_ctx_get_module_implemented(LYD_CTX(director), "noria-announce");
+    struct lyd_node *node;
+    return lyd_new_inner(director, module, name, 0, &node) ? NULL : node;
+}
+
 static enum outcome add_routing(const struct ipvs_routing *routing, struct lyd_node *director,
                                 struct error *err)
 {
-    struct state_writer writer = {.err = err};
-    struct lyd_node *node;
-    if (lyd_new_inner(director, ly_ctx_get_module_implemented(LYD_CTX(director), "noria-announce"),
-                      "routing", 0, &node))
-        return fail_memory(err);
-    state_write(&writer, node, "daemon", routing->error == ESRCH ? NULL : routing->name);
-    state_write(&writer, node, "error", routing->error ? explain_silence(routing->error) : NULL);
-    state_write(&writer, node, "router-id",
-                *routing->exports.router_id ? routing->exports.router_id : NULL);
+    struct lyd_node *node = add_container(director, "routing");
+    state_put(node, "daemon", routing->error == ESRCH ? NULL : routing->name);
+    state_put(node, "error", routing->error ? explain_silence(routing->error) : NULL);
+    state_put(node, "router-id", *routing->exports.router_id ? routing->exports.router_id : NULL);
     for (size_t i = 0; i < routing->exports.count; i++) {
         const struct ipvs_session *session = &routing->exports.sessions[i];
-        struct lyd_node *row = state_write_row(&writer, node, "session", session->name, NULL);
-        state_write(&writer, row, "neighbor", *session->neighbor ? session->neighbor : NULL);
-        state_write(&writer, row, "state", session->state);
-        state_write_flag(&writer, row, "established", session->established);
+        struct lyd_node *row = state_put_row(node, "session", session->name, NULL);
+        state_put(row, "neighbor", *session->neighbor ? session->neighbor : NULL);
+        state_put(row, "state", session->state);
+        state_put_flag(row, "established", session->established);
     }
-    return writer.outcome;
+    return node ? DONE : fail_memory(err);
 }
 
 enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd_node *director,
                                           struct error *err)
 {
-    struct lyd_node *node;
     struct order order;
     struct ipvs_keeper *keeper = ipvs_announcer_keeper(engine->announcer);
     uv_mutex_lock(&keeper->lock);
@@ -111,17 +111,13 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
     orders_read(engine->directors->orders, engine->name, &order);
     if (!order.kind || outcome != DONE)
         return outcome;
-    if (lyd_new_inner(director, ly_ctx_get_module_implemented(LYD_CTX(director), "noria-announce"),
-                      "announce", 0, &node))
-        return fail_memory(err);
+    struct lyd_node *node = add_container(director, "announce");
     const struct ipvs_silence_wait progress =
         ipvs_director_drain_progress(engine->directors, engine->name);
-    outcome = order_add_state(&order, "drain", node, err);
-    if (outcome == DONE)
-        outcome = state_add(node, "order/silent", progress.silent ? "true" : "false", err);
-    if (outcome == DONE)
-        outcome = state_add_number(node, "order/packets", progress.packets, err);
-    return outcome;
+    order_add_state(&order, "drain", node, NULL);
+    state_put_flag(node, "order/silent", progress.silent);
+    state_put_number(node, "order/packets", progress.packets);
+    return node ? DONE : fail_memory(err);
 }
 
 static void add_row(struct metric_table *table, struct ipvs_engine *engine, const char *name)

@@ -13,8 +13,8 @@
  * that is being built for a client.
  * @param kernel The virtual server's oper-status, as this request has read it from the kernel.
  */
-enum outcome ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
-                                        const char *kernel, struct error *err);
+void ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *server,
+                                const char *kernel);
 
 /**
  * Add the routing daemon's sessions, and the drain if there is one, to a director's node in the

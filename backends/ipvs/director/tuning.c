@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "backends/ipvs/director/daemon.h"
@@ -404,11 +405,9 @@ void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
 
 /* -- State ------------------------------------------------------------------------------------ */
 
-static enum outcome add_parameters(const struct ipvs_settings *settings, struct lyd_node *node,
-                                   struct error *err)
+static void add_parameters(const struct ipvs_settings *settings, struct lyd_node *node)
 {
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < IPVS_PARAMETERS && outcome == DONE; i++) {
+    for (size_t i = 0; i < IPVS_PARAMETERS; i++) {
         char path[96];
         const char *value = settings->parameters[i];
         snprintf(path, sizeof path, "effective-parameters/%s", ipvs_parameters[i].name);
@@ -423,9 +422,8 @@ static enum outcome add_parameters(const struct ipvs_settings *settings, struct 
             value = strcmp(value, "0") == 0 ? "false" : "true";
         /* Another program may have set what no leaf takes; that is not shown. */
         if (leaf && !lyd_value_validate(NULL, leaf, value, strlen(value), NULL, NULL, NULL))
-            outcome = state_add(node, path, value, err);
+            state_put(node, path, value);
     }
-    return outcome;
 }
 
 /* Where the value of a parameter comes from, as the YANG module names it. */
@@ -441,28 +439,24 @@ static const char *source_of(struct ipvs_engine *engine, const struct ipvs_setti
                                                                                   : "other";
 }
 
-static enum outcome add_sources(struct ipvs_engine *engine, const struct ipvs_settings *settings,
-                                const struct ipvs_settings *wanted, struct lyd_node *node,
-                                struct error *err)
+static void add_sources(struct ipvs_engine *engine, const struct ipvs_settings *settings,
+                        const struct ipvs_settings *wanted, struct lyd_node *node)
 {
     for (size_t i = 0; i < IPVS_PARAMETERS; i++) {
         const struct ipvs_parameter *one = &ipvs_parameters[i];
-        struct lyd_node *list;
         if (!settings->parameters[i])
             continue;
         const char *source = source_of(engine, wanted, i, settings->parameters[i]);
-        if (lyd_new_list(node, NULL, "parameter-source", 0, &list, one->name) ||
-            lyd_new_term(list, NULL, "source", source, 0, NULL) ||
-            (strcmp(source, "agent") == 0 &&
-             lyd_new_term(list, NULL, "reason", one->without, 0, NULL)))
-            return fail_memory(err);
+        struct lyd_node *row = state_put_row(node, "parameter-source", one->name, NULL);
+        state_put(row, "source", source);
+        if (strcmp(source, "agent") == 0)
+            state_put(row, "reason", one->without);
     }
-    return DONE;
 }
 
 /* Show a daemon that keep-connections stands for as if it were configured (RFC 8342, 5.3). */
-static enum outcome add_implied_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role,
-                                       struct lyd_node *node, struct error *err)
+static void add_implied_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role,
+                               struct lyd_node *node)
 {
     const struct {
         const char *leaf;
@@ -471,58 +465,53 @@ static enum outcome add_implied_daemon(const struct ipvs_daemon *daemon, enum ip
     char path[96], group[INET6_ADDRSTRLEN] = "";
     inet_ntop(daemon->family, daemon->group, group, sizeof group);
     snprintf(path, sizeof path, "sync-daemon/%s/interface", ipvs_role_names[role]);
-    enum outcome outcome = state_add(node, path, daemon->interface, err);
+    state_put(node, path, daemon->interface);
     snprintf(path, sizeof path, "sync-daemon/%s/multicast-group", ipvs_role_names[role]);
-    if (outcome == DONE)
-        outcome = state_add(node, path, group, err);
-    for (size_t i = 0; i < COUNT(numbers) && outcome == DONE; i++) {
+    state_put(node, path, group);
+    for (size_t i = 0; i < COUNT(numbers); i++) {
         snprintf(path, sizeof path, "sync-daemon/%s/%s", ipvs_role_names[role], numbers[i].leaf);
-        outcome = state_add_number(node, path, numbers[i].number, err);
+        state_put_number(node, path, numbers[i].number);
     }
-    return outcome;
 }
 
-static enum outcome add_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role,
-                               struct lyd_node *node, struct error *err)
+static void add_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role, struct lyd_node *node)
 {
     char path[96];
     snprintf(path, sizeof path, "sync-daemon/%s/running", ipvs_role_names[role]);
-    enum outcome outcome = state_add(node, path, daemon->on ? "true" : "false", err);
+    state_put_flag(node, path, daemon->on);
     snprintf(path, sizeof path, "sync-daemon/%s/effective-max-length", ipvs_role_names[role]);
-    if (outcome == DONE && daemon->on && daemon->max_length)
-        outcome = state_add_number(node, path, daemon->max_length, err);
-    return outcome;
+    if (daemon->on && daemon->max_length)
+        state_put_number(node, path, daemon->max_length);
 }
 
-enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
-                               const struct snapshot *running, struct lyd_node *node, int *error,
-                               struct error *err)
+int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
+                      const struct snapshot *running, struct lyd_node *node)
 {
     const struct director_setup setup =
         connection_sync_setup(engine->backend->schema, running, engine->name);
     struct ipvs_settings settings, wanted;
-    enum outcome outcome = DONE;
+    const int error = read_settings(engine, sock, &settings);
+    if (error) {
+        ipvs_settings_clear(&settings);
+        return error;
+    }
     ipvs_settings_desired(&setup, &wanted);
-    *error = read_settings(engine, sock, &settings);
-    for (size_t i = 0; i < IPVS_TIMEOUTS && !*error && outcome == DONE; i++) {
+    for (size_t i = 0; i < IPVS_TIMEOUTS; i++) {
         char path[64];
         snprintf(path, sizeof path, "effective-timeouts/%s", ipvs_timeout_names[i]);
         if (settings.timeouts[i])
-            outcome = state_add_number(node, path, settings.timeouts[i], err);
+            state_put_number(node, path, settings.timeouts[i]);
     }
-    if (!*error && outcome == DONE)
-        outcome = add_parameters(&settings, node, err);
-    if (!*error && outcome == DONE)
-        outcome = add_sources(engine, &settings, &wanted, node, err);
-    for (enum ipvs_role role = 0; role < IPVS_ROLES && !*error && outcome == DONE; role++) {
+    add_parameters(&settings, node);
+    add_sources(engine, &settings, &wanted, node);
+    for (enum ipvs_role role = 0; role < IPVS_ROLES; role++) {
         if (!wanted.daemons[role].on)
             continue;
         if (!has_own_daemon(setup.director, role))
-            outcome = add_implied_daemon(&wanted.daemons[role], role, node, err);
-        if (outcome == DONE)
-            outcome = add_daemon(&settings.daemons[role], role, node, err);
+            add_implied_daemon(&wanted.daemons[role], role, node);
+        add_daemon(&settings.daemons[role], role, node);
     }
     ipvs_settings_clear(&wanted);
     ipvs_settings_clear(&settings);
-    return outcome;
+    return 0;
 }

@@ -83,10 +83,9 @@ void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
  * Add the kernel's current settings to a director's node in the data tree that is being built for a
  * client. Any thread.
  * @param sock A socket of the engine's pool.
- * @param[out] error The socket's errno, or 0.
+ * @return The socket's errno, or 0.
  */
-enum outcome ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
-                               const struct snapshot *running, struct lyd_node *node, int *error,
-                               struct error *err);
+int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
+                      const struct snapshot *running, struct lyd_node *node);
 
 #endif

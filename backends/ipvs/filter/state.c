@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/core/metric.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/filter/tables.h"
@@ -176,39 +177,35 @@ bool ipvs_filter_lacks(struct backend *backend, const char *name)
 
 /* -- State and metrics ------------------------------------------------------------------------ */
 
-static enum outcome add_state(struct lyd_node *node, const struct view *view, struct error *err)
+static void add_state(struct lyd_node *node, const struct view *view)
 {
     const char *status = view->status == TABLE_ACTIVE    ? "active"
                          : view->status == TABLE_DIFFERS ? "differs"
                                                          : "missing";
-    enum outcome outcome = state_add(node, STATE "oper-status", status, err);
-    if (outcome == DONE && view->mark)
-        outcome = state_add_number(node, STATE "firewall-mark", view->mark, err);
-    if (outcome == DONE && view->counted)
-        outcome = state_add_time(node, STATE "discontinuity-time", view->since, err);
-    for (size_t i = 0; i < FILTER_COUNTED && outcome == DONE; i++)
+    state_put(node, STATE "oper-status", status);
+    if (view->mark)
+        state_put_number(node, STATE "firewall-mark", view->mark);
+    if (view->counted)
+        state_put_time(node, STATE "discontinuity-time", view->since);
+    for (size_t i = 0; i < FILTER_COUNTED; i++)
         if (view->counted & FILTER_BIT(i))
-            outcome = state_add_number(node, leaves[i], view->counters[i], err);
-    return outcome;
+            state_put_number(node, leaves[i], view->counters[i]);
 }
 
-enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
-                               struct error *err)
+void ipvs_filter_state(struct backend *backend, const struct state_request *request)
 {
     struct reader reader;
     struct view view;
-    enum outcome outcome = DONE;
     if (!begin_reader(&reader, backend, 0))
-        return DONE;
+        return;
     reader.asked = request->begun;
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         const struct entry *entry = request->entries[i];
         if (entry->unit->list && !strcmp(entry->unit->list->name, "virtual-server") &&
             look(&reader, entry->node, &view))
-            outcome = add_state(request->nodes[i], &view, err);
+            add_state(request->nodes[i], &view);
     }
     end_reader(&reader);
-    return outcome;
 }
 
 static enum outcome read_metrics(struct backend *backend, const struct snapshot *running,

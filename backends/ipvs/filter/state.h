@@ -10,8 +10,7 @@
  * Add the container packet-filter to the state of each requested virtual server that has nftables
  * rules.
  */
-enum outcome ipvs_filter_state(struct backend *backend, const struct state_request *request,
-                               struct error *err);
+void ipvs_filter_state(struct backend *backend, const struct state_request *request);
 
 /** Return whether a virtual server's rules are missing, or were changed by another program. */
 bool ipvs_filter_lacks(struct backend *backend, const char *name);

@@ -218,13 +218,12 @@ void vrrp_states_tidy(struct vrrp_states *states);
  * Add an operator's order, such as a fail-over, to the operational state of an instance. Defined in
  * orders.c. Any thread.
  */
-enum outcome vrrp_order_add(const struct order *order, struct lyd_node *node, struct error *err);
+void vrrp_order_add(const struct order *order, struct lyd_node *node);
 
 /**
  * Add the operational state to the nodes of a read request (see `operational` in backend.h). Any
  * thread.
  */
-enum outcome vrrp_states_add(struct vrrp_states *states, const struct state_request *request,
-                             struct error *err);
+void vrrp_states_add(struct vrrp_states *states, const struct state_request *request);
 
 #endif

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/connection_sync.h"
 #include "backends/vrrp/model/generate.h"
@@ -54,20 +55,14 @@ uint64_t vrrp_sync_learning_ms(const struct schema *schema, const struct snapsho
                                                        : LEARNING_MS;
 }
 
-enum outcome vrrp_sync_add(struct agent *agent, const struct state_request *request,
-                           struct error *err)
+void vrrp_sync_add(struct agent *agent, const struct state_request *request)
 {
     struct snapshot *running = agent_running(agent);
-    enum outcome outcome = DONE;
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         struct lyd_node *node = request->nodes[i];
-        if (strcmp(request->entries[i]->unit->path, VRRP_INSTANCE) != 0)
-            continue;
-        const char *interface =
-            vrrp_sync_interface(agent->schema, running, leaf_value(node, "name"));
-        if (interface)
-            outcome = state_add(node, "sync-interface", interface, err);
+        if (!strcmp(request->entries[i]->unit->path, VRRP_INSTANCE))
+            state_put(node, "sync-interface",
+                      vrrp_sync_interface(agent->schema, running, leaf_value(node, "name")));
     }
     snapshot_unref(running);
-    return outcome;
 }

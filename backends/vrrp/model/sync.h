@@ -9,8 +9,7 @@
 #include "agent/core/backend.h"
 
 /** Add the sync daemons' interface to the state of each instance in a read request. */
-enum outcome vrrp_sync_add(struct agent *agent, const struct state_request *request,
-                           struct error *err);
+void vrrp_sync_add(struct agent *agent, const struct state_request *request);
 
 /**
  * Return the interface of the sync daemons that follow an instance, or NULL if none do. The string
