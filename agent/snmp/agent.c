@@ -3,6 +3,7 @@
  */
 #include "agent/snmp/agent.h"
 #include "agent/core/sharing.h"
+#include "agent/core/state.h"
 #include "agent/snmp/mibs/notifications.h"
 #include "agent/snmp/mibs/tables.h"
 #include "agent/snmp/stale_keys.h"
@@ -209,31 +210,27 @@ static void stop(struct backend *backend)
     uv_close((uv_handle_t *)&snmp->wake_up, on_closed);
 }
 
-static enum outcome put_hex(struct lyd_node *parent, const char *name, const unsigned char *octets,
-                            size_t length, bool output, struct error *err)
+static void put_hex(struct lyd_node *parent, const char *name, const unsigned char *octets,
+                    size_t length)
 {
     char text[3 * SNMP_KEY_MAX + 1] = "";
 
     for (size_t i = 0; i < length; i++)
         snprintf(text + 3 * i, 4, "%02x:", octets[i]);
     text[3 * length - 1] = '\0';
-    bool well = !lyd_new_term(parent, NULL, name, text, output, NULL);
+    state_put(parent, name, text);
     explicit_bzero(text, sizeof(text));
-    return well ? DONE : fail_memory(err);
 }
 
 static enum outcome operational(struct backend *backend, const struct state_request *request,
                                 struct error *err)
 {
     const struct snmp_agent *snmp = backend->data;
-    enum outcome outcome = DONE;
 
-    for (size_t i = 0; i < request->count && outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++)
         if (!request->entries[i]->unit->list)
-            outcome = put_hex(request->nodes[i], "engine-id", snmp->id.octets, snmp->id.length,
-                              false, err);
-    }
-    return outcome;
+            put_hex(request->nodes[i], "engine-id", snmp->id.octets, snmp->id.length);
+    return DONE;
 }
 
 static void localize(struct backend *backend, struct backend_call *call)
@@ -251,10 +248,10 @@ static void localize(struct backend *backend, struct backend_call *call)
             ? DONE
             : fail(&call->error, TAG_OPERATION_FAILED, NULL, "libcrypto has no %s.", protocol);
 
-    if (outcome == DONE)
-        outcome = put_hex(call->reply, "auth-key", key.octets, key.length, true, &call->error);
-    if (outcome == DONE)
-        outcome = put_hex(call->reply, "privacy-key", key.octets, SNMP_KEY_AES, true, &call->error);
+    if (outcome == DONE) {
+        put_hex(call->reply, "auth-key", key.octets, key.length);
+        put_hex(call->reply, "privacy-key", key.octets, SNMP_KEY_AES);
+    }
     explicit_bzero(&key, sizeof(key));
     call_done(call, outcome);
 }

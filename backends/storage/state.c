@@ -6,21 +6,20 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
 #include "backends/storage/storage.h"
 
-/* The data sources and the output of one read of the operational state. */
+/* The data sources of one read of the operational state. */
 struct reading {
     struct storage *storage;
     const struct lvm_report *report;
     const struct kernel_view *view;
-    struct state_writer writer;
 };
 
-static void write_text(struct reading *reading, struct lyd_node *node, const char *leaf,
-                       const char *text)
+/* Add a leaf, unless its text is NULL or empty. */
+static void put_text(struct lyd_node *node, const char *leaf, const char *text)
 {
-    state_write(&reading->writer, node, leaf, text && *text ? text : NULL);
+    state_put(node, leaf, text && *text ? text : NULL);
 }
 
 /* File systems. */
@@ -42,8 +41,8 @@ static void add_usage(struct reading *reading, struct lyd_node *node,
 
     if (!storage_usage_read(reading->storage, mount->point, &usage) || !usage.capacity)
         return;
-    state_write_number(&reading->writer, node, "capacity", usage.capacity / MEBIBYTE);
-    state_write_number(&reading->writer, node, "used", usage.used / MEBIBYTE);
+    state_put_number(node, "capacity", usage.capacity / MEBIBYTE);
+    state_put_number(node, "used", usage.used / MEBIBYTE);
 }
 
 static void add_file_system(struct reading *reading, struct lyd_node *node,
@@ -53,13 +52,13 @@ static void add_file_system(struct reading *reading, struct lyd_node *node,
     struct kernel_gfs2 gfs2 = {0};
     struct kernel_members members;
     bool is_gfs2 = volume->type == STORAGE_GFS2 && kernel_gfs2_read(mount, &gfs2);
-    state_write(&reading->writer, node, "condition", condition_of(reading->storage, mount, &gfs2));
+    state_put(node, "condition", condition_of(reading->storage, mount, &gfs2));
     if (mount)
         add_usage(reading, node, mount);
     if (is_gfs2 && gfs2.journal >= 0)
-        state_write_number(&reading->writer, node, "journal", (uint64_t)gfs2.journal);
+        state_put_number(node, "journal", (uint64_t)gfs2.journal);
     if (*volume->lock_table && kernel_members_read(volume->lock_table, &members))
-        state_write_number(&reading->writer, node, "mounters", members.count);
+        state_put_number(node, "mounters", members.count);
 }
 
 /* Volumes. */
@@ -92,7 +91,6 @@ static bool still_holds(const struct storage_group *group, const struct lvm_volu
 static void add_volume(struct reading *reading, struct lyd_node *node,
                        const struct storage_group *group, const struct storage_volume *volume)
 {
-    struct state_writer *writer = &reading->writer;
     const struct lvm_group *in = lvm_group_find(reading->report, group->name);
     const struct lvm_volume *there = lvm_volume_find(in, volume->name);
     const struct kernel_device *device = kernel_device_find(reading->view, in, there);
@@ -103,40 +101,33 @@ static void add_volume(struct reading *reading, struct lyd_node *node,
     if (!there)
         return;
     storage_device_path(group, volume, path);
-    write_text(reading, node, "uuid", there->uuid);
-    state_write_number(writer, node, "present-size", there->size / MEBIBYTE);
-    state_write_flag(writer, node, "active", device);
-    state_write(writer, node, "device", device ? path : NULL);
+    put_text(node, "uuid", there->uuid);
+    state_put_number(node, "present-size", there->size / MEBIBYTE);
+    state_put_flag(node, "active", device);
+    state_put(node, "device", device ? path : NULL);
     if (!group->shared)
         return;
-    state_write(writer, node, "lock", lock_of(reading, volume, there, device));
-    write_text(reading, node, "exclusive-holder", still_holds(group, there) ? there->holder : NULL);
+    state_put(node, "lock", lock_of(reading, volume, there, device));
+    put_text(node, "exclusive-holder", still_holds(group, there) ? there->holder : NULL);
 }
 
 /* Groups. */
 
-static void add_order(struct reading *reading, struct lyd_node *node, const struct order *order)
-{
-    struct state_writer *writer = &reading->writer;
-    if (writer->outcome == DONE && order->kind)
-        writer->outcome = order_add_state(order, "stop", node, writer->err);
-}
-
 static void add_group(struct reading *reading, struct lyd_node *node)
 {
-    struct state_writer *writer = &reading->writer;
     struct storage_group *group = storage_group_new(node, reading->storage->host);
     const struct lvm_group *there = lvm_group_find(reading->report, group->name);
     struct storage_runtime runtime;
     storage_runtime_read(reading->storage, group->name, &runtime);
-    write_text(reading, node, "fault", runtime.fault);
-    add_order(reading, node, &runtime.order);
+    put_text(node, "fault", runtime.fault);
+    if (runtime.order.kind)
+        order_add_state(&runtime.order, "stop", node, NULL);
     if (there) {
-        write_text(reading, node, "uuid", there->uuid);
-        state_write_number(writer, node, "size", there->size / MEBIBYTE);
-        state_write_number(writer, node, "free", there->free / MEBIBYTE);
-        state_write_number(writer, node, "missing-disks", there->missing);
-        state_write_time(writer, node, "last-seen", reading->report->read);
+        put_text(node, "uuid", there->uuid);
+        state_put_number(node, "size", there->size / MEBIBYTE);
+        state_put_number(node, "free", there->free / MEBIBYTE);
+        state_put_number(node, "missing-disks", there->missing);
+        state_put_time(node, "last-seen", reading->report->read);
     }
     size_t next = 0;
     CHILDREN(node, "logical-volume", child)
@@ -154,39 +145,37 @@ static const char *daemon_word(bool needed, bool runs)
 static void add_lockspace(struct reading *reading, struct lyd_node *node, const char *name)
 {
     struct storage *storage = reading->storage;
-    struct state_writer *writer = &reading->writer;
     struct storage_wait wait = {.since = 0};
     struct kernel_members members;
-    struct lyd_node *space = state_write_row(writer, node, "lockspace", name, NULL);
+    struct lyd_node *space = state_put_row(node, "lockspace", name, NULL);
     if (!kernel_members_read(name, &members))
         return;
     for (size_t i = 0; i < members.count; i++)
-        state_write_number(writer, space, "member", members.nodes[i]);
+        state_put_number(space, "member", members.nodes[i]);
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; i < storage->wait_count; i++)
         if (!strcmp(storage->waits[i].lockspace, name))
             wait = storage->waits[i];
     uv_mutex_unlock(&storage->lock);
-    write_text(reading, space, "waiting", wait.since ? wait.what : NULL);
-    state_write_time(writer, space, "waiting-since", wait.since);
+    put_text(space, "waiting", wait.since ? wait.what : NULL);
+    state_put_time(space, "waiting-since", wait.since);
 }
 
 static void add_lock_manager(struct reading *reading, struct lyd_node *top,
                              const struct snapshot *running)
 {
-    struct state_writer *writer = &reading->writer;
     struct lyd_node *node = (struct lyd_node *)child_node(top, "lock-manager");
     const struct schema *schema = reading->storage->backend->schema;
     bool needed = storage_is_shared(schema, running);
     bool sanlock = storage_has_sanlock(schema, running);
     char cluster[64], *names = kernel_lockspaces();
     if (!node)
-        node = state_write_container(writer, top, "lock-manager");
+        node = state_put_container(top, "lock-manager");
     kernel_cluster_name(cluster);
-    write_text(reading, node, "cluster-name", cluster);
-    state_write(writer, node, "dlm-controld", daemon_word(needed, storage_runs_dlm()));
-    state_write(writer, node, "sanlock", daemon_word(sanlock, storage_runs_sanlock()));
-    state_write(writer, node, "lvmlockd", daemon_word(needed || sanlock, storage_runs_lvmlockd()));
+    put_text(node, "cluster-name", cluster);
+    state_put(node, "dlm-controld", daemon_word(needed, storage_runs_dlm()));
+    state_put(node, "sanlock", daemon_word(sanlock, storage_runs_sanlock()));
+    state_put(node, "lvmlockd", daemon_word(needed || sanlock, storage_runs_lvmlockd()));
     for (const char *name = names; *name; name += strlen(name) + 1)
         add_lockspace(reading, node, name);
     free(names);
@@ -198,10 +187,9 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
     struct storage *storage = backend->data;
     struct lvm_report *report = storage_report_take(storage);
     struct kernel_view *view = kernel_view_read();
-    struct reading reading = {
-        .storage = storage, .report = report, .view = view, .writer = {.err = err}};
+    struct reading reading = {.storage = storage, .report = report, .view = view};
     atomic_store(&storage->wanted, true);
-    for (size_t i = 0; i < request->count && reading.writer.outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         const struct unit *unit = request->entries[i]->unit;
         if (!strcmp(unit->path, STORAGE_GROUP))
             add_group(&reading, request->nodes[i]);
@@ -210,5 +198,5 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
     }
     kernel_view_free(view);
     lvm_report_unref(report);
-    return reading.writer.outcome;
+    return DONE;
 }

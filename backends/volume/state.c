@@ -6,97 +6,88 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
-#include "agent/core/state_writer.h"
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/volume/drbd/keywords.h"
 #include "backends/volume/use/mounts.h"
 #include "backends/volume/volume.h"
 
 /* Add a leaf-list entry for each enum drbd_reason bit in reasons. */
-static void add_reasons(struct state_writer *writer, struct lyd_node *node, const char *leaf,
-                        unsigned reasons)
+static void add_reasons(struct lyd_node *node, const char *leaf, unsigned reasons)
 {
     static const char *const names[] = {"user", "no-data",    "fencing", "quorum",
                                         "peer", "dependency", "other"};
     for (size_t i = 0; i < COUNT(names); i++)
-        if (writer->outcome == DONE && reasons & 1U << i &&
-            lyd_new_term(node, NULL, leaf, names[i], 0, NULL))
-            writer->outcome = fail_memory(writer->err);
+        if (reasons & 1U << i)
+            state_put(node, leaf, names[i]);
 }
 
 /* Add a statistic, unless DRBD has given no number for it. */
-static void add_figure(struct state_writer *writer, struct lyd_node *node, const char *leaf,
-                       uint64_t value, bool unknown)
+static void add_figure(struct lyd_node *node, const char *leaf, uint64_t value, bool unknown)
 {
     if (!unknown)
-        state_write_number(writer, node, leaf, value);
+        state_put_number(node, leaf, value);
 }
 
 /* Peers. */
 
-static void add_progress(struct state_writer *writer, struct lyd_node *node,
-                         const struct drbd_peer_device *device)
+static void add_progress(struct lyd_node *node, const struct drbd_peer_device *device)
 {
     char text[24];
     double done = drbd_done(device);
     if (done < 0)
         return;
     snprintf(text, sizeof(text), "%.2f", done > 100 ? 100 : done);
-    state_write(writer, node, "done", text);
+    state_put(node, "done", text);
     if (!device->rate)
         return;
-    state_write_number(writer, node, "rate", device->rate);
+    state_put_number(node, "rate", device->rate);
     if (device->out_of_sync / device->rate <= UINT32_MAX)
-        state_write_number(writer, node, "time-left", device->out_of_sync / device->rate);
+        state_put_number(node, "time-left", device->out_of_sync / device->rate);
 }
 
-static void add_peer_device(struct state_writer *writer, struct lyd_node *node,
-                            const struct drbd_peer_device *device)
+static void add_peer_device(struct lyd_node *node, const struct drbd_peer_device *device)
 {
-    state_write(writer, node, "replication-state", drbd_known(device->replication));
-    state_write(writer, node, "disk-state", drbd_known(device->disk));
-    state_write(writer, node, "client", drbd_known(device->client));
-    add_reasons(writer, node, "resync-suspended", device->suspended);
-    add_progress(writer, node, device);
-    add_figure(writer, node, "out-of-sync", device->out_of_sync,
-               device->unknown & DRBD_OUT_OF_SYNC);
-    add_figure(writer, node, "statistics/received", device->received,
-               device->unknown & DRBD_RECEIVED);
-    add_figure(writer, node, "statistics/sent", device->sent, device->unknown & DRBD_SENT);
-    add_figure(writer, node, "statistics/pending", device->pending, device->unknown & DRBD_PENDING);
-    add_figure(writer, node, "statistics/unacked", device->unacked, device->unknown & DRBD_UNACKED);
+    state_put(node, "replication-state", drbd_known(device->replication));
+    state_put(node, "disk-state", drbd_known(device->disk));
+    state_put(node, "client", drbd_known(device->client));
+    add_reasons(node, "resync-suspended", device->suspended);
+    add_progress(node, device);
+    add_figure(node, "out-of-sync", device->out_of_sync, device->unknown & DRBD_OUT_OF_SYNC);
+    add_figure(node, "statistics/received", device->received, device->unknown & DRBD_RECEIVED);
+    add_figure(node, "statistics/sent", device->sent, device->unknown & DRBD_SENT);
+    add_figure(node, "statistics/pending", device->pending, device->unknown & DRBD_PENDING);
+    add_figure(node, "statistics/unacked", device->unacked, device->unknown & DRBD_UNACKED);
 }
 
 /*
  * Add a `peer` list entry for each other node of the resource.
  * @param resource NULL if the resource is down. The entries then have only names.
  */
-static void add_peers(struct state_writer *writer, struct lyd_node *node,
-                      const struct volume *volume, const struct drbd_resource *resource,
-                      const struct lyd_node *configured)
+static void add_peers(struct lyd_node *node, const struct volume *volume,
+                      const struct drbd_resource *resource, const struct lyd_node *configured)
 {
     CHILDREN(configured, "node", child) {
         const char *name = leaf_value(child, "name");
         if (!strcmp(name, volume->node))
             continue;
-        struct lyd_node *peer = state_write_row(writer, node, "peer", name, NULL);
+        struct lyd_node *peer = state_put_row(node, "peer", name, NULL);
         if (!resource)
             continue;
         const struct drbd_connection *connection =
             volume_connection_to(resource, configured, volume->node, name);
-        state_write(writer, peer, "connection-state",
-                    connection ? drbd_known(connection->state) : "StandAlone");
-        state_write(writer, peer, "role", connection ? connection->role : "Unknown");
-        state_write(writer, peer, "congested",
-                    connection ? drbd_known(connection->congested) : NULL);
-        state_write_time(writer, peer, "last-change", connection ? connection->changed : 0);
+        state_put(peer, "connection-state",
+                  connection ? drbd_known(connection->state) : "StandAlone");
+        state_put(peer, "role", connection ? connection->role : "Unknown");
+        state_put(peer, "congested", connection ? drbd_known(connection->congested) : NULL);
+        state_put_time(peer, "last-change", connection ? connection->changed : 0);
     }
 }
 
 /* Volumes. */
 
-static void add_volume_peers(struct state_writer *writer, struct lyd_node *node,
-                             const struct volume *volume, const struct drbd_resource *resource,
+static void add_volume_peers(struct lyd_node *node, const struct volume *volume,
+                             const struct drbd_resource *resource,
                              const struct lyd_node *configured, unsigned number)
 {
     for (size_t i = 0; i < resource->connection_count; i++) {
@@ -104,55 +95,51 @@ static void add_volume_peers(struct state_writer *writer, struct lyd_node *node,
         const struct drbd_peer_device *device = drbd_peer_device_find(connection, number);
         if (!device)
             continue;
-        struct lyd_node *peer =
-            state_write_row(writer, node, "peer",
-                            volume_peer_name(configured, volume->node, connection->name), NULL);
-        add_peer_device(writer, peer, device);
+        struct lyd_node *peer = state_put_row(
+            node, "peer", volume_peer_name(configured, volume->node, connection->name), NULL);
+        add_peer_device(peer, device);
     }
 }
 
-static void add_verification(struct state_writer *writer, struct lyd_node *node,
-                             const struct volume_runtime *runtime, unsigned number)
+static void add_verification(struct lyd_node *node, const struct volume_runtime *runtime,
+                             unsigned number)
 {
     for (size_t i = 0; runtime && i < runtime->verification_count; i++) {
         const struct volume_verification *check = &runtime->verifications[i];
         if (check->volume != number)
             continue;
-        state_write_time(writer, node, "last-verification/started", check->started);
-        state_write_time(writer, node, "last-verification/ended", check->ended);
-        state_write(writer, node, "last-verification/result", volume_result_name(check->result));
+        state_put_time(node, "last-verification/started", check->started);
+        state_put_time(node, "last-verification/ended", check->ended);
+        state_put(node, "last-verification/result", volume_result_name(check->result));
         if (check->ended)
-            state_write_number(writer, node, "last-verification/differences", check->differences);
+            state_put_number(node, "last-verification/differences", check->differences);
     }
 }
 
-static void add_device(struct state_writer *writer, struct lyd_node *node,
-                       const struct drbd_device *device)
+static void add_device(struct lyd_node *node, const struct drbd_device *device)
 {
     char path[32];
     snprintf(path, sizeof(path), "/dev/drbd%u", device->minor);
-    state_write(writer, node, "device", device->minor == DRBD_NO_MINOR ? NULL : path);
-    state_write(writer, node, "disk-state", drbd_known(device->disk));
-    state_write(writer, node, "client", drbd_known(device->client));
-    state_write(writer, node, "quorum", drbd_known(device->quorum));
-    add_figure(writer, node, "size", device->size, device->unknown & DRBD_SIZE);
-    add_figure(writer, node, "statistics/read", device->read, device->unknown & DRBD_READ);
-    add_figure(writer, node, "statistics/written", device->written, device->unknown & DRBD_WRITTEN);
-    add_figure(writer, node, "statistics/al-writes", device->al_writes,
-               device->unknown & DRBD_AL_WRITES);
-    add_figure(writer, node, "statistics/bm-writes", device->bm_writes,
-               device->unknown & DRBD_BM_WRITES);
-    add_figure(writer, node, "statistics/upper-pending", device->upper_pending,
+    state_put(node, "device", device->minor == DRBD_NO_MINOR ? NULL : path);
+    state_put(node, "disk-state", drbd_known(device->disk));
+    state_put(node, "client", drbd_known(device->client));
+    state_put(node, "quorum", drbd_known(device->quorum));
+    add_figure(node, "size", device->size, device->unknown & DRBD_SIZE);
+    add_figure(node, "statistics/read", device->read, device->unknown & DRBD_READ);
+    add_figure(node, "statistics/written", device->written, device->unknown & DRBD_WRITTEN);
+    add_figure(node, "statistics/al-writes", device->al_writes, device->unknown & DRBD_AL_WRITES);
+    add_figure(node, "statistics/bm-writes", device->bm_writes, device->unknown & DRBD_BM_WRITES);
+    add_figure(node, "statistics/upper-pending", device->upper_pending,
                device->unknown & DRBD_UPPER_PENDING);
-    add_figure(writer, node, "statistics/lower-pending", device->lower_pending,
+    add_figure(node, "statistics/lower-pending", device->lower_pending,
                device->unknown & DRBD_LOWER_PENDING);
-    state_write(writer, node, "statistics/al-suspended", drbd_known(device->al_suspended));
-    state_write(writer, node, "statistics/blocked", drbd_known(device->blocked));
+    state_put(node, "statistics/al-suspended", drbd_known(device->al_suspended));
+    state_put(node, "statistics/blocked", drbd_known(device->blocked));
 }
 
-static void add_volumes(struct state_writer *writer, struct lyd_node *node,
-                        const struct volume *volume, const struct drbd_resource *resource,
-                        const struct volume_runtime *runtime, const struct lyd_node *configured)
+static void add_volumes(struct lyd_node *node, const struct volume *volume,
+                        const struct drbd_resource *resource, const struct volume_runtime *runtime,
+                        const struct lyd_node *configured)
 {
     AUTO_FREE char *mounts = volume_has_file_system(configured) ? volume_mounts() : NULL;
 
@@ -161,19 +148,18 @@ static void add_volumes(struct state_writer *writer, struct lyd_node *node,
         unsigned number = leaf_number(child, "number");
         const struct drbd_device *device = drbd_device_find(resource, number);
         if (device)
-            add_device(writer, child, device);
-        add_verification(writer, child, runtime, number);
+            add_device(child, device);
+        add_verification(child, runtime, number);
         if (device && device->minor != DRBD_NO_MINOR && child_node(child, "file-system"))
-            state_write_flag(writer, child, "file-system/mounted",
-                             volume_is_mounted(mounts, device->minor, NULL));
-        add_volume_peers(writer, child, volume, resource, configured, number);
+            state_put_flag(child, "file-system/mounted",
+                           volume_is_mounted(mounts, device->minor, NULL));
+        add_volume_peers(child, volume, resource, configured, number);
     }
 }
 
 /* Resources. */
 
-static void add_services(struct state_writer *writer, struct lyd_node *node,
-                         const struct volume_runtime *runtime)
+static void add_services(struct lyd_node *node, const struct volume_runtime *runtime)
 {
     struct ledger_service service;
 
@@ -182,64 +168,61 @@ static void add_services(struct state_writer *writer, struct lyd_node *node,
             service.state = SERVICE_STOPPED;
         else if (service.state == SERVICE_RUNNING && runtime->on_trial)
             service.state = SERVICE_STARTING;
-        state_write(writer, (struct lyd_node *)child, "state", ledger_state_name(service.state));
+        state_put((struct lyd_node *)child, "state", ledger_state_name(service.state));
     }
 }
 
-static void add_resource(struct state_writer *writer, struct lyd_node *node,
-                         const struct volume *volume, const struct lyd_node *configured)
+static void add_resource(struct lyd_node *node, const struct volume *volume,
+                         const struct lyd_node *configured)
 {
     const char *name = leaf_value(configured, "name");
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
     const struct volume_runtime *runtime = volume_runtime_find(volume, name);
-    state_write(writer, node, "role", resource ? resource->role : NULL);
+    state_put(node, "role", resource ? resource->role : NULL);
     if (runtime) {
-        state_write(writer, node, "fault", runtime->fault);
-        state_write(writer, node, "outage", *runtime->outage ? runtime->outage : NULL);
-        add_services(writer, node, runtime);
+        state_put(node, "fault", runtime->fault);
+        state_put(node, "outage", *runtime->outage ? runtime->outage : NULL);
+        add_services(node, runtime);
     }
-    if (runtime && writer->outcome == DONE && runtime->order.kind)
-        writer->outcome = order_add_state(&runtime->order, volume_order_name(runtime->order.kind),
-                                          node, writer->err);
-    add_peers(writer, node, volume, resource, configured);
+    if (runtime && runtime->order.kind)
+        order_add_state(&runtime->order, volume_order_name(runtime->order.kind), node, NULL);
+    add_peers(node, volume, resource, configured);
     if (!resource)
         return;
-    add_reasons(writer, node, "suspended", resource->suspended);
-    state_write(writer, node, "write-ordering", drbd_known(resource->write_ordering));
-    state_write(writer, node, "may-promote", drbd_known(resource->may_promote));
+    add_reasons(node, "suspended", resource->suspended);
+    state_put(node, "write-ordering", drbd_known(resource->write_ordering));
+    state_put(node, "may-promote", drbd_known(resource->may_promote));
     if (resource->promotion_score >= 0)
-        state_write_number(writer, node, "promotion-score", (uint64_t)resource->promotion_score);
+        state_put_number(node, "promotion-score", (uint64_t)resource->promotion_score);
     if (runtime && runtime->scored && volume_is_clustered(configured))
-        state_write_number(writer, node, "cluster-score", runtime->score);
-    state_write(writer, node, "force-io-failures", drbd_known(resource->force_io_failures));
-    state_write_flag(writer, node, "split-brain", runtime && runtime->split_brain);
-    state_write_time(writer, node, "last-change", resource->changed);
-    add_volumes(writer, node, volume, resource, runtime, configured);
+        state_put_number(node, "cluster-score", runtime->score);
+    state_put(node, "force-io-failures", drbd_known(resource->force_io_failures));
+    state_put_flag(node, "split-brain", runtime && runtime->split_brain);
+    state_put_time(node, "last-change", resource->changed);
+    add_volumes(node, volume, resource, runtime, configured);
 }
 
-static void add_versions(struct state_writer *writer, struct lyd_node *node,
-                         const struct volume *volume)
+static void add_versions(struct lyd_node *node, const struct volume *volume)
 {
     if (*volume->module)
-        state_write(writer, node, "drbd/module-version", volume->module);
+        state_put(node, "drbd/module-version", volume->module);
     if (*volume->utilities)
-        state_write(writer, node, "drbd/utilities-version", volume->utilities);
+        state_put(node, "drbd/utilities-version", volume->utilities);
 }
 
 enum outcome volume_operational(struct backend *backend, const struct state_request *request,
                                 struct error *err)
 {
     struct volume *volume = backend->data;
-    struct state_writer writer = {.err = err};
     atomic_store(&volume->wanted, true);
     uv_mutex_lock(&volume->lock);
-    for (size_t i = 0; i < request->count && writer.outcome == DONE; i++) {
+    for (size_t i = 0; i < request->count; i++) {
         const struct entry *entry = request->entries[i];
         if (!strcmp(entry->unit->path, VOLUME_RESOURCE))
-            add_resource(&writer, request->nodes[i], volume, entry->node);
+            add_resource(request->nodes[i], volume, entry->node);
         else if (!strcmp(entry->unit->path, VOLUME_TOP))
-            add_versions(&writer, request->nodes[i], volume);
+            add_versions(request->nodes[i], volume);
     }
     uv_mutex_unlock(&volume->lock);
-    return writer.outcome;
+    return DONE;
 }
