@@ -11,6 +11,7 @@
 
 #include "base/cleanup_tree.h"
 #include "base/string_match.h"
+#include "base/text.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/passwords.h"
 #include "cli/grammar/change.h"
