@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/group/internal.h"
 #include "agent/group/judge.h"
 #include "agent/group/mib/member_table.h"
@@ -26,15 +27,12 @@ void group_set_server(struct group *group, const struct group_server *server)
  */
 static void read_settings(struct group *group, const struct snapshot *running)
 {
-    const struct entry *entry =
-        snapshot_find(running, schema_unit_find(group->agent->schema, GROUP_PATH), "");
-    const char *timeout = entry ? leaf_value(entry->node, "failure-timeout") : NULL;
-    const unsigned timeout_ms = timeout ? (unsigned)strtoul(timeout, NULL, 10) : 0;
+    const struct lyd_node *settings = lookup_container(group->agent->schema, running, GROUP_PATH);
+    const unsigned timeout_ms = (unsigned)leaf_number(settings, "failure-timeout");
     if (timeout_ms != group->timeout_ms && group->transport && !group_is_leaving(group))
         transport_update(group->transport, &group->membership, timeout_ms);
     group->timeout_ms = timeout_ms;
-    const char *delay = entry ? leaf_value(entry->node, "away-alarm-delay") : NULL;
-    group->away_seconds = delay ? (unsigned)strtoul(delay, NULL, 10) : 60;
+    group->away_seconds = (unsigned)leaf_number_or(settings, "away-alarm-delay", 60);
 }
 
 static void on_tick(uv_timer_t *timer)

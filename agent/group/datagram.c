@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "agent/group/internal.h"
+#include "base/ip_address.h"
 
 /*
  * Hash the key twice. The key is also used for HMAC, and HMAC replaces a long key with its hash.
@@ -21,19 +22,13 @@ uint64_t group_datagram_cookie(const struct group *group)
     return cookie;
 }
 
-bool group_read_endpoint(const char *address, int port, union group_endpoint *endpoint)
-{
-    return !uv_ip4_addr(address, port, &endpoint->narrow) ||
-           !uv_ip6_addr(address, port, &endpoint->wide);
-}
-
 void group_send_datagram(const struct group *group, uint32_t member, const void *data, size_t size)
 {
     const struct membership *membership = &group->membership;
     const struct roster_member *other = roster_find(&membership->roster, member);
     for (size_t link = 0; other && !group->is_copy && link < membership->roster.links; link++) {
-        union group_endpoint to = {0};
-        if (!group_read_endpoint(other->addresses[link], membership->port + (int)link, &to))
+        union socket_address to;
+        if (!socket_address_parse(other->addresses[link], membership->port + link, &to))
             continue;
         const int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)

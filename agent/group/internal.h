@@ -267,13 +267,6 @@ void group_end_ring(struct group *group);
  */
 void group_restart_ring(struct group *group);
 
-/**
- * Send a JSON message over the ring.
- * @param message The function takes ownership. NULL makes the call fail.
- * @return See group_send().
- */
-bool group_send_json(struct group *group, enum ring_channel channel, json_t *message);
-
 /* The following functions are defined in exchange.c. */
 
 /** Start listening to the channel RING_MEMBERS, on which members exchange their member lists. */
@@ -301,21 +294,6 @@ void group_take_roster(struct group *group, uint32_t sender, const struct roster
  * size.
  */
 unsigned group_token_ms(const struct group *group);
-
-/* The following names belong to datagram.c. */
-
-/** An address with a port. */
-union group_endpoint {
-    struct sockaddr any;
-    struct sockaddr_in narrow;
-    struct sockaddr_in6 wide;
-};
-
-/**
- * Convert a numeric IP address and a port to an endpoint. @return false if the text is not an
- * address.
- */
-bool group_read_endpoint(const char *address, int port, union group_endpoint *endpoint);
 
 /* The following functions are defined in probes.c. */
 

@@ -11,9 +11,11 @@
 #include <sys/utsname.h>
 
 #include "agent/core/origin.h"
+#include "agent/datastore/lookup.h"
 #include "agent/group/internal.h"
 #include "agent/group/token.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 
 #define DEFAULT_PORT 5415
 
@@ -95,15 +97,13 @@ enum outcome group_check_room(const struct group *group, struct error *err)
 enum outcome group_read_addresses(struct backend_call *call, struct roster_member *member,
                                   size_t *count)
 {
-    const struct lyd_node *child;
     *count = 0;
-    LY_LIST_FOR(lyd_child(call->request), child)
-    {
-        if (strcmp(LYD_NAME(child), "address") != 0 || *count == GROUP_LINKS_MAX)
-            continue;
+    CHILDREN(call->request, "address", child) {
+        if (*count == GROUP_LINKS_MAX)
+            break;
         char *address = member->addresses[(*count)++];
         if (!roster_address(lyd_get_value(child), address) || !strcmp(address, "0.0.0.0") ||
-            !strcmp(address, "::") || !strncmp(address, "fe80:", 5))
+            !strcmp(address, "::") || starts_with(address, "fe80:"))
             return refuse(&call->error, TAG_INVALID_VALUE, NULL,
                           "%s cannot be a member's address: name one that the other nodes reach.",
                           lyd_get_value(child));
@@ -145,7 +145,7 @@ static enum outcome find_door(struct group *group, struct group_door *door)
 static enum outcome give_token(struct group *group)
 {
     const struct backend_call *call = group->task.call;
-    const int64_t lifetime = strtoll(leaf_value(call->request, "lifetime"), NULL, 10);
+    const int64_t lifetime = (int64_t)leaf_number(call->request, "lifetime");
     const int64_t given = clock_now(), expires = given + lifetime * GROUP_SECOND;
     struct membership next = group->membership;
     struct group_door door;
@@ -246,8 +246,7 @@ static enum outcome check_unchanged(struct group *group, const struct roster_mem
 void group_invite(struct backend *backend, struct backend_call *call)
 {
     struct group *group = backend->data;
-    const char *port_text = leaf_value(call->request, "port");
-    const unsigned port = port_text ? (unsigned)strtoul(port_text, NULL, 10) : 0;
+    const unsigned port = (unsigned)leaf_number(call->request, "port");
     struct roster_member given = {0};
     size_t links;
     if (!group_task_begin(group, call))

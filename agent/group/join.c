@@ -10,6 +10,7 @@
 #include <sys/utsname.h>
 #include <zlib.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/group/internal.h"
 #include "agent/group/token.h"
 #include "base/clock.h"
@@ -36,7 +37,7 @@ static enum outcome check_token(const struct group *group, struct backend_call *
         return refuse(&call->error, TAG_ACCESS_DENIED, NULL,
                       "The token expired at %s: get a new one by 'noria group invite' on a member.",
                       clock_text(clock_in(rest) / GROUP_SECOND * GROUP_SECOND, time));
-    if (strtoul(leaf_value(call->request, "protocol"), NULL, 10) != GROUP_PROTOCOL)
+    if (leaf_number(call->request, "protocol") != GROUP_PROTOCOL)
         return refuse(&call->error, TAG_OPERATION_NOT_SUPPORTED, NULL,
                       "The group runs Noria " NORIA_VERSION " with protocol %d, and the new node "
                       "Noria %s with protocol %s: install the same version on both.",
@@ -188,14 +189,9 @@ static const struct lyd_value_binary *input_binary(const struct backend_call *ca
                                                    const char *name)
 {
     const struct lyd_value_binary *binary = NULL;
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(call->request), child)
-    {
-        if (strcmp(LYD_NAME(child), name) != 0)
-            continue;
-        const struct lyd_value *value = &((const struct lyd_node_term *)child)->value;
-        LYD_VALUE_GET(value, binary);
-    }
+    const struct lyd_node_term *leaf = (const void *)child_node(call->request, name);
+    if (leaf)
+        LYD_VALUE_GET(&leaf->value, binary);
     return binary;
 }
 

@@ -276,11 +276,10 @@ static void judge_metrics_address(const struct group_observation *seen, const ch
                                   struct judgement *judgement)
 {
     const struct roster *roster = &seen->membership->roster;
-    const struct unit *unit = schema_unit_find(seen->schema, METRICS);
-    const struct entry *metrics = unit ? snapshot_find(seen->running, unit, "") : NULL;
-    if (!metrics || !leaf_flag(metrics->node, "openmetrics/enabled"))
+    const struct lyd_node *metrics = lookup_container(seen->schema, seen->running, METRICS);
+    if (!leaf_flag(metrics, "openmetrics/enabled"))
         return;
-    const char *address = leaf_value(metrics->node, "openmetrics/address");
+    const char *address = leaf_value(metrics, "openmetrics/address");
     const struct roster_member *owner = roster_find_address(roster, address),
                                *self = roster_find(roster, seen->membership->self);
     for (size_t link = 0; self && owner && owner != self && link < roster->links; link++)

@@ -66,26 +66,23 @@ static void on_allowed(struct group *group, enum outcome outcome)
         return;
     }
     text_free(lines);
-    if (group->is_copy) {
-        text_add_string(
-            lines, "The other members do not know that this node has left. If this node is a copy, "
-                   "there is nothing more to do. If it is the original, run 'noria group remove ");
-        text_add_string(lines, group->task.step.name);
-        text_add_string(lines, "' on a member.\n");
-    } else if (group_present_count(group) == 1 && group_away_names(group, away)) {
-        text_add_string(lines, "No other member is present, so none knows that this node has left. "
-                               "Run 'noria group remove ");
-        text_add_string(lines, group->task.step.name);
-        text_add_string(lines, "' on one of: ");
-        text_add_string(lines, away);
-        text_add_string(lines, ". Skip that if this node was removed there already: its name may "
-                               "now belong to its replacement.\n");
-    } else if (group_away_names(group, away)) {
-        text_add_string(lines,
-                        "These members are away, and do not know yet that this node has left: ");
-        text_add_string(lines, away);
-        text_add_string(lines, ". The other members tell them when they return.\n");
-    }
+    if (group->is_copy)
+        text_printf(lines,
+                    "The other members do not know that this node has left. If this node is a "
+                    "copy, there is nothing more to do. If it is the original, run 'noria group "
+                    "remove %s' on a member.\n",
+                    group->task.step.name);
+    else if (group_present_count(group) == 1 && group_away_names(group, away))
+        text_printf(lines,
+                    "No other member is present, so none knows that this node has left. Run 'noria "
+                    "group remove %s' on one of: %s. Skip that if this node was removed there "
+                    "already: its name may now belong to its replacement.\n",
+                    group->task.step.name, away);
+    else if (group_away_names(group, away))
+        text_printf(lines,
+                    "These members are away, and do not know yet that this node has left: %s. The "
+                    "other members tell them when they return.\n",
+                    away);
     if (!group->is_copy && group_answering_count(group) < group->peer_count)
         text_add_string(lines,
                         "A member that is away or hangs still counts this node. Until it learns of "
@@ -96,17 +93,16 @@ static void on_allowed(struct group *group, enum outcome outcome)
 
 static void on_left_unreadable(struct group *group, enum outcome outcome)
 {
-    struct text *lines = &group->task.step.lines;
     if (outcome == DONE)
         outcome = group_store(group, &(struct membership){0}, group_task_error(group));
     if (outcome != DONE) {
         group_task_end(group, outcome);
         return;
     }
-    text_add_string(
-        lines, "The other members do not know that this node has left. Run 'noria group remove ");
-    text_add_string(lines, group->task.step.name);
-    text_add_string(lines, "' on a member.\n");
+    text_printf(&group->task.step.lines,
+                "The other members do not know that this node has left. Run 'noria group remove "
+                "%s' on a member.\n",
+                group->task.step.name);
     end_leaving(group);
 }
 

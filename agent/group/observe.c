@@ -2,7 +2,6 @@
  * Gathers the state of the group for group_judge(), and publishes the conditions that this function
  * finds.
  */
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
 #include "agent/group/judge.h"
+#include "base/ip_address.h"
 #include "base/milliseconds.h"
 
 #define CLOCK_LIMIT (2 * GROUP_SECOND)
@@ -53,14 +53,11 @@ static json_t *read_answering(void)
     if (getifaddrs(&links))
         return found;
     for (const struct ifaddrs *link = links; link; link = link->ifa_next) {
-        const struct sockaddr_in *narrow = (const void *)link->ifa_addr;
-        const struct sockaddr_in6 *wide = (const void *)link->ifa_addr;
+        const struct ip_address address = ip_of_socket(link->ifa_addr);
         char text[INET6_ADDRSTRLEN];
-        if (narrow && (link->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK | IFF_NOARP)) == IFF_RUNNING &&
-            (narrow->sin_family == AF_INET
-                 ? inet_ntop(AF_INET, &narrow->sin_addr, text, sizeof(text))
-                 : inet_ntop(narrow->sin_family, &wide->sin6_addr, text, sizeof(text))))
-            json_object_set_new(found, text, json_true());
+        if (address.family &&
+            (link->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK | IFF_NOARP)) == IFF_RUNNING)
+            json_object_set_new(found, ip_text(address, text), json_true());
     }
     freeifaddrs(links);
     return found;

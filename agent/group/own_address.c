@@ -1,13 +1,14 @@
 /*
  * The node's own addresses.
  */
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/group/internal.h"
+#include "base/ip_address.h"
+#include "base/string_match.h"
 
 static void find_default_interface(char name[IF_NAMESIZE])
 {
@@ -26,21 +27,16 @@ static void find_default_interface(char name[IF_NAMESIZE])
  * Rate an interface's address as a candidate for the node's main address; higher is better. 0 means
  * that other nodes cannot use it.
  */
-static int rank_of(const struct ifaddrs *entry, const char *preferred, const void **address)
+static int rank_of(const struct ifaddrs *entry, const char *preferred)
 {
-    const int family = entry->ifa_addr ? entry->ifa_addr->sa_family : AF_UNSPEC;
+    const union socket_address *address = (const void *)entry->ifa_addr;
     const int bonus = strcmp(entry->ifa_name, preferred) ? 0 : 2;
-    if (!(entry->ifa_flags & IFF_UP) || entry->ifa_flags & IFF_LOOPBACK)
+    if (!address || !(entry->ifa_flags & IFF_UP) || entry->ifa_flags & IFF_LOOPBACK)
         return 0;
-    if (family == AF_INET) {
-        *address = &((const struct sockaddr_in *)entry->ifa_addr)->sin_addr;
+    const int family = entry->ifa_addr->sa_family;
+    if (family == AF_INET)
         return bonus + 2;
-    }
-    if (family != AF_INET6)
-        return 0;
-    const struct in6_addr *ipv6 = &((const struct sockaddr_in6 *)entry->ifa_addr)->sin6_addr;
-    *address = ipv6;
-    return IN6_IS_ADDR_LINKLOCAL(ipv6) ? 0 : bonus + 1;
+    return family != AF_INET6 || IN6_IS_ADDR_LINKLOCAL(&address->v6.sin6_addr) ? 0 : bonus + 1;
 }
 
 bool group_own_address(const json_t *moving, char address[GROUP_ADDRESS_SIZE])
@@ -52,10 +48,8 @@ bool group_own_address(const json_t *moving, char address[GROUP_ADDRESS_SIZE])
     if (getifaddrs(&all))
         return false;
     for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next) {
-        const void *octets = NULL;
-        const int rank = rank_of(entry, preferred, &octets);
-        if (rank <= best || !inet_ntop(entry->ifa_addr->sa_family, octets, text, sizeof(text)) ||
-            json_object_get(moving, text))
+        const int rank = rank_of(entry, preferred);
+        if (rank <= best || json_object_get(moving, ip_text(ip_of_socket(entry->ifa_addr), text)))
             continue;
         memcpy(address, text, sizeof(text));
         best = rank;
@@ -68,7 +62,7 @@ bool group_lacks_address(const char *address)
 {
     struct ifaddrs *all;
     char text[GROUP_ADDRESS_SIZE];
-    bool found = !strncmp(address, "127.", 4); /* all of 127.0.0.0/8 is local */
+    bool found = starts_with(address, "127."); /* all of 127.0.0.0/8 is local */
     if (getifaddrs(&all))
         return false;
     for (const struct ifaddrs *entry = all; entry && !found; entry = entry->ifa_next)
@@ -82,11 +76,10 @@ void group_add_own_addresses(json_t *owners, const char *name)
 {
     struct ifaddrs *all;
     char text[GROUP_ADDRESS_SIZE];
-    const void *octets;
     if (getifaddrs(&all))
         return;
     for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next)
-        if (rank_of(entry, "", &octets) && !(entry->ifa_flags & IFF_NOARP) &&
+        if (rank_of(entry, "") && !(entry->ifa_flags & IFF_NOARP) &&
             !uv_ip_name(entry->ifa_addr, text, sizeof(text)))
             json_object_set_new(owners, text, json_string(name));
     freeifaddrs(all);

@@ -129,13 +129,10 @@ static void add_words(struct text *words, const struct lyd_node *node)
 {
     if (node->parent)
         add_words(words, lyd_parent(node));
-    text_add_string(words, " ");
-    text_add_string(words, node->schema->name);
+    text_printf(words, " %s", node->schema->name);
     for (const struct lyd_node *key = lyd_child(node); key && lysc_is_key(key->schema);
-         key = key->next) {
-        text_add_string(words, " ");
-        text_add_string(words, lyd_get_value(key));
-    }
+         key = key->next)
+        text_printf(words, " %s", lyd_get_value(key));
 }
 
 /*

@@ -29,6 +29,7 @@
 
 #include "agent/group/internal.h"
 #include "base/clock.h"
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 #define ROUND_TICKS 2
@@ -103,16 +104,16 @@ static int send_large(const struct group *group, int fd, bool is_v6)
 }
 
 static void probe_member(struct group *group, const struct roster_member *member, size_t link,
-                         const union group_endpoint *own)
+                         const union socket_address *own)
 {
     const struct membership *membership = &group->membership;
     const struct group_peer *peer = group_peer(group, member->id);
     const struct group_probed_link *seen = &peer->probed[link];
-    union group_endpoint to = {0};
+    union socket_address to = {0};
     const int fd = socket(own->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0)
         return;
-    if (group_read_endpoint(member->addresses[link], membership->port + (int)link, &to) &&
+    if (socket_address_parse(member->addresses[link], membership->port + link, &to) &&
         !privilege_bind(fd, &own->any, sizeof(*own)) && !connect(fd, &to.any, sizeof(to))) {
         const int mtu = send_large(group, fd, own->any.sa_family == AF_INET6);
         send_probe(group, fd,
@@ -187,7 +188,7 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
  * none.
  */
 static uint32_t find_sender(const struct membership *membership, size_t link,
-                            const union group_endpoint *from)
+                            const union socket_address *from)
 {
     char address[GROUP_ADDRESS_SIZE] = "";
     uv_ip_name(&from->any, address, sizeof(address));
@@ -204,7 +205,7 @@ static bool receive(struct group *group, size_t link)
 {
     char packet[IP_HEADER_MAX + sizeof(struct udphdr) + sizeof(struct probe)];
     unsigned char hmac[SHA256_DIGEST_LENGTH];
-    union group_endpoint from = {0};
+    union socket_address from = {0};
     const ssize_t size = recvfrom(group->probes.sockets[link], packet, sizeof(packet), 0, &from.any,
                                   &(socklen_t){sizeof(from)});
     if (size <= 0)
@@ -229,7 +230,7 @@ static void age(struct group_probed_link *seen)
         *seen = (struct group_probed_link){0};
 }
 
-static void open_socket(struct group_probes *probes, const union group_endpoint *own)
+static void open_socket(struct group_probes *probes, const union socket_address *own)
 {
     const int fd = privilege_open_probes(own->any.sa_family == AF_INET6);
     if (fd >= 0 && !privilege_bind(fd, &own->any, sizeof(*own)))
@@ -258,8 +259,8 @@ void group_probes_tick(struct group *group)
     }
     const bool due = probes->ticks++ % ROUND_TICKS == 0;
     for (size_t link = 0; due && link < roster->links; link++) {
-        union group_endpoint own = {0};
-        group_read_endpoint(self->addresses[link], 0, &own);
+        union socket_address own = {0};
+        socket_address_parse(self->addresses[link], 0, &own);
         if (link == probes->socket_count)
             open_socket(probes, &own);
         for (size_t i = 0; i < roster->count; i++)

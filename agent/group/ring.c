@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/group/internal.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
@@ -147,9 +148,9 @@ bool group_away_names(const struct group *group, char names[GROUP_NAMES_SIZE])
 bool group_has_too_few(const struct group *group)
 {
     const struct agent *agent = group->agent;
-    const struct unit *unit = schema_unit_find(agent->schema, "/noria-group-sync:group-sync");
-    const struct entry *settings = snapshot_find(agent->configured, unit, "");
-    const bool needs_all = settings && leaf_is(settings->node, "commit-needs", "all");
+    const struct lyd_node *settings =
+        lookup_container(agent->schema, agent->configured, "/noria-group-sync:group-sync");
+    const bool needs_all = leaf_is(settings, "commit-needs", "all");
     return (needs_all ? 1 : 2) * group_answering_count(group) < group->peer_count;
 }
 
@@ -277,11 +278,9 @@ bool group_send(struct group *group, enum ring_channel channel, const void *data
 
 bool group_send_json(struct group *group, enum ring_channel channel, json_t *message)
 {
-    char *text = message && group->up ? json_dumps(message, JSON_COMPACT) : NULL;
-    const bool sent = text && group_send(group, channel, text, strlen(text));
+    AUTO_FREE char *text = message && group && group->up ? json_dumps(message, JSON_COMPACT) : NULL;
     json_decref(message);
-    free(text);
-    return sent;
+    return text && group_send(group, channel, text, strlen(text));
 }
 
 void group_notify_listeners(struct group *group)

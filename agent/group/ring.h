@@ -17,6 +17,7 @@
 #include <stdint.h>
 
 struct group;
+struct json_t;
 
 /** The maximum size of a message, in bytes. */
 #define RING_MESSAGE_MAX ((size_t)256 << 20)
@@ -66,5 +67,12 @@ void group_listen(struct group *group, enum ring_channel channel,
  * @return false if the ring is down, the message is too large, or memory has run out.
  */
 bool group_send(struct group *group, enum ring_channel channel, const void *data, size_t size);
+
+/**
+ * Like group_send(), for a JSON message.
+ * @param group May be NULL, which makes the call fail.
+ * @param message The function takes ownership. NULL makes the call fail.
+ */
+bool group_send_json(struct group *group, enum ring_channel channel, struct json_t *message);
 
 #endif

@@ -1,8 +1,9 @@
 #include "agent/group/roster.h"
 
-#include <arpa/inet.h>
 #include <jansson.h>
 #include <string.h>
+
+#include "base/ip_address.h"
 
 bool roster_is_name(const char *name)
 {
@@ -13,12 +14,10 @@ bool roster_is_name(const char *name)
 
 int roster_address(const char *text, char canonical[GROUP_ADDRESS_SIZE])
 {
-    struct in6_addr address;
-    int family = strchr(text, ':') ? AF_INET6 : AF_INET;
-    if (inet_pton(family, text, &address) != 1)
-        return 0;
-    inet_ntop(family, &address, canonical, GROUP_ADDRESS_SIZE);
-    return family;
+    struct ip_address address;
+    if (ip_parse(text, &address))
+        ip_text(address, canonical);
+    return address.family;
 }
 
 const struct roster_member *roster_find(const struct roster *roster, uint32_t id)

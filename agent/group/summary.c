@@ -13,12 +13,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/verdict.h"
 #include "agent/group/judge.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
+#include "base/string_match.h"
 
 /*
  * The status message is repeated after this many seconds (timer ticks), even if nothing has
@@ -59,20 +61,15 @@ static json_int_t count_alarms(struct agent *agent)
 
 static json_t *judge_node(struct agent *agent)
 {
-    struct snapshot *running = agent_running(agent);
-    const struct unit *unit = schema_unit_find(agent->schema, GROUP_SERVERS);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    const size_t servers = lookup_list(agent->schema, running, GROUP_SERVERS).count;
     struct verdict verdict;
-    size_t servers = 0;
-    json_t *json = NULL;
-    if (unit)
-        snapshot_range(running, unit, &servers);
-    if (verdict_read(agent, &verdict))
-        json = json_pack("{ss ss sI sI so*}", "verdict", verdict_status_name(verdict.status),
-                         "summary", verdict.summary, "alarms", count_alarms(agent),
-                         "virtual-servers", (json_int_t)servers, GROUP_ADDRESSES,
-                         group_bound_addresses(agent->schema, running));
-    snapshot_unref(running);
-    return json;
+    if (!verdict_read(agent, &verdict))
+        return NULL;
+    return json_pack("{ss ss sI sI so*}", "verdict", verdict_status_name(verdict.status), "summary",
+                     verdict.summary, "alarms", count_alarms(agent), "virtual-servers",
+                     (json_int_t)servers, GROUP_ADDRESSES,
+                     group_bound_addresses(agent->schema, running));
 }
 
 static void judge(uv_work_t *work)
@@ -252,7 +249,7 @@ bool group_member_works(struct group *group, uint32_t member)
     const struct group_peer *peer = group_peer(group, member);
     const char *node_status =
         peer ? json_string_value(json_object_get(group_summary_of(peer), "verdict")) : NULL;
-    return node_status && (!strcmp(node_status, "well") || !strcmp(node_status, "warning"));
+    return same_string(node_status, "well") || same_string(node_status, "warning");
 }
 
 void group_summaries_open(struct group *group)

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 #define NAME "noria"
 #define PREFIX NAME "1-"
 
@@ -76,9 +78,8 @@ static size_t unpack(const char *text, struct packed *packed)
 enum group_token_fault group_token_read(const char *text, struct group_token *token)
 {
     struct packed packed = {0};
-    if (strncmp(text, PREFIX, strlen(PREFIX)) != 0) {
-        size_t number =
-            strncmp(text, NAME, strlen(NAME)) != 0 ? 0 : strspn(text + strlen(NAME), "0123456789");
+    if (!starts_with(text, PREFIX)) {
+        size_t number = starts_with(text, NAME) ? strspn(text + strlen(NAME), "0123456789") : 0;
         return number && text[strlen(NAME) + number] == '-' ? TOKEN_OTHER_VERSION : TOKEN_MISTYPED;
     }
     const size_t size = unpack(text + strlen(PREFIX), &packed);

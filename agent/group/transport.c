@@ -10,6 +10,8 @@
 
 #include "agent/group/group.h"
 #include "agent/program/child_watch.h"
+#include "base/string_match.h"
+#include "base/timer.h"
 
 /* The delay before noria-group is restarted. It doubles from AGAIN_MS up to AGAIN_MAX_MS. */
 #define AGAIN_MS 250
@@ -34,7 +36,7 @@ struct transport {
     struct program *program;
     struct child_watch *watch, *corosync_watch;
     struct connection *connection;
-    uv_timer_t again;
+    uv_timer_t *again;
     unsigned again_ms;
     bool held;
     char fault[400];      /* the reason for exiting that noria-group has printed */
@@ -208,13 +210,13 @@ static void on_line(void *arg, const char *line)
     struct transport *transport = arg;
     const char *text = strstr(line, "] ");
     log_debug(AREA_GROUP, "corosync: %s", line);
-    if (!strncmp(line, RING_FAULT, strlen(RING_FAULT)) && !*transport->fault)
+    if (starts_with(line, RING_FAULT) && !*transport->fault)
         snprintf(transport->fault, sizeof(transport->fault), "%s", line + strlen(RING_FAULT));
     /*
      * Remember corosync's last error. Skip those about buffers, which an unprivileged corosync
      * prints at every start.
      */
-    if (text && !strncmp(line, "error", 5) && !strstr(line, "buffer") && !strstr(line, "exiting"))
+    if (text && starts_with(line, "error") && !strstr(line, "buffer") && !strstr(line, "exiting"))
         snprintf(transport->last_error, sizeof(transport->last_error), "%s", text + 2);
 }
 
@@ -222,7 +224,7 @@ static void start(uv_timer_t *timer);
 
 static void start_later(struct transport *transport, const char *reason)
 {
-    uv_timer_start(&transport->again, start, transport->again_ms, 0);
+    uv_timer_start(transport->again, start, transport->again_ms, 0);
     if (transport->again_ms < AGAIN_MAX_MS)
         transport->again_ms *= 2;
     disconnect(transport);
@@ -248,7 +250,7 @@ static void on_end(void *arg, const struct program_result *result)
  */
 static const char *launch(struct transport *transport)
 {
-    uv_loop_t *loop = transport->again.loop;
+    uv_loop_t *loop = transport->again->loop;
     const struct group_key *key = &transport->membership.key;
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends))
@@ -287,15 +289,14 @@ struct transport *transport_start(uv_loop_t *loop, const struct membership *memb
     *transport = (struct transport){.events = *events,
                                     .membership = *membership,
                                     .timeout_ms = timeout_ms,
+                                    .again = timer_new(loop, transport),
                                     .again_ms = AGAIN_MS};
-    uv_timer_init(loop, &transport->again);
-    transport->again.data = transport;
     transport->watch = child_watch_start(
         loop, &(struct child_watch_options){.name = "noria-group", .program = &transport->program});
     transport->corosync_watch = child_watch_start(
         loop, &(struct child_watch_options){
                   .name = "corosync", .program = &transport->program, .grandchild = true});
-    uv_timer_start(&transport->again, start, 0, 0);
+    uv_timer_start(transport->again, start, 0, 0);
     return transport;
 }
 
@@ -303,7 +304,7 @@ void transport_hold(struct transport *transport)
 {
     transport->held = true;
     if (!launch(transport)) /* on failure the timer retries, and reports the fault */
-        uv_timer_stop(&transport->again);
+        uv_timer_stop(transport->again);
 }
 
 void transport_release(struct transport *transport)
@@ -323,11 +324,6 @@ void transport_update(struct transport *transport, const struct membership *memb
         send_configuration(transport);
 }
 
-static void on_transport_closed(uv_handle_t *timer)
-{
-    free(timer->data);
-}
-
 void transport_end(struct transport *transport)
 {
     if (!transport)
@@ -336,7 +332,8 @@ void transport_end(struct transport *transport)
     child_watch_end(transport->corosync_watch);
     program_cancel(transport->program);
     disconnect(transport);
-    uv_close((uv_handle_t *)&transport->again, on_transport_closed);
+    timer_free(transport->again);
+    free(transport);
 }
 
 struct program *transport_check(uv_loop_t *loop, const struct membership *membership,

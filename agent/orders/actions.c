@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/orders/internal.h"
 #include "agent/orders/term.h"
 #include "agent/transaction/operations.h"
@@ -22,10 +23,9 @@ static enum outcome refuse_element(struct backend_call *call, const char *elemen
 
 static enum outcome read_end(struct backend_call *call, struct order *order)
 {
-    const char *duration = leaf_value(call->request, "duration");
     const char *until = leaf_value(call->request, "until");
-    if (duration)
-        order->until = order->since + (int64_t)strtoull(duration, NULL, 10) * SECOND;
+    if (leaf_value(call->request, "duration"))
+        order->until = order->since + (int64_t)leaf_number(call->request, "duration") * SECOND;
     if (!until || !clock_of_text(until, &order->until))
         return DONE;
     if (term_is_duration(order->since, order->until))

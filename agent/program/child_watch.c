@@ -10,6 +10,7 @@
 #include "base/ipc.h"
 #include "base/stall.h"
 #include "base/task.h"
+#include "base/timer.h"
 
 /*
  * The watchdog's poll intervals: CALM_MS normally, and ALERT_MS while the child seems stuck. The
@@ -28,7 +29,7 @@ struct backlog {
 };
 
 struct child_watch {
-    uv_timer_t timer; /* must be the first field */
+    uv_timer_t *timer;
     struct child_watch_options options;
     struct backlog backlog; /* the unread data at the last poll */
     bool stopped;           /* the child was stopped at the last poll */
@@ -140,14 +141,14 @@ static void on_look(uv_timer_t *timer);
  */
 static void schedule(struct child_watch *watch, unsigned interval)
 {
-    uv_update_time(watch->timer.loop);
-    watch->pause_ms = interval - (unsigned)(uv_now(watch->timer.loop) % interval);
-    uv_timer_start(&watch->timer, on_look, watch->pause_ms, 0);
+    uv_update_time(watch->timer->loop);
+    watch->pause_ms = interval - (unsigned)(uv_now(watch->timer->loop) % interval);
+    uv_timer_start(watch->timer, on_look, watch->pause_ms, 0);
 }
 
 static void on_look(uv_timer_t *timer)
 {
-    struct child_watch *watch = (struct child_watch *)timer;
+    struct child_watch *watch = timer->data;
     const struct child_watch_options *options = &watch->options;
     const unsigned before = watch->silent_ms;
     const unsigned limit = options->urgent ? STALL_MS : REPLACE_MS;
@@ -167,15 +168,9 @@ static void on_look(uv_timer_t *timer)
 struct child_watch *child_watch_start(uv_loop_t *loop, const struct child_watch_options *options)
 {
     struct child_watch *watch = xmalloc(sizeof(*watch));
-    *watch = (struct child_watch){.options = *options};
-    uv_timer_init(loop, &watch->timer);
+    *watch = (struct child_watch){.timer = timer_new(loop, watch), .options = *options};
     schedule(watch, CALM_MS);
     return watch;
-}
-
-static void on_closed(uv_handle_t *timer)
-{
-    free(timer);
 }
 
 void child_watch_end(struct child_watch *watch)
@@ -184,5 +179,6 @@ void child_watch_end(struct child_watch *watch)
         return;
     if (watch->silent_ms >= STALL_MS)
         stall_set_child(watch->options.name, false);
-    uv_close((uv_handle_t *)&watch->timer, on_closed);
+    timer_free(watch->timer);
+    free(watch);
 }

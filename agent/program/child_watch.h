@@ -46,7 +46,7 @@ struct child_watch_options {
 /** Start watching a child. */
 struct child_watch *child_watch_start(uv_loop_t *loop, const struct child_watch_options *options);
 
-/** Stop a watch, which may be NULL. The event loop frees it later. */
+/** Stop and free a watch, which may be NULL. */
 void child_watch_end(struct child_watch *watch);
 
 #endif

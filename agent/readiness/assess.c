@@ -11,6 +11,7 @@
 #include "agent/node/vrrp_addresses.h"
 #include "agent/readiness/gateways.h"
 #include "agent/readiness/judge.h"
+#include "base/string_match.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 #define SYNC_GROUPS "/noria-vrrp:vrrp/sync-group"
@@ -194,7 +195,7 @@ static json_t *write_reason(const struct condition *fault, unsigned faulty, cons
 {
     const char *resource = fault->resource;
     char list[32], name[80], object[128] = "", more[64] = "";
-    if (strncmp(resource, own_list, strlen(own_list)) != 0 &&
+    if (!starts_with(resource, own_list) &&
         sscanf(resource, "/%*[^/]/%31[^[/][name='%79[^']", list, name) == 2)
         snprintf(object, sizeof(object), "%s %s: ", list, name);
     if (faulty > 1)

@@ -139,11 +139,7 @@ void services_send(struct services *services)
                             json_integer(services->peers[i].answered));
     json_object_set_new(message, "answers", answers);
     json_object_set_new(message, "question", json_integer(services->asked));
-    char *text = json_dumps(message, JSON_COMPACT);
-    services->unsent =
-        !text || !group_send(services->agent->group, RING_READINESS, text, strlen(text));
-    free(text);
-    json_decref(message);
+    services->unsent = !group_send_json(services->agent->group, RING_READINESS, message);
 }
 
 bool services_have_answered(const struct services *services, json_int_t question)

@@ -1,6 +1,5 @@
 #include "agent/readiness/gateways.h"
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <stdio.h>
@@ -10,39 +9,22 @@
 #include "agent/datastore/lookup.h"
 #include "agent/node/vrrp_addresses.h"
 #include "base/array.h"
-
-struct address {
-    int family;
-    unsigned char octets[16];
-};
+#include "base/ip_address.h"
 
 /*
  * A subnet of an interface. Address family 0 marks an interface that is a loopback or has no ARP.
  */
 struct gateway_subnet {
     char interface[IF_NAMESIZE];
-    struct address own, mask;
+    struct ip_address own; /* with the subnet's prefix length */
 };
 
-static struct address address_of(const struct sockaddr *socket)
-{
-    struct address address = {.family = socket->sa_family};
-    if (address.family == AF_INET)
-        memcpy(address.octets, &((const struct sockaddr_in *)socket)->sin_addr, 4);
-    else
-        memcpy(address.octets, &((const struct sockaddr_in6 *)socket)->sin6_addr, 16);
-    return address;
-}
-
-static const struct gateway_subnet *
-find_subnet(const struct gateway_links *links, const char *interface, const struct address *address)
+static const struct gateway_subnet *find_subnet(const struct gateway_links *links,
+                                                const char *interface, struct ip_address address)
 {
     for (size_t i = 0; i < links->count; i++) {
         const struct gateway_subnet *subnet = &links->subnets[i];
-        bool covers = subnet->own.family == address->family;
-        for (size_t k = 0; covers && k < sizeof address->octets; k++)
-            covers = !((subnet->own.octets[k] ^ address->octets[k]) & subnet->mask.octets[k]);
-        if (covers && !strcmp(subnet->interface, interface))
+        if (!strcmp(subnet->interface, interface) && ip_covers(subnet->own, address))
             return subnet;
     }
     return NULL;
@@ -58,14 +40,16 @@ static void add_subnet(struct gateway_links *links, const struct ifaddrs *link)
     snprintf(subnet.interface, sizeof subnet.interface, "%.*s", (int)strcspn(link->ifa_name, ":"),
              link->ifa_name);
     if (!(link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP))) {
-        if (!link->ifa_addr || !link->ifa_netmask)
+        const struct ip_address mask = ip_of_socket(link->ifa_netmask);
+        unsigned length = 0;
+        for (size_t i = 0; i < sizeof mask.octets; i++)
+            length += (unsigned)__builtin_popcount(mask.octets[i]);
+        subnet.own = ip_of_socket(link->ifa_addr);
+        if (!subnet.own.family || length == mask.length)
             return;
-        subnet.own = address_of(link->ifa_addr);
-        subnet.mask = address_of(link->ifa_netmask);
-        if (subnet.mask.octets[subnet.own.family == AF_INET ? 3 : 15] == 0xff)
-            return;
+        subnet.own.length = length;
     }
-    if (!find_subnet(links, subnet.interface, &subnet.own))
+    if (!find_subnet(links, subnet.interface, subnet.own))
         ARRAY_APPEND(links->subnets, links->count, links->room, subnet);
 }
 
@@ -81,22 +65,17 @@ static void read_links(struct gateway_links *links)
     freeifaddrs(all);
 }
 
-static int family_of(const struct lyd_node *node)
-{
-    return strchr(leaf_value(node, "address"), ':') ? AF_INET6 : AF_INET;
-}
-
 static bool shares_link(const struct gateway_links *links, const struct lyd_node *instance,
                         const struct lyd_node *real)
 {
     const char *interface = leaf_value_or(instance, "interface", "");
-    struct address address = {.family = family_of(real)};
-    if (inet_pton(address.family, leaf_value(real, "address"), address.octets) != 1)
+    struct ip_address address;
+    if (!ip_parse(leaf_value(real, "address"), &address))
         return false;
     EACH_VRRP_ADDRESS(instance, gateway) {
         const struct gateway_subnet *subnet =
-            find_subnet(links, leaf_value_or(gateway, "interface", interface), &address);
-        if (subnet && family_of(gateway) == address.family)
+            find_subnet(links, leaf_value_or(gateway, "interface", interface), address);
+        if (subnet && ip_family(leaf_value(gateway, "address")) == address.family)
             return memcmp(subnet->own.octets, address.octets, sizeof address.octets) != 0;
     }
     return false;
@@ -121,7 +100,7 @@ bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
          * no VRRP instance.
          */
         if (shares_link(links, instance, real))
-            return !find_subnet(links, interface, &(struct address){0});
+            return !find_subnet(links, interface, (struct ip_address){0});
     }
     return false;
 }

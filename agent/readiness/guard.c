@@ -16,6 +16,7 @@
 #include "agent/program/program.h"
 #include "agent/readiness/internal.h"
 #include "base/file.h"
+#include "base/timer.h"
 
 #define SOON_MS 100
 #define TOUCH_MS 1000
@@ -30,7 +31,7 @@ struct guard {
     uint64_t token;
     struct program *program;   /* The noria-guard process, or NULL. */
     struct child_watch *watch; /* Created when the first process starts. */
-    uv_timer_t timer;          /* Runs while noria-guard's input file exists or needs writing. */
+    uv_timer_t *timer;         /* Runs while noria-guard's input file exists or needs writing. */
     bool due;
     bool failing; /* A failure has already been logged. */
 };
@@ -88,10 +89,10 @@ static void start_process(struct guard *guard, const char *namespace)
                                             .socket = &fd,
                                             .done = on_ended,
                                             .arg = guard};
-    guard->program = program_start(guard->timer.loop, &options);
+    guard->program = program_start(guard->timer->loop, &options);
     if (!guard->watch)
         guard->watch = child_watch_start(
-            guard->timer.loop,
+            guard->timer->loop,
             &(struct child_watch_options){.name = "noria-guard", .program = &guard->program});
     close(fd);
 }
@@ -146,22 +147,13 @@ static void on_timer(uv_timer_t *timer)
 
 void guard_review(struct guard *guard)
 {
-    if (guard->due || (!uv_is_active((uv_handle_t *)&guard->timer) && !is_in_group(guard)))
+    if (guard->due || (!uv_is_active((uv_handle_t *)guard->timer) && !is_in_group(guard)))
         return;
     guard->due = true;
-    uv_timer_start(&guard->timer, on_timer, SOON_MS, TOUCH_MS);
+    uv_timer_start(guard->timer, on_timer, SOON_MS, TOUCH_MS);
 }
 
 /* Creating and freeing a guard. */
-
-static void on_closed(uv_handle_t *timer)
-{
-    struct guard *guard = timer->data;
-    free(guard->folder);
-    free(guard->path);
-    free(guard->temporary);
-    free(guard);
-}
 
 struct guard *guard_begin(const struct guard_owner *owner, const char *file)
 {
@@ -172,9 +164,8 @@ struct guard *guard_begin(const struct guard_owner *owner, const char *file)
                             .folder = folder,
                             .path = xformat("%s/%s", folder, file),
                             .temporary = xformat("%s/new-%s", folder, file),
-                            .token = uv_hrtime()};
-    uv_timer_init(&owner->agent->loop, &guard->timer);
-    guard->timer.data = guard;
+                            .token = uv_hrtime(),
+                            .timer = timer_new(&owner->agent->loop, guard)};
     unlink(guard->path);
     return guard;
 }
@@ -187,5 +178,9 @@ void guard_end(struct guard *guard, bool stays)
         unlink(guard->path);
     child_watch_end(guard->watch);
     program_leave(guard->program);
-    uv_close((uv_handle_t *)&guard->timer, on_closed);
+    timer_free(guard->timer);
+    free(guard->folder);
+    free(guard->path);
+    free(guard->temporary);
+    free(guard);
 }

@@ -66,8 +66,7 @@ struct guard *guard_begin(const struct guard_owner *owner, const char *file);
 void guard_review(struct guard *guard);
 
 /**
- * Stop the noria-guard process and free `guard`, which may be NULL. The event loop frees the memory
- * later.
+ * Stop the noria-guard process and free `guard`, which may be NULL.
  * @param stays Leave the process running, because the agent is exiting.
  */
 void guard_end(struct guard *guard, bool stays);

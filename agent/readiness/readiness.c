@@ -27,11 +27,6 @@ struct named_gate {
     char name[];
 };
 
-static bool has_name(const void *thing, const void *name)
-{
-    return !strcmp(((const struct named_gate *)thing)->name, name);
-}
-
 /*
  * Return the failover state of a service that is being renamed or has just been renamed. Otherwise
  * return NULL.
@@ -39,8 +34,7 @@ static bool has_name(const void *thing, const void *name)
 static struct named_gate *find_renamed(const struct services *services, enum service_kind kind,
                                        const char *name)
 {
-    struct named_gate *named =
-        hash_table_find(&services->gates[kind], hash_text(0, name), has_name, name);
+    struct named_gate *named = hash_table_find_text(&services->gates[kind], name);
     return named && named->former && milliseconds_now() < named->renamed_until ? named : NULL;
 }
 
@@ -99,12 +93,12 @@ bool readiness_has_gateway(const struct agent *agent, const char *server)
 
 static struct named_gate *find_named(struct hash_table *gates, const char *name, bool make)
 {
-    struct named_gate *named = hash_table_find(gates, hash_text(0, name), has_name, name);
+    struct named_gate *named = hash_table_find_text(gates, name);
     if (named || !make)
         return named;
     named = xcalloc(1, sizeof(*named) + strlen(name) + 1);
     memcpy(named->name, name, strlen(name) + 1);
-    hash_table_add(gates, &named->link, hash_text(0, name));
+    hash_table_add_text(gates, &named->link, named->name);
     return named;
 }
 

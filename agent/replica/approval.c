@@ -31,10 +31,7 @@ static bool is_harmless(const struct entry *entry)
     /* An exclusive director removes the services that other programs have made on the node. */
     if (leaf_is(child_node(entry->node, "reconciliation"), "exclusive", "true"))
         return false;
-    for (size_t i = 0; i < COUNT(harmless); i++)
-        if (!strcmp(entry->unit->top->name, harmless[i]))
-            return true;
-    return false;
+    return string_index(entry->unit->top->name, harmless, COUNT(harmless)) >= 0;
 }
 
 /* Return whether a per-member override is about a harmless entry that the node does not have. */

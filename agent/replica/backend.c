@@ -8,6 +8,7 @@
 #include <sys/random.h>
 
 #include "agent/datastore/journal.h"
+#include "agent/datastore/lookup.h"
 #include "agent/replica/internal.h"
 #include "agent/replica/judge.h"
 #include "agent/transaction/locks.h"
@@ -40,9 +41,9 @@ void replica_set_orders(struct replica *replica, const struct replica_orders *or
 
 bool replica_needs_all(const struct replica *replica)
 {
-    const struct entry *settings = snapshot_find(
-        replica->agent->configured, schema_unit_find(replica->agent->schema, GROUP_SYNC), "");
-    return leaf_is(settings->node, "commit-needs", "all");
+    const struct agent *agent = replica->agent;
+    return leaf_is(lookup_container(agent->schema, agent->configured, GROUP_SYNC), "commit-needs",
+                   "all");
 }
 
 const struct snapshot *replica_committed(void *replica)

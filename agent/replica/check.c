@@ -117,14 +117,12 @@ static enum outcome check_nodes(const struct replica *replica, const struct chan
         return DONE;
     const char *list = !among ? "member" : strrchr(among, '/') ? strrchr(among, '/') + 1 : among;
     struct text members = {0};
-    for (size_t i = 0; i < replica->member_count; i++) {
-        text_add_string(&members, i ? ", " : "");
-        text_add_string(&members, replica->members[i].name);
-    }
+    for (size_t i = 0; i < replica->member_count; i++)
+        text_printf(&members, "%s%s", i ? ", " : "", replica->members[i].name);
     char *path = entries_name(entry);
     refuse(err, TAG_INVALID_VALUE, path,
            "No '%s' is a member of the device group, so no node would get this. Name one of: %s.",
-           list, members.length ? members.data : "");
+           list, text_string(&members));
     text_free(&members);
     free(path);
     return REFUSED;

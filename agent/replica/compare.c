@@ -6,6 +6,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/datastore/merge.h"
 #include "agent/schema/secret_keys.h"
+#include "base/string_match.h"
 
 struct comparison {
     struct differences *found;
@@ -29,10 +30,8 @@ static char *list_instances(const struct lyd_node *first)
         if (node->schema->nodetype & LYD_NODE_TERM)
             text_add_string(&text, lyd_get_value(node));
         for (const struct lyd_node *key = lyd_child(node); key && lysc_is_key(key->schema);
-             key = key->next) {
-            text_add_string(&text, key == lyd_child(node) ? "" : " ");
-            text_add_string(&text, lyd_get_value(key));
-        }
+             key = key->next)
+            text_printf(&text, "%s%s", key == lyd_child(node) ? "" : " ", lyd_get_value(key));
     }
     return text_take(&text);
 }
@@ -95,7 +94,7 @@ static bool note_part(void *arg, const struct merge_part *part)
 static void compare_row(const struct compared_entry *row, struct differences *found)
 {
     const struct entry *ours = row->sides[SIDE_OURS], *theirs = row->sides[SIDE_THEIRS];
-    const char *leaf = strncmp(row->name, PLACEMENTS, strlen(PLACEMENTS)) != 0 ? "value" : "member";
+    const char *leaf = starts_with(row->name, PLACEMENTS) ? "member" : "value";
     if (!merge_node_differs(ours, theirs, NULL))
         return;
     struct difference *difference =

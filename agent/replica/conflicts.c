@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
@@ -116,9 +117,8 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
  */
 static bool has_other_list(const struct replica *replica, const struct lyd_node *request)
 {
-    const char *edition = leaf_value(request, "edition");
-    return edition &&
-           (strtoull(edition, NULL, 10) != protocol_conflicts(replica->protocol).edition ||
+    return leaf_value(request, "edition") &&
+           (leaf_number(request, "edition") != protocol_conflicts(replica->protocol).edition ||
             protocol_conflicts_are_outdated(replica->protocol));
 }
 

@@ -9,11 +9,13 @@
 #include <string.h>
 
 #include "agent/datastore/edit.h"
+#include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/datastore/merge.h"
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define DEVICE_GROUP "/noria-device-group:device-group"
 #define USERS "/noria-agent:netconf-server/user"
@@ -321,7 +323,7 @@ static const char *describe_value(const struct entry *row)
     const char *value = row ? leaf_value(row->node, "value") : "the shared value";
     if (!value)
         return "not set";
-    if (!strncmp(value, "noria-", strlen("noria-")) && strchr(value, ':'))
+    if (starts_with(value, "noria-") && strchr(value, ':'))
         return strchr(value, ':') + 1;
     return *value ? value : "''";
 }
@@ -355,14 +357,13 @@ static void compare_rows(struct comparison *comparison, const struct change *cha
 static void report_user(struct comparison *comparison, const struct change *change)
 {
     const struct entry *user = change->before ? change->before : change->after;
-    const struct entry *access =
-        snapshot_find(change->before ? comparison->own : comparison->group,
-                      schema_unit_find(comparison->view->schema, ACCESS), "");
+    const struct lyd_node *access = lookup_container(
+        comparison->view->schema, change->before ? comparison->own : comparison->group, ACCESS);
     struct words groups = {""};
     if (!user || (change->before && change->after) ||
         comparison->take == (change->before ? GROUP_TAKE_GROUP : GROUP_TAKE_NODE))
         return;
-    CHILDREN(access ? child_node(access->node, "groups") : NULL, "group", group) {
+    CHILDREN(child_node(access, "groups"), "group", group) {
         CHILDREN(group, "user-name", name)
             if (leaf_is(user->node, "name", lyd_get_value(name)))
                 add_word(&groups, leaf_value(group, "name"));
@@ -394,11 +395,8 @@ static void compare_change(struct comparison *comparison, const struct change *c
 static void join_placements(struct comparison *comparison, const struct snapshot *own)
 {
     const struct schema *schema = comparison->view->schema;
-    size_t count;
-    const size_t first =
-        snapshot_range(comparison->group, schema_unit_find(schema, PLACEMENTS), &count);
-    for (size_t i = first; i < first + count; i++) {
-        const char *path = leaf_value(comparison->group->entries[i]->node, "path");
+    EACH_ENTRY(schema, comparison->group, PLACEMENTS, placement) {
+        const char *path = leaf_value(placement->node, "path");
         struct lyd_node *tree;
         const struct lyd_node *node = find_node(schema, own, path, &tree);
         if (node)
@@ -413,7 +411,7 @@ static bool is_made_anew(const struct comparison *comparison, const struct entry
     for (size_t i = 0; i < comparison->put_count; i++) {
         const struct entry *made = comparison->puts[i];
         if (made->unit == row->unit && !strcmp(made->key, row->key))
-            return wire_same(leaf_value(made->node, "value"), leaf_value(row->node, "value"));
+            return same_string(leaf_value(made->node, "value"), leaf_value(row->node, "value"));
     }
     return false;
 }

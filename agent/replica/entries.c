@@ -9,6 +9,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/replica/compare.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 /* Serialising configuration entries as XML. */
 
@@ -38,7 +39,7 @@ bool shared_changes_find(const struct effective_view *view, const struct snapsho
         struct entry_change found = {
             .before = text_of(sharing_shared(view->sharing, change->before), &failed),
             .after = text_of(sharing_shared(view->sharing, change->after), &failed)};
-        if (failed || wire_same(found.before, found.after))
+        if (failed || same_string(found.before, found.after))
             continue;
         changes->destroy = changes->destroy || (rule->destroys && rule->destroys(change));
         found.name = entries_name(change->after ? change->after : change->before);

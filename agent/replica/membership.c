@@ -269,8 +269,7 @@ static enum outcome take_package(const struct replica *replica, const struct pac
     reconcile(&work);
     const enum outcome outcome =
         work.failed ? fail_memory(err)
-                    : entries_change(replica->view, own,
-                                     work.changes.length ? work.changes.data : "", group, err);
+                    : entries_change(replica->view, own, text_string(&work.changes), group, err);
     reconciliation_clear(&work);
     return outcome;
 }

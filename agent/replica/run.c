@@ -143,8 +143,7 @@ static void prepared(struct transaction_gate *gate, struct transaction *transact
     if (texts.failed || terms.failed)
         run->next = NEXT_ABANDON;
     else
-        protocol_prepared(run->replica->protocol, common, texts.length ? texts.data : "",
-                          terms.data);
+        protocol_prepared(run->replica->protocol, common, text_string(&texts), terms.data);
     shared_changes_clear(&shared);
     text_free(&texts);
     text_free(&terms);

@@ -11,6 +11,7 @@
 #include "agent/replica/internal.h"
 #include "agent/replica/judge.h"
 #include "agent/transaction/locks.h"
+#include "base/string_match.h"
 
 struct obstacle {
     char text[256];
@@ -66,7 +67,7 @@ static size_t show_sync_states(struct replica *replica, struct replica_observati
             protocol_sync_state(replica->protocol, replica->members[i].id, &reason);
         in_sync += sync == MEMBER_IN_SYNC;
         group_set_passed_over(replica->agent->group, replica->members[i].id,
-                              wire_same(reason, PROTOCOL_SILENT));
+                              same_string(reason, PROTOCOL_SILENT));
         if (sync == MEMBER_BEHIND || sync == MEMBER_JOINING)
             group_set_sync_state(replica->agent->group, replica->members[i].id, names[sync],
                                  find_obstacle(replica).text);

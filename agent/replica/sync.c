@@ -83,18 +83,18 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
     struct text lines = {.may_fail = true};
     replica_differences_list(replica->view, run->job_request.base, run->job_request.target,
                              run->job->member, &lines, &call->error);
-    text_add_string(&lines, orders->length ? orders->data : "");
+    text_add_string(&lines, text_string(orders));
     replica_hide_differences(replica->agent, call->origin, &lines);
     if (changes->destroy)
         text_add_string(&lines, "These changes remove volumes or destroy data on this node.\n");
-    if (run->job->founds) {
-        text_add_string(&lines, run->job->member);
-        text_add_string(&lines, " has lost the group's configuration. All members that are present "
-                                "start anew with what it has now.\n");
-    } else if (changes->count && replica->member_count > 2) {
+    if (run->job->founds)
+        text_printf(&lines,
+                    "%s has lost the group's configuration. All members that are present "
+                    "start anew with what it has now.\n",
+                    run->job->member);
+    else if (changes->count && replica->member_count > 2)
         text_add_string(&lines,
                         "The members that are in sync with this node get these changes, too.\n");
-    }
     if (lines.failed)
         fail_memory(&call->error);
     char *rest = NULL, *line = lines.length ? strtok_r(lines.data, "\n", &rest) : NULL;

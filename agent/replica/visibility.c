@@ -5,6 +5,7 @@
 #include "agent/access/access.h"
 #include "agent/core/origin.h"
 #include "agent/replica/internal.h"
+#include "base/string_match.h"
 
 static bool reads_everything(struct agent *agent, const struct origin *origin)
 {
@@ -17,7 +18,7 @@ static bool reads_everything(struct agent *agent, const struct origin *origin)
          * Skip noria-group-sync. Its per-member overrides only repeat data from other parts of the
          * configuration, whose access rights are checked anyway.
          */
-        if (strncmp(unit->path, GROUP_SYNC, strlen(GROUP_SYNC)) != 0)
+        if (!starts_with(unit->path, GROUP_SYNC))
             reads = access_covers(&access, unit, ACCESS_READ);
     }
     access_end(&access);

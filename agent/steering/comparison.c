@@ -84,15 +84,13 @@ static void describe(struct text *lines, const struct order_page *page, const st
 {
     struct steering_names names;
     struct steering_key key;
-    char line[1024];
     if (page->scope == ORDER_ON_REAL && steering_key_of_target(page->target, &names, &key))
-        snprintf(line, sizeof(line), "The order %s by %s on the real server %s port %u of %s %s.\n",
-                 steering_order_name((enum steering_order_kind)order->kind), order->owner,
-                 key.address, (unsigned)key.port, key.virtual_server, result);
+        text_printf(lines, "The order %s by %s on the real server %s port %u of %s %s.\n",
+                    steering_order_name((enum steering_order_kind)order->kind), order->owner,
+                    key.address, (unsigned)key.port, key.virtual_server, result);
     else
-        snprintf(line, sizeof(line), "The order drain by %s on the host %s %s.\n", order->owner,
-                 page->target, result);
-    text_add_string(lines, line);
+        text_printf(lines, "The order drain by %s on the host %s %s.\n", order->owner, page->target,
+                    result);
 }
 
 /*

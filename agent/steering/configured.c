@@ -76,8 +76,7 @@ struct steering_record *steering_record_for(struct steering *steering,
 
 static bool is_enabled(const struct lyd_node *node)
 {
-    const char *value = node ? leaf_value(node, "enabled") : NULL;
-    return node && (!value || !strcmp(value, "true"));
+    return node && !leaf_is(node, "enabled", "false");
 }
 
 bool steering_is_enabled(struct agent *agent, const struct steering_key *key)
@@ -87,60 +86,41 @@ bool steering_is_enabled(struct agent *agent, const struct steering_key *key)
            (!key->address || is_enabled(steering_configured_in(server, key)));
 }
 
-static enum steering_order_kind kind_of(const char *name)
-{
-    static const enum steering_order_kind kinds[] = {STEERING_ORDER_UP, STEERING_ORDER_DOWN,
-                                                     STEERING_ORDER_DRAIN};
-    for (size_t i = 0; name && i < COUNT(kinds); i++)
-        if (!strcmp(name, steering_order_name(kinds[i])))
-            return kinds[i];
-    return STEERING_ORDER_NONE;
-}
-
 /* Copy a text, and cut it between two characters if it is too long. */
 static void copy_text(char *to, size_t size, const char *text)
 {
-    size_t length = text ? strlen(text) : 0;
+    size_t length = strlen(text);
     if (length >= size)
         for (length = size - 1; length && ((unsigned char)text[length] & 0xc0) == 0x80; length--)
             continue;
-    memcpy(to, text ? text : "", length);
+    memcpy(to, text, length);
     to[length] = '\0';
 }
 
 bool steering_waits_for_ties(const struct lyd_node *drain)
 {
-    const char *end = leaf_value(drain, "wait-for");
-    return end && !strcmp(end, "persistence");
+    return leaf_is(drain, "wait-for", "persistence");
 }
 
 struct steering_order steering_order_in(const struct lyd_node *real)
 {
-    const struct lyd_node *node = real ? child_node(real, "maintenance") : NULL;
-    const char *owner = node ? leaf_value(node, "owner") : NULL;
-    const char *reason = node ? leaf_value(node, "reason") : NULL;
-    struct steering_order order = {.kind = kind_of(node ? leaf_value(node, "order") : NULL)};
+    const struct lyd_node *node = child_node(real, "maintenance");
+    struct steering_order order = {.kind = steering_order_kind_of(leaf_value(node, "order"))};
     if (order.kind == STEERING_ORDER_NONE)
         return order;
     order.configured = true;
     order.ties = order.kind == STEERING_ORDER_DRAIN && steering_waits_for_ties(node);
     order.since = clock_now();
-    copy_text(order.owner, sizeof(order.owner), owner);
-    copy_text(order.reason, sizeof(order.reason), reason);
+    copy_text(order.owner, sizeof(order.owner), leaf_value_or(node, "owner", ""));
+    copy_text(order.reason, sizeof(order.reason), leaf_value_or(node, "reason", ""));
     return order;
-}
-
-/* The node of a real server in running, or NULL. Borrowed. */
-static const struct lyd_node *find_real(const struct agent *agent, const struct steering_key *key)
-{
-    const struct lyd_node *server = find_virtual(agent, key->virtual_server);
-    return server ? steering_configured_in(server, key) : NULL;
 }
 
 void steering_configured_order(const struct agent *agent, const struct steering_key *key,
                                struct steering_order *order)
 {
-    *order = steering_order_in(find_real(agent, key));
+    *order =
+        steering_order_in(steering_configured_in(find_virtual(agent, key->virtual_server), key));
     if (!order->kind)
         hosts_order(agent->steering, key->address, order);
 }

@@ -121,13 +121,10 @@ static bool each_real(const struct agent *agent, const struct snapshot *running,
                       bool (*function)(void *arg, const struct steering_key *key), void *arg)
 {
     EACH_ENTRY(agent->schema, running, UNIT, entry) {
-        const struct lyd_node *server = entry->node, *child;
-        LY_LIST_FOR(lyd_child(server), child)
-        {
-            if (strcmp(LYD_NAME(child), "real-server") != 0 ||
-                strcmp(leaf_value(child, "address"), address) != 0)
+        CHILDREN(entry->node, "real-server", real) {
+            if (!leaf_is(real, "address", address))
                 continue;
-            struct steering_key key = steering_key_of(child, leaf_value(server, "name"));
+            struct steering_key key = steering_key_of(real, leaf_value(entry->node, "name"));
             if (function(arg, &key))
                 return true;
         }
@@ -354,7 +351,7 @@ static void give(struct backend_call *call, const char *address, const struct or
 void hosts_drain(struct backend *backend, struct backend_call *call)
 {
     const char *address = leaf_value(call->request, "address");
-    const char *timeout = leaf_value(call->request, "timeout");
+    const uint64_t timeout = leaf_number(call->request, "timeout");
     struct order order;
     enum outcome outcome = order_of_call(call, HOST_DRAIN, &order);
     if (outcome == DONE && !each_real(backend->agent, call->running, address, is_there, NULL) &&
@@ -365,8 +362,8 @@ void hosts_drain(struct backend *backend, struct backend_call *call)
         call_done(call, outcome);
         return;
     }
-    if (timeout && strcmp(timeout, "0") != 0)
-        order.until = order.since + (int64_t)strtoull(timeout, NULL, 10) * SECOND;
+    if (timeout)
+        order.until = order.since + (int64_t)timeout * SECOND;
     order.marks = steering_waits_for_ties(call->request) ? TIES : 0;
     give(call, address, &order);
 }

@@ -113,7 +113,7 @@ struct steering {
      */
     struct shared_orders *shared;
     struct group_progress progress;
-    uv_timer_t look; /**< Runs while a member of a device group has any drain (progress.c). */
+    uv_timer_t *look; /**< Runs while a member of a device group has any drain (progress.c). */
     /** Operators' orders on whole virtual servers, such as stand-by. Owned. */
     struct serving *serving;
     struct state_file *verdicts; /**< The file of check results. */
@@ -160,6 +160,9 @@ static inline bool steering_is_operators(const struct steering_order *order)
 {
     return order->kind && order->kind != STEERING_ORDER_LEAVE && !order->configured && !order->host;
 }
+
+/** Return the kind for which steering_order_name() gives `name`, or else STEERING_ORDER_NONE. */
+enum steering_order_kind steering_order_kind_of(const char *name);
 
 /** Convert a struct steering_order to the generic struct order of agent/orders. */
 struct order steering_general_order(const struct steering_order *order);

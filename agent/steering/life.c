@@ -7,6 +7,7 @@
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/timer.h"
 
 /* How long verdicts wait to be stored with others. */
 #define VERDICTS_MS 3000
@@ -22,12 +23,6 @@ static void closed(uv_handle_t *turn)
     ways_close(steering->ways);
     uv_mutex_destroy(&steering->lock);
     free(steering);
-}
-
-static void on_timer_closed(uv_handle_t *timer)
-{
-    struct steering *steering = timer->data;
-    uv_close((uv_handle_t *)&steering->turn, closed);
 }
 
 static void on_turn(uv_idle_t *turn)
@@ -74,8 +69,8 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     steering->agent = agent;
     steering->on_turn = on_turn;
     uv_idle_init(&agent->loop, &steering->turn);
-    uv_timer_init(&agent->loop, &steering->look);
-    steering->turn.data = steering->look.data = steering;
+    steering->turn.data = steering;
+    steering->look = timer_new(&agent->loop, steering);
     /* The clock makes the questions higher than those from before a restart. */
     steering->progress = (struct group_progress){.question = clock_now(), .due = true};
     agent->steering = steering;
@@ -114,6 +109,6 @@ void steering_stop(struct agent *agent)
     transactions_unfollow(agent->transactions, &steering->transactions);
     renames_unfollow(agent->transactions, &steering->renames);
     agent->steering = NULL;
-    uv_idle_stop(&steering->turn);
-    uv_close((uv_handle_t *)&steering->look, on_timer_closed);
+    timer_free(steering->look);
+    uv_close((uv_handle_t *)&steering->turn, closed);
 }

@@ -54,31 +54,22 @@ static void bring_about(struct steering *steering, const struct steering_key *ke
         follow_host(steering, key, &now.order);
 }
 
-static bool is_real(const struct lyd_node *node)
-{
-    return node->schema && !strcmp(node->schema->name, "real-server");
-}
-
 static bool configures_order(const struct entry *server)
 {
-    const struct lyd_node *child = lyd_child(server->node);
-    while (child && !(is_real(child) && leaf_value(child, "maintenance/order")))
-        child = child->next;
-    return child;
+    CHILDREN(server->node, "real-server", real)
+        if (leaf_value(real, "maintenance/order"))
+            return true;
+    return false;
 }
 
 static void check_servers(struct steering *steering, const struct entry *before,
                           const struct entry *after)
 {
     const char *name = leaf_value(after->node, "name");
-    const struct lyd_node *real;
     if (!steering->hosts.count && !configures_order(after) &&
         !steering_table_service(&steering->table, name))
         return;
-    LY_LIST_FOR(lyd_child(after->node), real)
-    {
-        if (!is_real(real))
-            continue;
+    CHILDREN(after->node, "real-server", real) {
         struct steering_key key = steering_key_of(real, name);
         struct steering_order wanted = steering_order_in(real);
         const struct steering_record *record = steering_table_find(&steering->table, &key);

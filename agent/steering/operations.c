@@ -10,6 +10,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
 #include "agent/steering/steering.h"
@@ -18,6 +19,7 @@
 #include "base/text.h"
 
 #define SECOND ((int64_t)1000000000)
+#define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 
 /* A call at work: it ends when the orders on all of its real servers are stored. */
 struct giving {
@@ -81,13 +83,11 @@ static enum outcome read_order(struct backend_call *call, enum steering_order_ki
         return outcome;
     memcpy(order->owner, given.owner, sizeof(order->owner));
     memcpy(order->reason, given.reason, sizeof(order->reason));
-    const char *weight = leaf_value(call->request, "weight");
-    const char *timeout = leaf_value(call->request, "timeout");
+    const uint64_t timeout = leaf_number(call->request, "timeout");
     order->ties = steering_waits_for_ties(call->request);
-    if (weight)
-        order->weight = (int32_t)strtol(weight, NULL, 10);
-    if (timeout && strcmp(timeout, "0") != 0)
-        order->until = order->since + (int64_t)strtoull(timeout, NULL, 10) * SECOND;
+    order->weight = (int32_t)leaf_number(call->request, "weight");
+    if (timeout)
+        order->until = order->since + (int64_t)timeout * SECOND;
     return DONE;
 }
 
@@ -168,15 +168,7 @@ static void give_all(struct giving *giving, const struct lyd_node *server,
     struct backend_call *call = giving->call;
     struct agent *agent = call->backend->agent;
     const char *name = leaf_value(server, "name");
-    char *predicate = entry_key_of(server);
-    const struct unit *unit = schema_unit_of_list(agent->schema, server->schema);
-    const struct entry *entry = predicate ? snapshot_find(call->running, unit, predicate) : NULL;
-    const struct lyd_node *child;
-    free(predicate);
-    LY_LIST_FOR(entry ? lyd_child(entry->node) : NULL, child)
-    {
-        if (strcmp(LYD_NAME(child), "real-server") != 0)
-            continue;
+    CHILDREN(lookup_node(agent->schema, call->running, UNIT, name), "real-server", child) {
         struct steering_key key = steering_key_of(child, name);
         struct steering_server now;
         steering_read(agent, &key, &now);
@@ -187,8 +179,10 @@ static void give_all(struct giving *giving, const struct lyd_node *server,
     }
 }
 
-static void run(struct backend_call *call, enum steering_order_kind kind)
+/* An action has the name of the order that it gives. "resume" is no order's name: it gives none. */
+static void run_action(struct backend *backend, struct backend_call *call)
 {
+    const enum steering_order_kind kind = steering_order_kind_of(LYD_NAME(call->request));
     struct giving *giving = xmalloc(sizeof(*giving));
     const struct lyd_node *target = lyd_parent(call->request);
     *giving = (struct giving){.call = call, .waiting = 1};
@@ -201,45 +195,20 @@ static void run(struct backend_call *call, enum steering_order_kind kind)
     end_one(giving);
 }
 
-static void run_drain(struct backend *backend, struct backend_call *call)
-{
-    run(call, STEERING_ORDER_DRAIN);
-}
-
-static void run_force_down(struct backend *backend, struct backend_call *call)
-{
-    run(call, STEERING_ORDER_DOWN);
-}
-
-static void run_force_up(struct backend *backend, struct backend_call *call)
-{
-    run(call, STEERING_ORDER_UP);
-}
-
-static void run_override_weight(struct backend *backend, struct backend_call *call)
-{
-    run(call, STEERING_ORDER_WEIGHT);
-}
-
-static void run_resume(struct backend *backend, struct backend_call *call)
-{
-    run(call, STEERING_ORDER_NONE);
-}
-
-#define SERVER "/noria-virtual-server:virtual-servers/virtual-server/"
+#define SERVER UNIT "/"
 #define REAL SERVER "real-server/"
 
 const struct backend_operation steering_operations[] = {
-    {.path = REAL "noria-operations:drain", .run = run_drain},
-    {.path = REAL "noria-operations:force-down", .run = run_force_down},
-    {.path = REAL "noria-operations:force-up", .run = run_force_up},
-    {.path = REAL "noria-operations:override-weight", .run = run_override_weight},
-    {.path = REAL "noria-operations:resume", .run = run_resume},
-    {.path = SERVER "noria-operations:drain", .run = run_drain},
-    {.path = SERVER "noria-operations:force-down", .run = run_force_down},
-    {.path = SERVER "noria-operations:force-up", .run = run_force_up},
-    {.path = SERVER "noria-operations:override-weight", .run = run_override_weight},
-    {.path = SERVER "noria-operations:resume", .run = run_resume},
+    {.path = REAL "noria-operations:drain", .run = run_action},
+    {.path = REAL "noria-operations:force-down", .run = run_action},
+    {.path = REAL "noria-operations:force-up", .run = run_action},
+    {.path = REAL "noria-operations:override-weight", .run = run_action},
+    {.path = REAL "noria-operations:resume", .run = run_action},
+    {.path = SERVER "noria-operations:drain", .run = run_action},
+    {.path = SERVER "noria-operations:force-down", .run = run_action},
+    {.path = SERVER "noria-operations:force-up", .run = run_action},
+    {.path = SERVER "noria-operations:override-weight", .run = run_action},
+    {.path = SERVER "noria-operations:resume", .run = run_action},
     {.path = SERVER "serve", .run = serving_order},
     {.path = SERVER "stand-by", .run = serving_order},
     {.path = SERVER "release", .run = serving_order},

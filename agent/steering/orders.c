@@ -9,6 +9,7 @@
 #include "agent/steering/notices.h"
 #include "agent/transaction/transaction.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 /* How often a drain that waits is told of, in nanoseconds. */
 #define TELL_EVERY (10 * UINT64_C(1000000000))
@@ -144,6 +145,14 @@ static const struct orders_type type = {
 const char *steering_order_name(enum steering_order_kind kind)
 {
     return kinds[kind].name;
+}
+
+enum steering_order_kind steering_order_kind_of(const char *name)
+{
+    for (enum steering_order_kind kind = 0; kinds[kind].name; kind++)
+        if (same_string(kinds[kind].name, name))
+            return kind;
+    return STEERING_ORDER_NONE;
 }
 
 void steering_orders_open(struct steering *steering)

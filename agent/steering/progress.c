@@ -135,7 +135,7 @@ json_t *progress_turn(struct steering *steering)
         return NULL;
     json_t *reals = json_object();
     if (list_reals(steering, reals) || steering->hosts.count)
-        uv_timer_start(&steering->look, on_timer, LOOK_MS, 0);
+        uv_timer_start(steering->look, on_timer, LOOK_MS, 0);
     json_t *report = json_pack("{so so sI so}", keys[ORDER_ON_REAL], reals, keys[ORDER_ON_HOST],
                                hosts_list_draining(steering), "question",
                                (json_int_t)progress->question, "answers", list_answers(progress));

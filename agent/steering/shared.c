@@ -17,6 +17,7 @@
 #include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
 #include "base/clock.h"
+#include "base/timer.h"
 
 #define ANSWER_MS 2000
 
@@ -67,19 +68,13 @@ struct shared_orders {
     json_int_t serial;
     struct sharing *sharings; /* The waiting calls, oldest first. */
     struct transactions_follower follower;
-    uv_timer_t answer, prune;
-    int open_timers;
+    uv_timer_t *answer, *prune;
 };
 
 /* Send a message to the group. Takes ownership of the message. */
 static bool send_json(struct shared_orders *shared, json_t *message)
 {
-    struct group *group = shared->steering->agent->group;
-    char *text = message && group ? json_dumps(message, JSON_COMPACT) : NULL;
-    const bool sent = text && group_send(group, RING_ORDERS, text, strlen(text));
-    json_decref(message);
-    free(text);
-    return sent;
+    return group_send_json(shared->steering->agent->group, RING_ORDERS, message);
 }
 
 /* Applying the group's operators' orders on this node. */
@@ -343,7 +338,7 @@ static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcom
 {
     struct sharing *sharing = (struct sharing *)waiter;
     sharing->stored = true;
-    answer_calls(&sharing->shared->answer);
+    answer_calls(sharing->shared->answer);
 }
 
 /*
@@ -442,7 +437,7 @@ static void take_answer(struct shared_orders *shared, uint32_t sender, json_t *m
     for (struct sharing *sharing = shared->sharings; sharing; sharing = sharing->next)
         if (sharing->serial == serial && sharing->holder_count < GROUP_MEMBERS_MAX)
             sharing->holders[sharing->holder_count++] = sender;
-    answer_calls(&shared->answer);
+    answer_calls(shared->answer);
 }
 
 static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
@@ -476,10 +471,10 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
     json_decref(slots);
     progress_meet(shared->steering);
     if (count && count == group_members(shared->steering->agent->group, members))
-        uv_timer_start(&shared->prune, prune, TOGETHER_MS, PRUNE_MS);
+        uv_timer_start(shared->prune, prune, TOGETHER_MS, PRUNE_MS);
     else
-        uv_timer_stop(&shared->prune);
-    answer_calls(&shared->answer);
+        uv_timer_stop(shared->prune);
+    answer_calls(shared->answer);
 }
 
 /* Starting and stopping. */
@@ -523,26 +518,17 @@ void shared_orders_open(struct steering *steering)
      * Start the serial numbers from the clock, so that an acknowledgement from before a restart
      * cannot match a new call.
      */
-    *shared = (struct shared_orders){.steering = steering, .serial = clock_now(), .open_timers = 2};
+    *shared = (struct shared_orders){.steering = steering, .serial = clock_now()};
     shared->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, shared);
-    uv_timer_init(&agent->loop, &shared->answer);
-    uv_timer_init(&agent->loop, &shared->prune);
-    shared->answer.data = shared->prune.data = steering->shared = shared;
+    shared->answer = timer_new(&agent->loop, shared);
+    shared->prune = timer_new(&agent->loop, shared);
+    steering->shared = shared;
     shared->follower = (struct transactions_follower){.ended = on_transaction, .arg = shared};
     replica_set_orders(agent->replica, &shared_comparison);
     transactions_follow(agent->transactions, &shared->follower);
     group_listen(agent->group, RING_ORDERS,
                  &(struct ring_listener){on_message, on_changed, shared});
     follow_membership(shared);
-}
-
-static void on_closed(uv_handle_t *timer)
-{
-    struct shared_orders *shared = timer->data;
-    if (--shared->open_timers)
-        return;
-    order_book_clear(&shared->book);
-    free(shared);
 }
 
 void shared_orders_close(struct steering *steering)
@@ -553,8 +539,10 @@ void shared_orders_close(struct steering *steering)
     replica_set_orders(steering->agent->replica, NULL);
     steering->shared = NULL;
     state_file_close(shared->file);
-    answer_calls(&shared->answer); /* The group has stopped, so no call has to wait any more. */
+    answer_calls(shared->answer); /* The group has stopped, so no call has to wait any more. */
     transactions_unfollow(steering->agent->transactions, &shared->follower);
-    uv_close((uv_handle_t *)&shared->answer, on_closed);
-    uv_close((uv_handle_t *)&shared->prune, on_closed);
+    timer_free(shared->answer);
+    timer_free(shared->prune);
+    order_book_clear(&shared->book);
+    free(shared);
 }

@@ -18,6 +18,7 @@
 #include "agent/steering/internal.h"
 #include "base/array.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 #define FILE_NAME "check-marks"
 /*
@@ -41,8 +42,10 @@ struct ways {
 
 /* -- Lists ------------------------------------------------------------------------------------ */
 
-static int compare(const struct steering_key *key, const struct way *way)
+static int compare(const void *wanted, const void *element)
 {
+    const struct steering_key *key = wanted;
+    const struct way *way = *(struct way *const *)element;
     int order = strcmp(key->virtual_server, way->virtual_server);
     if (!order && key->address)
         order = strcmp(key->address, way->address);
@@ -55,28 +58,19 @@ static int compare(const struct steering_key *key, const struct way *way)
  */
 static size_t place_of(const struct ways *ways, const struct steering_key *key)
 {
-    size_t low = 0, high = ways->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (compare(key, ways->by_key[middle]) > 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return array_lower_bound(key, ways->by_key, ways->count, sizeof(struct way *), compare);
+}
+
+static int compare_mark(const void *wanted, const void *element)
+{
+    const uint32_t mark = *(const uint32_t *)wanted, other = (*(struct way *const *)element)->mark;
+    return (mark > other) - (mark < other);
 }
 
 static size_t place_of_mark(const struct ways *ways, uint32_t mark)
 {
-    size_t low = 0, high = ways->marked;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (mark > ways->by_mark[middle]->mark)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return array_lower_bound(&mark, ways->by_mark, ways->marked, sizeof(struct way *),
+                             compare_mark);
 }
 
 static void insert(struct way **list, size_t *count, size_t place, struct way *way)
@@ -95,8 +89,8 @@ static void take_out(struct way **list, size_t *count, size_t place)
 struct way *ways_find(const struct ways *ways, const struct steering_key *key)
 {
     size_t place = ways ? place_of(ways, key) : 0;
-    return ways && place < ways->count && !compare(key, ways->by_key[place]) ? ways->by_key[place]
-                                                                             : NULL;
+    return ways && place < ways->count && !compare(key, &ways->by_key[place]) ? ways->by_key[place]
+                                                                              : NULL;
 }
 
 struct way *ways_marked(const struct ways *ways, uint32_t mark)
@@ -377,11 +371,9 @@ void steering_lose_ways(struct agent *agent, const char *director)
 {
     size_t count;
     struct way *const *ways = ways_of(steering_ways(agent), NULL, &count);
-    for (size_t i = 0; i < count; i++) {
-        const char *path = ways[i]->director;
-        if (path && director ? !strcmp(path, director) : path == director)
+    for (size_t i = 0; i < count; i++)
+        if (same_string(ways[i]->director, director))
             ways[i]->settled = ways[i]->ready = false;
-    }
 }
 
 void steering_set_marks(struct agent *agent, uint32_t first, uint32_t last)

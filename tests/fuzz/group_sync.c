@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/replica/protocol/protocol.h"
+#include "base/string_match.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -68,7 +69,7 @@ static bool each(void *arg, void (*function)(void *context, const char *name, co
 
 static bool compare(void *arg, const struct entry_versions *entry, struct differences *found)
 {
-    const bool conflict = !wire_same(entry->base, entry->texts[SIDE_THEIRS]);
+    const bool conflict = !same_string(entry->base, entry->texts[SIDE_THEIRS]);
     struct difference *difference =
         differences_add(found, entry->name, entry->name, conflict ? SIDE_BOTH : SIDE_OURS);
     shown_settings_add(&difference->settings, entry->name, entry->texts[SIDE_OURS],

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "agent/replica/protocol/differences.h"
+#include "base/string_match.h"
 
 #define MEMBERS 5
 #define FIRST_ROW 5
@@ -120,8 +121,8 @@ static bool store_compare(void *arg, const struct entry_versions *entry, struct 
     values_of(entry->texts[SIDE_THEIRS], theirs);
     if (!base[0] || !ours[0] || !theirs[0])
         whole = differences_add(found, entry->name, entry->name,
-                                who_changed(!wire_same(entry->base, entry->texts[SIDE_OURS]),
-                                            !wire_same(entry->base, entry->texts[SIDE_THEIRS])));
+                                who_changed(!same_string(entry->base, entry->texts[SIDE_OURS]),
+                                            !same_string(entry->base, entry->texts[SIDE_THEIRS])));
     for (size_t i = 0; i < FIELDS; i++) {
         char path[TEXT_SIZE], own[TEXT_SIZE], other[TEXT_SIZE];
         if (ours[i] == theirs[i])

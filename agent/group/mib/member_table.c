@@ -1,13 +1,11 @@
 #include "agent/group/mib/member_table.h"
 
-#include <stdlib.h>
-
+#include "agent/datastore/lookup.h"
 #include "agent/mib/table.h"
 
 static uint32_t id_of(const struct entry *entry, const struct lyd_node *row)
 {
-    const char *id = leaf_value(row, "id");
-    return id ? (uint32_t)strtoul(id, NULL, 10) : 0;
+    return (uint32_t)leaf_number(row, "id");
 }
 
 static const struct snmp_column columns[] = {

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/replica/protocol/internal.h"
+#include "base/string_match.h"
 
 /*
  * The intervals in milliseconds for retrying a catch-up: HELD_MS after this member failed to apply
@@ -22,7 +23,7 @@
 
 static void set_held(struct protocol *protocol, const char *reason)
 {
-    if (wire_same(reason, protocol->self.status.held))
+    if (same_string(reason, protocol->self.status.held))
         return;
     free(protocol->self.status.held);
     protocol->self.status.held = xstrdup(reason);
@@ -162,12 +163,11 @@ static void begin_job(struct protocol *protocol, const struct peer *source,
         return;
     }
     snprintf(catch_up->member, sizeof(catch_up->member), "%s", source->member.name);
-    catch_up->job = (struct protocol_job){
-        .kind = ROUND_CATCH_UP,
-        .member = catch_up->member,
-        .changes = catch_up->work.changes.length ? catch_up->work.changes.data : "",
-        .decider = plan ? protocol->merging.decider : NULL,
-        .merges = plan != NULL};
+    catch_up->job = (struct protocol_job){.kind = ROUND_CATCH_UP,
+                                          .member = catch_up->member,
+                                          .changes = text_string(&catch_up->work.changes),
+                                          .decider = plan ? protocol->merging.decider : NULL,
+                                          .merges = plan != NULL};
     catch_up->state = CATCH_UP_RUNNING;
     protocol->host.begin(protocol->host.arg, &catch_up->job);
 }

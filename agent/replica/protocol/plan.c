@@ -5,6 +5,7 @@
 
 #include "agent/replica/protocol/versions.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 /*
  * Maximum number of conflicts that are listed at a time, since every status message carries the
@@ -49,11 +50,11 @@ void merge_plan_add_base(struct merge_plan *plan, const char *base)
     const struct planned_entry *entry = &plan->entries[plan->entry_count - 1];
     const struct entry_versions versions = versions_of(entry, base);
     struct differences other = {0};
-    if (!wire_same(base, VERSION_FORGOTTEN))
+    if (!same_string(base, VERSION_FORGOTTEN))
         plan->failed = !plan->store->compare(plan->store->arg, &versions, &other);
     for (size_t i = 0; i < entry->differences.count; i++) {
         struct difference *own = &entry->differences.list[i];
-        if (i >= other.count || !wire_same(own->path, other.list[i].path) ||
+        if (i >= other.count || !same_string(own->path, other.list[i].path) ||
             own->changed != other.list[i].changed)
             own->changed = SIDE_BOTH;
     }
@@ -180,7 +181,7 @@ void merge_plan_changes(const struct merge_plan *plan, struct text changes[2])
         const struct planned_entry *entry = &plan->entries[i];
         char *text = merged_text(plan, entry, &changes[SIDE_OURS].failed);
         for (size_t side = 0; side < 2; side++) {
-            if (wire_same(text, entry->texts[side]))
+            if (same_string(text, entry->texts[side]))
                 continue;
             wire_add_string(&changes[side], entry->name);
             wire_add_string(&changes[side], text);

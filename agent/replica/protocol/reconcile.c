@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 /* The state of one pass over all entries. */
 struct walk {
     struct reconciliation *work;
@@ -61,7 +63,7 @@ static void plan_against_common(struct walk *walk, const struct version_history 
     bool first = true;
     for (size_t i = history->count; i-- > 0;) {
         const char *base = history->versions[i].text;
-        const bool forgotten = wire_same(base, VERSION_FORGOTTEN);
+        const bool forgotten = same_string(base, VERSION_FORGOTTEN);
         if (marks[i] != COMMON)
             continue;
         entry->base = forgotten ? entry->texts[SIDE_OURS] : base;
@@ -129,7 +131,7 @@ static void add_merged_version(struct walk *walk, const struct sides *sides, boo
 
 static void take(struct walk *walk, const struct sides *sides, const char *text)
 {
-    if (wire_same(text, sides->texts[SIDE_OURS]))
+    if (same_string(text, sides->texts[SIDE_OURS]))
         return;
     wire_add_string(&walk->work->changes, sides->name);
     wire_add_string(&walk->work->changes, text);
@@ -161,7 +163,7 @@ static void merge_entry(struct walk *walk, const struct sides *sides, bool diffe
     char *merged = planned ? merge_plan_text(work->plan, sides->name, &work->failed) : NULL;
     const char *text = planned ? merged : sides->texts[SIDE_THEIRS];
     if (sides->changed == SIDE_BOTH || (differ && !walk->related) ||
-        !wire_same(text, sides->texts[sides->changed]))
+        !same_string(text, sides->texts[sides->changed]))
         add_merged_version(walk, sides, sides->changed != SIDE_THEIRS, text);
     take(walk, sides, text);
     free(merged);
@@ -181,13 +183,13 @@ static void reconcile_entry(struct walk *walk, const char *name)
     if (!ours_changed && !theirs_changed)
         return;
     find_theirs(walk, &sides);
-    const bool differ = !wire_same(sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS]);
+    const bool differ = !same_string(sides.texts[SIDE_OURS], sides.texts[SIDE_THEIRS]);
     sides.changed = !ours_changed ? SIDE_THEIRS : theirs_changed ? SIDE_BOTH : SIDE_OURS;
     /*
      * Our log no longer has the content of the other member's version. Only we have changed the
      * entry, so keep our version.
      */
-    if (!theirs_changed && wire_same(sides.texts[SIDE_THEIRS], VERSION_FORGOTTEN))
+    if (!theirs_changed && same_string(sides.texts[SIDE_THEIRS], VERSION_FORGOTTEN))
         return;
     if (!walk->plan)
         merge_entry(walk, &sides, differ);

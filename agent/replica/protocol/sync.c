@@ -168,7 +168,7 @@ static bool begin_job(struct protocol *protocol, struct package *package, bool f
              protocol_name(protocol, sync->source));
     catch_up->job = (struct protocol_job){.kind = ROUND_CATCH_UP,
                                           .member = catch_up->member,
-                                          .changes = work->changes.length ? work->changes.data : "",
+                                          .changes = text_string(&work->changes),
                                           .replaces = true,
                                           .founds = founds,
                                           .orders = sync->orders};

@@ -91,11 +91,6 @@ const char *wire_word(struct wire_reader *reader)
     return word ? word : "";
 }
 
-bool wire_same(const char *one, const char *other)
-{
-    return one && other ? !strcmp(one, other) : one == other;
-}
-
 char *wire_copy(const char *string, bool *failed)
 {
     char *copy = string ? strdup(string) : NULL;

@@ -57,9 +57,6 @@ const char *wire_string(struct wire_reader *reader);
  */
 const char *wire_word(struct wire_reader *reader);
 
-/** Whether two strings are equal; either may be NULL. */
-bool wire_same(const char *one, const char *other);
-
 /**
  * Return a copy of a string that may be large, such as an entry's XML, to be freed, or NULL for
  * NULL. Set *failed if out of memory.
