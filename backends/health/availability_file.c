@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/state_file.h"
+#include "base/string_match.h"
 
 #define MILLISECOND UINT64_C(1000000)
 #define STORE_MS 300000  /* the delay from a change to the write */
@@ -92,10 +93,9 @@ static bool write_all(FILE *stream, const void *arg)
 
 static bool take_word(char **at, const char *word)
 {
-    size_t length = strlen(word);
-    if (strncmp(*at, word, length) != 0)
+    if (!starts_with(*at, word))
         return false;
-    *at += length;
+    *at += strlen(word);
     return true;
 }
 
@@ -209,10 +209,9 @@ static void on_again(uv_timer_t *timer)
 
 static void read_boot(struct availability_file *kept)
 {
-    char *boot = file_read_at(AT_FDCWD, BOOT, BOOT_SIZE, NULL);
+    AUTO_FREE char *boot = file_read_at(AT_FDCWD, BOOT, BOOT_SIZE, NULL);
     if (boot)
         snprintf(kept->boot, sizeof(kept->boot), "%.*s", (int)strcspn(boot, "\n"), boot);
-    free(boot);
 }
 
 /*

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
 
 #define MICROSECONDS 1e6
@@ -20,10 +21,10 @@ static enum outcome read_services(struct backend *backend, const struct snapshot
                                   struct metric_table *table, add_fn add)
 {
     struct health_engine *engine = backend->data;
-    const struct unit *unit = schema_unit_find(backend->schema, SERVERS);
-    size_t count = 0, first = unit && engine ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++) {
-        const char *name = leaf_value(running->entries[i]->node, "name");
+    if (!engine)
+        return DONE;
+    EACH_ENTRY(backend->schema, running, SERVERS, entry) {
+        const char *name = leaf_value(entry->node, "name");
         uv_mutex_lock(&engine->lock);
         const struct health_service *service = hash_table_find_text(&engine->services, name);
         if (service)

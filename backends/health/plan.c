@@ -88,13 +88,19 @@ static enum outcome set_source(const struct lyd_node *check, const char *source,
                              &target->source);
     if (!source || target->source.any.sa_family == target->address.any.sa_family)
         return DONE;
-    char *path = lyd_path(check, LYD_PATH_STD, NULL, 0), address[INET6_ADDRSTRLEN];
-    enum outcome outcome = refuse(err, TAG_INVALID_VALUE, path,
-                                  "The source address %s and the checked address %s are of "
-                                  "different families.",
-                                  source, check_address_text(&target->address, address));
-    free(path);
-    return outcome;
+    char address[INET6_ADDRSTRLEN];
+    AUTO_FREE char *path = lyd_path(check, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "The source address %s and the checked address %s are of different families.",
+                  source, check_address_text(&target->address, address));
+}
+
+/* Return the value of a check's leaf, or else of its real server's leaf, or else the fallback. */
+static const char *setting_of(const struct lyd_node *check, const struct lyd_node *real,
+                              const char *leaf, const char *fallback)
+{
+    const char *value = leaf_value(check, leaf);
+    return value ? value : leaf_value_or(child_node(real, "health"), leaf, fallback);
 }
 
 /* Where a check goes to: the check itself may say so, then its real server, then addresses. */
@@ -102,36 +108,18 @@ static enum outcome target_of(const struct lyd_node *check, const struct lyd_nod
                               const struct defaults *defaults, struct check_target *target,
                               struct error *err)
 {
-    const struct lyd_node *nodes[] = {check, child_node(real, "health")};
-    const char *address = NULL, *port = NULL, *source = NULL, *interface = NULL, *mark = NULL;
-    const char *from = NULL;
-    for (size_t i = 0; i < COUNT(nodes); i++) {
-        address = address ? address : leaf_value(nodes[i], "connect-address");
-        port = port ? port : leaf_value(nodes[i], "connect-port");
-        source = source ? source : leaf_value(nodes[i], "bind-address");
-        from = from ? from : leaf_value(nodes[i], "bind-port");
-        interface = interface ? interface : leaf_value(nodes[i], "bind-interface");
-        mark = mark ? mark : leaf_value(nodes[i], "firewall-mark");
-    }
-    address = address ? address : leaf_value(real, "address");
-    port = port ? port : leaf_value(real, "port");
+    const char *address = setting_of(check, real, "connect-address", leaf_value(real, "address"));
+    const char *port = setting_of(check, real, "connect-port", leaf_value(real, "port"));
+    const char *interface = setting_of(check, real, "bind-interface", NULL);
+    const char *mark = setting_of(check, real, "firewall-mark", NULL);
     if (!strcmp(port, "0") && defaults->port)
         port = defaults->port;
     *target = (struct check_target){.mark = mark ? (uint32_t)strtoul(mark, NULL, 10) : 0};
     if (interface)
         snprintf(target->interface, sizeof(target->interface), "%s", interface);
     socket_address_parse(address, (uint16_t)atoi(port), &target->address);
-    return set_source(check, source, from, target, err);
-}
-
-/* Whether a check is to go by way of the virtual address; from says whose leaf it is. */
-static bool wants_way(const struct lyd_node *check, const struct lyd_node *real,
-                      const struct lyd_node **from)
-{
-    const char *via = leaf_value(check, "via");
-    *from = via ? check : child_node(real, "health");
-    via = via ? via : leaf_value(*from, "via");
-    return via && !strcmp(via, "virtual-address");
+    return set_source(check, setting_of(check, real, "bind-address", NULL),
+                      setting_of(check, real, "bind-port", NULL), target, err);
 }
 
 /* Why a check cannot go by way of the virtual address; NULL: it can. */
@@ -163,21 +151,18 @@ static enum outcome set_way(const struct lyd_node *check, const struct lyd_node 
                             const struct defaults *defaults, struct probe_wish *wish,
                             struct error *err)
 {
-    const struct lyd_node *from, *health = child_node(real, "health");
+    const struct lyd_node *from = leaf_value(check, "via") ? check : child_node(real, "health");
     struct check_target *target = &wish->target;
-    if (!wants_way(check, real, &from) || (wish->checker->portless && from != check))
+    if (!leaf_is(from, "via", "virtual-address") || (wish->checker->portless && from != check))
         return DONE;
-    const char *method = leaf_value(real, "forwarding-method");
-    method = method ? method : leaf_value(defaults->entry->node, "forwarding-method");
-    method = method ? method : "nat";
-    const char *address = leaf_value(check, "connect-address");
-    address = address ? address : leaf_value(health, "connect-address");
-    address = address ? address : defaults->address;
+    const char *inherited = leaf_value_or(defaults->entry->node, "forwarding-method", "nat");
+    const char *method = leaf_value_or(real, "forwarding-method", inherited);
+    const char *address = setting_of(check, real, "connect-address", defaults->address);
     const char *obstacle = find_obstacle(wish, method, address);
     if (obstacle)
         return check_refuse(from, "via", err,
                             "This check cannot go by way of the virtual address: %s.", obstacle);
-    bool port = leaf_value(check, "connect-port") || leaf_value(health, "connect-port");
+    bool port = setting_of(check, real, "connect-port", NULL);
     uint16_t number = socket_address_port(&target->address);
     socket_address_parse(leaf_value(real, "address"), number, &target->toward);
     if (!port && defaults->port && strcmp(defaults->port, "0") != 0)
@@ -194,12 +179,10 @@ static enum outcome set_way(const struct lyd_node *check, const struct lyd_node 
 
 static enum outcome refuse_port(const struct lyd_node *check, struct error *err)
 {
-    char *path = lyd_path(check, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = refuse(err, TAG_INVALID_VALUE, path,
-                                  "It is not clear which port is to be checked, since the real "
-                                  "server's is 0: set connect-port.");
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = lyd_path(check, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "It is not clear which port is to be checked, since the real "
+                  "server's is 0: set connect-port.");
 }
 
 /* Return a reference to a leaf's text in libyang's dictionary. */
@@ -256,46 +239,17 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
     return probe_acquire(server->service->engine, &wish, &added->subscriber.probe, err);
 }
 
-static bool is_check(const struct lyd_node *node)
-{
-    return node->schema && node->schema->nodetype == LYS_LIST &&
-           !strcmp(node->schema->name, "check");
-}
-
-static const struct lyd_node *named_check(const struct lyd_node *list, const char *name)
-{
-    const struct lyd_node *check;
-    LY_LIST_FOR(list ? lyd_child(list) : NULL, check)
-    {
-        if (is_check(check) && !strcmp(leaf_value(check, "name"), name))
-            return check;
-    }
-    return NULL;
-}
-
 /* The checks of a list, without those that another list has, too. */
 static enum outcome add_checks(struct health_server *server, const struct lyd_node *list,
                                const struct lyd_node *except, const struct lyd_node *real,
                                const struct defaults *defaults, struct error *err)
 {
     enum outcome outcome = DONE;
-    const struct lyd_node *check;
-    LY_LIST_FOR(list ? lyd_child(list) : NULL, check)
-    {
-        if (outcome == DONE && is_check(check) && !leaf_is(check, "enabled", "false") &&
-            !named_check(except, leaf_value(check, "name")))
+    CHILDREN(list, "check", check)
+        if (outcome == DONE && !leaf_is(check, "enabled", "false") &&
+            !lookup_child(except, "check", leaf_value(check, "name")))
             outcome = add_check(server, check, real, defaults, err);
-    }
     return outcome;
-}
-
-static size_t count_checks(const struct lyd_node *list)
-{
-    size_t count = 0;
-    const struct lyd_node *check;
-    LY_LIST_FOR(list ? lyd_child(list) : NULL, check)
-    count += is_check(check);
-    return count;
 }
 
 static bool inhibits(const struct lyd_node *health, bool otherwise)
@@ -315,7 +269,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     server->weight = leaf_number_or(real, "weight", 1);
     server->inhibit = inhibits(own, server->service->inhibit);
     server->timer.run = server_tick;
-    const size_t count = count_checks(inherited) + count_checks(own);
+    const size_t count = lookup_count(inherited, "check") + lookup_count(own, "check");
     server->checks = xcalloc(count, sizeof(*server->checks));
     if (server->service->flap_rule.changes)
         server->flap = xcalloc(1, sizeof(*server->flap));
@@ -325,13 +279,6 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
         return DONE;
     enum outcome outcome = add_checks(server, own, NULL, real, defaults, err);
     return outcome == DONE ? add_checks(server, inherited, own, real, defaults, err) : outcome;
-}
-
-/* Also one without checks: it serves, so it counts for the quorum. */
-static bool is_enabled_server(const struct lyd_node *real)
-{
-    return real->schema && real->schema->nodetype == LYS_LIST &&
-           !strcmp(real->schema->name, "real-server") && !leaf_is(real, "enabled", "false");
 }
 
 /* What the steering still knows from before a restart; whether the quorum was lost, too. */
@@ -355,18 +302,17 @@ static void recall(struct health_server *server)
     server->raw = server->health;
 }
 
+/* Also those without checks: they serve, so they count for the quorum. */
 static enum outcome fill_servers(struct health_service *service, const struct lyd_node *node,
                                  const struct defaults *defaults, struct error *err)
 {
-    const struct lyd_node *real;
     size_t count = 0;
-    LY_LIST_FOR(lyd_child(node), real)
-    count += is_enabled_server(real);
+    CHILDREN(node, "real-server", real)
+        count += !leaf_is(real, "enabled", "false");
     service->servers = xcalloc(count, sizeof(*service->servers));
     enum outcome outcome = DONE;
-    LY_LIST_FOR(lyd_child(node), real)
-    {
-        if (outcome != DONE || !is_enabled_server(real))
+    CHILDREN(node, "real-server", real) {
+        if (outcome != DONE || leaf_is(real, "enabled", "false"))
             continue;
         struct health_server *server = &service->servers[service->server_count++];
         server->service = service;
@@ -389,8 +335,7 @@ static void order_servers(struct health_service *service)
 
 static void fill_settings(struct health_service *service, const struct lyd_node *health)
 {
-    const char *arguments = leaf_value(health, "hook-arguments");
-    service->hooks_bare = arguments && !strcmp(arguments, "own");
+    service->hooks_bare = leaf_is(health, "hook-arguments", "own");
     service->alpha = leaf_flag(health, "alpha");
     service->omega = leaf_flag(health, "omega");
     service->hook_at_start = service->omega || leaf_flag(health, "hook-at-start");

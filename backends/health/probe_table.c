@@ -134,11 +134,9 @@ static enum outcome need_library(const struct health_engine *engine, const struc
     char missing[CHECK_ERROR_SIZE];
     if (!engine->begun || probe_has_library(wish->checker, missing))
         return DONE;
-    char *path = lyd_path(wish->config, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = refuse(err, TAG_OPERATION_FAILED, path, "For checks of the type %s, %s.",
-                                  wish->checker->name, missing);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = lyd_path(wish->config, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_OPERATION_FAILED, path, "For checks of the type %s, %s.",
+                  wish->checker->name, missing);
 }
 
 /* Likewise for a file or a user: a mount or a name service that hangs must not prevent a start. */

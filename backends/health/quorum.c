@@ -11,33 +11,18 @@
 #include "backends/health/watch.h"
 #include "base/clock.h"
 
-static int compare(const struct health_server *a, const char *address, uint16_t port)
-{
-    int order = strcmp(a->address, address);
-    return order ? order : (a->port > port) - (a->port < port);
-}
-
 int server_compare(const void *a, const void *b)
 {
-    const struct health_server *other = b;
-    return compare(a, other->address, other->port);
+    const struct health_server *one = a, *other = b;
+    int order = strcmp(one->address, other->address);
+    return order ? order : (one->port > other->port) - (one->port < other->port);
 }
 
 struct health_server *service_find_server(const struct health_service *service, const char *address,
                                           uint16_t port)
 {
-    size_t low = 0, high = service->server_count;
-    while (low < high) {
-        size_t middle = (low + high) / 2;
-        int order = compare(&service->servers[middle], address, port);
-        if (!order)
-            return &service->servers[middle];
-        if (order < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return NULL;
+    const struct health_server key = {.address = address, .port = port};
+    return bsearch(&key, service->servers, service->server_count, sizeof(key), server_compare);
 }
 
 /*

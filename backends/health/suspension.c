@@ -7,53 +7,36 @@
 #include <errno.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/area.h"
 #include "backends/health/watch.h"
-
-static enum outcome refuse_suspension(const struct lyd_node *node, struct error *err,
-                                      const char *why)
-{
-    return check_refuse(child_node(node, "health"), "ha-suspend", err, "%s", why);
-}
 
 static void add_addresses(struct health_service *service, const struct lyd_node *node)
 {
     service->held_count += address_range_of_service(node, &service->held[service->held_count]);
 }
 
-static bool is_member(const struct lyd_node *node)
-{
-    return node->schema && !strcmp(node->schema->name, "member");
-}
-
 enum outcome service_fill_addresses(struct health_service *service, const struct lyd_node *node,
                                     struct error *err)
 {
-    const char *wanted = leaf_value(node, "health/ha-suspend");
+    const struct lyd_node *health = child_node(node, "health");
     const char *director = leaf_value(node, "director");
-    const struct lyd_node *member;
-    size_t count = 1;
-    if (!wanted || strcmp(wanted, "true") != 0)
+    if (!leaf_flag(health, "ha-suspend"))
         return DONE;
     if (director && strcmp(director, "main") != 0)
-        return refuse_suspension(node, err,
-                                 "Only addresses of the director main are watched: remove "
-                                 "ha-suspend, or the virtual server's director.");
-    LY_LIST_FOR(lyd_child(node), member)
-    count += is_member(member);
+        return check_refuse(health, "ha-suspend", err,
+                            "Only addresses of the director main are watched: remove "
+                            "ha-suspend, or the virtual server's director.");
     service->ha_suspend = true;
-    service->held = xcalloc(count, sizeof(*service->held));
+    service->held = xcalloc(1 + lookup_count(node, "member"), sizeof(*service->held));
     add_addresses(service, node);
-    LY_LIST_FOR(lyd_child(node), member)
-    {
-        if (is_member(member))
-            add_addresses(service, member);
-    }
+    CHILDREN(node, "member", member)
+        add_addresses(service, member);
     return service->held_count
                ? DONE
-               : refuse_suspension(node, err,
-                                   "A firewall mark has no address that this node could hold: "
-                                   "remove ha-suspend.");
+               : check_refuse(health, "ha-suspend", err,
+                              "A firewall mark has no address that this node could hold: "
+                              "remove ha-suspend.");
 }
 
 /* Without the kernel's word it is better to check in vain than not at all. */

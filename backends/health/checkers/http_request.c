@@ -12,6 +12,7 @@
 #include "backends/health/checkers/http.h"
 #include "backends/health/io/credentials.h"
 #include "base/ip_address.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define DEFAULT_PORT 80
@@ -50,17 +51,14 @@ static int host_length(const char *host)
 static void find_place(struct place *place, const struct check_target *target,
                        const struct lyd_node *config, const struct lyd_node *url)
 {
-    static const char scheme[] = "http://";
     check_address_host(&target->address, place->address);
     place->port = socket_address_port(&target->address);
-    place->path = url ? leaf_value(url, "path") : "/";
-    place->target = url ? leaf_value(url, "request-target") : NULL;
-    place->host = url ? leaf_value(url, "virtual-host") : NULL;
-    if (!place->host)
-        place->host = leaf_value(config, "virtual-host");
-    if (strncmp(place->path, scheme, strlen(scheme)) != 0)
+    place->path = leaf_value_or(url, "path", "/");
+    place->target = leaf_value(url, "request-target");
+    place->host = leaf_value_or(url, "virtual-host", leaf_value(config, "virtual-host"));
+    const char *begin = after_prefix(place->path, "http://");
+    if (!begin)
         return;
-    const char *begin = place->path + strlen(scheme);
     place->own = xstrndup(begin, strcspn(begin, "/"));
     place->target = place->target ? place->target : place->path;
     place->path = "/";
@@ -99,23 +97,18 @@ static const char *header_of(const struct lyd_node *node, char line[HEADER_SIZE]
 static const char *find_header(const struct lyd_node *config, const char *name,
                                char line[HEADER_SIZE])
 {
-    const struct lyd_node *leaf;
     size_t size = strlen(name);
-    LY_LIST_FOR(lyd_child(config), leaf)
-    {
+    for (const struct lyd_node *leaf = lyd_child(config); leaf; leaf = leaf->next)
         if (header_of(leaf, line) && !strncasecmp(line, name, size) && line[size] == ':')
             return line;
-    }
     return NULL;
 }
 
 /* As libcurl has it: a header without a value is left out, as ours of the same name is. */
 static void print_headers(struct text *text, const struct lyd_node *config)
 {
-    const struct lyd_node *leaf;
     char line[HEADER_SIZE];
-    LY_LIST_FOR(lyd_child(config), leaf)
-    {
+    for (const struct lyd_node *leaf = lyd_child(config); leaf; leaf = leaf->next) {
         if (!header_of(leaf, line) || !strncasecmp(line, "Host:", strlen("Host:")))
             continue;
         const char *value = strchr(line, ':') + 1;
@@ -207,14 +200,6 @@ static enum outcome set_text(struct request *request, const struct place *place,
 
 /* Requests that are libcurl's. */
 
-static void set_option(CURL *easy, CURLoption option, const struct lyd_node *config,
-                       const char *name)
-{
-    const char *value = leaf_value(config, name);
-    if (value)
-        libcurl.curl_easy_setopt(easy, option, value);
-}
-
 static void set_version(CURL *easy, const char *version)
 {
     static const struct {
@@ -239,10 +224,9 @@ static void set_method(CURL *easy, const char *method)
 
 static void set_options(CURL *easy, const struct http *http, const struct lyd_node *config)
 {
-    const char *method = leaf_value(config, "method"), *version = leaf_value(config, "version");
-    set_version(easy, version ? version : "1.1");
-    set_method(easy, method ? method : "GET");
-    set_option(easy, CURLOPT_USERAGENT, config, "user-agent");
+    set_version(easy, leaf_value_or(config, "version", "1.1"));
+    set_method(easy, leaf_value_or(config, "method", "GET"));
+    libcurl.curl_easy_setopt(easy, CURLOPT_USERAGENT, leaf_value(config, "user-agent"));
     libcurl.curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
     libcurl.curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION,
                              (long)(leaf_number(config, "max-redirects") > 0));

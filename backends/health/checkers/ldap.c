@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/pattern.h"
@@ -310,11 +311,11 @@ static void keep(struct ldap *ldap, enum stage stage, const struct ldap_request 
 
 static enum outcome parse_login(struct ldap *ldap, const struct lyd_node *config, struct error *err)
 {
-    const char *name = leaf_value(config, "username");
+    const char *name = leaf_value_or(config, "username", "");
     char password[SECRET_SIZE];
     struct ldap_request request;
     enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
-    if (outcome == DONE && !ldap_request_bind(&request, LOGIN, name ? name : "", password))
+    if (outcome == DONE && !ldap_request_bind(&request, LOGIN, name, password))
         outcome = fail_memory(err);
     if (outcome == DONE)
         keep(ldap, LOGIN, &request);

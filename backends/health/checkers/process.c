@@ -63,12 +63,10 @@ static size_t read_file(struct scanner *scanner, const char *pid, const char *na
 {
     char path[300];
     snprintf(path, sizeof(path), "/proc/%s/%s", pid, name);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0 && (errno == EMFILE || errno == ENFILE || errno == ENOMEM))
         scanner->error = errno;
     ssize_t size = fd < 0 ? 0 : read(fd, to, room);
-    if (fd >= 0)
-        close(fd);
     return size > 0 ? (size_t)size : 0;
 }
 

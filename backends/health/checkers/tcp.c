@@ -4,7 +4,6 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
@@ -54,21 +53,14 @@ static enum outcome parse_step(const struct lyd_node *config, struct dialogue_st
     return pattern_parse(config, "expect", &step->expect, err);
 }
 
-static bool is_step(const struct lyd_node *node)
-{
-    return node->schema && !strcmp(node->schema->name, "step");
-}
-
 static enum outcome tcp_parse(const struct lyd_node *config, struct check_target *target,
                               void **parameters, struct error *err)
 {
-    const struct lyd_node *node, *steps[STEPS_MAX];
+    const struct lyd_node *steps[STEPS_MAX];
     size_t count = 0;
-    LY_LIST_FOR(lyd_child(config), node)
-    {
-        if (is_step(node) && count < STEPS_MAX)
-            steps[count++] = node;
-    }
+    CHILDREN(config, "step", step)
+        if (count < STEPS_MAX)
+            steps[count++] = step;
     if (!count)
         return DONE;
     qsort(steps, count, sizeof(*steps), compare_steps);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "agent/program/node_file.h"
 #include "backends/health/io/check.h"
 
@@ -69,8 +70,7 @@ void credentials_free(char *secret)
 
 void credentials_set_tls(CURL *easy, const struct lyd_node *config)
 {
-    const char *value = leaf_value(config, "verify");
-    long verify = value && !strcmp(value, "true");
+    long verify = leaf_flag(config, "verify");
     libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
     libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify * 2);
     set_text(easy, CURLOPT_CAINFO, config, "ca-file");

@@ -129,9 +129,7 @@ bool return_path_is_shut(const struct check_target *target, char why[CHECK_ERROR
     struct route there = {.address = target->toward.v4.sin_addr};
     if (target->address.any.sa_family != AF_INET || target->toward.any.sa_family != AF_INET)
         return false;
-    int fd = privilege_open_netlink(target->director, NETLINK_ROUTE, 0);
-    bool found = fd >= 0 && find_route(fd, &back) && find_route(fd, &there);
-    if (fd >= 0)
-        close(fd);
-    return found && judge(&back, &there, target->director, why);
+    AUTO_CLOSE int fd = privilege_open_netlink(target->director, NETLINK_ROUTE, 0);
+    return fd >= 0 && find_route(fd, &back) && find_route(fd, &there) &&
+           judge(&back, &there, target->director, why);
 }

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -48,15 +47,12 @@ static int choose_source(const struct check_target *target, union socket_address
     const union socket_address *to = check_destination(target);
     uint16_t port = source->any.sa_family == AF_UNSPEC ? 0 : socket_address_port(source);
     socklen_t size = sizeof(*source);
-    int fd = open_socket(target, to->any.sa_family, SOCK_DGRAM, 0,
-                         to == &target->toward ? 0 : target->mark);
+    AUTO_CLOSE int fd = open_socket(target, to->any.sa_family, SOCK_DGRAM, 0,
+                                    to == &target->toward ? 0 : target->mark);
     if (fd < 0)
         return -1;
     int failed =
         connect(fd, &to->any, socket_address_size(to)) || getsockname(fd, &source->any, &size);
-    int error = errno;
-    close(fd);
-    errno = error;
     socket_address_set_port(source, port);
     return failed ? -1 : 0;
 }
@@ -137,11 +133,8 @@ enum outcome check_refuse_source(const struct lyd_node *config, const struct che
         return DONE;
     /* The check may have it, or its real server. */
     const struct lyd_node *check = lyd_parent(config), *own = child_node(check, leaf);
-    char *path = lyd_path(own ? own : check, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = refuse(err, TAG_INVALID_VALUE, path,
-                                  "%s cannot be set of a check %s, whose library opens its own "
-                                  "connection.",
-                                  leaf, config->schema->name);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = lyd_path(own ? own : check, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "%s cannot be set of a check %s, whose library opens its own connection.", leaf,
+                  config->schema->name);
 }

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include "backends/health/io/poller.h"
+#include "base/timer.h"
 
 /*
  * Octets of headers and replies that a server may send in one transfer. libcurl 8 reads replies of
@@ -18,7 +19,7 @@
 struct transfers {
     CURLM *multi;
     struct health_poller *poller;
-    uv_timer_t timer;
+    uv_timer_t *timer;
     struct socket_watch *spare;
 };
 
@@ -72,16 +73,6 @@ static uint32_t events_of(int what)
     }
 }
 
-static struct socket_watch *take_watch(struct transfers *transfers)
-{
-    struct socket_watch *watch = transfers->spare;
-    if (watch)
-        transfers->spare = watch->next;
-    else
-        watch = xmalloc(sizeof(*watch));
-    return watch;
-}
-
 static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *socket_arg)
 {
     struct transfers *transfers = arg;
@@ -97,7 +88,11 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
     }
     if (watch)
         return health_watch_change(transfers->poller, &watch->watch, events_of(what)) ? -1 : 0;
-    watch = take_watch(transfers);
+    watch = transfers->spare;
+    if (watch)
+        transfers->spare = watch->next;
+    else
+        watch = xmalloc(sizeof(*watch));
     *watch =
         (struct socket_watch){.watch = {.fd = fd, .ready = socket_ready}, .transfers = transfers};
     if (health_watch_start(transfers->poller, &watch->watch, events_of(what))) {
@@ -120,9 +115,9 @@ static int set_timer(CURLM *multi, long milliseconds, void *arg)
 {
     struct transfers *transfers = arg;
     if (milliseconds < 0)
-        uv_timer_stop(&transfers->timer);
+        uv_timer_stop(transfers->timer);
     else
-        uv_timer_start(&transfers->timer, timer_due, (uint64_t)milliseconds, 0);
+        uv_timer_start(transfers->timer, timer_due, (uint64_t)milliseconds, 0);
     return 0;
 }
 
@@ -130,8 +125,7 @@ void *transfers_begin(struct health_poller *poller, uv_loop_t *loop)
 {
     struct transfers *transfers = xcalloc(1, sizeof(*transfers));
     transfers->poller = poller;
-    uv_timer_init(loop, &transfers->timer);
-    transfers->timer.data = transfers;
+    transfers->timer = timer_new(loop, transfers);
     return transfers;
 }
 
@@ -149,11 +143,6 @@ static bool make_multi(struct transfers *transfers)
     return true;
 }
 
-static void free_transfers(uv_handle_t *handle)
-{
-    free(handle->data);
-}
-
 void transfers_end(void *arg)
 {
     struct transfers *transfers = arg;
@@ -163,7 +152,8 @@ void transfers_end(void *arg)
         next = watch->next;
         free(watch);
     }
-    uv_close((uv_handle_t *)&transfers->timer, free_transfers);
+    timer_free(transfers->timer);
+    free(transfers);
 }
 
 static curl_socket_t open_socket(void *arg, curlsocktype purpose, struct curl_sockaddr *address)

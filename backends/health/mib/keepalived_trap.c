@@ -3,7 +3,6 @@
  */
 #include "backends/health/mib/keepalived_trap.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -84,7 +83,6 @@ static void add_real_server(struct trap *trap, const struct lyd_node *event, boo
 static void add_virtual_server(struct trap *trap, const struct lyd_node *server)
 {
     const char *name = leaf_value(server, "name"), *mark = leaf_value(server, "firewall-mark");
-    const char *protocol = leaf_value(server, "protocol");
     bool group = keepalived_is_group(server);
     add_number(trap, VIRTUAL, TYPE, ASN_INTEGER, group ? 3 : mark ? 1 : 2);
     if (group) {
@@ -96,8 +94,7 @@ static void add_virtual_server(struct trap *trap, const struct lyd_node *server)
         add_number(trap, VIRTUAL, PORT, ASN_UNSIGNED, (long)leaf_number(server, "port"));
     }
     /* keepalived knows two here, whatever it is. */
-    add_number(trap, VIRTUAL, PROTOCOL, ASN_INTEGER,
-               !protocol || strcmp(protocol, "tcp") != 0 ? 2 : 1);
+    add_number(trap, VIRTUAL, PROTOCOL, ASN_INTEGER, leaf_is(server, "protocol", "tcp") ? 1 : 2);
 }
 
 static bool is_up(struct agent *agent, const char *virtual_server, const struct lyd_node *real)
@@ -113,12 +110,8 @@ static bool is_up(struct agent *agent, const char *virtual_server, const struct 
 static void add_counts(struct trap *trap, struct agent *agent, const struct lyd_node *server)
 {
     const char *name = leaf_value(server, "name");
-    const struct lyd_node *child;
     long count = 0, up = 0;
-    LY_LIST_FOR(lyd_child(server), child)
-    {
-        if (!child->schema || strcmp(child->schema->name, "real-server") != 0)
-            continue;
+    CHILDREN(server, "real-server", child) {
         count++;
         up += is_up(agent, name, child);
     }
@@ -142,8 +135,7 @@ static netsnmp_variable_list *make(struct agent *agent, const struct lyd_node *e
                                    const struct lyd_node *server)
 {
     struct trap trap = {0};
-    const char *state = leaf_value(event, "state");
-    bool up = state && (!strcmp(state, "up") || !strcmp(state, "met"));
+    bool up = leaf_is(event, "state", "up") || leaf_is(event, "state", "met");
     begin(&trap, real ? 1 : 2);
     if (real)
         add_real_server(&trap, event, up);
@@ -161,16 +153,11 @@ netsnmp_variable_list *keepalived_trap(struct agent *agent, const struct lyd_nod
 {
     bool real = !strcmp(event->schema->name, "real-server-state-change");
     const char *name = leaf_value(event, "virtual-server");
-    char key[128];
 
     if (strcmp(event->schema->module->name, "noria-health") != 0 || !name ||
-        (!real && strcmp(event->schema->name, "quorum-change") != 0) ||
-        snprintf(key, sizeof(key), "[name='%s']", name) >= (int)sizeof(key))
+        (!real && strcmp(event->schema->name, "quorum-change") != 0))
         return NULL;
-    struct snapshot *running = agent_running(agent);
-    const struct unit *unit = schema_unit_find(agent->schema, VIRTUAL_SERVERS);
-    const struct entry *entry = unit ? snapshot_find(running, unit, key) : NULL;
-    netsnmp_variable_list *variables = entry ? make(agent, event, real, entry->node) : NULL;
-    snapshot_unref(running);
-    return variables;
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    const struct lyd_node *server = lookup_node(agent->schema, running, VIRTUAL_SERVERS, name);
+    return server ? make(agent, event, real, server) : NULL;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "agent/datastore/entry.h"
 #include "backends/health/io/check.h"
 #include "backends/health/io/child_messages.h"
 #include "backends/health/io/poller.h"
@@ -15,6 +16,7 @@
 #include "backends/health/io/silence.h"
 #include "backends/health/io/timers.h"
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 #include "base/ipc.h"
 
 /* How long an urgent result is delayed, so that other results can go in the same message. */
@@ -167,29 +169,22 @@ static const struct checker *checker_named(const char *name)
 static bool parse(struct check *check, const char *config)
 {
     struct runner *runner = check->runner;
-    struct lyd_node *tree = NULL, *parent = NULL, *node = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
+    struct lyd_node *parent = NULL, *parsed = NULL;
     struct ly_in *in = NULL;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     bool good = !lyd_new_path2(NULL, runner->models, PARENT, NULL, 0, 0, 0, &tree, &parent) &&
                 !ly_in_new_memory(config, &in) &&
                 !lyd_parse_data(runner->models, parent, in, LYD_XML,
-                                LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &node);
-    const struct lyd_node *child;
-    node = NULL;
-    LY_LIST_FOR(good ? lyd_child(parent) : NULL, child)
-    {
-        if (!strcmp(LYD_NAME(child), check->job.checker->name))
-            node = (struct lyd_node *)child;
-    }
-    good = good && node &&
+                                LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &parsed);
+    const struct lyd_node *node = good ? child_node(parent, check->job.checker->name) : NULL;
+    good = node &&
            (!check->job.checker->parse ||
             check->job.checker->parse(node, &check->target, &check->parameters, &error) == DONE);
     if (!good)
         fprintf(stderr, "a check %s cannot be run: %s\n", check->job.checker->name,
                 error.message ? error.message : "its configuration is not understood");
-    error_clear(&error);
     ly_in_free(in, 0);
-    lyd_free_all(tree);
     return good;
 }
 
