@@ -9,6 +9,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/kernel/connection.h"
+#include "backends/ipvs/kernel/prefixes.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/ports.h"
@@ -21,22 +22,17 @@ struct wanted {
     bool by_service;
     const struct lyd_node *server; /* That virtual server. */
     const char *protocol, *state;  /* NULL: any */
-    bool by_real, by_client;
-    struct ipvs_end real;
-    long real_port; /* -1: any */
-    struct ipvs_end client;
-    unsigned prefix;
+    struct ip_address real;        /* Without a family: any. */
+    long real_port;                /* -1: any */
+    struct ip_address client;      /* A prefix. Without a family: any. */
     uint64_t limit;
 };
 
 /* -- Choosing --------------------------------------------------------------------------------- */
 
-static bool same_prefix(const struct ipvs_end *end, const struct ipvs_end *of, unsigned length)
+static bool is_in(struct ip_address prefix, const struct ipvs_end *end)
 {
-    if (end->family != of->family || memcmp(end->address, of->address, length / 8) != 0)
-        return false;
-    unsigned bits = length % 8;
-    return !bits || (end->address[length / 8] ^ of->address[length / 8]) >> (8 - bits) == 0;
+    return !prefix.family || ip_covers(prefix, ip_of_octets(end->family, end->address));
 }
 
 static bool is_of_service(const struct wanted *wanted, const struct ipvs_connection *connection)
@@ -64,21 +60,11 @@ static bool is_wanted(const struct wanted *wanted, const struct ipvs_connection 
         return false;
     if (wanted->state && strcmp(wanted->state, connection->state) != 0)
         return false;
-    if (wanted->by_real &&
-        !same_prefix(&connection->real, &wanted->real, wanted->real.family == AF_INET6 ? 128 : 32))
+    if (!is_in(wanted->real, &connection->real) || !is_in(wanted->client, &connection->client))
         return false;
     if (wanted->real_port >= 0 && wanted->real_port != connection->real.port)
         return false;
-    if (wanted->by_client && !same_prefix(&connection->client, &wanted->client, wanted->prefix))
-        return false;
     return !wanted->by_service || is_of_service(wanted, connection);
-}
-
-static bool read_end(const char *text, struct ipvs_end *end)
-{
-    end->family = strchr(text, ':') ? AF_INET6 : AF_INET;
-    memset(end->address, 0, sizeof end->address);
-    return inet_pton(end->family, text, end->address) == 1;
 }
 
 static enum outcome want_service(const struct backend_call *call, const struct ipvs_engine *engine,
@@ -106,20 +92,15 @@ static enum outcome read_wanted(const struct backend_call *call, const struct ip
 {
     const struct lyd_node *request = call->request;
     const char *server = leaf_value(request, "virtual-server");
-    const char *real = leaf_value(request, "real-address");
     const char *port = leaf_value(request, "real-port");
     const char *prefix = leaf_value(request, "client-prefix");
     wanted->protocol = leaf_value(request, "protocol");
     wanted->state = leaf_value(request, "state");
     wanted->limit = leaf_number(request, "limit");
     wanted->real_port = port ? strtol(port, NULL, 10) : -1;
-    wanted->by_real = real && read_end(real, &wanted->real);
-    if (prefix) {
-        char address[64];
-        snprintf(address, sizeof address, "%.*s", (int)strcspn(prefix, "/"), prefix);
-        wanted->by_client = read_end(address, &wanted->client);
-        wanted->prefix = (unsigned)strtoul(prefix + strcspn(prefix, "/") + 1, NULL, 10);
-    }
+    ip_parse(leaf_value(request, "real-address"), &wanted->real);
+    if (prefix && ipvs_prefix_parse(prefix, &wanted->client))
+        wanted->client.length = (uint8_t)strtoul(prefix + strcspn(prefix, "/") + 1, NULL, 10);
     return server ? want_service(call, engine, server, wanted, err) : DONE;
 }
 

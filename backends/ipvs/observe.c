@@ -93,7 +93,7 @@ static size_t observe_reals(struct survey *survey, const char *name,
     size_t limited = 0;
     CHILDREN(server->node, "real-server", node) {
         const struct steering_key key = key_of(name, node);
-        struct ipvs_prefix address;
+        struct ip_address address;
         if (!takes_clients(survey, &key, node))
             continue;
         array_grow(&survey->reals, server->real_count, &survey->real_room, sizeof *survey->reals);
@@ -256,25 +256,25 @@ static void observe_table(struct survey *survey, const struct entry *entry, size
  */
 static const char *find_address(const struct survey *survey, const struct lyd_node *server,
                                 bool (*test)(const struct survey *survey,
-                                             const struct ipvs_prefix *address))
+                                             const struct ip_address *address))
 {
     const struct lyd_node *node =
         child_node(server, "address") ? server : child_node(server, "member");
     for (; node; node = node == server ? NULL : next_of_name(node)) {
         const char *text = leaf_value(node, "address");
-        struct ipvs_prefix address;
+        struct ip_address address;
         if (text && ipvs_prefix_parse(text, &address) && test(survey, &address))
             return text;
     }
     return NULL;
 }
 
-static bool is_local(const struct survey *survey, const struct ipvs_prefix *address)
+static bool is_local(const struct survey *survey, const struct ip_address *address)
 {
     return ipvs_reach_is_local(&survey->reach, address);
 }
 
-static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *address)
+static bool is_elsewhere(const struct survey *survey, const struct ip_address *address)
 {
     return !is_local(survey, address);
 }
@@ -283,19 +283,19 @@ static bool is_elsewhere(const struct survey *survey, const struct ipvs_prefix *
  * Return whether an address is neither local nor managed by VRRP. VRRP addresses count only for a
  * director in the agent's own namespace, since VRRP runs only there.
  */
-static bool is_absent(const struct survey *survey, const struct ipvs_prefix *address)
+static bool is_absent(const struct survey *survey, const struct ip_address *address)
 {
     return !is_local(survey, address) &&
            (survey->engine->path || !ipvs_prefixes_have(&survey->moving->all, address));
 }
 
-static bool is_unlinked(const struct survey *survey, const struct ipvs_prefix *address)
+static bool is_unlinked(const struct survey *survey, const struct ip_address *address)
 {
     return ipvs_prefixes_have(&survey->reach.unlinked, address) &&
            !ipvs_prefixes_have(&survey->reach.local, address);
 }
 
-static bool is_dropped(const struct survey *survey, const struct ipvs_prefix *address)
+static bool is_dropped(const struct survey *survey, const struct ip_address *address)
 {
     return !survey->engine->path && ipvs_prefixes_have(&survey->moving->dropped, address);
 }
@@ -304,7 +304,7 @@ static bool is_dropped(const struct survey *survey, const struct ipvs_prefix *ad
  * Return whether an address is unreachable because its interface is down. A dummy interface does
  * not count, since packets for its addresses arrive on other interfaces.
  */
-static bool is_cut_off(const struct survey *survey, const struct ipvs_prefix *address)
+static bool is_cut_off(const struct survey *survey, const struct ip_address *address)
 {
     return is_unlinked(survey, address) && !ipvs_prefixes_have(&survey->reach.parked, address);
 }
@@ -348,7 +348,7 @@ static void observe_offer(const struct survey *survey, const char *name,
 {
     struct ipvs_engine *engine = survey->engine;
     struct ipvs_offer_cause cause;
-    struct ipvs_prefix address;
+    struct ip_address address;
     size_t routes;
     if (server->capacity >= IPVS_CAPACITY_NONE && !server->table_error && !server->changing)
         ipvs_announcer_seen(engine->announcer, name, false);
@@ -464,7 +464,7 @@ static void add_addresses(struct moving *moving, const struct lyd_node *instance
 {
     const bool drops =
         leaf_is(instance, "accept-mode", "false") && !leaf_is(instance, "priority", "255");
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     EACH_VRRP_ADDRESS(instance, entry) {
         if (!ipvs_prefix_parse(leaf_value(entry, "address"), &prefix))
             continue;

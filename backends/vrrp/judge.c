@@ -1,12 +1,12 @@
 #include "backends/vrrp/judge.h"
 
-#include <arpa/inet.h>
 #include <net/if.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/node/vrrp_addresses.h"
 #include "backends/vrrp/model/configured.h"
+#include "base/ip_address.h"
 
 enum {
     NOT_RUNNING,
@@ -128,21 +128,13 @@ static const struct ifaddrs *find_address(const struct ifaddrs *link,
                                           const struct lyd_node *address, const char *interface,
                                           bool made)
 {
-    const char *text = leaf_value(address, "address");
-    const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
-    struct in6_addr wanted = {0};
-    inet_pton(family, text, &wanted);
-    for (; link; link = link->ifa_next) {
-        const struct sockaddr_in *narrow = (const void *)link->ifa_addr;
-        const struct sockaddr_in6 *wide = (const void *)link->ifa_addr;
-        if (!link->ifa_addr || link->ifa_addr->sa_family != family)
-            continue;
-        const bool same = family == AF_INET
-                              ? !memcmp(&narrow->sin_addr, &wanted, sizeof(narrow->sin_addr))
-                              : IN6_ARE_ADDR_EQUAL(&wide->sin6_addr, &wanted);
-        if (same && (is_on(link, address, interface) || (made && is_shared(link))))
+    struct ip_address wanted;
+    if (!ip_parse(leaf_value(address, "address"), &wanted))
+        return NULL;
+    for (; link; link = link->ifa_next)
+        if (ip_equal(ip_of_socket(link->ifa_addr), wanted) &&
+            (is_on(link, address, interface) || (made && is_shared(link))))
             return link;
-    }
     return NULL;
 }
 

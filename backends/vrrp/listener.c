@@ -19,6 +19,7 @@
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 /*
@@ -135,15 +136,12 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
  */
 static bool find_sender(struct msghdr *message, char sender[INET6_ADDRSTRLEN])
 {
-    const struct sockaddr_in *narrow = message->msg_name;
-    const struct sockaddr_in6 *wide = message->msg_name;
     const struct cmsghdr *limit = CMSG_FIRSTHDR(message);
     int hops = 0;
     if (limit)
         memcpy(&hops, CMSG_DATA(limit), sizeof(hops));
-    return hops == 255 && (narrow->sin_family == AF_INET
-                               ? inet_ntop(AF_INET, &narrow->sin_addr, sender, INET6_ADDRSTRLEN)
-                               : inet_ntop(AF_INET6, &wide->sin6_addr, sender, INET6_ADDRSTRLEN));
+    ip_text(ip_of_socket(message->msg_name), sender);
+    return hops == 255 && *sender;
 }
 
 static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, const struct watch_list *list)

@@ -11,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         ipvs_parse_bird_status, ipvs_parse_bird_sessions, ipvs_parse_bird_routes,
         ipvs_parse_frr_sessions, ipvs_parse_frr_routes};
     struct ipvs_exports exports = {0};
-    struct ipvs_prefix address;
+    struct ip_address address;
     for (size_t i = 0; size && i < sizeof(parsers) / sizeof(*parsers); i++) {
         char *reply = strndup((const char *)data, size);
         if (reply)

@@ -9,7 +9,7 @@
 
 static bool has(struct ipvs_exports *exports, const char *text)
 {
-    struct ipvs_prefix address;
+    struct ip_address address;
     ipvs_prefixes_sort(&exports->prefixes);
     return ipvs_prefix_parse(text, &address) && ipvs_prefixes_have(&exports->prefixes, &address);
 }

@@ -48,10 +48,10 @@ static bool is_twin(const struct lyd_node *entry, const struct ipvs_address *hel
     const struct lyd_node *instance = lyd_parent(entry);
     const char *interface =
         leaf_value_or(entry, "interface", leaf_value_or(instance, "interface", ""));
-    struct ipvs_prefix address;
+    struct ip_address address;
     return ipvs_prefix_parse(leaf_value(entry, "address"), &address) &&
            address.family == held->family &&
-           !memcmp(address.address, held->address, sizeof held->address) &&
+           !memcmp(address.octets, held->address, sizeof held->address) &&
            leaf_number_or(entry, "prefix-length", address.length) == held->prefix_length &&
            !strcmp(interface, held->interface) && !*held->label && !leaf_value(entry, "label") &&
            scope_of(leaf_value_or(entry, "scope", "global")) == held->scope &&

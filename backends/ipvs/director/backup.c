@@ -48,20 +48,8 @@ static void clear_addresses(struct addresses *addresses)
 static bool has(const struct ipvs_prefixes *set, const struct lyd_node *node)
 {
     const char *text = leaf_value(node, "address");
-    struct ipvs_prefix address;
+    struct ip_address address;
     return text && ipvs_prefix_parse(text, &address) && ipvs_prefixes_have(set, &address);
-}
-
-static bool parse_link(const struct ifaddrs *link, struct ipvs_prefix *address)
-{
-    const int family = link->ifa_addr ? link->ifa_addr->sa_family : AF_UNSPEC;
-    *address = (struct ipvs_prefix){.family = (uint8_t)family};
-    address->length = family == AF_INET6 ? 128 : 32;
-    if (family == AF_INET)
-        memcpy(address->address, &((const struct sockaddr_in *)link->ifa_addr)->sin_addr, 4);
-    else if (family == AF_INET6)
-        memcpy(address->address, &((const struct sockaddr_in6 *)link->ifa_addr)->sin6_addr, 16);
-    return family == AF_INET || family == AF_INET6;
 }
 
 /*
@@ -71,14 +59,13 @@ static bool parse_link(const struct ifaddrs *link, struct ipvs_prefix *address)
 static int read_links(struct ipvs_prefixes *own, struct ipvs_prefixes *reachable)
 {
     struct ifaddrs *links;
-    struct ipvs_prefix address;
     if (getifaddrs(&links))
         return errno;
     for (const struct ifaddrs *link = links; link; link = link->ifa_next) {
-        if (!parse_link(link, &address))
-            continue;
-        ipvs_prefixes_add(own, &address);
-        if (!(link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)))
+        const struct ip_address address = ip_of_socket(link->ifa_addr);
+        if (address.family)
+            ipvs_prefixes_add(own, &address);
+        if (address.family && !(link->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)))
             ipvs_prefixes_add(reachable, &address);
     }
     freeifaddrs(links);
@@ -102,7 +89,7 @@ static bool is_not_master(const struct agent *agent, const struct entry *instanc
 /* Add the address of a list entry to a set. */
 static void add_address(struct ipvs_prefixes *set, const struct lyd_node *entry)
 {
-    struct ipvs_prefix address;
+    struct ip_address address;
     if (ipvs_prefix_parse(leaf_value(entry, "address"), &address))
         ipvs_prefixes_add(set, &address);
 }

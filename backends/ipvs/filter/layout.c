@@ -158,7 +158,7 @@ static void want_stage(const struct layout *layout, enum filter_stage stage)
 static void want_clients(const struct layout *layout)
 {
     const struct filter_name chain = named(CHAIN_CLIENTS, 0);
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     want_container(layout, chain);
     want_number(layout, named(SET_RESTRICTED, 0), layout->number, 0);
     want_rule(layout, named(CHAIN_FOUND, STAGE_REQUESTS),
@@ -172,7 +172,7 @@ static void want_clients(const struct layout *layout)
             .kind = FILTER_ELEMENT,
             .name = {.container = SET_CLIENTS, .family = prefix.family, .value = prefix.length}};
         add_field(&element, &layout->number, sizeof layout->number);
-        add_field(&element, prefix.address, prefix.family == AF_INET6 ? 16 : 4);
+        add_field(&element, prefix.octets, prefix.family == AF_INET6 ? 16 : 4);
         want_container(layout, element.name);
         want(layout, element);
         want_rule(layout, chain,
@@ -207,12 +207,12 @@ static void want_value(const struct layout *layout, struct filter_name from,
 
 static void want_real_servers(const struct layout *layout, uint8_t family)
 {
-    struct ipvs_prefix host;
+    struct ip_address host;
     want_container(layout, (struct filter_name){.container = SET_REAL_SERVERS, .family = family});
     for (size_t i = 0; i < FILTER_SERVER_LISTS; i++)
         CHILDREN(layout->settings->node, filter_server_lists[i], server)
             if (ipvs_prefix_parse(leaf_value(server, "address"), &host) && host.family == family)
-                want_address(layout, SET_REAL_SERVERS, family, host.address, 0);
+                want_address(layout, SET_REAL_SERVERS, family, host.octets, 0);
 }
 
 /*
@@ -225,10 +225,10 @@ static void want_strays_dropped(const struct layout *layout, const struct filter
     const struct filter_name hook = named(CHAIN_HOOK, STAGE_STRAYS);
     const uint8_t family = sources->first.family;
     const size_t end = family == AF_INET6 ? 15 : 3;
-    struct ipvs_prefix host = sources->first;
+    struct ip_address host = sources->first;
     do
-        want_address(layout, SET_SOURCES, family, host.address, 0);
-    while (host.address[end]++ < sources->last.address[end]);
+        want_address(layout, SET_SOURCES, family, host.octets, 0);
+    while (host.octets[end]++ < sources->last.octets[end]);
     want_real_servers(layout, family);
     want_container(layout, hook);
     want_rule(layout, hook, (struct filter_rule){.kind = RULE_DROP_STRAY, .family = family});
@@ -243,8 +243,8 @@ static void want_sources(const struct layout *layout)
         .kind = FILTER_RULE,
         .name = {.container = CHAIN_VALUE, .use = FILTER_SOURCE_NAT, .value = layout->number},
         .rule = {.kind = RULE_SET_SOURCE, .family = sources.first.family}};
-    memcpy(rule.sources.first, sources.first.address, sizeof rule.sources.first);
-    memcpy(rule.sources.last, sources.last.address, sizeof rule.sources.last);
+    memcpy(rule.sources.first, sources.first.octets, sizeof rule.sources.first);
+    memcpy(rule.sources.last, sources.last.octets, sizeof rule.sources.last);
     want_container(layout, rule.name);
     want(layout, rule);
     want_number(layout, named(SET_CHAINS, FILTER_SOURCE_NAT), layout->number, 0);

@@ -114,7 +114,7 @@ bool filter_sources_of(const struct lyd_node *node, struct filter_sources *sourc
 }
 
 /* libyang has already cleared the host bits of the prefix. */
-bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix)
+bool filter_client_of(const struct lyd_node *client, struct ip_address *prefix)
 {
     const char *text = lyd_get_value(client), *slash = strchr(text, '/');
     if (!ipvs_prefix_parse(text, prefix))
@@ -239,9 +239,9 @@ static enum outcome check_ports(const struct filter_settings *settings, struct e
  * Return whether replies can reach a source address. It must not be unspecified, loopback,
  * multicast, broadcast or IPv6 link-local.
  */
-static bool gets_replies(const struct ipvs_prefix *source)
+static bool gets_replies(const struct ip_address *source)
 {
-    const uint8_t octet = source->address[0];
+    const uint8_t octet = source->octets[0];
     return octet && (source->family == AF_INET6 ? octet < 0xfe : octet != 127 && octet < 224);
 }
 
@@ -251,7 +251,7 @@ static enum outcome check_sources(const struct lyd_node *node, const struct ipvs
     struct filter_sources sources;
     if (!filter_sources_of(node, &sources))
         return DONE;
-    const struct ipvs_prefix *first = &sources.first, *last = &sources.last;
+    const struct ip_address *first = &sources.first, *last = &sources.last;
     const size_t end = first->family == AF_INET6 ? 15 : 3;
     for (size_t i = 0; i < ids->count; i++)
         if (ids->list[i].family != first->family)
@@ -262,8 +262,8 @@ static enum outcome check_sources(const struct lyd_node *node, const struct ipvs
         return refuse_leaf(node, "/" SOURCE, SOURCE,
                            "cannot get replies: give a unicast address that real servers reach",
                            err);
-    if (last->family != first->family || memcmp(first->address, last->address, end) != 0 ||
-        last->address[end] < first->address[end])
+    if (last->family != first->family || memcmp(first->octets, last->octets, end) != 0 ||
+        last->octets[end] < first->octets[end])
         return refuse_leaf(node, "/" LAST_SOURCE, LAST_SOURCE,
                            "does not end a range: give an address above source-nat-address that "
                            "differs only in the last 8 bits",
@@ -273,7 +273,7 @@ static enum outcome check_sources(const struct lyd_node *node, const struct ipvs
 
 static bool has_client_of(const struct lyd_node *node, uint16_t family)
 {
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     CHILDREN(node, CLIENT, client)
         if (filter_client_of(client, &prefix) && prefix.family == family)
             return true;

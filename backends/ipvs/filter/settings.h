@@ -57,11 +57,11 @@ bool filter_settings_may_be_in(const struct entry *entry);
 bool filter_settings_same(const struct filter_settings *a, const struct filter_settings *b);
 
 /** Parse the network of an allowed-client instance. Return whether it is valid. */
-bool filter_client_of(const struct lyd_node *client, struct ipvs_prefix *prefix);
+bool filter_client_of(const struct lyd_node *client, struct ip_address *prefix);
 
 /** The range of fixed source NAT addresses. `first` and `last` differ only in their last byte. */
 struct filter_sources {
-    struct ipvs_prefix first, last;
+    struct ip_address first, last;
 };
 
 /** Read the fixed source NAT addresses of a virtual server. Return whether it has any. */

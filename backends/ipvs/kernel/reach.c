@@ -31,7 +31,7 @@ struct ipvs_lookups {
     const char *path;
     struct forwarder *forwarders;
     size_t forwarder_count, forwarder_room;
-    struct ipvs_prefix singles[IPVS_REACH_SINGLES];
+    struct ip_address singles[IPVS_REACH_SINGLES];
     struct ipvs_route single_routes[IPVS_REACH_SINGLES];
     size_t single_count;
     /*
@@ -76,18 +76,16 @@ static unsigned read_interface(int fd, uint32_t interface, char name[IF_NAMESIZE
 
 /* Parse the destination of a route or a rule. A rule's header and FRA_DST have the same layout. */
 static bool parse_route(const struct nlmsghdr *msg, struct nlattr *attrs[RTA_LAST_READ + 1],
-                        struct ipvs_prefix *prefix)
+                        struct ip_address *prefix)
 {
     const struct rtmsg *body = nlmsg_data(msg);
     if (nlmsg_parse((struct nlmsghdr *)msg, sizeof *body, attrs, RTA_LAST_READ, NULL) < 0 ||
         (body->rtm_family != AF_INET && body->rtm_family != AF_INET6) || body->rtm_dst_len > 128)
         return false;
-    *prefix = (struct ipvs_prefix){.length = body->rtm_dst_len, .family = body->rtm_family};
+    *prefix = (struct ip_address){.length = body->rtm_dst_len, .family = body->rtm_family};
     if (attrs[RTA_DST])
-        nla_memcpy(prefix->address, attrs[RTA_DST], sizeof prefix->address);
-    /* Clear the host bits, which a rule may still have. */
-    for (unsigned bit = prefix->length; bit < 128; bit = (bit / 8 + 1) * 8)
-        prefix->address[bit / 8] &= (uint8_t)(0xff00 >> bit % 8);
+        nla_memcpy(prefix->octets, attrs[RTA_DST], sizeof prefix->octets);
+    *prefix = ip_prefix(*prefix, prefix->length); /* A rule may still have host bits. */
     return true;
 }
 
@@ -108,7 +106,7 @@ static int take_local(int fd, const struct nlmsghdr *msg, void *data)
     struct local_reading *reading = data;
     struct ipvs_reach *reach = reading->reach;
     struct nlattr *attrs[RTA_LAST_READ + 1];
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     const struct rtmsg *body = nlmsg_data(msg);
     char name[IF_NAMESIZE];
     if (msg->nlmsg_type != RTM_NEWROUTE || !parse_route(msg, attrs, &prefix) ||
@@ -174,7 +172,7 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
     return error;
 }
 
-bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ipvs_prefix *address)
+bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ip_address *address)
 {
     return ipvs_prefixes_have(&reach->local, address) ||
            ipvs_prefixes_have(&reach->unlinked, address);
@@ -207,7 +205,7 @@ static int take_answer(int fd, const struct nlmsghdr *msg, void *data)
     struct answer *answer = data;
     struct ipvs_route *route = &answer->route;
     struct nlattr *attrs[RTA_LAST_READ + 1];
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     const struct rtmsg *body = nlmsg_data(msg);
     if (msg->nlmsg_type != RTM_NEWROUTE || !parse_route(msg, attrs, &prefix) || !attrs[RTA_OIF] ||
         body->rtm_type == RTN_BLACKHOLE || body->rtm_type == RTN_UNREACHABLE ||
@@ -229,13 +227,13 @@ static bool means_no_route(int error)
     return error == ENETUNREACH || error == EHOSTUNREACH || error == EACCES || error == EINVAL;
 }
 
-static int look_up(const struct ipvs_reach *reach, const struct ipvs_prefix *address,
+static int look_up(const struct ipvs_reach *reach, const struct ip_address *address,
                    struct ipvs_route *route)
 {
     struct rtmsg body = {.rtm_family = address->family, .rtm_dst_len = address->length};
     struct answer answer = {.route.kind = IPVS_ROUTE_NONE};
     struct nl_msg *msg = ipvs_route_request(RTM_GETROUTE, NLM_F_ACK, &body, sizeof body);
-    nla_put(msg, RTA_DST, address->length / 8, address->address);
+    nla_put(msg, RTA_DST, address->length / 8, address->octets);
     const int error = ipvs_route_ask(reach->lookups->fd, msg, take_answer, &answer);
     if (error && !means_no_route(error))
         return error;
@@ -250,7 +248,7 @@ static int take_target(int fd, const struct nlmsghdr *msg, void *data)
 {
     struct ipvs_prefixes *targets = data;
     struct nlattr *attrs[RTA_LAST_READ + 1];
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     const struct rtmsg *body = nlmsg_data(msg);
     if ((msg->nlmsg_type != RTM_NEWROUTE && msg->nlmsg_type != RTM_NEWRULE) ||
         !parse_route(msg, attrs, &prefix) ||
@@ -287,8 +285,7 @@ static void read_targets(struct ipvs_lookups *lookups)
 }
 
 /* Return the cache slot for an address's route, or NULL if it cannot be cached. */
-static struct ipvs_route *find_place(struct ipvs_lookups *lookups,
-                                     const struct ipvs_prefix *address)
+static struct ipvs_route *find_place(struct ipvs_lookups *lookups, const struct ip_address *address)
 {
     for (size_t i = 0; i < lookups->single_count && !lookups->target_routes; i++)
         if (!memcmp(&lookups->singles[i], address, sizeof *address))
@@ -306,7 +303,7 @@ static struct ipvs_route *find_place(struct ipvs_lookups *lookups,
                 ->target_routes[at + (at == lookups->targets.count && address->family != AF_INET)];
 }
 
-int ipvs_reach_route(struct ipvs_reach *reach, const struct ipvs_prefix *address,
+int ipvs_reach_route(struct ipvs_reach *reach, const struct ip_address *address,
                      struct ipvs_route *route)
 {
     if (ipvs_reach_is_local(reach, address)) {

@@ -59,13 +59,13 @@ struct ipvs_reach {
 int ipvs_reach_read(const char *path, struct ipvs_reach *reach);
 
 /** Whether an address is the node's own, on any interface. */
-bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ipvs_prefix *address);
+bool ipvs_reach_is_local(const struct ipvs_reach *reach, const struct ip_address *address);
 
 /**
  * Look up the route to an address as IPVS does, using both the routing rules and the routing
  * tables. Call ipvs_reach_read() first.
  */
-int ipvs_reach_route(struct ipvs_reach *reach, const struct ipvs_prefix *address,
+int ipvs_reach_route(struct ipvs_reach *reach, const struct ip_address *address,
                      struct ipvs_route *route);
 
 /** Free the contents of `reach`, and leave it empty. */

@@ -14,12 +14,12 @@
  */
 static unsigned count_sources(const struct lyd_node *server)
 {
-    struct ipvs_prefix first, last;
+    struct ip_address first, last;
     if (!ipvs_prefix_parse(leaf_value_or(server, "source-nat-address", ""), &first) ||
         !ipvs_prefix_parse(leaf_value_or(server, "source-nat-last-address", ""), &last))
         return leaf_is(server, "source-nat", "true");
     const size_t octet = first.length / 8U - 1;
-    return 1U + last.address[octet] - first.address[octet];
+    return 1U + last.octets[octet] - first.octets[octet];
 }
 
 static uint64_t count_ports(const struct ipvs_table *desired, const struct ipvs_service_id *id)

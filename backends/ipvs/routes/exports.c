@@ -55,7 +55,7 @@ static struct ipvs_session *enter_session(struct ipvs_exports *exports, const ch
  */
 static void add_prefix(struct ipvs_exports *exports, const char *text)
 {
-    struct ipvs_prefix prefix;
+    struct ip_address prefix;
     const char *slash = strchr(text, '/');
     const unsigned long length = slash ? strtoul(slash + 1, NULL, 10) : 0;
     if (!length || !ipvs_prefix_parse(text, &prefix) || length > prefix.length)

@@ -64,14 +64,12 @@ static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
                         struct ipvs_routing_observation *seen, char address[INET6_ADDRSTRLEN])
 {
     const struct ipvs_routing *routing = keeper->routing;
-    struct ipvs_prefix id;
+    struct ip_address id;
     const bool has_id = routing && ipvs_prefix_parse(routing->exports.router_id, &id);
     IPVS_EACH_ROUTE(&keeper->book, route) {
-        struct ipvs_prefix prefix = {.length = route->key.family == AF_INET6 ? 128 : 32,
-                                     .family = (uint8_t)route->key.family};
-        memcpy(prefix.address, route->key.address, sizeof prefix.address);
+        const struct ip_address prefix = ip_of_octets((int)route->key.family, route->key.address);
         seen->offers |= route->held;
-        if (has_id && !memcmp(&id, &prefix, sizeof id))
+        if (has_id && ip_equal(id, prefix))
             seen->virtual_id = routing->exports.router_id;
         if (!routing || (routing->error && routing->error != ESRCH) || !route->held)
             route->export = IPVS_EXPORT_UNKNOWN;

@@ -3,7 +3,6 @@
  */
 #include "backends/vrrp/model/generate.h"
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +13,7 @@
 #include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/model/id_space.h"
 #include "backends/vrrp/model/owners.h"
+#include "base/ip_address.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
 {
@@ -26,18 +26,12 @@ static bool is_written(const struct generation *generation, const struct lyd_nod
 static bool is_own_peer(const struct generation *generation, const struct lyd_node *peer)
 {
     const char *text = leaf_value(peer, "address");
-    const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
-    struct in6_addr address;
-    if (!generation->host.in_group || inet_pton(family, text, &address) != 1)
+    struct ip_address address;
+    if (!generation->host.in_group || !ip_parse(text, &address))
         return false;
-    for (const struct ifaddrs *own = generation->host.addresses; own; own = own->ifa_next) {
-        const struct sockaddr_in *narrow = (const void *)own->ifa_addr;
-        const struct sockaddr_in6 *wide = (const void *)own->ifa_addr;
-        if (own->ifa_addr && own->ifa_addr->sa_family == family &&
-            !(family == AF_INET ? memcmp(&narrow->sin_addr, &address, sizeof(narrow->sin_addr))
-                                : memcmp(&wide->sin6_addr, &address, sizeof(address))))
+    for (const struct ifaddrs *own = generation->host.addresses; own; own = own->ifa_next)
+        if (ip_equal(ip_of_socket(own->ifa_addr), address))
             return true;
-    }
     return leaf_is(lyd_parent(peer), "source-address", text);
 }
 

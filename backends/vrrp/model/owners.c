@@ -3,7 +3,6 @@
  */
 #include "backends/vrrp/model/owners.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -12,6 +11,7 @@
 #include "agent/node/vrrp_addresses.h"
 #include "backends/vrrp/model/generate.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 
 /* An address that is placed. */
 struct owned {
@@ -40,13 +40,11 @@ static int compare(const void *a, const void *b)
 
 bool vrrp_owns_address(const struct lyd_node *instance, const char *address)
 {
-    const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
-    struct in6_addr wanted = {0}, own = {0};
-    if (inet_pton(family, address, &wanted) != 1)
+    struct ip_address wanted, own;
+    if (!ip_parse(address, &wanted))
         return false;
     EACH_VRRP_ADDRESS(instance, entry)
-        if (inet_pton(family, leaf_value(entry, "address"), &own) == 1 &&
-            IN6_ARE_ADDR_EQUAL(&own, &wanted))
+        if (ip_parse(leaf_value(entry, "address"), &own) && ip_equal(own, wanted))
             return true;
     return false;
 }
