@@ -67,8 +67,8 @@ static void compare(struct cluster *cluster)
     if (drift->busy || drift->commits || !drift->ready || !cluster->watcher ||
         cluster_undo_is_due(cluster))
         return;
-    struct snapshot *running = agent_running(cluster->backend->agent), *wanted = NULL;
-    struct error err = {0};
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(cluster->backend->agent), *wanted = NULL;
+    CLEANUP(error_clear) struct error err = {0};
     enum outcome outcome = cluster_wanted(cluster->backend->schema, running, &wanted, &err);
     struct cluster_check check = {
         .wanted = wanted, .done = on_compared, .arg = cluster, .gaps = &drift->gaps};
@@ -81,9 +81,6 @@ static void compare(struct cluster *cluster)
         seat->engine->compare(seat->watcher, &check);
     else
         on_compared(cluster, outcome, "", &err);
-    error_clear(&err);
-    snapshot_unref(wanted);
-    snapshot_unref(running);
 }
 
 void cluster_drift_open(struct cluster *cluster)

@@ -129,13 +129,12 @@ static bool is_mounted(const char *group, const char *volume)
     snprintf(path, sizeof(path), "/dev/%s/%s", group, volume);
     if (stat(path, &device))
         return false;
-    char *mounts = file_read_at(AT_FDCWD, "/proc/1/mountinfo", MOUNTS_MAX, NULL);
+    AUTO_FREE char *mounts = file_read_at(AT_FDCWD, "/proc/1/mountinfo", MOUNTS_MAX, NULL);
     bool found = !mounts;
     for (const char *line = mounts ? strtok_r(mounts, "\n", &rest) : NULL; line && !found;
          line = strtok_r(NULL, "\n", &rest))
         found =
             mount_line_read(line, &mount) && makedev(mount.major, mount.minor) == device.st_rdev;
-    free(mounts);
     return found;
 }
 

@@ -88,7 +88,7 @@ void cluster_observe(struct cluster *cluster)
     if (cluster->ending || (cluster->watcher && !state)) /* The engines have not reported yet. */
         return;
     const bool runs = state && state->engine;
-    struct snapshot *running =
+    AUTO_SNAPSHOT struct snapshot *running =
         cluster->applied ? snapshot_ref(cluster->applied) : agent_running(cluster->backend->agent);
     cluster->configured = cluster_is_configured(cluster->backend->schema, running);
     cluster->had_quorum =
@@ -111,7 +111,6 @@ void cluster_observe(struct cluster *cluster)
     cluster_judge(&facts, &judgement);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
     cluster_takeover_publish(cluster->backend->agent, &facts);
-    snapshot_unref(running);
     if (!runs)
         uv_timer_stop(&cluster->due);
     else if (!uv_is_active((uv_handle_t *)&cluster->due))

@@ -416,14 +416,13 @@ static void on_stored(void *arg, enum outcome outcome, struct error *err)
 {
     struct action *action = arg;
     struct cluster_command command = action->command;
-    struct error gone = {0};
+    CLEANUP(error_clear) struct error gone = {0};
     if (outcome == DONE && !action->cluster->watcher)
         outcome = fail(&gone, TAG_OPERATION_FAILED, NULL, "The cluster is not watched any more.");
     if (outcome == DONE)
         action->cluster->engine->command(action->cluster->watcher, &command);
     else
         on_done(action, outcome, false, gone.message ? &gone : err);
-    error_clear(&gone);
 }
 
 /*

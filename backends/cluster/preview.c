@@ -207,9 +207,10 @@ static enum outcome compare(struct asked *asked, struct error *err)
 {
     struct agent *agent = asked->call->backend->agent;
     enum rollback_kind rollback;
-    struct snapshot *candidate = candidate_preview(agent, asked->call->origin->session, &rollback);
+    AUTO_SNAPSHOT struct snapshot *candidate =
+        candidate_preview(agent, asked->call->origin->session, &rollback);
     struct transaction_request *validation = &asked->validation;
-    struct change_set all = {0};
+    CLEANUP(change_set_free) struct change_set all = {0};
     asked->restores = rollback != ROLLBACK_NONE;
     validation->rollback = rollback;
     validation->base = snapshot_ref(agent->configured);
@@ -228,8 +229,6 @@ static enum outcome compare(struct asked *asked, struct error *err)
     if (outcome == DONE)
         outcome =
             cluster_interruptions_add(asked->call, &all, asked->restores, &asked->restarts, err);
-    change_set_free(&all);
-    snapshot_unref(candidate);
     return outcome;
 }
 

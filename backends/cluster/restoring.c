@@ -47,12 +47,11 @@ void cluster_restoring_open(struct cluster *cluster, const struct snapshot *runn
 {
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/" FILE_NAME, cluster->backend->agent->options.state_dir);
-    char *text = file_read_at(AT_FDCWD, path, 16, NULL);
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, path, 16, NULL);
     if (text && (*text == '0' + RESTORE_NODE || *text == '0' + RESTORE_RESOURCES)) {
         cluster->restoring.next = (enum cluster_restoring_step)(*text - '0');
         cluster->restoring.catches_up = text[1] == '1';
     }
-    free(text);
     if (backup_was_exchanged() && cluster_has_nodes(cluster, running)) {
         cluster->restoring.catches_up = false;
         cluster_restoring_plan(cluster, RESTORE_NODE);
@@ -96,7 +95,7 @@ static void begin(struct cluster *cluster, const struct cluster_seat *seat)
     struct cluster_changes *changes = &cluster->restoring.changes;
     const bool of_node = cluster->restoring.next == RESTORE_NODE;
     struct snapshot *empty = NULL;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     cluster->restoring.busy = true;
     cluster->is_new = cluster->is_new || of_node;
     cluster_drift_hold(cluster);
@@ -119,7 +118,6 @@ static void begin(struct cluster *cluster, const struct cluster_seat *seat)
         seat->engine->review(seat->watcher, &review);
     else
         finish(cluster, outcome, &err);
-    error_clear(&err);
 }
 
 void cluster_restoring_follow(struct cluster *cluster)

@@ -103,12 +103,11 @@ void cluster_unconfirmed_clear(struct cluster_unconfirmed *tried)
 
 static bool write_entry(FILE *stream, const struct tried_entry *one)
 {
-    char *text = NULL;
+    AUTO_FREE char *text = NULL;
     if (lyd_print_mem(&text, one->entry->tree, LYD_XML, LYD_PRINT_SHRINK))
         return false;
     fprintf(stream, "%c%s%c%s%c", one->deleted ? '-' : '+', one->entry->unit->path, 0,
             text ? text : "", 0);
-    free(text);
     return true;
 }
 

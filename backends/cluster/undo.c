@@ -23,13 +23,12 @@
 static void store(struct cluster *cluster, bool durable)
 {
     struct cluster_undo *undo = &cluster->undo;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     if (cluster_unconfirmed_store(&undo->left, &undo->current,
                                   cluster->backend->agent->options.state_dir, durable,
                                   &err) != DONE)
         log_warning(AREA_CLUSTER, "%s If the agent ends now, the cluster keeps the change.",
                     error_message(&err));
-    error_clear(&err);
 }
 
 /*
@@ -216,7 +215,7 @@ void cluster_undo_open(struct cluster *cluster)
 {
     struct backend *backend = cluster->backend;
     struct cluster_undo *undo = &cluster->undo;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     uv_timer_init(backend->loop, &undo->due);
     undo->due.data = cluster;
     uv_update_time(backend->loop);
@@ -231,7 +230,6 @@ void cluster_undo_open(struct cluster *cluster)
         uv_timer_start(&undo->due, on_due, 0, LOOK_MS);
     else if (undo->left.count || err.outcome != DONE)
         forget_left(cluster);
-    error_clear(&err);
 }
 
 /*

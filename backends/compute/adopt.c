@@ -235,7 +235,7 @@ enum outcome conf_adopt(const struct schema *schema, const char *name, struct lo
                         struct lyd_node **tree, struct error *err)
 {
     struct adoption adoption = {.area = area};
-    char *text;
+    AUTO_FREE char *text = NULL;
     *tree = NULL;
     enum outcome outcome = conf_text_read(name, &text, err);
     if (!text)
@@ -252,6 +252,5 @@ enum outcome conf_adopt(const struct schema *schema, const char *name, struct lo
     else
         lyd_free_all(adoption.top);
     conf_pool_free(&adoption.pool);
-    free(text);
     return outcome;
 }

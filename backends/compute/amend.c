@@ -92,7 +92,7 @@ static const char *const derived[] = {"GresTypes", "CommunicationParameters", NU
 static void write_derived(struct writer *writer, const char *name)
 {
     const struct conf_pool *pools[] = {writer->impact->disk, writer->impact->wanted};
-    struct host_names words = {0};
+    CLEANUP(host_names_free) struct host_names words = {0};
     for (size_t i = 0; i < 2; i++) {
         const struct conf_setting *setting = conf_top(pools[i], name);
         if (setting && setting->statement->ours)
@@ -102,7 +102,6 @@ static void write_derived(struct writer *writer, const char *name)
     for (size_t i = 0; i < words.count; i++)
         text_printf(writer->out, "%s%c%s%s", i ? "" : name, i ? ',' : '=', words.names[i],
                     i + 1 == words.count ? "\n" : "");
-    host_names_free(&words);
 }
 
 /* Writing partitions. */
@@ -180,7 +179,7 @@ static void write_kept_partition(struct writer *writer, const char *name)
     const char *list = live && live->members ? live->members : "";
     const char *state = live && live->state ? conf_partition_state(live->state) : NULL;
     bool stopped = state && (!strcmp(state, "down") || !strcmp(state, "inactive"));
-    struct host_names members = {0};
+    CLEANUP(host_names_free) struct host_names members = {0};
     size_t written = 0;
     host_list_expand(list, NULL, &members, NULL);
     host_names_unique(&members);
@@ -194,7 +193,6 @@ static void write_kept_partition(struct writer *writer, const char *name)
     write_settings(writer->out, conf_partition_find(impact->disk, name),
                    (const char *const[]){"Nodes", "Default", "State", NULL});
     text_add_string(writer->out, KEPT);
-    host_names_free(&members);
 }
 
 static void write_kept(struct writer *writer)

@@ -194,14 +194,13 @@ static void on_set_again(void *arg, const struct program_result *result)
  */
 static void set_again(struct compute_change *change, enum outcome outcome)
 {
-    struct text commands = {0};
+    CLEANUP(text_free) struct text commands = {0};
     compute_overrides_commands(&change->overrides, outcome != DONE, &commands);
     change->result.outcome = outcome;
     if (commands.length)
         run_commands(change, &commands, on_set_again);
     else
         finish(change, outcome);
-    text_free(&commands);
 }
 
 /* Rolling back after a failure. */
@@ -233,7 +232,7 @@ static void undo(struct compute_change *change)
     const struct compute_result *result = &change->result;
     const struct conf_impact none = {.disk = &change->draft.disk, .wanted = &change->draft.disk};
     bool obeys = result->ran && result->before;
-    char *ordered =
+    AUTO_FREE char *ordered =
         obeys ? compute_draft_former(&change->draft, change->live, &change->overrides) : NULL;
     free(change->text);
     change->text = obeys ? amend(change, &none, false) : NULL;
@@ -243,7 +242,6 @@ static void undo(struct compute_change *change)
         reload(change, obeys ? result->demand : COMPUTE_END, on_undone);
     else
         on_undone(change, NULL);
-    free(ordered);
 }
 
 /*
@@ -284,7 +282,7 @@ static void on_reloaded(void *arg, const char *fault)
 
 static void write_and_reload(struct compute_change *change)
 {
-    char *ordered = amend(change, &change->draft.impact, true);
+    AUTO_FREE char *ordered = amend(change, &change->draft.impact, true);
     enum outcome outcome = !ordered ? fail_memory(&change->result.error)
                            : compute_put_file(change->result.name, ordered)
                                ? DONE
@@ -293,7 +291,6 @@ static void write_and_reload(struct compute_change *change)
         free(change->text);
         change->text = NULL;
     }
-    free(ordered);
     if (outcome != DONE) {
         give_up(change, outcome);
         return;
@@ -320,7 +317,7 @@ static void on_deleted(void *arg, const struct program_result *result)
  */
 static void delete_partitions(struct compute_change *change)
 {
-    struct text commands = {0};
+    CLEANUP(text_free) struct text commands = {0};
     for (size_t i = 0; change->live && i < change->live->partition_count; i++) {
         const char *name = change->live->partitions[i].name;
         if (!conf_partition_find(&change->draft.wanted, name) &&
@@ -332,7 +329,6 @@ static void delete_partitions(struct compute_change *change)
         run_commands(change, &commands, on_deleted);
     else
         write_and_reload(change);
-    text_free(&commands);
 }
 
 /*

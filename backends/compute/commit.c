@@ -84,7 +84,7 @@ static void add_line(struct text *text, const char *line)
 static void note(struct backend_step *step, const struct compute_result *result)
 {
     const struct lyd_node *top = compute_top(step->backend->schema, step->changes->before);
-    struct text notes = {0};
+    CLEANUP(text_free) struct text notes = {0};
     if (step->rollback)
         add_line(&notes, !result->name && leaf_value(top, "cluster-name")
                              ? "The pool is not watched any more. slurmctld and its jobs go on."
@@ -93,7 +93,6 @@ static void note(struct backend_step *step, const struct compute_result *result)
     add_line(&notes, result->unsure);
     if (notes.length && !step->notes)
         step->notes = text_take(&notes);
-    text_free(&notes);
 }
 
 static void on_applied(void *arg, struct compute_result *result)
@@ -194,11 +193,10 @@ static void on_reconciled(void *arg, struct compute_result *result)
     }
     if (result->differs)
         log_notice(AREA_COMPUTE, "%s was not as configured, and is written anew", result->name);
-    struct text lost = {0};
+    CLEANUP(text_free) struct text lost = {0};
     describe_lost(result, &lost);
     if (lost.length)
         log_notice(AREA_COMPUTE, "%.*s", (int)lost.length - 1, lost.data);
-    text_free(&lost);
     settle(compute);
     compute_look(compute);
 }
@@ -255,13 +253,12 @@ static void add_values(struct lyd_node *reply, const char *leaf, char *lines)
  */
 static void add_drift(const struct compute *compute, struct lyd_node *reply)
 {
-    struct compute_overrides overrides = {0};
+    CLEANUP(compute_overrides_free) struct compute_overrides overrides = {0};
     if (compute->view.state && compute->drift.block && !compute->drift.unreadable)
         compute_overrides_find(&(struct compute_files){.present = &compute->drift.pool},
                                compute->view.state, &overrides);
     AUTO_FREE char *lines = compute_overrides_lines(&overrides, false);
     add_values(reply, "stays", lines);
-    compute_overrides_free(&overrides);
 }
 
 static void on_previewed(void *arg, struct compute_result *result)

@@ -82,7 +82,7 @@ static char *block_of(const struct conf_pool *pool)
 
 static enum outcome load(struct compute_drift *known, const char *name, struct error *err)
 {
-    char *text;
+    AUTO_FREE char *text = NULL;
     conf_pool_free(&known->pool);
     enum outcome outcome = conf_text_read(name, &text, err);
     if (outcome == DONE)
@@ -90,7 +90,6 @@ static enum outcome load(struct compute_drift *known, const char *name, struct e
     if (outcome != DONE)
         conf_pool_free(&known->pool);
     known->stamp = stamp_of(&known->pool, name);
-    free(text);
     return outcome;
 }
 
@@ -121,24 +120,22 @@ void compute_drift_end(struct compute_drift *known)
 static bool check_block(struct compute *compute)
 {
     const char *written = compute->drift.block;
-    char *block = block_of(&compute->drift.pool);
-    bool differs = block && written && strcmp(block, written) != 0;
+    AUTO_FREE char *block = block_of(&compute->drift.pool);
+    if (!block || !written || !strcmp(block, written))
+        return false;
     size_t start = 0; /* The offset of the first line that differs. */
-    for (size_t i = 0; differs && block[i] == written[i]; i++)
+    for (size_t i = 0; block[i] == written[i]; i++)
         start = block[i] == '\n' ? i + 1 : start;
-    if (differs) {
-        size_t length = strcspn(block + start, "\n");
-        bool added = length && !memmem(written, strlen(written), block + start, length + 1);
-        const char *line = (added || !written[start] ? block : written) + start;
-        length = strcspn(line, "\n");
-        report(compute,
-               "The block of noriad in %s was changed: it %s \"%.*s\". Configure that, or "
-               "restart noriad to restore the block.",
-               compute->file, line == written + start ? "lacks" : "has",
-               length < QUOTE_MAX ? (int)length : QUOTE_MAX, line);
-    }
-    free(block);
-    return differs;
+    size_t length = strcspn(block + start, "\n");
+    bool added = length && !memmem(written, strlen(written), block + start, length + 1);
+    const char *line = (added || !written[start] ? block : written) + start;
+    length = strcspn(line, "\n");
+    report(compute,
+           "The block of noriad in %s was changed: it %s \"%.*s\". Configure that, or "
+           "restart noriad to restore the block.",
+           compute->file, line == written + start ? "lacks" : "has",
+           length < QUOTE_MAX ? (int)length : QUOTE_MAX, line);
+    return true;
 }
 
 /*
@@ -167,7 +164,7 @@ static bool check_others(struct compute *compute)
 void compute_drift_check_file(struct compute *compute)
 {
     struct compute_drift *known = &compute->drift;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     if (known->postponed && !compute->change) {
         known->postponed = false;
         compute_look(compute);
@@ -179,7 +176,6 @@ void compute_drift_check_file(struct compute *compute)
     if (known->unreadable)
         report(compute, "%s", error_message(&err));
     known->edited = known->unreadable || check_block(compute) || check_others(compute);
-    error_clear(&err);
     if (!known->edited)
         compute_look(compute);
 }
@@ -188,7 +184,7 @@ void compute_drift_check_file(struct compute *compute)
 
 static void report_overrides(struct compute *compute, const struct compute_overrides *overrides)
 {
-    struct text list = {0};
+    CLEANUP(text_free) struct text list = {0};
     char more[128] = "";
     size_t length = 0, told = 0;
     for (; told < overrides->count; told++) {
@@ -205,13 +201,12 @@ static void report_overrides(struct compute *compute, const struct compute_overr
            "slurmctld differs from %s: %.*s%s. Configure that, or run 'scontrol reconfigure' "
            "to restore the file's settings.",
            compute->file, (int)length, text_string(&list), more);
-    text_free(&list);
 }
 
 void compute_drift_check_state(struct compute *compute, const struct compute_state *state)
 {
     const struct compute_drift *known = &compute->drift;
-    struct compute_overrides overrides = {0};
+    CLEANUP(compute_overrides_free) struct compute_overrides overrides = {0};
     if (!known->block || known->edited)
         return;
     compute->drift.postponed = compute->change || compute->reading.begun < compute->changed;
@@ -222,5 +217,4 @@ void compute_drift_check_state(struct compute *compute, const struct compute_sta
         report_overrides(compute, &overrides);
     else
         report(compute, "%s", "");
-    compute_overrides_free(&overrides);
 }

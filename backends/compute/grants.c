@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 #include "privilege/grants.h"
 
@@ -29,10 +30,8 @@ static bool is_slurm_conf(const char *path)
     snprintf(file, sizeof(file), "%.*s", (int)length, path);
     if (!fnmatch("slurm*.conf", strrchr(file, '/') + 1, 0))
         return true;
-    char *text = file_read_at(AT_FDCWD, file, SLURM_MAX, NULL);
-    bool is = text && strcasestr(text, "ClusterName=");
-    free(text);
-    return is;
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, file, SLURM_MAX, NULL);
+    return text && strcasestr(text, "ClusterName=");
 }
 
 static const struct granted_program programs[] = {

@@ -45,7 +45,7 @@ void compute_report_jobs(void *arg)
     struct compute *compute = arg;
     struct agent *agent = compute->backend->agent;
     const bool wanted = readiness_in_maintenance(agent);
-    struct host_names jobs = {0};
+    CLEANUP(host_names_free) struct host_names jobs = {0};
     char text[96] = "";
     if (wanted && !find_jobs(&jobs))
         snprintf(text, sizeof(text), "an unknown number of jobs of Slurm");
@@ -53,7 +53,6 @@ void compute_report_jobs(void *arg)
         snprintf(text, sizeof(text), "%zu jobs of Slurm", jobs.count);
     else if (jobs.count)
         snprintf(text, sizeof(text), "job %.20s of Slurm", *jobs.names);
-    host_names_free(&jobs);
     readiness_set_remaining(agent, "compute", *text ? text : NULL);
     if (wanted)
         uv_timer_start(&compute->jobs_due, on_due, AGAIN_MS, 0);

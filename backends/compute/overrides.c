@@ -78,18 +78,15 @@ static const struct rule weight = {"Weight", "1", .form = NUMBER};
 /* Return whether two lists have the same names, whatever their order and use of ranges. */
 static bool are_same_names(const char *a, const char *b)
 {
-    struct host_names one = {0}, other = {0};
-    bool same = true;
-    if (host_list_expand(a, NULL, &one, NULL) == DONE &&
-        host_list_expand(b, NULL, &other, NULL) == DONE) {
-        host_names_unique(&one);
-        host_names_unique(&other);
-        same = one.count == other.count;
-        for (size_t i = 0; i < one.count && same; i++)
-            same = !strcmp(one.names[i], other.names[i]);
-    }
-    host_names_free(&one);
-    host_names_free(&other);
+    CLEANUP(host_names_free) struct host_names one = {0}, other = {0};
+    if (host_list_expand(a, NULL, &one, NULL) != DONE ||
+        host_list_expand(b, NULL, &other, NULL) != DONE)
+        return true;
+    host_names_unique(&one);
+    host_names_unique(&other);
+    bool same = one.count == other.count;
+    for (size_t i = 0; i < one.count && same; i++)
+        same = !strcmp(one.names[i], other.names[i]);
     return same;
 }
 
@@ -174,11 +171,10 @@ static const char *job_defaults(const struct conf_entry *entry, char buffer[VALU
 
 static const char *host_name_of(const struct conf_node *node, char buffer[VALUE_SIZE])
 {
-    struct host_names names = {0};
+    CLEANUP(host_names_free) struct host_names names = {0};
     host_list_expand(conf_value(node->entry, "NodeHostname", ""), NULL, &names, NULL);
     snprintf(buffer, VALUE_SIZE, "%s",
              names.count ? names.names[node->place < names.count ? node->place : 0] : node->name);
-    host_names_free(&names);
     return buffer;
 }
 
@@ -288,7 +284,7 @@ static bool has_members(const struct line *line, const struct compute_partition 
 static void compare_members(const struct subject *subject, const struct compute_partition *live)
 {
     const char *list = live->members ? live->members : "";
-    struct host_names names = {0};
+    CLEANUP(host_names_free) struct host_names names = {0};
     if (!subject->present.entry || has_members(&subject->present, live) ||
         has_members(&subject->loaded, live) || has(&subject->next, &members, list))
         return;
@@ -297,7 +293,6 @@ static void compare_members(const struct subject *subject, const struct compute_
         host_list_expand(list, NULL, &names, NULL);
     for (size_t i = 0; i < names.count; i++)
         lost = lost || !conf_node_find(subject->next.pool, names.names[i]);
-    host_names_free(&names);
     add(subject, (struct compute_override){.setting = members.name, .value = list, .lost = lost});
 }
 

@@ -38,13 +38,12 @@ void compute_saved_name(const struct conf_pool *pool, char name[COMPUTE_REASON_S
 {
     char path[PATH_MAX];
     state_path(pool, "clustername", path);
-    char *text =
+    AUTO_FREE char *text =
         path_answers(path) ? file_read_at(AT_FDCWD, path, COMPUTE_REASON_SIZE, NULL) : NULL;
     snprintf(name, COMPUTE_REASON_SIZE, "%.*s", text ? (int)strcspn(text, "|\n") : 0,
              text ? text : "");
     if (!strcasecmp(name, conf_top_value(pool, "ClusterName")))
         *name = '\0';
-    free(text);
 }
 
 static enum outcome check_name(const struct compute_draft *draft, struct error *err)
@@ -96,10 +95,8 @@ static enum outcome load_made(const struct schema *schema, const struct snapshot
                               const char *name, const struct conf_pool *disk,
                               struct conf_pool *pool, struct error *err)
 {
-    char *text = conf_make(schema, running, disk);
-    enum outcome outcome = text ? conf_pool_load(name, text, pool, err) : fail_memory(err);
-    free(text);
-    return outcome;
+    AUTO_FREE char *text = conf_make(schema, running, disk);
+    return text ? conf_pool_load(name, text, pool, err) : fail_memory(err);
 }
 
 static enum outcome make(const struct schema *schema, const struct compute_request *request,
@@ -185,12 +182,8 @@ bool compute_put_file(const char *name, const char *text)
 {
     if (!path_answers(name))
         return false;
-    char *real = realpath(name, NULL);
-    const bool put = generated_text_put(GENERATED_SYSTEM, real ? real : name, text);
-    int error = errno;
-    free(real);
-    errno = error;
-    return put;
+    AUTO_FREE char *real = realpath(name, NULL);
+    return generated_text_put(GENERATED_SYSTEM, real ? real : name, text);
 }
 
 /* Overrides: settings that were changed with scontrol (overrides.h). */

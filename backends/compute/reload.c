@@ -97,10 +97,8 @@ static bool process_has(long pid, const char *file, const char *what)
 {
     char path[64];
     snprintf(path, sizeof(path), "/proc/%ld/%s", pid, file);
-    char *text = pid > 1 ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL) : NULL;
-    bool has = text && strstr(text, what);
-    free(text);
-    return has;
+    AUTO_FREE char *text = pid > 1 ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL) : NULL;
+    return text && strstr(text, what);
 }
 
 /*
@@ -118,18 +116,15 @@ static bool is_in_container(long pid)
 static pid_t find_in_unit(void)
 {
     /* If this node does not run systemd, any slurmctld.service belongs to a container. */
-    DIR *processes = access("/run/systemd/system", F_OK) ? NULL : opendir("/proc");
+    AUTO_CLOSEDIR DIR *processes = access("/run/systemd/system", F_OK) ? NULL : opendir("/proc");
     struct dirent *entry;
-    long found = 0;
-    while (processes && !found && (entry = readdir(processes))) {
+    while (processes && (entry = readdir(processes))) {
         long pid = strtol(entry->d_name, NULL, 10);
         if (process_has(pid, "comm", "slurmctld") &&
             process_has(pid, "cgroup", "/slurmctld.service") && !is_in_container(pid))
-            found = pid;
+            return (pid_t)pid;
     }
-    if (processes)
-        closedir(processes);
-    return (pid_t)found;
+    return 0;
 }
 
 /*
@@ -138,8 +133,8 @@ static pid_t find_in_unit(void)
  */
 static void read_setting(const char *name, const char *setting, char value[PATH_MAX])
 {
-    struct conf_file file = {0};
-    char *text;
+    CLEANUP(conf_file_free) struct conf_file file = {0};
+    AUTO_FREE char *text = NULL;
     conf_text_read(name, &text, NULL);
     if (text)
         conf_file_load(name, text, &file, NULL);
@@ -149,8 +144,6 @@ static void read_setting(const char *name, const char *setting, char value[PATH_
         if (at && conf_next_pair(&at, &pair) && conf_is(&pair, setting))
             snprintf(value, PATH_MAX, "%.*s", (int)pair.value_length, pair.value);
     }
-    conf_file_free(&file);
-    free(text);
 }
 
 /* Return slurmctld's PID from its SlurmctldPidFile, or else from its systemd unit, or 0. */
@@ -158,9 +151,9 @@ static pid_t find_process(const char *file)
 {
     char path[PATH_MAX] = "/run/slurmctld.pid";
     read_setting(file, "SlurmctldPidFile", path);
-    char *text = path_answers(path) ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL) : NULL;
+    AUTO_FREE char *text =
+        path_answers(path) ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL) : NULL;
     long pid = text ? strtol(text, NULL, 10) : 0;
-    free(text);
     return process_has(pid, "comm", "slurmctld") && !process_has(pid, "status", "(zombie)")
                ? (pid_t)pid
                : find_in_unit();
@@ -195,10 +188,8 @@ static int open_log(const struct reloading *reloading)
 
 static void note_log_size(struct reloading *reloading)
 {
-    int fd = open_log(reloading);
+    AUTO_CLOSE int fd = open_log(reloading);
     reloading->logged = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
-    if (fd >= 0)
-        close(fd);
 }
 
 /* Return the last occurrence of `word` in `text`, or NULL. */
@@ -217,13 +208,11 @@ static const char *last_line(const char *text, const char *word)
 static void end_with_cause(struct reloading *reloading, const char *what, const char *output)
 {
     char log[OUTPUT_MAX] = "";
-    int fd = open_log(reloading);
+    AUTO_CLOSE int fd = open_log(reloading);
     off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END), from = size - OUTPUT_MAX + 1;
     if (fd >= 0 &&
         pread(fd, log, OUTPUT_MAX - 1, from > reloading->logged ? from : reloading->logged) < 0)
         *log = '\0';
-    if (fd >= 0)
-        close(fd);
     const char *const causes[] = {last_line(log, "fatal: "), last_line(output, "fatal: "),
                                   last_line(log, "error: "), *output ? output : "look at its log"};
     size_t i = 0;
@@ -275,9 +264,9 @@ static bool is_up(const char *text, bool *standby)
  */
 static void end_unreached(struct reloading *reloading, const char *answer)
 {
-    struct conf_pool pool = {0};
+    CLEANUP(conf_pool_free) struct conf_pool pool = {0};
     const char *error_text = compute_error_text(answer);
-    char *text;
+    AUTO_FREE char *text = NULL;
     conf_text_read(reloading->file, &text, NULL);
     if (text)
         conf_pool_load(reloading->file, text, &pool, NULL);
@@ -289,8 +278,6 @@ static void end_unreached(struct reloading *reloading, const char *answer)
              : own->address ? own->address
                             : own->name,
              (int)strcspn(cause, "\n"), cause);
-    conf_pool_free(&pool);
-    free(text);
     end(reloading, reloading->fault);
 }
 
@@ -345,14 +332,13 @@ static void on_started(void *arg, const struct program_result *result)
 
 static void start(struct reloading *reloading)
 {
-    struct arguments arguments = {0};
+    CLEANUP(arguments_free) struct arguments arguments = {0};
     for (size_t i = 0; reloading->command_line && i < reloading->length;
          i += strlen(reloading->command_line + i) + 1)
         arguments_add(&arguments, reloading->command_line + i);
     if (!arguments.count)
         arguments_add(&arguments, "slurmctld");
     run(reloading, arguments.list, on_started);
-    arguments_free(&arguments);
 }
 
 static void on_ended(void *arg, const struct program_result *result)

@@ -21,10 +21,8 @@ bool heartbeat_is_concerned(const struct change_set *changes)
 
 bool heartbeat_is_foreign(const char *folder, const char *name)
 {
-    char *text = heartbeat_read(folder, name);
-    bool foreign = text && !strstr(text, HEARTBEAT_MARK);
-    free(text);
-    return foreign;
+    AUTO_FREE char *text = heartbeat_read(folder, name);
+    return text && !strstr(text, HEARTBEAT_MARK);
 }
 
 static enum outcome check_foreign(const struct heartbeat_files *files, bool adopt,
@@ -80,7 +78,7 @@ static enum outcome check_keys(const struct heartbeat_files *files, struct error
 enum outcome heartbeat_check(const struct schema *schema, const struct change_set *changes,
                              struct error *err)
 {
-    struct heartbeat_files files = {0};
+    CLEANUP(heartbeat_files_free) struct heartbeat_files files = {0};
     if (!heartbeat_is_concerned(changes))
         return DONE;
     enum outcome outcome = heartbeat_check_settings(schema, changes, err);
@@ -92,6 +90,5 @@ enum outcome heartbeat_check(const struct schema *schema, const struct change_se
         const struct lyd_node *top = lookup_container(schema, changes->after, CLUSTER_TOP);
         outcome = check_foreign(&files, leaf_flag(top, "adopt"), err);
     }
-    heartbeat_files_free(&files);
     return outcome;
 }

@@ -132,10 +132,9 @@ static void find_other(void *arg, const struct haresource *resource)
 static void each_resource(struct search *search,
                           void (*found)(void *arg, const struct haresource *resource))
 {
-    char *text = haresources_read();
+    AUTO_FREE char *text = haresources_read();
     if (text)
         haresources_each(text, found, search);
-    free(text);
 }
 
 /*

@@ -19,7 +19,7 @@ struct names {
 
 static void compare(struct names *names, const char *folder, const char *name, const char *wanted)
 {
-    char *text = heartbeat_read(folder, name);
+    AUTO_FREE char *text = heartbeat_read(folder, name);
     size_t room = sizeof(names->text) - names->length;
     if (!text || strcmp(text, wanted) != 0) {
         int length = snprintf(names->text + names->length, room, "%s%s/%s",
@@ -28,14 +28,13 @@ static void compare(struct names *names, const char *folder, const char *name, c
             names->length += (size_t)length;
         names->text[names->length] = '\0';
     }
-    free(text);
 }
 
 void heartbeat_compare(const struct schema *schema, const struct cluster_check *check)
 {
-    struct heartbeat_files files;
+    CLEANUP(heartbeat_files_free) struct heartbeat_files files = {0};
     struct names names = {.length = 0};
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     enum outcome outcome = heartbeat_files_make(schema, check->wanted, &files, &err);
     if (outcome == DONE && files.ha_cf) {
         compare(&names, HEARTBEAT_FOLDER, "ha.cf", files.ha_cf);
@@ -44,7 +43,5 @@ void heartbeat_compare(const struct schema *schema, const struct cluster_check *
         for (size_t i = 0; i < files.script_count; i++)
             compare(&names, HEARTBEAT_SCRIPTS, files.scripts[i].name, files.scripts[i].text);
     }
-    heartbeat_files_free(&files);
     check->done(check->arg, outcome, names.text, &err);
-    error_clear(&err);
 }

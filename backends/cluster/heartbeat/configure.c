@@ -171,17 +171,15 @@ static bool is_wanted(const struct heartbeat_files *files, const char *name)
 /* Remove the agent's scripts for resources that are no longer configured. */
 static void remove_scripts(const struct heartbeat_files *files)
 {
-    DIR *folder = opendir(HEARTBEAT_SCRIPTS);
+    AUTO_CLOSEDIR DIR *folder = opendir(HEARTBEAT_SCRIPTS);
     struct dirent *file;
     while (folder && (file = readdir(folder))) {
-        char *text = *file->d_name == '.' ? NULL : heartbeat_read(HEARTBEAT_SCRIPTS, file->d_name);
+        AUTO_FREE char *text =
+            *file->d_name == '.' ? NULL : heartbeat_read(HEARTBEAT_SCRIPTS, file->d_name);
         if (text && starts_with(text, "#!/bin/sh\n" HEARTBEAT_MARK) &&
             !is_wanted(files, file->d_name))
             put_file(HEARTBEAT_SCRIPTS, file->d_name, NULL);
-        free(text);
     }
-    if (folder)
-        closedir(folder);
 }
 
 /*

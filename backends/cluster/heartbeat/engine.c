@@ -68,14 +68,13 @@ static void heartbeat_command(void *engine, const struct cluster_command *comman
 static void review(void *engine, const struct cluster_review *review)
 {
     struct heartbeat *heartbeat = engine;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     heartbeat->interrupted = review->interrupted;
     review->done(review->arg,
                  review->guarded ? heartbeat_review(&heartbeat->watch, review->changes,
                                                     review->peers, review->unconfirmed, &err)
                                  : DONE,
                  &err);
-    error_clear(&err);
 }
 
 static bool is_busy(void *engine)

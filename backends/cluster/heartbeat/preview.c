@@ -87,9 +87,9 @@ static void find_moves(struct preview *preview, char *present, struct heartbeat_
 void heartbeat_preview(const struct heartbeat_watch *watch, const struct cluster_question *question)
 {
     struct preview preview = {.watch = watch, .grouped = question->peers.grouped};
-    struct heartbeat_files files = {0};
-    struct error err = {0};
-    char *present = haresources_read();
+    CLEANUP(heartbeat_files_free) struct heartbeat_files files = {0};
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_FREE char *present = haresources_read();
     enum outcome outcome = DONE;
     if (question->without)
         outcome = refuse(
@@ -100,10 +100,7 @@ void heartbeat_preview(const struct heartbeat_watch *watch, const struct cluster
     if (outcome == DONE && files.haresources)
         find_moves(&preview, present, &files);
     question->done(question->arg, outcome, preview.moves, preview.count, &err);
-    error_clear(&err);
     free(preview.moves);
     heartbeat_groups_free(&preview.old);
     heartbeat_groups_free(&preview.new);
-    heartbeat_files_free(&files);
-    free(present);
 }

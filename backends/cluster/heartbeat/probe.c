@@ -33,16 +33,14 @@
 bool heartbeat_is_running(const struct heartbeat_probe *probe)
 {
     const long own = probe->program ? program_pid(probe->program) : -1;
-    DIR *processes = opendir("/proc");
-    bool found = false;
-    for (struct dirent *one; processes && !found && (one = readdir(processes));) {
+    AUTO_CLOSEDIR DIR *processes = opendir("/proc");
+    for (struct dirent *one; processes && (one = readdir(processes));) {
         const struct process_stat process = process_read((pid_t)strtol(one->d_name, NULL, 10));
-        found = !strcmp(process.name, "ResourceManager") && process.state != 'Z' &&
-                process.group != own;
+        if (!strcmp(process.name, "ResourceManager") && process.state != 'Z' &&
+            process.group != own)
+            return true;
     }
-    if (processes)
-        closedir(processes);
-    return found;
+    return false;
 }
 
 /* Add a name to a list, which may be NULL. */
@@ -109,10 +107,9 @@ static void add_name(void *arg, const struct haresource *resource)
     struct heartbeat_probe *probe = arg;
     if (!heartbeat_holds(probe->watch, resource->node) || strpbrk(resource->name, "/:"))
         return;
-    char *script = heartbeat_read(HEARTBEAT_SCRIPTS, resource->name);
+    AUTO_FREE char *script = heartbeat_read(HEARTBEAT_SCRIPTS, resource->name);
     if (script && strstr(script, HEARTBEAT_MARK))
         append(&probe->names, resource->name);
-    free(script);
 }
 
 static void begin_round(uv_timer_t *timer)
@@ -120,10 +117,9 @@ static void begin_round(uv_timer_t *timer)
     struct heartbeat_probe *probe = timer->data;
     if (!*probe->held || !heartbeat_runs(probe->watch))
         return;
-    char *haresources = haresources_read();
+    AUTO_FREE char *haresources = haresources_read();
     if (haresources)
         haresources_each(haresources, add_name, probe);
-    free(haresources);
     probe->next = probe->names ? probe->names + 1 : NULL;
     ask(probe);
 }

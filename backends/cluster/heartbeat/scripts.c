@@ -45,10 +45,8 @@ static void put_quoted(struct text *out, const char *text)
 
 static enum outcome refuse_at(const struct lyd_node *node, struct error *err, const char *message)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = refuse(err, TAG_OPERATION_NOT_SUPPORTED, path, "%s", message);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_OPERATION_NOT_SUPPORTED, path, "%s", message);
 }
 
 static enum outcome put_parameters(const struct lyd_node *resource, struct text *out,

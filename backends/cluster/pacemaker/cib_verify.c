@@ -22,7 +22,6 @@ static const char *word_for(const xmlNode *element)
 
 static enum outcome verify_names(struct cib *cib, const xmlNode *parent, struct error *err)
 {
-    enum outcome outcome = DONE;
     CIB_EACH(child, parent) {
         const char *id = cib_is_touched(child) ? cib_id(child) : NULL;
         const xmlNode *found = cib_find(cib, id);
@@ -33,10 +32,10 @@ static enum outcome verify_names(struct cib *cib, const xmlNode *parent, struct 
                           word_for(found), id, word_for(child));
         if (id && !found)
             xmlHashAddEntry(cib->elements, BAD_CAST id, child);
-        if (cib_is_touched(child) && (outcome = verify_names(cib, child, err)) != DONE)
-            break;
+        if (cib_is_touched(child) && verify_names(cib, child, err) != DONE)
+            return REFUSED;
     }
-    return outcome;
+    return DONE;
 }
 
 enum outcome cib_verify_names(struct cib *cib, struct error *err)
@@ -125,12 +124,9 @@ static enum outcome verify_element(const struct cib *cib, const xmlNode *top,
 
 enum outcome cib_verify(const struct cib *cib, struct error *err)
 {
-    CIB_EACH(section, cib->configuration) {
-        CIB_EACH(top, section) {
-            enum outcome outcome = verify_element(cib, top, top, err);
-            if (outcome != DONE)
-                return outcome;
-        }
-    }
+    CIB_EACH(section, cib->configuration)
+        CIB_EACH(top, section)
+            if (verify_element(cib, top, top, err) != DONE)
+                return REFUSED;
     return cib_check_touched(cib, err);
 }

@@ -59,10 +59,8 @@ void cib_commits_clear(struct cib_commits *commits)
 {
     while (commits->past_count)
         forget_past(commits, 0);
-    free(commits->base);
-    commits->base = NULL;
-    xmlFreeDoc(commits->seen);
-    commits->seen = NULL;
+    free(TAKE(commits->base));
+    xmlFreeDoc(TAKE(commits->seen));
 }
 
 /*
@@ -83,16 +81,15 @@ static void keep_past(struct configuration *configuration)
 
 static bool is_same_for_cib(const struct snapshot *one, const struct snapshot *other)
 {
-    struct change_set changes = {0};
-    bool same = true;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     change_set_make(one, other, &changes, NULL);
-    for (size_t i = 0; same && i < changes.count; i++) {
+    for (size_t i = 0; i < changes.count; i++) {
         const struct change *change = &changes.changes[i];
-        same = !cib_has(change->unit) ||
-               (change->before && change->after && entry_same(change->before, change->after));
+        if (cib_has(change->unit) &&
+            !(change->before && change->after && entry_same(change->before, change->after)))
+            return false;
     }
-    change_set_free(&changes);
-    return same;
+    return true;
 }
 
 /*
@@ -118,12 +115,11 @@ static bool keep_base(struct configuration *configuration, const struct cib *cib
     if (configuration->purpose != CIB_TRY || review->ends_unconfirmed ||
         (!review->unconfirmed && !cib_needs_base(review->changes)))
         return true;
-    char *text = cib_print(xmlDocGetRootElement(cib->document));
+    AUTO_FREE char *text = cib_print(xmlDocGetRootElement(cib->document));
     free(commits->base);
     if (!text ||
         asprintf(&commits->base, "%s%s", review->unconfirmed ? UNCONFIRMED_MARK : "", text) < 0)
         commits->base = NULL;
-    free(text);
     return commits->base;
 }
 
@@ -312,10 +308,8 @@ void cib_review(struct cib_commits *commits, const struct cluster_review *review
 {
     commits->reviewed = *review;
     commits->reviewed_at = milliseconds_now();
-    free(commits->base);
-    commits->base = NULL;
-    xmlFreeDoc(commits->seen);
-    commits->seen = NULL;
+    free(TAKE(commits->base));
+    xmlFreeDoc(TAKE(commits->seen));
     /*
      * Drop the cached CIB, which may be stale. If it lacked an existing element that the change
      * also configures, a rollback would wrongly remove that element.

@@ -370,7 +370,7 @@ static struct cluster_state *take_members(const struct pacemaker *pacemaker)
 static void pacemaker_review(void *engine, const struct cluster_review *review)
 {
     struct pacemaker *pacemaker = engine;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     struct cluster_state *members = review->guarded ? take_members(pacemaker) : NULL;
     enum outcome outcome = DONE;
     if (members)
@@ -386,7 +386,6 @@ static void pacemaker_review(void *engine, const struct cluster_review *review)
         cib_review(&pacemaker->commits, review);
     else
         review->done(review->arg, outcome, &err);
-    error_clear(&err);
 }
 
 static bool pacemaker_is_busy(void *engine)

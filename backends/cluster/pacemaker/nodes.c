@@ -100,10 +100,8 @@ static bool is_foreign(void)
 
 bool nodes_file_is_sample(void)
 {
-    char *text = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
-    const bool sample = text && !has_own_mark(text) && corosync_conf_is_loopback(text);
-    free(text);
-    return sample;
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
+    return text && !has_own_mark(text) && corosync_conf_is_loopback(text);
 }
 
 enum outcome nodes_check(const struct schema *schema, const struct change_set *changes,
@@ -141,12 +139,11 @@ static bool is_other_key(const struct lyd_node *wanted, const struct lyd_node *f
     if (!wanted)
         return false;
     LYD_VALUE_GET(&((const struct lyd_node_term *)wanted)->value, value);
-    char *key = file_read_at(AT_FDCWD, FOLDER "/" KEY, FILE_MAX, &size);
+    AUTO_FREE char *key = file_read_at(AT_FDCWD, FOLDER "/" KEY, FILE_MAX, &size);
     bool other = key ? size != value->size || memcmp(key, value->data, size) != 0
                      : !former || strcmp(lyd_get_value(former), lyd_get_value(wanted)) != 0;
     if (key)
         explicit_bzero(key, size);
-    free(key);
     return other;
 }
 
@@ -178,10 +175,10 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
                            const struct snapshot *wanted, const struct cluster_state *members,
                            struct cluster_peers peers, struct error *err)
 {
-    struct text stop = {0};
+    CLEANUP(text_free) struct text stop = {0};
     write_stop(schema, former, &stop);
-    char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
-    char *text = corosync_conf_make(schema, wanted, NULL);
+    AUTO_FREE char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
+    AUTO_FREE char *text = corosync_conf_make(schema, wanted, NULL);
     const struct corosync_change change = {
         .present = present ? present : "",
         .wanted = text,
@@ -190,13 +187,9 @@ static enum outcome review(const struct schema *schema, const struct snapshot *f
         .members = members,
         .peers = peers,
         .stop = stop.data};
-    enum outcome outcome = !text     ? fail_memory(err)
-                           : present ? corosync_change_check(&change, err)
-                                     : DONE;
-    text_free(&stop);
-    free(text);
-    free(present);
-    return outcome;
+    if (!text)
+        return fail_memory(err);
+    return present ? corosync_change_check(&change, err) : DONE;
 }
 
 enum outcome nodes_review(const struct schema *schema, const struct change_set *changes,
@@ -214,17 +207,13 @@ enum cluster_truth nodes_foresee_quorum(const struct schema *schema,
                                         const struct cluster_state *members, const char *without)
 {
     const size_t count = corosync_conf_node_count(schema, changes->after);
-    char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
-    char *text = count && concerns(schema, changes)
-                     ? corosync_conf_make(schema, changes->after, NULL)
-                     : NULL;
+    AUTO_FREE char *present = file_read_at(AT_FDCWD, FOLDER "/" FILE_NAME, FILE_MAX, NULL);
+    AUTO_FREE char *text = count && concerns(schema, changes)
+                               ? corosync_conf_make(schema, changes->after, NULL)
+                               : NULL;
     const struct corosync_change change = {
         .present = present, .wanted = text ? text : present, .members = members};
-    const enum cluster_truth quorate =
-        present ? corosync_change_quorum(&change, without) : members->quorate;
-    free(text);
-    free(present);
-    return quorate;
+    return present ? corosync_change_quorum(&change, without) : members->quorate;
 }
 
 enum outcome nodes_review_unconfirmed(const struct schema *schema, const struct change_set *changes,
@@ -320,7 +309,7 @@ static enum outcome write_files(const struct nodes *nodes, const char *name, con
 {
     const struct schema *schema = nodes->change.schema;
     const char *key_file = strcmp(key, KEY) ? FOLDER "/" KEY_TRIED : NULL;
-    char *text = corosync_conf_make(schema, nodes->wanted, key_file);
+    AUTO_FREE char *text = corosync_conf_make(schema, nodes->wanted, key_file);
     if (!text)
         return fail_memory(err);
     enum outcome outcome = write_key(corosync_conf_top(schema, nodes->wanted), key, err);
@@ -329,7 +318,6 @@ static enum outcome write_files(const struct nodes *nodes, const char *name, con
         outcome = fail_file(KEPT, err);
     if (outcome == DONE)
         outcome = write_file(name, text, strlen(text), err);
-    free(text);
     return outcome;
 }
 

@@ -177,12 +177,11 @@ void nodes_undo_run(struct nodes_undo *undo, uv_loop_t *loop, struct program **m
                                     .manager = manager,
                                     .done = done,
                                     .arg = arg};
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     const enum outcome outcome = put_all_back(undo, &err);
     nodes_undo_clear(undo);
     if (outcome == DONE)
         begin(&undoing);
     else
         done(arg, outcome, &err);
-    error_clear(&err);
 }

@@ -140,9 +140,8 @@ static void on_simulated(void *arg, const struct program_result *result)
         finish(preview, outcome, &err);
         return;
     }
-    char *text = file_read_at(AT_FDCWD, preview->path, OUTPUT_MAX, NULL);
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, preview->path, OUTPUT_MAX, NULL);
     plan_against(preview, "crm_simulate", text);
-    free(text);
 }
 
 static void simulate(struct preview *preview)
@@ -188,10 +187,8 @@ static enum outcome write_step(struct preview *preview, struct cib *cib, struct 
         cib_leaving_mark(cib, preview->document, clock_now() / 1000000000, &leaving);
     preview->stops = leaving.names;
     cib_leaving_clear(&leaving);
-    char *text = cib->failed ? NULL : cib_print(xmlDocGetRootElement(cib->document));
-    outcome = text ? write_copy(preview, text, err) : fail_memory(err);
-    free(text);
-    return outcome;
+    AUTO_FREE char *text = cib->failed ? NULL : cib_print(xmlDocGetRootElement(cib->document));
+    return text ? write_copy(preview, text, err) : fail_memory(err);
 }
 
 static void on_metadata(void *arg, const struct program_result *result)

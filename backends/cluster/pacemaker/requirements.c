@@ -25,11 +25,10 @@
 /* Return the watchdog's time-out that pacemaker reads from sbd's options, or 0. */
 static int64_t read_sbd_ms(void)
 {
-    char *text = file_read_at(AT_FDCWD, NORIA_SBD_OPTIONS_FILE, OPTIONS_MAX, NULL);
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, NORIA_SBD_OPTIONS_FILE, OPTIONS_MAX, NULL);
     const char *line = text ? strstr(text, SBD_TIMEOUT) : NULL;
     const char *value = line ? line + strlen(SBD_TIMEOUT) : "";
     const int64_t seconds = strtol(value + strspn(value, "\"'"), NULL, 10);
-    free(text);
     return seconds > 0 && seconds < INT32_MAX ? seconds * 1000 : 0;
 }
 

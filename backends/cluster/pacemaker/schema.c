@@ -186,10 +186,8 @@ static const struct lyd_node *find_control(const struct lyd_node *node)
 
 static enum outcome refuse_at(const struct lyd_node *node, const char *text, struct error *err)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_INVALID_VALUE, path, "%s", text);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_INVALID_VALUE, path, "%s", text);
 }
 
 enum outcome cib_check_text(const struct change_set *changes, struct error *err)
@@ -247,13 +245,9 @@ static enum outcome check_touched(const struct cib *cib, const xmlNode *element,
 
 enum outcome cib_check_touched(const struct cib *cib, struct error *err)
 {
-    CIB_EACH(section, cib->configuration) {
-        CIB_EACH(element, cib_is_touched(section) ? section : NULL) {
-            enum outcome outcome =
-                cib_is_touched(element) ? check_touched(cib, element, err) : DONE;
-            if (outcome != DONE)
-                return outcome;
-        }
-    }
+    CIB_EACH(section, cib->configuration)
+        CIB_EACH(element, cib_is_touched(section) ? section : NULL)
+            if (cib_is_touched(element) && check_touched(cib, element, err) != DONE)
+                return REFUSED;
     return DONE;
 }

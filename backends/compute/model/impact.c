@@ -147,11 +147,10 @@ static void judge_named(struct causes *causes, const char *name)
 static void judge_each(struct causes *causes, const char *list,
                        void (*judge)(struct causes *causes, const char *name))
 {
-    struct host_names names = {0};
+    CLEANUP(host_names_free) struct host_names names = {0};
     host_list_expand(list, NULL, &names, NULL);
     for (size_t i = 0; i < names.count; i++)
         judge(causes, names.names[i]);
-    host_names_free(&names);
 }
 
 static void count(struct conf_jobs *jobs, const struct conf_job *job, const char *cause)

@@ -314,8 +314,8 @@ static enum outcome add_nodes(struct conf_pool *pool, const struct conf_entry *e
                               struct error *err)
 {
     const struct conf_statement *statement = entry->head->statement;
-    struct host_names names = {0}, addresses = {0};
-    struct error cause = {0};
+    CLEANUP(host_names_free) struct host_names names = {0}, addresses = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     const char *address = conf_value(entry, "NodeAddr", conf_value(entry, "NodeHostname", ""));
     enum outcome outcome = host_list_expand(entry->head->value, NULL, &names, &cause);
     if (outcome == DONE)
@@ -331,9 +331,6 @@ static enum outcome add_nodes(struct conf_pool *pool, const struct conf_entry *e
         outcome = add_node(pool, entry, i, names.names[i],
                            addresses.count ? addresses.names[at] : names.names[i], err);
     }
-    error_clear(&cause);
-    host_names_free(&names);
-    host_names_free(&addresses);
     return outcome;
 }
 

@@ -42,7 +42,7 @@ static enum outcome check_node(void *arg, const struct lyd_node *node, const cha
 {
     struct walk *walk = arg;
     const char *address = leaf_value(node, "address");
-    struct host_names addresses = {0};
+    CLEANUP(host_names_free) struct host_names addresses = {0};
     size_t before = walk->names.count;
     enum outcome outcome =
         host_list_expand(leaf_value(node, "name"), path, &walk->names, walk->err);
@@ -53,7 +53,6 @@ static enum outcome check_node(void *arg, const struct lyd_node *node, const cha
         outcome = refuse(walk->err, TAG_INVALID_VALUE, path,
                          "%s is %zu nodes, and address has %zu: name as many.",
                          leaf_value(node, "name"), names, addresses.count);
-    host_names_free(&addresses);
     return outcome;
 }
 
@@ -77,17 +76,15 @@ static enum outcome check_partition(void *arg, const struct lyd_node *node, cons
     const struct walk *walk = arg;
     const struct conf_entry *entry = conf_partition_find(walk->wanted, leaf_value(node, "name"));
     const char *list = entry ? conf_value(entry, "Nodes", "") : "";
-    struct host_names members = {0};
+    CLEANUP(host_names_free) struct host_names members = {0};
     enum outcome outcome =
         strcasecmp(list, "ALL") ? host_list_expand(list, path, &members, walk->err) : DONE;
     for (size_t i = 0; i < members.count && outcome == DONE; i++)
         if (!conf_node_find(walk->wanted, members.names[i]) &&
             !host_names_has(&walk->wanted->sets, members.names[i]))
-            outcome =
-                refuse(walk->err, TAG_INVALID_VALUE, path,
-                       "The pool has no node %s: add it to the list node, or take it out here.",
-                       members.names[i]);
-    host_names_free(&members);
+            return refuse(walk->err, TAG_INVALID_VALUE, path,
+                          "The pool has no node %s: add it to the list node, or take it out here.",
+                          members.names[i]);
     return outcome;
 }
 
