@@ -37,20 +37,19 @@ static enum outcome read_file(const struct schema *schema, const char *file,
                               struct document *document, struct error *err)
 {
     size_t size;
-    char *octets = file_read_at(AT_FDCWD, file, URL_FILE_MAX, &size);
+    AUTO_FREE char *octets = file_read_at(AT_FDCWD, file, URL_FILE_MAX, &size);
     if (!octets)
         return refuse(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", file,
                       strerror(errno));
-    enum outcome outcome = document_read_bare(schema, octets, size, document, err);
-    free(octets);
-    return outcome;
+    return document_read_bare(schema, octets, size, document, err);
 }
 
 enum outcome configuration_read(const struct schema *schema, const char *file,
                                 struct snapshot **snapshot, struct error *err)
 {
-    struct document document = {0};
-    struct snapshot *empty = NULL, *edited = NULL;
+    AUTO_SNAPSHOT struct snapshot *empty = NULL;
+    AUTO_SNAPSHOT struct snapshot *edited = NULL;
+    CLEANUP(document_clear) struct document document = {0};
     enum outcome outcome = read_file(schema, file, &document, err);
     if (outcome == DONE)
         outcome = snapshot_new_empty(schema, &empty, err);
@@ -62,9 +61,6 @@ enum outcome configuration_read(const struct schema *schema, const char *file,
         (*snapshot)->revision = 1;
         (*snapshot)->committed = clock_now();
     }
-    document_clear(&document);
-    snapshot_unref(edited);
-    snapshot_unref(empty);
     return outcome;
 }
 
@@ -124,14 +120,14 @@ static enum outcome settle(const struct schema *schema, struct snapshot **snapsh
 static enum outcome read_first(const struct schema *schema, struct journal *journal,
                                const char *file, struct snapshot **snapshot, struct error *err)
 {
-    struct snapshot *empty = NULL;
+    AUTO_SNAPSHOT struct snapshot *empty = NULL;
     bool differs;
     if (access(file, F_OK)) {
         log_notice(AREA_DATASTORE, "nothing is stored and there is no %s: the agent starts empty",
                    file);
         return snapshot_new_empty(schema, snapshot, err);
     }
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     enum outcome outcome = configuration_read(schema, file, snapshot, &cause);
     if (outcome == DONE)
         outcome = snapshot_new_empty(schema, &empty, err);
@@ -141,10 +137,8 @@ static enum outcome read_first(const struct schema *schema, struct journal *jour
             "The agent cannot begin with %s: %s Mend the file; 'noriad --check -c %s' says whether "
             "it is valid.",
             file, error_message(&cause), file);
-    error_clear(&cause);
     if (outcome == DONE)
         outcome = append(journal, empty, *snapshot, &by_start, &differs, err);
-    snapshot_unref(empty);
     if (outcome == DONE)
         log_notice(AREA_DATASTORE, "took the initial configuration from %s", file);
     return outcome;
@@ -166,7 +160,7 @@ static enum outcome become(const struct schema *schema, struct journal *journal,
                            const struct snapshot *target, const struct commit_note *note,
                            struct snapshot **running, struct error *err)
 {
-    struct snapshot *next = NULL;
+    AUTO_SNAPSHOT struct snapshot *next = NULL;
     bool differs = false;
     enum outcome outcome = transaction_validate(schema, *running, target, &next, err);
     if (outcome == DONE)
@@ -178,9 +172,7 @@ static enum outcome become(const struct schema *schema, struct journal *journal,
     }
     if (outcome == DONE && differs) {
         snapshot_unref(*running);
-        *running = next;
-    } else {
-        snapshot_unref(next);
+        *running = TAKE(next);
     }
     return outcome;
 }
@@ -188,7 +180,7 @@ static enum outcome become(const struct schema *schema, struct journal *journal,
 static enum outcome roll_back(const struct schema *schema, struct journal *journal,
                               const char *folder, struct snapshot **running, struct error *err)
 {
-    struct snapshot *before = NULL;
+    AUTO_SNAPSHOT struct snapshot *before = NULL;
     /* Other members of a device group may hold a confirmation that the journal has. */
     if (replica_has_confirmed(journal)) {
         journal_end_trial(journal);
@@ -200,7 +192,6 @@ static enum outcome roll_back(const struct schema *schema, struct journal *journ
     log_notice(AREA_DATASTORE, "the agent ended before a confirmed commit was confirmed: it is "
                                "taken back");
     outcome = become(schema, journal, before, &by_rollback, running, err);
-    snapshot_unref(before);
     if (outcome == DONE)
         journal_end_trial(journal);
     return outcome;
@@ -210,7 +201,7 @@ static enum outcome begin_from_startup(const struct schema *schema, struct journ
                                        const char *folder, struct snapshot **running,
                                        struct error *err)
 {
-    struct snapshot *startup = NULL;
+    AUTO_SNAPSHOT struct snapshot *startup = NULL;
     enum outcome outcome = stored_read(schema, folder, STORED_STARTUP, &startup, err);
     if (outcome == DONE && startup)
         outcome = replica_keep_shared(schema, journal, *running, &startup, err);
@@ -219,7 +210,6 @@ static enum outcome begin_from_startup(const struct schema *schema, struct journ
                                     "with what was running last");
     else if (outcome == DONE)
         outcome = become(schema, journal, startup, &by_start, running, err);
-    snapshot_unref(startup);
     return outcome;
 }
 

@@ -36,22 +36,19 @@ static void on_calm(uv_timer_t *timer)
 static bool read_history(const char *path, struct history *history)
 {
     size_t size;
-    char *data = file_read_at(AT_FDCWD, path, sizeof(*history), &size);
+    AUTO_FREE char *data = file_read_at(AT_FDCWD, path, sizeof(*history), &size);
     const bool crashed = data;
     if (crashed && size == sizeof(*history))
         memcpy(history->times + 1, data, size - sizeof(*history->times));
     history->times[0] = crashed ? milliseconds_now() : 0;
-    free(data);
     return crashed;
 }
 
 static void write_history(const char *path, const struct history *history)
 {
-    const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    AUTO_CLOSE const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0 || write(fd, history, sizeof(*history)) < 0)
         log_warning(AREA_AGENT, "cannot write %s, so a crash would go unnoticed", path);
-    if (fd >= 0)
-        close(fd);
 }
 
 void crashes_start(struct agent *agent)

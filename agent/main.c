@@ -27,16 +27,14 @@ static void print_error(const char *what, const struct error *err)
 
 static int check(const struct agent_options *options)
 {
-    struct error error = {0};
-    enum outcome outcome = offline_check(options, &error);
-    if (outcome == DONE) {
+    CLEANUP(error_clear) struct error error = {0};
+    if (offline_check(options, &error) == DONE) {
         printf("%s is valid\n", options->config);
-    } else {
-        left_out_explain(&error);
-        print_error(options->config, &error);
+        return EXIT_SUCCESS;
     }
-    error_clear(&error);
-    return outcome == DONE ? EXIT_SUCCESS : EXIT_FAILURE;
+    left_out_explain(&error);
+    print_error(options->config, &error);
+    return EXIT_FAILURE;
 }
 
 static int adopt(const struct agent_options *options)

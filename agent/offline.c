@@ -7,6 +7,7 @@
 
 #include "agent/configuration.h"
 #include "agent/transaction/transaction.h"
+#include "base/cleanup_tree.h"
 
 enum outcome offline_check(const struct agent_options *options, struct error *err)
 {
@@ -26,12 +27,11 @@ enum outcome offline_check(const struct agent_options *options, struct error *er
 static enum outcome print_adopted(const struct schema *schema, const struct backend_ops *ops,
                                   struct error *err)
 {
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     enum outcome outcome = ops->adopt(schema, &tree, err);
     if (outcome == DONE && tree &&
         (lyd_print_file(stdout, tree, LYD_XML, LYD_PRINT_WITHSIBLINGS) || fflush(stdout)))
         outcome = fail(err, TAG_OPERATION_FAILED, NULL, "Cannot print: %s.", strerror(errno));
-    lyd_free_all(tree);
     return outcome;
 }
 

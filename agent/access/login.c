@@ -51,7 +51,7 @@ static bool same_secret(const char *a, const char *b)
 bool login_password(struct agent *agent, const char *user, const char *password,
                     struct entry **found)
 {
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     AUTO_FREE struct crypt_data *work = xcalloc(1, sizeof(*work));
     const struct entry *entry = login_find_user(agent->schema, running, user);
     const char *hash = entry ? leaf_value(entry->node, "password") : NULL;
@@ -61,15 +61,13 @@ bool login_password(struct agent *agent, const char *user, const char *password,
     explicit_bzero(work, sizeof(*work));
     if (found)
         *found = entry ? entry_ref(entry) : NULL;
-    snapshot_unref(running);
     return right;
 }
 
 void login_log_refusal(struct agent *agent, struct log_area *area, const char *user,
                        const char *host, const char *means, const char *reason)
 {
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     log_notice(area, "login of user %s from %s by %s failed: %s", user, host, means,
                login_find_user(agent->schema, running, user) ? reason : "there is no such user");
-    snapshot_unref(running);
 }

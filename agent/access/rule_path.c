@@ -21,11 +21,9 @@ struct reader {
 
 static enum outcome refuse_path(const struct reader *reader, const char *what)
 {
-    char *path = lyd_path(reader->leaf, LYD_PATH_STD, NULL, 0);
-    refuse(reader->err, TAG_INVALID_VALUE, path, "The rule's path is wrong at \"%s\": %s",
-           reader->at, what);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(reader->leaf, LYD_PATH_STD, NULL, 0);
+    return refuse(reader->err, TAG_INVALID_VALUE, path, "The rule's path is wrong at \"%s\": %s",
+                  reader->at, what);
 }
 
 static size_t name_length(const char *name)
@@ -58,18 +56,16 @@ static enum outcome read_name(struct reader *reader, char **name)
 static enum outcome read_node(struct reader *reader)
 {
     struct rule *rule = reader->rule;
-    char *name = NULL;
+    AUTO_FREE char *name = NULL;
     enum outcome outcome = read_name(reader, &name);
     if (outcome != DONE)
         return outcome;
     const struct lysc_node *parent = rule->where, *node;
     node = lys_find_child(parent, reader->module, name, 0, 0, 0);
-    size_t length = strlen(name);
-    free(name);
     if (!node)
         return refuse_path(reader, "the data models have no such node there.");
     rule->where = node;
-    reader->at += length;
+    reader->at += strlen(name);
     return DONE;
 }
 
@@ -77,7 +73,7 @@ static enum outcome read_node(struct reader *reader)
 static enum outcome read_key(struct reader *reader, struct rule_predicate *predicate)
 {
     const struct lysc_node *where = reader->rule->where;
-    char *name = NULL;
+    AUTO_FREE char *name = NULL;
     if (reader->at[0] == '.' && where->nodetype == LYS_LEAFLIST) {
         predicate->key = where;
         reader->at++;
@@ -93,7 +89,6 @@ static enum outcome read_key(struct reader *reader, struct rule_predicate *predi
         reader->at += strlen(name);
     else
         predicate->key = NULL, reader->at = start;
-    free(name);
     return predicate->key ? DONE : refuse_path(reader, "only keys of the list may be named here.");
 }
 

@@ -6,6 +6,7 @@
 
 #include "agent/access/access.h"
 #include "agent/datastore/edit.h"
+#include "base/cleanup_tree.h"
 
 /* One node of the configuration, in its four versions. Only `before` is never NULL. */
 struct versions {
@@ -111,8 +112,8 @@ static enum outcome keep_in_entry(const struct access *access, const struct sche
                                   struct entry **kept, struct error *err)
 {
     const struct entry *before = change->before;
-    struct entry *seen;
-    struct lyd_node *tree;
+    AUTO_ENTRY struct entry *seen = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     while (top && top->schema != change->unit->top)
         top = top->next;
     struct versions own = {before->node,
@@ -130,14 +131,10 @@ static enum outcome keep_in_entry(const struct access *access, const struct sche
         outcome = fail_memory(err);
     } else {
         edit_drop_defaults(own.after);
-        if (keep_below(&own)) {
-            outcome = entry_new_checked(schema, change->unit, tree, before, kept, err);
-        } else {
-            lyd_free_all(tree);
-            outcome = fail_memory(err);
-        }
+        outcome = keep_below(&own)
+                      ? entry_new_checked(schema, change->unit, TAKE(tree), before, kept, err)
+                      : fail_memory(err);
     }
-    entry_unref(seen);
     if (*kept && entry_same(*kept, before)) {
         entry_unref(*kept);
         *kept = entry_ref(before);

@@ -47,20 +47,10 @@ static int open_folder(int parent, const char *name)
     return openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* Close a descriptor without changing errno, and return 'result' unchanged. */
-static bool closing(int fd, bool result)
-{
-    const int reason = errno;
-    if (fd >= 0)
-        close(fd);
-    errno = reason;
-    return result;
-}
-
 static bool sync_folder(int parent, const char *name)
 {
-    const int fd = open_folder(parent, name);
-    return closing(fd, fd >= 0 && !fsync(fd));
+    AUTO_CLOSE const int fd = open_folder(parent, name);
+    return fd >= 0 && !fsync(fd);
 }
 
 /*
@@ -156,7 +146,7 @@ static bool is_damaged(const struct backup_file *file)
 
 enum outcome backup_collect(const char *state_dir, struct backup *backup, struct error *err)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
     bool whole = false;
     for (int i = 0; i < TRIES && state >= 0 && !whole; i++) {
         struct pass reading = {.backup = backup}, after = {.backup = NULL};
@@ -166,7 +156,7 @@ enum outcome backup_collect(const char *state_dir, struct backup *backup, struct
             errno = EAGAIN;
         }
     }
-    if (!closing(state, whole))
+    if (!whole)
         return fail_in("read the files", state_dir, err);
     for (size_t i = 0; i < backup->count; i++)
         if (is_damaged(&backup->files[i]))
@@ -195,34 +185,35 @@ static bool write_file(int folder, const struct backup_file *file)
         *(char *)mempcpy(inner, file->name, (size_t)(slash - file->name)) = '\0';
     if (slash && mkdirat(folder, inner, 0700) && errno != EEXIST)
         return false;
-    const int fd = openat(folder, file->name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    return closing(fd, fd >= 0 && file_write(fd, file->data, file->size) && !fsync(fd)) &&
+    AUTO_CLOSE const int fd =
+        openat(folder, file->name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    return fd >= 0 && file_write(fd, file->data, file->size) && !fsync(fd) &&
            sync_folder(folder, inner);
 }
 
 enum outcome backup_stage(const char *state_dir, const struct backup *backup, struct error *err)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
     bool good = state >= 0 && state_folder_answers() && remove_all(state, BACKUP_STAGED, NULL) &&
                 !mkdirat(state, BACKUP_STAGED, 0700);
-    const int staged = good ? open_folder(state, BACKUP_STAGED) : -1;
+    AUTO_CLOSE const int staged = good ? open_folder(state, BACKUP_STAGED) : -1;
     good = staged >= 0;
     for (size_t i = 0; good && i < backup->count; i++)
         good = write_file(staged, &backup->files[i]);
-    good = closing(state, closing(staged, good && !fsync(staged)));
-    return good ? DONE : fail_in("unpack the backup", state_dir, err);
+    return good && !fsync(staged) ? DONE : fail_in("unpack the backup", state_dir, err);
 }
 
 void backup_unstage(const char *state_dir)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
-    closing(state, state >= 0 && state_folder_answers() && remove_all(state, BACKUP_STAGED, NULL));
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
+    if (state >= 0 && state_folder_answers())
+        remove_all(state, BACKUP_STAGED, NULL);
 }
 
 enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup,
                               struct backup *lent, struct error *err)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
     bool good = state >= 0;
     for (size_t i = 0; good && i < backup->count; i++) {
         const struct backup_file *file = &backup->files[i];
@@ -232,15 +223,14 @@ enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup
             good = write_file(state, file);
         }
     }
-    return closing(state, good) ? DONE : fail_in("write the host keys", state_dir, err);
+    return good ? DONE : fail_in("write the host keys", state_dir, err);
 }
 
 void backup_take_keys_back(const char *state_dir, const struct backup *lent)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
     for (size_t i = 0; state >= 0 && i < lent->count; i++)
         unlinkat(state, lent->files[i].name, 0);
-    closing(state, true);
 }
 
 /*
@@ -266,14 +256,13 @@ static bool rename_staged(int state)
 
 enum outcome backup_decide(const char *state_dir, struct error *err)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
     const bool good = state >= 0 &&
                       (!renameat(state, BACKUP_FORMER, state, OUTDATED) || errno == ENOENT) &&
                       rename_staged(state);
     const enum outcome outcome = good ? DONE : fail_in("put the backup in place", state_dir, err);
     if (!good && state >= 0)
         renameat(state, OUTDATED, state, BACKUP_FORMER);
-    closing(state, good);
     return outcome;
 }
 
@@ -329,22 +318,21 @@ bool backup_was_exchanged(void)
 
 enum outcome backup_exchange(const char *state_dir, bool *done, struct error *err)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
     const bool decided = state >= 0 && !faccessat(state, DECIDED, F_OK, 0);
-    const int lock =
+    AUTO_CLOSE const int lock =
         decided ? openat(state, STATE_FOLDER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
     /*
      * If another agent has locked the state folder, do nothing here. The normal start-up code will
      * report the conflict.
      */
     exchanged = *done = lock >= 0 && !flock(lock, LOCK_EX | LOCK_NB);
-    const bool good = closing(state, closing(lock, !*done || exchange(state)));
+    const bool good = !*done || exchange(state);
     return good ? DONE : fail_in("put the files of a restore in place", state_dir, err);
 }
 
 bool backup_undo_exchange(const char *state_dir)
 {
-    const int state = open_folder(AT_FDCWD, state_dir);
-    return closing(state,
-                   state >= 0 && !renameat(state, BACKUP_FORMER, state, DECIDED) && !fsync(state));
+    AUTO_CLOSE const int state = open_folder(AT_FDCWD, state_dir);
+    return state >= 0 && !renameat(state, BACKUP_FORMER, state, DECIDED) && !fsync(state);
 }

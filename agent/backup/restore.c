@@ -67,7 +67,7 @@ static enum outcome read_configuration(struct restore *restore, struct error *er
 {
     struct journal *journal = NULL;
     struct snapshot *confirmed = NULL;
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     char folder[PATH_MAX];
     snprintf(folder, sizeof(folder), "%s/" BACKUP_STAGED, restore->agent->options.state_dir);
     enum outcome outcome = journal_open(restore->agent->schema, folder, &journal, &cause);
@@ -81,13 +81,12 @@ static enum outcome read_configuration(struct restore *restore, struct error *er
         restore->snapshot = confirmed;
     }
     if (outcome != DONE)
-        outcome =
-            refuse(err, TAG_INVALID_VALUE, cause.path,
-                   "This agent cannot read the backup's configuration: %s", error_message(&cause));
-    else if (!restore->snapshot)
-        outcome = refuse(err, TAG_INVALID_VALUE, NULL, "The backup has no configuration.");
-    error_clear(&cause);
-    return outcome;
+        return refuse(err, TAG_INVALID_VALUE, cause.path,
+                      "This agent cannot read the backup's configuration: %s",
+                      error_message(&cause));
+    if (!restore->snapshot)
+        return refuse(err, TAG_INVALID_VALUE, NULL, "The backup has no configuration.");
+    return DONE;
 }
 
 static bool state_has(const struct agent *agent, const char *name)
@@ -179,8 +178,9 @@ static bool differ_in_shared(const struct sharing *sharing, const struct change_
 enum outcome restore_check_group(const struct restore *restore, struct error *err)
 {
     struct agent *agent = restore->agent;
-    struct snapshot *running = agent_configured(agent), *valid = NULL;
-    struct change_set changes = {0};
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
+    AUTO_SNAPSHOT struct snapshot *valid = NULL;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     enum outcome outcome = DONE;
     if (replica_has_company(agent))
         outcome = transaction_validate(agent->schema, running, restore->snapshot, &valid, err);
@@ -194,9 +194,6 @@ enum outcome restore_check_group(const struct restore *restore, struct error *er
                    "' and commit. To restore only this node's keys and local settings, add "
                    "--force.",
                    restore->snapshot->revision);
-    change_set_free(&changes);
-    snapshot_unref(valid);
-    snapshot_unref(running);
     return outcome;
 }
 
@@ -233,10 +230,8 @@ static enum outcome commit(struct restore *restore, const struct origin *origin,
 
 static uint64_t running_revision(struct agent *agent)
 {
-    struct snapshot *running = agent_running(agent);
-    const uint64_t revision = running->revision;
-    snapshot_unref(running);
-    return revision;
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    return running->revision;
 }
 
 /*
@@ -248,41 +243,33 @@ static enum outcome commit_and_decide(struct restore *restore, const struct orig
 {
     struct agent *agent = restore->agent;
     const uint64_t before = running_revision(agent);
-    struct backup lent = {0};
-    struct error cause = {0}, undo = {0};
+    CLEANUP(backup_clear) struct backup lent = {0};
+    CLEANUP(error_clear) struct error cause = {0};
+    CLEANUP(error_clear) struct error undo = {0};
     struct origin marked = *origin;
     marked.comment = "rollback of a failed restore";
-    enum outcome outcome = commit(restore, origin, config, &lent, err);
-    if (outcome == DONE && backup_decide(agent->options.state_dir, &cause) != DONE) {
-        if (running_revision(agent) == before ||
-            datastore_roll_back(agent, DATASTORE_RUNNING, before, &marked, &undo) == DONE) {
-            backup_take_keys_back(agent->options.state_dir, &lent);
-            outcome = fail(err, TAG_OPERATION_FAILED, NULL, "%s The configuration is as before.",
-                           error_message(&cause));
-        } else {
-            outcome = fail(err, TAG_ROLLBACK_FAILED, NULL,
-                           "%s The backup's configuration was committed, and the rollback to "
-                           "revision %" PRIu64 " has failed: %s",
-                           error_message(&cause), before, error_message(&undo));
-        }
-    }
-    error_clear(&cause);
-    error_clear(&undo);
-    backup_clear(&lent);
-    return outcome;
+    const enum outcome outcome = commit(restore, origin, config, &lent, err);
+    if (outcome != DONE || backup_decide(agent->options.state_dir, &cause) == DONE)
+        return outcome;
+    if (running_revision(agent) != before &&
+        datastore_roll_back(agent, DATASTORE_RUNNING, before, &marked, &undo) != DONE)
+        return fail(err, TAG_ROLLBACK_FAILED, NULL,
+                    "%s The backup's configuration was committed, and the rollback to "
+                    "revision %" PRIu64 " has failed: %s",
+                    error_message(&cause), before, error_message(&undo));
+    backup_take_keys_back(agent->options.state_dir, &lent);
+    return fail(err, TAG_OPERATION_FAILED, NULL, "%s The configuration is as before.",
+                error_message(&cause));
 }
 
 /* Validate the backup's configuration against the YANG modules only, as a start does. */
 static enum outcome validate(const struct restore *restore, struct error *err)
 {
-    struct snapshot *empty = NULL, *valid = NULL;
-    enum outcome outcome = snapshot_new_empty(restore->agent->schema, &empty, err);
-    if (outcome == DONE)
-        outcome =
-            transaction_validate(restore->agent->schema, empty, restore->snapshot, &valid, err);
-    snapshot_unref(valid);
-    snapshot_unref(empty);
-    return outcome;
+    AUTO_SNAPSHOT struct snapshot *empty = NULL;
+    AUTO_SNAPSHOT struct snapshot *valid = NULL;
+    if (snapshot_new_empty(restore->agent->schema, &empty, err) != DONE)
+        return FAILED;
+    return transaction_validate(restore->agent->schema, empty, restore->snapshot, &valid, err);
 }
 
 /*

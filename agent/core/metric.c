@@ -62,13 +62,12 @@ enum outcome metric_table_read(struct backend *backend, const struct metric_sour
     *table = (struct metric_table){.since = table->since, .source = source};
     while (source->metrics[table->width].name)
         table->width++;
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     if (source->read(backend, running, table, &cause) != DONE) {
         log_warning(AREA_AGENT, "metrics of %s are left out: %s", source->resource,
                     error_message(&cause));
         table->partial = true;
     }
-    error_clear(&cause);
     return DONE;
 }
 

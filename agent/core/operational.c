@@ -206,10 +206,8 @@ enum outcome operational_read_bare(struct agent *agent, const struct entry_choic
 enum outcome operational_each(struct agent *agent, const struct operational_walk *walk,
                               struct error *err)
 {
-    struct operational state = {0};
-    const enum outcome outcome = read_state(agent, walk, &state, err);
-    operational_free(&state);
-    return outcome;
+    CLEANUP(operational_free) struct operational state = {0};
+    return read_state(agent, walk, &state, err);
 }
 
 void operational_free(struct operational *state)

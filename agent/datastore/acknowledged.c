@@ -23,7 +23,7 @@ bool acknowledged_read(int folder, uint64_t *revision)
     char data[FILE_SIZE + 1] = {0};
     size_t length;
     *revision = 0;
-    int fd = openat(folder, ACKNOWLEDGED_FILE, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE int fd = openat(folder, ACKNOWLEDGED_FILE, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return errno == ENOENT;
     const bool whole = pread(fd, data, FILE_SIZE, 0) == FILE_SIZE &&
@@ -31,7 +31,6 @@ bool acknowledged_read(int folder, uint64_t *revision)
                        length == PAYLOAD_SIZE;
     if (whole)
         *revision = strtoull(data + RECORD_HEADER_SIZE + strlen(WORD), NULL, 10);
-    close(fd);
     return whole;
 }
 

@@ -322,43 +322,35 @@ static enum outcome put_known(struct replay *replay, const struct unit *unit, co
 static enum outcome read_put(struct cursor *cursor, struct replay *replay, record_numbers *numbers,
                              struct error *err)
 {
-    struct entry stand_in = {0};
-    enum outcome outcome = FAILED;
+    CLEANUP(free_stand_in) struct entry stand_in = {0};
     stand_in.number = (uint32_t)read_number(cursor);
     stand_in.last_row = (uint32_t)read_number(cursor);
-    char *path = read_text(cursor);
+    AUTO_FREE char *path = read_text(cursor);
     const struct unit *unit = path ? schema_unit_find(replay->schema, path) : NULL;
     expect(cursor, "\n");
     read_rows(cursor, &stand_in);
     expect(cursor, "data");
-    char *xml = read_text(cursor);
+    AUTO_FREE char *xml = read_text(cursor);
     expect(cursor, "\n");
     if (cursor->bad)
-        goto out;
+        return FAILED;
     if (unit && numbers[unit->rank] < stand_in.number)
         numbers[unit->rank] = stand_in.number;
     if (!unit)
-        outcome = put_unknown(replay, path, stand_in.number, xml, err);
-    else
-        outcome = replay->skip ? DONE : put_known(replay, unit, xml, &stand_in, err);
-out:
-    free_stand_in(&stand_in);
-    free(path);
-    free(xml);
-    return outcome;
+        return put_unknown(replay, path, stand_in.number, xml, err);
+    return replay->skip ? DONE : put_known(replay, unit, xml, &stand_in, err);
 }
 
 static enum outcome read_del(struct cursor *cursor, struct replay *replay,
                              const struct snapshot *base, struct error *err)
 {
-    char *path = read_text(cursor), *key = read_text(cursor);
+    AUTO_FREE char *path = read_text(cursor);
+    AUTO_FREE char *key = read_text(cursor);
     expect(cursor, "\n");
     const struct unit *unit = path ? schema_unit_find(replay->schema, path) : NULL;
     const struct entry *entry = !cursor->bad && unit ? snapshot_find(base, unit, key) : NULL;
     if (!cursor->bad && replay->foreign->count)
         foreign_deleted(replay->foreign, replay->schema->ctx, path, key);
-    free(path);
-    free(key);
     if (entry)
         ARRAY_APPEND(replay->dels, replay->del_count, replay->del_room, entry);
     return cursor->bad ? FAILED : DONE;
@@ -369,12 +361,11 @@ static void read_last(struct cursor *cursor, const struct schema *schema, record
 {
     expect(cursor, "last");
     uint32_t number = (uint32_t)read_number(cursor);
-    char *path = read_text(cursor);
+    AUTO_FREE char *path = read_text(cursor);
     const struct unit *unit = path ? schema_unit_find(schema, path) : NULL;
     expect(cursor, "\n");
     if (unit && numbers[unit->rank] < number)
         numbers[unit->rank] = number;
-    free(path);
 }
 
 /* Whether the next commit of the same record follows. */
@@ -481,22 +472,20 @@ enum outcome commit_record_replay_to(const struct schema *schema, const struct s
                                      struct snapshot **next, struct error *err)
 {
     struct cursor cursor = {.at = payload, .left = length};
-    struct snapshot *reached = snapshot_ref(base), *after = NULL;
-    enum outcome outcome = DONE;
+    AUTO_SNAPSHOT struct snapshot *reached = snapshot_ref(base);
     do {
+        struct snapshot *after = NULL;
         if (next_revision(&cursor) > revision)
             break;
-        outcome = replay_commit(&cursor, schema, reached, numbers, foreign, &after, err);
-        if (outcome == DONE) {
-            snapshot_unref(reached);
-            reached = after;
-        }
-    } while (outcome == DONE && cursor.left);
-    if (outcome == DONE)
-        *next = reached;
-    else
+        const enum outcome outcome =
+            replay_commit(&cursor, schema, reached, numbers, foreign, &after, err);
+        if (outcome != DONE)
+            return outcome;
         snapshot_unref(reached);
-    return outcome;
+        reached = after;
+    } while (cursor.left);
+    *next = TAKE(reached);
+    return DONE;
 }
 
 /* Listing: the same lines, without a schema. */

@@ -43,15 +43,13 @@ static enum outcome parse(const struct schema *schema, const char *xml, struct l
     char *wrapped;
     if (asprintf(&wrapped, "%s%s%s", beginning, xml, ending) < 0)
         return fail_memory(err);
-    enum outcome outcome = DONE;
     *owner = NULL;
-    LY_ERR result = libyang_parse_operation(schema->ctx, wrapped, LYD_TYPE_RPC_YANG, owner, NULL);
-    if (result == LY_EMEM)
-        outcome = fail_memory(err);
-    else if (result)
-        outcome = schema_refuse(schema, NULL, err, "The file is not well-formed XML.");
+    const LY_ERR result =
+        libyang_parse_operation(schema->ctx, wrapped, LYD_TYPE_RPC_YANG, owner, NULL);
     free(wrapped);
-    return outcome;
+    if (result == LY_EMEM)
+        return fail_memory(err);
+    return result ? schema_refuse(schema, NULL, err, "The file is not well-formed XML.") : DONE;
 }
 
 static enum outcome find_config(const struct lyd_node *owner, struct lyd_node **config,
@@ -85,13 +83,10 @@ static enum outcome read_config(const struct schema *schema, const char *xml,
 enum outcome document_read(const struct schema *schema, const char *octets, size_t size,
                            struct lyd_node **owner, struct lyd_node **config, struct error *err)
 {
-    char *xml = NULL;
+    AUTO_FREE char *xml = NULL;
     *owner = NULL;
     enum outcome outcome = read_text(octets, size, &xml, err);
-    if (outcome == DONE)
-        outcome = read_config(schema, xml, owner, config, err);
-    free(xml);
-    return outcome;
+    return outcome == DONE ? read_config(schema, xml, owner, config, err) : outcome;
 }
 
 static enum outcome read_bare(const struct schema *schema, const char *xml, struct lyd_node **owner,
@@ -126,15 +121,12 @@ static enum outcome read_in_bulk(const struct schema *schema, const char *xml,
 enum outcome document_read_bare(const struct schema *schema, const char *octets, size_t size,
                                 struct document *document, struct error *err)
 {
-    char *xml = NULL;
+    AUTO_FREE char *xml = NULL;
     *document = (struct document){0};
     if (octets[strspn(octets, " \t\r\n")] == '\0' && strlen(octets) == size)
         return refuse(err, TAG_INVALID_VALUE, NULL, "The file is empty.");
     enum outcome outcome = read_text(octets, size, &xml, err);
-    if (outcome == DONE)
-        outcome = read_in_bulk(schema, xml, document, err);
-    free(xml);
-    return outcome;
+    return outcome == DONE ? read_in_bulk(schema, xml, document, err) : outcome;
 }
 
 void document_clear(struct document *document)

@@ -8,6 +8,7 @@
 
 #include "agent/datastore/bulk.h"
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 #include "base/memory.h"
 
 /* An instance that the edit deletes or removes by its name, whether it is there or not. */
@@ -130,7 +131,8 @@ static enum outcome edit_ready(struct edit *edit, struct entry *entry,
                                enum edit_operation inherited, struct error *err)
 {
     const struct entry *known = snapshot_find(edit->original, entry->unit, entry->key);
-    struct lyd_node *tree, *node;
+    AUTO_TREE struct lyd_node *tree = NULL;
+    struct lyd_node *node;
     if (inherited != EDIT_NONE && (!known || (known->valid && entry_same(known, entry)))) {
         put_entry(edit, entry_ref(known ? known : entry));
         return DONE;
@@ -138,9 +140,7 @@ static enum outcome edit_ready(struct edit *edit, struct entry *entry,
     if (!entry_copy_as_stored(entry, &tree, &node))
         return fail_memory(err);
     edit_drop_defaults(node);
-    const enum outcome outcome = edit_instance(edit, node, inherited, err);
-    lyd_free_all(tree);
-    return outcome;
+    return edit_instance(edit, node, inherited, err);
 }
 
 static void delete_instances(struct edit *edit, const struct lysc_node *top)
@@ -204,7 +204,7 @@ static enum outcome edit_instances(struct edit *edit, const struct lyd_node *nod
                                    enum edit_operation operation, bool clear, struct error *err)
 {
     const struct snapshot *base = edit->base;
-    struct snapshot *nothing = NULL;
+    AUTO_SNAPSHOT struct snapshot *nothing = NULL;
     enum edit_operation inherited = operation == EDIT_NONE ? EDIT_NONE : EDIT_MERGE;
     enum outcome outcome = DONE;
     const struct lyd_node *child;
@@ -223,7 +223,6 @@ static enum outcome edit_instances(struct edit *edit, const struct lyd_node *nod
     for (size_t i = 0; i < count && outcome == DONE; i++)
         outcome = edit_ready(edit, ready[i], inherited, err);
     edit->base = base;
-    snapshot_unref(nothing);
     return outcome;
 }
 
@@ -306,7 +305,7 @@ enum outcome edit_snapshot(const struct schema *schema, const struct snapshot *b
                            struct snapshot **result, struct error *err)
 {
     struct edit edit = {.schema = schema, .original = base, .base = base};
-    struct snapshot *nothing = NULL;
+    AUTO_SNAPSHOT struct snapshot *nothing = NULL;
     enum outcome outcome = DONE;
     if (operation == EDIT_REPLACE) {
         outcome = snapshot_new_empty(schema, &nothing, err);
@@ -325,6 +324,5 @@ enum outcome edit_snapshot(const struct schema *schema, const struct snapshot *b
     }
     memory_freed(edit.put_count);
     edit_free(&edit);
-    snapshot_unref(nothing);
     return outcome;
 }

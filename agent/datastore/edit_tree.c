@@ -60,7 +60,8 @@ static char *path_of(const struct lyd_node *node)
 enum outcome edit_refuse(const struct lyd_node *node, enum error_tag tag, struct error *err,
                          const char *format, ...)
 {
-    char *message, *path = path_of(node);
+    AUTO_FREE char *message = NULL;
+    AUTO_FREE char *path = path_of(node);
     va_list args;
     va_start(args, format);
     if (vasprintf(&message, format, args) < 0)
@@ -70,8 +71,6 @@ enum outcome edit_refuse(const struct lyd_node *node, enum error_tag tag, struct
     refuse(err, tag, path, "%s", message ? message : "The edit is wrong.");
     if (first)
         err->element = strdup(LYD_NAME(node));
-    free(path);
-    free(message);
     return REFUSED;
 }
 
@@ -103,9 +102,8 @@ static enum outcome refuse_value(const struct lyd_node *node, const struct lysc_
                            schema->name,
                            strchr(value, ':') ? ": if it has a prefix, declare that by xmlns" : "");
     const char *message = ly_errmsg(ctx);
-    char *told = message ? schema_told_of_value(schema, message) : NULL;
+    AUTO_FREE char *told = message ? schema_told_of_value(schema, message) : NULL;
     edit_refuse(node, TAG_INVALID_VALUE, err, "%s", told ? told : "The value is not valid.");
-    free(told);
     ly_err_clean((struct ly_ctx *)ctx, NULL);
     return REFUSED;
 }

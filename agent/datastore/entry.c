@@ -15,6 +15,7 @@
 #include "agent/datastore/structure.h"
 #include "agent/datastore/xml.h"
 #include "agent/schema/defaults.h"
+#include "base/cleanup_tree.h"
 
 struct entry *entry_ref(const struct entry *entry)
 {
@@ -404,10 +405,9 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
     if (!tree && lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
         return fail_memory(err);
     if (validate_copy(entry, &tree)) {
-        char *instance = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
+        AUTO_FREE char *instance = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
         enum outcome outcome =
             schema_refuse_tree(schema, tree, instance, err, "The data is not valid.");
-        free(instance);
         lyd_free_all(tree);
         return outcome;
     }
@@ -418,25 +418,16 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
 enum outcome entry_validate_taken(const struct schema *schema, struct entry *entry,
                                   struct entry **valid, struct error *err)
 {
-    struct lyd_node *tree = entry->tree;
-    enum outcome outcome;
-    if (child_indexes_exist(tree)) { /* libyang needs its own hash tables, which only a copy has */
-        outcome = entry_validate(schema, entry, valid, err);
-        entry_unref(entry);
-        return outcome;
-    }
-    entry->tree = entry->node = NULL;
-    if (!lyd_validate_module(&tree, entry->unit->top->module, LYD_VALIDATE_NO_STATE, NULL)) {
-        outcome =
-            entry_new_valid(entry->unit, keep_alone(tree, entry->unit, NULL), entry, valid, err);
-    } else {
-        char *instance = xformat("%s%s", entry->unit->path, entry->key);
-        outcome = schema_refuse_tree(schema, tree, instance, err, "The data is not valid.");
-        free(instance);
-        lyd_free_all(tree);
-    }
-    entry_unref(entry);
-    return outcome;
+    AUTO_ENTRY struct entry *taken = entry;
+    if (child_indexes_exist(entry->tree)) /* libyang needs its hash tables, which only a copy has */
+        return entry_validate(schema, entry, valid, err);
+    AUTO_TREE struct lyd_node *tree = TAKE(entry->tree);
+    entry->node = NULL;
+    if (!lyd_validate_module(&tree, entry->unit->top->module, LYD_VALIDATE_NO_STATE, NULL))
+        return entry_new_valid(entry->unit, keep_alone(TAKE(tree), entry->unit, NULL), entry, valid,
+                               err);
+    AUTO_FREE char *instance = xformat("%s%s", entry->unit->path, entry->key);
+    return schema_refuse_tree(schema, tree, instance, err, "The data is not valid.");
 }
 
 enum outcome entry_validate(const struct schema *schema, struct entry *entry, struct entry **valid,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 
 static void free_texts(struct foreign_entry *entry)
 {
@@ -60,13 +61,11 @@ static bool begins_with(const struct lyd_node *instance, const char *key)
 
 static bool has_key(const struct ly_ctx *ctx, const char *xml, const char *key)
 {
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     if (!*key)
         return true;
     lyd_parse_data_mem(ctx, xml, LYD_XML, LYD_PARSE_ONLY | LYD_PARSE_OPAQ, 0, &tree);
-    bool has = tree && lyd_child(tree) && begins_with(lyd_child(tree), key);
-    lyd_free_all(tree);
-    return has;
+    return tree && lyd_child(tree) && begins_with(lyd_child(tree), key);
 }
 
 void foreign_deleted(struct foreign *foreign, const struct ly_ctx *ctx, const char *path,

@@ -58,13 +58,11 @@ static struct commit_summary look_at_whole(int folder, const char *name)
 {
     char data[RECORD_HEADER_SIZE + 64] = {0};
     struct commit_summary summary = {0};
-    int fd = openat(folder, name, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE int fd = openat(folder, name, O_RDONLY | O_CLOEXEC);
     if (fd >= 0 && pread(fd, data, sizeof(data) - 1, 0) > RECORD_HEADER_SIZE &&
         sscanf(data + RECORD_HEADER_SIZE, "commit %" SCNu64 " %" SCNd64, &summary.revision,
                &summary.committed) != 2)
         summary.revision = 0;
-    if (fd >= 0)
-        close(fd);
     return summary;
 }
 
@@ -155,7 +153,7 @@ static enum outcome each_record(const struct parts *parts, const struct part *pa
                                 void *arg, struct error *err)
 {
     size_t size, length;
-    char *data = file_read_at(parts->folder, part->name, SIZE_MAX - 1, &size);
+    AUTO_FREE char *data = file_read_at(parts->folder, part->name, SIZE_MAX - 1, &size);
     if (!data)
         return fail(err, errno == ENOENT ? TAG_IN_USE : TAG_OPERATION_FAILED, NULL,
                     "Cannot read %s of the history: %s.", part->name, strerror(errno));
@@ -165,9 +163,7 @@ static enum outcome each_record(const struct parts *parts, const struct part *pa
          at += RECORD_HEADER_SIZE + length)
         more = function(arg, data + at + RECORD_HEADER_SIZE, length);
     /* Only a current journal may end in an incomplete record, which is still being written. */
-    const bool damaged = more && (part->kept || part->whole) && (at < size || !size);
-    free(data);
-    if (damaged)
+    if (more && (part->kept || part->whole) && (at < size || !size))
         return fail(err, TAG_DATA_MISSING, NULL,
                     "%s in the state folder is damaged at offset %zu, so some "
                     "old revisions are lost.",
@@ -187,7 +183,7 @@ static enum outcome with_parts(const char *folder,
     enum outcome outcome = FAILED;
     for (int i = 0; i < ATTEMPTS; i++) {
         struct parts parts;
-        struct error error = {0};
+        CLEANUP(error_clear) struct error error = {0};
         outcome = parts_find(folder, &parts, &error);
         if (outcome == DONE)
             outcome = function(&parts, arg, &error);
@@ -195,7 +191,6 @@ static enum outcome with_parts(const char *folder,
         bool moved = outcome == FAILED && error.tag == TAG_IN_USE && i + 1 < ATTEMPTS;
         if (outcome != DONE && !moved && err)
             error_move(err, &error);
-        error_clear(&error);
         if (!moved)
             break;
     }
@@ -341,8 +336,8 @@ static bool memo_holds(const struct memo *memo, const struct part *part, int fd)
 static bool memo_update(struct memo *memo, const struct part *part, int folder)
 {
     struct listing all = {.newest = UINT64_MAX, .part = &memo->list};
-    const int fd = openat(folder, part->name, O_RDONLY | O_CLOEXEC);
-    char *data = NULL;
+    AUTO_CLOSE const int fd = openat(folder, part->name, O_RDONLY | O_CLOEXEC);
+    AUTO_FREE char *data = NULL;
     size_t size = 0, length;
     if (fd < 0)
         return false;
@@ -361,8 +356,6 @@ static bool memo_update(struct memo *memo, const struct part *part, int folder)
     }
     if (!well)
         memo->end = 0;
-    free(data);
-    close(fd);
     return well && (!part->kept || memo->end == part->size);
 }
 
@@ -586,14 +579,12 @@ static size_t first_needed(const struct parts *parts, uint64_t newest)
 void history_trim(const char *folder, uint64_t newest)
 {
     struct parts parts;
-    struct error error = {0};
-    if (parts_find(folder, &parts, &error) == DONE) {
+    if (parts_find(folder, &parts, NULL) == DONE) {
         size_t needed = first_needed(&parts, newest);
         for (size_t i = 0; i < needed; i++)
             if (parts.parts[i].kept && unlinkat(parts.folder, parts.parts[i].name, 0))
                 log_warning(AREA_DATASTORE, "cannot remove %s/%s: %s", folder, parts.parts[i].name,
                             strerror(errno));
     }
-    error_clear(&error);
     parts_free(&parts);
 }

@@ -142,19 +142,16 @@ static enum outcome replay_data(struct journal *journal, const char *name, const
     const unsigned char *bytes = (const unsigned char *)data;
     size_t at = 0, length;
     for (; at < size && record_check(bytes + at, size - at, &length); at += length) {
-        struct error cause = {0};
+        CLEANUP(error_clear) struct error cause = {0};
         struct snapshot *next;
         at += RECORD_HEADER_SIZE;
         enum outcome outcome =
             commit_record_replay(journal->schema, *running, data + at, length, journal->numbers,
                                  &journal->foreign, &next, &cause);
         if (outcome != DONE) {
-            char *text = explain(journal, name, data + at, length, at - RECORD_HEADER_SIZE,
-                                 error_message(&cause));
-            fail(err, TAG_OPERATION_FAILED, NULL, "%s", text);
-            free(text);
-            error_clear(&cause);
-            return FAILED;
+            AUTO_FREE char *text = explain(journal, name, data + at, length,
+                                           at - RECORD_HEADER_SIZE, error_message(&cause));
+            return fail(err, TAG_OPERATION_FAILED, NULL, "%s", text);
         }
         place_foreign(journal, name, data + at, length, at - RECORD_HEADER_SIZE);
         snapshot_unref(*running);
@@ -221,15 +218,12 @@ static enum outcome drop_tail(struct journal *journal, const char *name, const c
 static enum outcome replay_file(struct journal *journal, const char *name, bool last,
                                 struct snapshot **running, struct error *err)
 {
-    char *data = NULL;
+    AUTO_FREE char *data = NULL;
     size_t size, end = 0;
-    enum outcome outcome = DONE;
-    int fd = openat(journal->folder_fd, name, O_RDONLY | O_CLOEXEC);
-    if (fd < 0 || !file_read(fd, SIZE_MAX, &data, &size)) {
-        outcome = fail_file(err, journal, fd < 0 ? "open" : "read", name);
-        goto out;
-    }
-    outcome = replay_data(journal, name, data, size, running, &end, err);
+    AUTO_CLOSE int fd = openat(journal->folder_fd, name, O_RDONLY | O_CLOEXEC);
+    if (fd < 0 || !file_read(fd, SIZE_MAX, &data, &size))
+        return fail_file(err, journal, fd < 0 ? "open" : "read", name);
+    enum outcome outcome = replay_data(journal, name, data, size, running, &end, err);
     if (!size && !strcmp(name, RUNNING_FILE))
         outcome = fail(err, TAG_OPERATION_FAILED, NULL,
                        "%s/%s is damaged: it is empty. Restore the file from a backup.",
@@ -247,10 +241,6 @@ static enum outcome replay_file(struct journal *journal, const char *name, bool 
         snprintf(journal->name, sizeof(journal->name), "%s", name);
         journal->size = (long long)end;
     }
-out:
-    free(data);
-    if (fd >= 0)
-        close(fd);
     return outcome;
 }
 

@@ -224,7 +224,7 @@ enum outcome journal_append(struct journal *journal, const struct change_set *co
     const uint64_t before = commits[0]->before->revision,
                    after = commits[count - 1]->after->revision;
     struct state_write write;
-    char *data;
+    AUTO_FREE char *data = NULL;
     size_t size;
     enum outcome outcome = record_frame(&data, &size, write_batch,
                                         &(struct batch){journal->schema, commits, count}, err);
@@ -233,9 +233,8 @@ enum outcome journal_append(struct journal *journal, const struct change_set *co
     if (!state_write_begin(&write, WRITE_NAME) ||
         !state_write_end(&write,
                          flush(journal) && append_record(journal, data, size, before, after)))
-        outcome = fail_store(journal, err);
-    free(data);
-    return outcome;
+        return fail_store(journal, err);
+    return DONE;
 }
 
 /*

@@ -6,6 +6,7 @@
 
 #include "agent/datastore/edit.h"
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 
 /* Paths. */
 
@@ -252,14 +253,11 @@ enum outcome member_rows_apply(const struct schema *schema, const struct snapsho
 static bool has_target(const struct entry *row, const struct entry *entry)
 {
     const char *path = leaf_value(row->node, "path");
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     /* Search in a copy: libyang searches by hash tables, which the entry's own tree lacks. */
     if (!entry || !entry_copy_as_stored(entry, &tree, NULL))
         return entry;
-    const bool has =
-        is_placement(row) ? edit_exists(node_at(tree, path)) : has_list_entry(tree, path);
-    lyd_free_all(tree);
-    return has;
+    return is_placement(row) ? edit_exists(node_at(tree, path)) : has_list_entry(tree, path);
 }
 
 static bool is_secret(const struct lysc_node *node)

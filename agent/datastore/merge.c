@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "agent/datastore/edit.h"
+#include "base/cleanup_tree.h"
 
 /* The three versions of one node. A version is NULL if the node is not set there. */
 struct sides {
@@ -382,7 +383,10 @@ static enum outcome merge_entry(const struct change *ours, const struct entry *t
                                 struct merge merge, struct edits *edits, struct error *err)
 {
     merge.entry = theirs ? theirs : ours->after;
-    struct lyd_node *base = NULL, *own = NULL, *other = NULL, *result = NULL;
+    AUTO_TREE struct lyd_node *base = NULL;
+    AUTO_TREE struct lyd_node *own = NULL;
+    AUTO_TREE struct lyd_node *other = NULL;
+    AUTO_TREE struct lyd_node *result = NULL;
     enum outcome outcome = DONE;
     if (copy_entry(ours->before, &base) && copy_entry(ours->after, &own) &&
         copy_entry(theirs, &other))
@@ -395,14 +399,10 @@ static enum outcome merge_entry(const struct change *ours, const struct entry *t
     } else if (changed && ours->unit->list && !lyd_child(result)) {
         edits->dels[edits->del_count++] = theirs;
     } else if (changed) {
-        outcome = entry_new(ours->unit, result, merge.entry, &edits->puts[edits->put_count], err);
+        outcome =
+            entry_new(ours->unit, TAKE(result), merge.entry, &edits->puts[edits->put_count], err);
         edits->put_count += outcome == DONE;
-        result = NULL;
     }
-    lyd_free_all(base);
-    lyd_free_all(own);
-    lyd_free_all(other);
-    lyd_free_all(result);
     return outcome;
 }
 

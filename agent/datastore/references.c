@@ -157,12 +157,11 @@ static enum outcome refuse_deletion(const struct schema *schema, const struct na
 {
     struct finding finding = {.rank = named->rank, .key = named->key};
     references_of(schema, named->by[0], find_leaf, &finding);
-    char *path = finding.leaf ? lyd_path(finding.leaf, LYD_PATH_STD, NULL, 0) : NULL;
+    AUTO_FREE char *path = finding.leaf ? lyd_path(finding.leaf, LYD_PATH_STD, NULL, 0) : NULL;
     refuse(err, TAG_DATA_MISSING, path,
            "%s%s is named here and cannot be deleted: change or delete what names it, too.",
            gone->unit->list->name, gone->key);
     error_set_app_tag(err, "instance-required");
-    free(path);
     return REFUSED;
 }
 

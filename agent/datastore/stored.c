@@ -20,11 +20,6 @@ static enum outcome fail_file(struct error *err, const char *what, const char *f
                 state_folder_strerror(errno));
 }
 
-static int open_folder(const char *folder)
-{
-    return open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-}
-
 struct whole {
     const struct schema *schema;
     const struct snapshot *snapshot;
@@ -40,17 +35,14 @@ static bool write_whole(FILE *stream, const void *arg)
 enum outcome stored_write(const struct schema *schema, const char *folder, const char *name,
                           const struct snapshot *snapshot, struct error *err)
 {
-    char *data = NULL;
+    AUTO_FREE char *data = NULL;
     size_t size;
     /* The highest numbers are the journal's to know. */
     struct whole whole = {schema, snapshot, xcalloc(schema->unit_count, sizeof(*whole.numbers))};
     enum outcome outcome = record_frame(&data, &size, write_whole, &whole, err);
     free(whole.numbers);
-    if (outcome != DONE)
-        return outcome;
-    if (!state_folder_replace(folder, name, data, size))
-        outcome = fail_file(err, "write", folder, name);
-    free(data);
+    if (outcome == DONE && !state_folder_replace(folder, name, data, size))
+        return fail_file(err, "write", folder, name);
     return outcome;
 }
 
@@ -58,7 +50,7 @@ enum outcome stored_write(const struct schema *schema, const char *folder, const
 static enum outcome read_record(const struct schema *schema, const char *data, size_t size,
                                 struct snapshot **snapshot, struct error *err)
 {
-    struct snapshot *nothing = NULL;
+    AUTO_SNAPSHOT struct snapshot *nothing = NULL;
     struct foreign foreign = {0};
     AUTO_FREE record_numbers *numbers = xcalloc(schema->unit_count, sizeof(*numbers));
     enum outcome outcome = snapshot_new_empty(schema, &nothing, err);
@@ -71,48 +63,33 @@ static enum outcome read_record(const struct schema *schema, const char *data, s
         *snapshot = NULL;
     }
     foreign_clear(&foreign);
-    snapshot_unref(nothing);
     return outcome;
 }
 
 enum outcome stored_read(const struct schema *schema, const char *folder, const char *name,
                          struct snapshot **snapshot, struct error *err)
 {
-    char *data = NULL;
+    AUTO_FREE char *data = NULL;
     size_t size = 0, length;
-    enum outcome outcome = DONE;
     *snapshot = NULL;
-    int folder_fd = open_folder(folder);
-    int fd = folder_fd < 0 ? -1 : openat(folder_fd, name, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE int folder_fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    AUTO_CLOSE int fd = folder_fd < 0 ? -1 : openat(folder_fd, name, O_RDONLY | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT)
-        goto out;
-    if (fd < 0 || !file_read(fd, SIZE_MAX - 1, &data, &size)) {
-        outcome = fail_file(err, "read", folder, name);
-        goto out;
-    }
-    if (!record_check((unsigned char *)data, size, &length) ||
-        length + RECORD_HEADER_SIZE != size) {
-        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
-                       "%s/%s is damaged in its record at offset 0: restore the file from a "
-                       "backup, or remove it to go on without it.",
-                       folder, name);
-        goto out;
-    }
-    struct error cause = {0};
-    outcome = read_record(schema, data, size, snapshot, &cause);
-    if (outcome != DONE)
-        outcome = fail(err, TAG_OPERATION_FAILED, cause.path,
-                       "%s/%s: the record at offset 0 cannot be taken over: %s%s", folder, name,
-                       error_message(&cause),
-                       commit_record_advice(schema, data + RECORD_HEADER_SIZE, length));
-    error_clear(&cause);
-out:
-    free(data);
-    if (fd >= 0)
-        close(fd);
-    if (folder_fd >= 0)
-        close(folder_fd);
-    return outcome;
+        return DONE;
+    if (fd < 0 || !file_read(fd, SIZE_MAX - 1, &data, &size))
+        return fail_file(err, "read", folder, name);
+    if (!record_check((unsigned char *)data, size, &length) || length + RECORD_HEADER_SIZE != size)
+        return fail(err, TAG_OPERATION_FAILED, NULL,
+                    "%s/%s is damaged in its record at offset 0: restore the file from a "
+                    "backup, or remove it to go on without it.",
+                    folder, name);
+    CLEANUP(error_clear) struct error cause = {0};
+    if (read_record(schema, data, size, snapshot, &cause) == DONE)
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, cause.path,
+                "%s/%s: the record at offset 0 cannot be taken over: %s%s", folder, name,
+                error_message(&cause),
+                commit_record_advice(schema, data + RECORD_HEADER_SIZE, length));
 }
 
 enum outcome stored_remove(const char *folder, const char *name, struct error *err)

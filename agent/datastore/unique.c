@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
+
 /* The values of one "unique" statement in one entry. */
 struct unique_tuple {
     const struct entry *owner; /* one reference */
@@ -90,27 +92,22 @@ static enum outcome refuse_tuple(const struct entry *entry, const struct entry *
 {
     struct lysc_node_leaf **leaves =
         ((const struct lysc_node_list *)entry->unit->list)->uniques[statement];
-    char names[256] = "", *path = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
-    LY_ARRAY_COUNT_TYPE i;
-    LY_ARRAY_FOR(leaves, i)
-    {
-        size_t length = strlen(names);
-        snprintf(names + length, sizeof(names) - length, "%s%s", i ? ", " : "", leaves[i]->name);
-    }
+    AUTO_FREE char *path = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
+    CLEANUP(text_free) struct text names = {0};
+    for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(leaves); i++)
+        text_printf(&names, "%s%s", i ? ", " : "", leaves[i]->name);
     refuse(err, TAG_OPERATION_FAILED, path, "%s%s has the same %s as %s%s: change one of them.",
-           entry->unit->list->name, entry->key, names, holder->unit->list->name, holder->key);
+           entry->unit->list->name, entry->key, text_string(&names), holder->unit->list->name,
+           holder->key);
     error_set_app_tag(err, "data-not-unique");
     struct lyd_node *tree = NULL, *node = NULL;
     const bool copied = entry_copy(entry, &tree, &node); /* a shared default has no path */
-    LY_ARRAY_FOR(leaves, i)
-    {
+    for (LY_ARRAY_COUNT_TYPE i = 0; i < LY_ARRAY_COUNT(leaves); i++) {
         const struct lyd_node *leaf = copied ? leaf_below(node, &leaves[i]->node) : NULL;
-        char *place = leaf ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
+        AUTO_FREE char *place = leaf ? lyd_path(leaf, LYD_PATH_STD, NULL, 0) : NULL;
         error_add_non_unique(err, place);
-        free(place);
     }
     lyd_free_all(tree);
-    free(path);
     return REFUSED;
 }
 

@@ -79,9 +79,8 @@ static const char *find_target(const char *device, struct target *target)
     target->number = status.st_rdev;
     snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/size", major(status.st_rdev),
              minor(status.st_rdev));
-    char *sectors = file_read_at(AT_FDCWD, path, 4096, NULL);
+    AUTO_FREE char *sectors = file_read_at(AT_FDCWD, path, 4096, NULL);
     const uint64_t size = sectors ? strtoull(sectors, NULL, 10) * 512 : 0;
-    free(sectors);
     add_range(target, 0, size > HEAD + TAIL ? HEAD : size);
     if (size > HEAD + TAIL)
         add_range(target, size - TAIL, TAIL);

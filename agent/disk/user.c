@@ -9,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/file.h"
 #include "base/mount_line.h"
 
@@ -36,7 +37,8 @@ static bool is_mount_of(const char *line, const struct mount_line *mount, dev_t 
 
 static bool find_mount(dev_t device, const char *subject, char user[DISK_USER_SIZE])
 {
-    char *rest = NULL, *text = file_read_at(AT_FDCWD, "/proc/1/mountinfo", TABLE_MAX, NULL);
+    char *rest = NULL;
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, "/proc/1/mountinfo", TABLE_MAX, NULL);
     struct mount_line mount;
     if (!text)
         snprintf(user, DISK_USER_SIZE, "%s may be mounted: /proc/1/mountinfo cannot be read",
@@ -45,20 +47,19 @@ static bool find_mount(dev_t device, const char *subject, char user[DISK_USER_SI
          line = strtok_r(NULL, "\n", &rest))
         if (mount_line_read(line, &mount) && is_mount_of(line, &mount, device))
             snprintf(user, DISK_USER_SIZE, "%.40s is mounted at %.70s", subject, mount.point);
-    free(text);
     return *user;
 }
 
 static bool find_swap(dev_t device, const char *subject, char user[DISK_USER_SIZE])
 {
-    char *rest = NULL, *text = file_read_at(AT_FDCWD, "/proc/swaps", TABLE_MAX, NULL);
+    char *rest = NULL;
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, "/proc/swaps", TABLE_MAX, NULL);
     for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line && !*user;
          line = strtok_r(NULL, "\n", &rest)) {
         line[strcspn(line, " \t")] = 0;
         if (is_device(line, device))
             snprintf(user, DISK_USER_SIZE, "%s is in use as swap space", subject);
     }
-    free(text);
     return *user;
 }
 
@@ -66,13 +67,11 @@ bool disk_find_holder(dev_t device, char user[DISK_USER_SIZE])
 {
     char path[64];
     snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/holders", major(device), minor(device));
-    DIR *folder = opendir(path);
+    AUTO_CLOSEDIR DIR *folder = opendir(path);
     *user = 0;
     for (struct dirent *entry; folder && !*user && (entry = readdir(folder));)
         if (*entry->d_name != '.')
             snprintf(user, DISK_USER_SIZE, "%.64s is built on it", entry->d_name);
-    if (folder)
-        closedir(folder);
     return *user;
 }
 
@@ -109,14 +108,12 @@ bool disk_find_user(dev_t device, char user[DISK_USER_SIZE])
     if (find_direct_user(device, "it", user))
         return true;
     snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", major(device), minor(device));
-    DIR *folder = opendir(path);
+    AUTO_CLOSEDIR DIR *folder = opendir(path);
     for (struct dirent *entry; folder && !*user && (entry = readdir(folder));) {
         const dev_t partition = read_partition(folder, entry->d_name);
         snprintf(subject, sizeof(subject), "its partition %.26s", entry->d_name);
         if (partition)
             find_direct_user(partition, subject, user);
     }
-    if (folder)
-        closedir(folder);
     return *user;
 }

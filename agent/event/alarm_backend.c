@@ -14,6 +14,7 @@
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_internal.h"
 #include "agent/event/alarm_operations.h"
+#include "base/cleanup_tree.h"
 #include "base/clock.h"
 
 #define UNIT "/ietf-alarms:alarms"
@@ -53,26 +54,23 @@ static const struct entry *entry_of(const struct configured *configured,
 {
     const struct unit *unit;
     node = schema_own_node(configured->schema, node, &unit);
-    char *key = unit && unit->list ? entry_key_of(node) : NULL;
-    const struct entry *entry = key ? snapshot_find(configured->running, unit, key) : NULL;
+    AUTO_FREE char *key = unit && unit->list ? entry_key_of(node) : NULL;
     *own = key && unit->config;
-    free(key);
-    return entry;
+    return key ? snapshot_find(configured->running, unit, key) : NULL;
 }
 
 /* A crash may have come after the commit that deleted something, and before its alarms' end. */
 static bool is_gone(const struct alarm *alarm, const void *arg)
 {
     const struct configured *configured = arg;
-    struct lyd_node *tree = NULL, *node = NULL, *found;
+    AUTO_TREE struct lyd_node *tree = NULL;
+    struct lyd_node *node = NULL, *found;
     bool own;
     if (*alarm->resource != '/' ||
         lyd_new_path2(NULL, configured->schema->ctx, alarm->resource, NULL, 0, 0, 0, &tree, &node))
         return false;
     const struct entry *entry = entry_of(configured, node, &own);
-    bool gone = own && (!entry || lyd_find_path(entry->tree, alarm->resource, 0, &found));
-    lyd_free_all(tree);
-    return gone;
+    return own && (!entry || lyd_find_path(entry->tree, alarm->resource, 0, &found));
 }
 
 static enum outcome start(struct backend *backend, const struct snapshot *running,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "agent/event/alarm_internal.h"
+#include "base/cleanup_tree.h"
 
 #define STORE_MS 2000
 #define FILE_MAX ((size_t)256 << 20)
@@ -45,14 +46,13 @@ static enum outcome read_alarms(void *arg, char *data, size_t size, struct error
 {
     struct alarms *alarms = arg;
     const struct schema *schema = alarms->agent->schema;
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     if (lyd_parse_data_mem(schema->ctx, data, LYD_XML, LYD_PARSE_ONLY, 0, &tree))
         return schema_refuse(schema, NULL, err, "It is no list of alarms.");
-    bool whole = take_over(alarms, tree);
-    lyd_free_all(tree);
-    return whole ? DONE
-                 : fail(err, TAG_OPERATION_FAILED, NULL,
-                        "Some alarms in it are not understood, or memory is short.");
+    return take_over(alarms, tree)
+               ? DONE
+               : fail(err, TAG_OPERATION_FAILED, NULL,
+                      "Some alarms in it are not understood, or memory is short.");
 }
 
 /* Writing. */
@@ -64,7 +64,7 @@ static enum outcome read_alarms(void *arg, char *data, size_t size, struct error
 static bool write_alarms(FILE *stream, const void *arg)
 {
     struct alarms *alarms = (struct alarms *)arg; /* for its lock */
-    struct lyd_node *top = NULL;
+    AUTO_TREE struct lyd_node *top = NULL;
     size_t count;
     int64_t last;
     struct alarm **taken = alarms_take(alarms, &count, &last);
@@ -72,7 +72,6 @@ static bool write_alarms(FILE *stream, const void *arg)
         !lyd_new_path(NULL, alarms->agent->schema->ctx, "/ietf-alarms:alarms", NULL, 0, &top) &&
         alarm_tree_add_list(top, taken, count, last, NULL) == DONE &&
         !lyd_print_file(stream, top, LYD_XML, LYD_PRINT_SHRINK);
-    lyd_free_all(top);
     alarms_give_back(taken, count);
     return written;
 }

@@ -44,7 +44,7 @@ static bool is_told(const struct alarm_control *control, const struct alarm *bef
 static void write_log(const struct alarm *alarm)
 {
     const char *gap = *alarm->qualifier ? " " : "";
-    char *name = *alarm->resource == '/' ? path_name(alarm->resource, true) : NULL;
+    AUTO_FREE char *name = *alarm->resource == '/' ? path_name(alarm->resource, true) : NULL;
     const char *resource = name ? name : alarm->resource;
     if (alarm->cleared)
         log_notice(AREA_EVENT, "alarm %s%s%s on %s cleared", alarm->type, gap, alarm->qualifier,
@@ -52,7 +52,6 @@ static void write_log(const struct alarm *alarm)
     else
         log_warning(AREA_EVENT, "%s alarm %s%s%s on %s: %s", alarm_severity_name(alarm->severity),
                     alarm->type, gap, alarm->qualifier, resource, alarm_last(alarm)->text);
-    free(name);
 }
 
 /* The list. All with the lock. */

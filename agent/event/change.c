@@ -44,9 +44,8 @@ static void add_top(struct edits *edits, const struct lysc_node *top)
 {
     if (edits->last_top == top)
         return;
-    char *path = lysc_path(top, LYSC_PATH_LOG, NULL, 0);
+    AUTO_FREE char *path = lysc_path(top, LYSC_PATH_LOG, NULL, 0);
     add_edit(edits, path, "merge");
-    free(path);
     edits->last_top = top;
 }
 
@@ -88,7 +87,8 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node,
     const char *now = deleted ? NULL : lyd_get_value(node);
     const char *old = lyd_get_value(deleted ? node : before);
     const struct lys_module *module = ly_ctx_get_module_implemented(LYD_CTX(node), "noria-agent");
-    char *path = is_told(old) && is_told(now) ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+    AUTO_FREE char *path =
+        is_told(old) && is_told(now) ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
     struct lyd_node *change;
     if (path && module && !lyd_new_list(edit, module, "change", 0, &change)) {
         notice_add(change, "path", path);
@@ -96,7 +96,6 @@ static void add_values(struct lyd_node *edit, const struct lyd_node *node,
         notice_add(change, "new-value", now);
         ++*count;
     }
-    free(path);
 }
 
 /*
@@ -118,13 +117,12 @@ static void add_node(struct edits *edits, const struct lyd_node *node,
             told = lyd_parent(up);
     if (told != node)
         operation = "merge";
-    char *path = lyd_path(told, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = lyd_path(told, LYD_PATH_STD, NULL, 0);
     struct lyd_node *edit = add_edit(edits, path, operation);
     if (edit && before && !strcmp(operation, "create"))
         add_values(edit, lyd_child(node), lyd_child(before), operation, &(size_t){0});
     else if (edit && strcmp(operation, "merge") != 0)
         add_values(edit, node, before, operation, &(size_t){0});
-    free(path);
 }
 
 /* NULL for a default. */

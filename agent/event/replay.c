@@ -79,15 +79,9 @@ static char *read_segment(int folder_fd, uint64_t first, size_t *size)
 {
     char name[40], *data = NULL;
     segment_name(first, name);
-    int fd = openat(folder_fd, name, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE int fd = openat(folder_fd, name, O_RDONLY | O_CLOEXEC);
     *size = 0;
-    if (fd < 0)
-        return NULL;
-    bool read = file_read(fd, SIZE_MAX - 1, &data, size);
-    int reason = errno;
-    close(fd);
-    errno = reason;
-    return read ? data : NULL;
+    return fd >= 0 && file_read(fd, SIZE_MAX - 1, &data, size) ? data : NULL;
 }
 
 /* Take the payload "event NUMBER TIME\n<xml>" apart. */
@@ -156,7 +150,7 @@ static bool list_segments(int folder_fd, uint64_t **numbers, size_t *count)
  * errno: it cannot be read. */
 static bool scan_segment(struct replay *replay, struct segment *segment, size_t *whole)
 {
-    char *data = read_segment(replay->folder_fd, segment->first, &segment->size);
+    AUTO_FREE char *data = read_segment(replay->folder_fd, segment->first, &segment->size);
     size_t at = 0, length;
     struct replay_record record;
     if (!data)
@@ -171,7 +165,6 @@ static bool scan_segment(struct replay *replay, struct segment *segment, size_t 
             replay->last = record.number;
     }
     *whole = at;
-    free(data);
     return true;
 }
 

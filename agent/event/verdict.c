@@ -102,9 +102,8 @@ static __attribute__((format(printf, 2, 3))) void add_words(struct summary *summ
 /* Append a resource's name and a detail, such as "web (quorum-lost)". */
 static void add_named(struct summary *summary, const struct finding *finding, const char *detail)
 {
-    char *name = path_name(finding->resource, false);
+    AUTO_FREE char *name = path_name(finding->resource, false);
     add_words(summary, "%.160s (%.60s)", name ? name : "", detail);
-    free(name);
 }
 
 /*
@@ -154,12 +153,11 @@ const char *verdict_status_name(enum node_status status)
 
 bool verdict_read(struct agent *agent, struct verdict *verdict)
 {
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     struct findings *findings = findings_collect(agent, running);
     verdict->status = findings_status(findings);
     memcpy(verdict->summary, write_summary(findings).line, sizeof(verdict->summary));
     findings_free(findings);
-    snapshot_unref(running);
     return true;
 }
 

@@ -14,6 +14,7 @@
 #include "agent/rpc/large_read.h"
 #include "agent/rpc/reading.h"
 #include "agent/schema/defaults.h"
+#include "base/cleanup_tree.h"
 
 #define ORIGIN_NAMESPACE "urn:ietf:params:xml:ns:yang:ietf-origin"
 
@@ -119,14 +120,13 @@ static bool is_explicit(const struct view *view)
 /* An empty container is printed as nothing at all. */
 static void add_node(struct output *output, const struct unit *unit, const struct lyd_node *node)
 {
-    char *xml = NULL;
+    AUTO_FREE char *xml = NULL;
     if (is_explicit(output->view))
         output->text.failed |= !(xml = xml_of(node));
     else if (lyd_print_mem(&xml, node, LYD_XML, view_print_options(output->view)))
         output->text.failed = true;
     if (xml && *xml)
         add_xml(output, unit, xml);
-    free(xml);
 }
 
 /* Begin a container; what content match nodes ask of it is decided by its own unit's node. */
@@ -373,15 +373,13 @@ static enum outcome complete(const struct view *view, struct lyd_node *node, str
 /* A virtual server lacks the shared defaults; what has not been validated yet lacks all. */
 static enum outcome add_completed(struct output *output, const struct entry *entry)
 {
-    struct lyd_node *tree = NULL, *node = NULL;
-    enum outcome outcome = copy_entry(output, entry, &tree, &node);
-    if (outcome == DONE && !entry->valid &&
-        lyd_new_implicit_tree(node, LYD_IMPLICIT_NO_STATE, NULL))
-        outcome = fail_memory(output->err);
-    if (outcome == DONE)
-        outcome = add_entry(output, &(struct piece){entry->unit, entry, node, &tree});
-    lyd_free_all(tree);
-    return outcome;
+    AUTO_TREE struct lyd_node *tree = NULL;
+    struct lyd_node *node = NULL;
+    if (copy_entry(output, entry, &tree, &node) != DONE)
+        return FAILED;
+    if (!entry->valid && lyd_new_implicit_tree(node, LYD_IMPLICIT_NO_STATE, NULL))
+        return fail_memory(output->err);
+    return add_entry(output, &(struct piece){entry->unit, entry, node, &tree});
 }
 
 static enum outcome add_stored(const struct entry *entry, void *arg)
@@ -416,16 +414,13 @@ enum outcome reading_snapshot(struct rpc *rpc, const struct reading *reading,
 enum outcome reading_config(struct rpc *rpc, const struct reading *reading,
                             enum datastore datastore)
 {
-    struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
     const char *member = rpc_value(rpc, "member", NULL);
     enum outcome outcome =
         datastore_fetch(rpc->agent, datastore, rpc->origin.session, &snapshot, &rpc->error);
     if (outcome == DONE && member)
         outcome = datastore_for_member(rpc->agent, member, &snapshot, &rpc->error);
-    if (outcome == DONE)
-        outcome = reading_snapshot(rpc, reading, snapshot);
-    snapshot_unref(snapshot);
-    return outcome;
+    return outcome == DONE ? reading_snapshot(rpc, reading, snapshot) : outcome;
 }
 
 void reading_defaults(const struct rpc *rpc, uint32_t fallback, struct view *view)
@@ -556,16 +551,14 @@ static enum outcome add_operational(struct rpc *rpc, struct output *output)
 
 enum outcome reading_operational(struct rpc *rpc, const struct reading *reading)
 {
-    struct snapshot *running = agent_running(rpc->agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(rpc->agent);
     const bool large = is_large_read(&reading->filter, running);
     struct output output = begin_output(rpc, reading);
     output.running = running;
-    enum outcome outcome = large ? large_read_begin(&rpc->error) : DONE;
-    if (outcome == DONE) {
-        outcome = add_operational(rpc, &output);
-        if (large)
-            large_read_end();
-    }
-    snapshot_unref(running);
+    if (large && large_read_begin(&rpc->error) != DONE)
+        return REFUSED;
+    const enum outcome outcome = add_operational(rpc, &output);
+    if (large)
+        large_read_end();
     return outcome;
 }

@@ -14,6 +14,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/rpc/rpc.h"
+#include "base/cleanup_tree.h"
 #include "base/log.h"
 
 /* A call, with copies of all that the session would take with it. */
@@ -94,12 +95,10 @@ static struct pending *pending_new(const struct rpc *rpc, struct backend *backen
 
 static enum outcome refuse_missing(struct rpc *rpc, const struct lyd_node *node)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    refuse(&rpc->error, TAG_DATA_MISSING, path,
-           "%s is not in the running configuration: set it and commit, before you call %s.",
-           path ? path : LYD_NAME(node), LYD_NAME(rpc->request));
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return refuse(&rpc->error, TAG_DATA_MISSING, path,
+                  "%s is not in the running configuration: set it and commit, before you call %s.",
+                  path ? path : LYD_NAME(node), LYD_NAME(rpc->request));
 }
 
 /* The entry that holds a node of a tree. @param[out] own The entry's own node in that tree. */
@@ -108,10 +107,8 @@ static const struct entry *entry_of(const struct schema *schema, const struct sn
 {
     const struct unit *unit;
     *own = schema_own_node(schema, node, &unit);
-    char *key = unit ? entry_key_of(*own) : NULL;
-    const struct entry *entry = key ? snapshot_find(running, unit, key) : NULL;
-    free(key);
-    return entry;
+    AUTO_FREE char *key = entry_key_of(*own);
+    return unit ? snapshot_find(running, unit, key) : NULL;
 }
 
 /*
@@ -154,19 +151,17 @@ static struct lyd_node *top_of(struct lyd_node *node)
 static enum outcome validate(struct rpc *rpc, const struct entry *entry, struct lyd_node *node,
                              enum lyd_type type, struct error *err)
 {
-    struct lyd_node *company = NULL;
+    AUTO_TREE struct lyd_node *company = NULL;
     if (entry && !entry_copy(entry, &company, NULL))
         return fail_memory(err);
-    enum outcome outcome = DONE;
     if (lyd_validate_op(top_of(node), company, type, NULL))
-        outcome = schema_refuse(rpc->agent->schema, NULL, err, "The operation is not valid.");
-    lyd_free_all(company);
-    return outcome;
+        return schema_refuse(rpc->agent->schema, NULL, err, "The operation is not valid.");
+    return DONE;
 }
 
 static enum outcome finish(struct rpc *rpc, struct pending *pending, const struct entry *entry)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     if (pending->outcome != DONE) {
         error_move(&rpc->error, &pending->call.error);
         return pending->outcome;
@@ -175,11 +170,10 @@ static enum outcome finish(struct rpc *rpc, struct pending *pending, const struc
         log_error(AREA_NETCONF, "the backend %s gave output of %s that is not valid: %s",
                   pending->call.backend->ops->name, pending->operation->path,
                   error_message(&error));
-        fail(&rpc->error, TAG_OPERATION_FAILED, NULL,
-             "%s was done, but its output is not valid: report this as an error of noriad: %s",
-             LYD_NAME(rpc->request), error_message(&error));
-        error_clear(&error);
-        return FAILED;
+        return fail(
+            &rpc->error, TAG_OPERATION_FAILED, NULL,
+            "%s was done, but its output is not valid: report this as an error of noriad: %s",
+            LYD_NAME(rpc->request), error_message(&error));
     }
     if (lyd_child(pending->reply)) {
         struct lyd_node *parents = (struct lyd_node *)lyd_parent(pending->reply);

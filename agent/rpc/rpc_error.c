@@ -248,12 +248,10 @@ char *rpc_error_path(const struct error *err)
 static void add_error_path(struct text *text, const struct ly_ctx *ctx, const struct error *err,
                            enum rpc_error_form form)
 {
-    char *path = rpc_error_path(err);
-    char *whole = path && form == RPC_ERROR_RESTCONF ? with_all_prefixes(path) : NULL;
+    AUTO_FREE char *path = rpc_error_path(err);
+    AUTO_FREE char *whole = path && form == RPC_ERROR_RESTCONF ? with_all_prefixes(path) : NULL;
     if (path)
         add_path(text, ctx, "error-path", NULL, whole ? whole : path);
-    free(whole);
-    free(path);
 }
 
 void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool protocol,

@@ -45,12 +45,9 @@ static enum outcome print(struct rpc *rpc, const struct snapshot *snapshot)
 
 enum outcome rpc_get_revision(struct rpc *rpc)
 {
-    struct snapshot *snapshot = NULL;
-    enum outcome outcome = fetch(rpc, &snapshot);
-    if (outcome == DONE)
-        outcome = print(rpc, snapshot);
-    snapshot_unref(snapshot);
-    return outcome;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
+    const enum outcome outcome = fetch(rpc, &snapshot);
+    return outcome == DONE ? print(rpc, snapshot) : outcome;
 }
 
 /*
@@ -73,47 +70,40 @@ static bool differs(const struct change *change)
 static enum outcome print_side(struct rpc *rpc, const struct change_set *changes, bool after,
                                const char *name)
 {
-    struct snapshot *empty = NULL, *side = NULL;
-    struct entry **puts = xcalloc(changes->count, sizeof(struct entry *));
+    AUTO_SNAPSHOT struct snapshot *empty = NULL;
+    AUTO_FREE struct entry **puts = xcalloc(changes->count, sizeof(struct entry *));
     size_t count = 0;
-    enum outcome outcome = snapshot_new_empty(rpc->agent->schema, &empty, &rpc->error);
+    if (snapshot_new_empty(rpc->agent->schema, &empty, &rpc->error) != DONE)
+        return FAILED;
     for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         const struct entry *entry = after ? change->after : change->before;
         if (entry && differs(change))
             puts[count++] = (struct entry *)entry;
     }
-    if (outcome == DONE) {
-        side = snapshot_with(empty, puts, count, NULL, 0);
-        outcome = print(rpc, side);
-    }
-    if (outcome == DONE && libyang_add_any(rpc->output, name, rpc->data, LYD_ANYDATA_XML))
-        outcome = fail_memory(&rpc->error);
-    else if (outcome == DONE)
-        rpc->data = NULL; /* The output node has taken ownership. */
-    snapshot_unref(side);
-    snapshot_unref(empty);
-    free(puts);
-    return outcome;
+    AUTO_SNAPSHOT struct snapshot *side = snapshot_with(empty, puts, count, NULL, 0);
+    const enum outcome outcome = print(rpc, side);
+    if (outcome != DONE)
+        return outcome;
+    if (libyang_add_any(rpc->output, name, rpc->data, LYD_ANYDATA_XML))
+        return fail_memory(&rpc->error);
+    rpc->data = NULL; /* The output node has taken ownership. */
+    return DONE;
 }
 
 enum outcome rpc_compare_revision(struct rpc *rpc)
 {
-    struct snapshot *snapshot = NULL, *running = agent_configured(rpc->agent);
-    struct change_set changes = {0};
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(rpc->agent);
+    CLEANUP(change_set_free) struct change_set changes = {0};
     enum outcome outcome = fetch(rpc, &snapshot);
-    if (outcome == DONE)
-        change_set_make(snapshot, running, &changes, NULL);
-    if (outcome == DONE && lyd_dup_single(rpc->request, NULL, 0, &rpc->output))
-        outcome = fail_memory(&rpc->error);
-    if (outcome == DONE)
-        outcome = print_side(rpc, &changes, false, "revision");
-    if (outcome == DONE)
-        outcome = print_side(rpc, &changes, true, "running");
-    change_set_free(&changes);
-    snapshot_unref(snapshot);
-    snapshot_unref(running);
-    return outcome;
+    if (outcome != DONE)
+        return outcome;
+    change_set_make(snapshot, running, &changes, NULL);
+    if (lyd_dup_single(rpc->request, NULL, 0, &rpc->output))
+        return fail_memory(&rpc->error);
+    outcome = print_side(rpc, &changes, false, "revision");
+    return outcome == DONE ? print_side(rpc, &changes, true, "running") : outcome;
 }
 
 enum outcome rpc_rollback(struct rpc *rpc)

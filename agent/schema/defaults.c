@@ -5,6 +5,7 @@
 #include "agent/schema/defaults.h"
 
 #include "agent/schema/libyang_fields.h"
+#include "base/cleanup_tree.h"
 
 /* The only list that has tens of thousands of instances. */
 #define LONG_LIST "/noria-virtual-server:virtual-servers/virtual-server"
@@ -100,18 +101,16 @@ static LY_ERR settle_default(struct lysc_node *schema, void *arg, ly_bool *skip)
 bool defaults_share(const struct ly_ctx *ctx)
 {
     const struct lys_module *module;
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     uint32_t index = 0;
     while ((module = ly_ctx_get_module_iter(ctx, &index)))
         if (module->implemented)
             lysc_module_dfs_full(module, settle_default, NULL);
     if (!long_list(ctx))
         return true;
-    const bool shared = !lyd_parse_data_mem(ctx, SAMPLE, LYD_XML, LYD_PARSE_ONLY, 0, &tree) &&
-                        !lyd_new_implicit_tree(lyd_child(tree), LYD_IMPLICIT_NO_STATE, NULL) &&
-                        share_from(lyd_child(tree));
-    lyd_free_all(tree);
-    return shared;
+    return !lyd_parse_data_mem(ctx, SAMPLE, LYD_XML, LYD_PARSE_ONLY, 0, &tree) &&
+           !lyd_new_implicit_tree(lyd_child(tree), LYD_IMPLICIT_NO_STATE, NULL) &&
+           share_from(lyd_child(tree));
 }
 
 static LY_ERR free_shared(struct lysc_node *schema, void *arg, ly_bool *skip)

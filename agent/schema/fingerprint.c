@@ -33,13 +33,12 @@ static bool add_file(EVP_MD_CTX *hash, const char *path)
 {
     char piece[PIECE_SIZE];
     ssize_t size = 0;
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return false;
     bool added = true;
     while (added && ((size = read(fd, piece, sizeof(piece))) > 0 || (size < 0 && errno == EINTR)))
         added = size < 0 || add(hash, piece, (size_t)size);
-    close(fd);
     return added && size == 0;
 }
 

@@ -47,10 +47,8 @@ char *libyang_schema_path(const struct ly_err_item *item)
 const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item)
 {
     bool missing = !strncmp(item->msg, "Mandatory ", strlen("Mandatory "));
-    char *path = missing ? libyang_schema_path(item) : NULL;
-    const struct lysc_node *node = path ? schema_node_at(ctx, path) : NULL;
-    free(path);
-    return node;
+    AUTO_FREE char *path = missing ? libyang_schema_path(item) : NULL;
+    return path ? schema_node_at(ctx, path) : NULL;
 }
 
 LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,

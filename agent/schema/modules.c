@@ -103,12 +103,9 @@ static struct module_file *find(const struct modules *modules, const char *name,
 static const char *text_of(struct module_file *file)
 {
     size_t size;
-    int fd = file->text ? -1 : open(file->path, O_RDONLY | O_CLOEXEC);
-    if (fd >= 0) {
-        if (!file_read(fd, SIZE_MAX, &file->text, &size))
-            file->text = NULL;
-        close(fd);
-    }
+    AUTO_CLOSE int fd = file->text ? -1 : open(file->path, O_RDONLY | O_CLOEXEC);
+    if (fd >= 0 && !file_read(fd, SIZE_MAX, &file->text, &size))
+        file->text = NULL;
     return file->text;
 }
 

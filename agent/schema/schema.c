@@ -384,7 +384,7 @@ enum outcome schema_refuse_tree(const struct schema *schema, const struct lyd_no
     if (!item)
         return refuse(err, TAG_OPERATION_FAILED, instance, "%s", fallback);
     const struct lysc_node *missing = libyang_missing(schema->ctx, item);
-    char *path = missing ? schema_path_of_missing(tree, missing) : NULL;
+    AUTO_FREE char *path = missing ? schema_path_of_missing(tree, missing) : NULL;
     if (!path) {
         path = location_of(item, instance);
         char *last = path && missing && missing->nodetype == LYS_CHOICE ? strrchr(path, '/') : NULL;
@@ -392,16 +392,13 @@ enum outcome schema_refuse_tree(const struct schema *schema, const struct lyd_no
             *last = '\0';
     }
     enum error_tag tag = tag_of(item);
-    char *app_tag = item->apptag && tag != TAG_TOO_BIG ? strdup(item->apptag) : NULL;
-    char *told = missing ? schema_told_of_missing(missing) : told_of(schema, item, path);
+    AUTO_FREE char *app_tag = item->apptag && tag != TAG_TOO_BIG ? strdup(item->apptag) : NULL;
+    AUTO_FREE char *told = missing ? schema_told_of_missing(missing) : told_of(schema, item, path);
     bool first = !err || err->outcome == DONE;
     refuse(err, tag, path, "%s", told);
     error_set_app_tag(err, app_tag);
     if (first)
         explain_rule(item, missing, err);
-    free(told);
-    free(app_tag);
-    free(path);
     ly_err_clean(schema->ctx, NULL);
     return REFUSED;
 }

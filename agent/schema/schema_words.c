@@ -155,10 +155,9 @@ const struct lysc_node *schema_node_at(const struct ly_ctx *ctx, const char *pat
     const struct lys_module *module = NULL;
     while (*path == '/') {
         size_t length = strcspn(++path, "/"), prefix = strcspn(path, ":/");
-        char *name = prefix < length ? strndup(path, prefix) : NULL;
+        AUTO_FREE char *name = prefix < length ? strndup(path, prefix) : NULL;
         if (name)
             module = ly_ctx_get_module_implemented(ctx, name);
-        free(name);
         prefix = prefix < length ? prefix + 1 : 0;
         node = module ? lys_find_child(node, module, path + prefix, length - prefix, 0,
                                        LYS_GETNEXT_WITHCHOICE | LYS_GETNEXT_WITHCASE)

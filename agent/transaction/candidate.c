@@ -193,9 +193,8 @@ struct snapshot *candidate_edits_on_running(struct agent *agent,
                                             const struct candidate_edits *edits)
 {
     bool clean;
-    struct snapshot *running = agent_configured(agent), *shown = show(edits, running, &clean);
-    snapshot_unref(running);
-    return shown;
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
+    return show(edits, running, &clean);
 }
 
 void candidate_edits_append(struct candidate_edits *edits, const struct candidate_edits *later)
@@ -218,29 +217,24 @@ void candidate_edits_append(struct candidate_edits *edits, const struct candidat
  */
 static struct snapshot *read_beside(struct candidate *candidate, struct snapshot **running)
 {
-    struct candidate_edits edits;
+    CLEANUP(candidate_edits_clear) struct candidate_edits edits = {0};
     bool clean;
     candidate_get(candidate, &edits);
     *running = running_of(candidate);
-    struct snapshot *shown = show(&edits, *running, &clean);
-    candidate_edits_clear(&edits);
-    return shown;
+    return show(&edits, *running, &clean);
 }
 
 struct snapshot *candidate_show(struct candidate *candidate)
 {
-    struct snapshot *running, *shown = read_beside(candidate, &running);
-    snapshot_unref(running);
-    return shown;
+    AUTO_SNAPSHOT struct snapshot *running = NULL;
+    return read_beside(candidate, &running);
 }
 
 bool candidate_differs(struct candidate *candidate)
 {
-    struct snapshot *running, *shown = read_beside(candidate, &running);
-    const bool differs = merge_snapshots_differ(running, shown);
-    snapshot_unref(running);
-    snapshot_unref(shown);
-    return differs;
+    AUTO_SNAPSHOT struct snapshot *running = NULL;
+    AUTO_SNAPSHOT struct snapshot *shown = read_beside(candidate, &running);
+    return merge_snapshots_differ(running, shown);
 }
 
 size_t candidate_editors(struct candidate *candidate, struct candidate_editor **editors)

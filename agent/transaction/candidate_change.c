@@ -36,39 +36,36 @@ enum outcome candidate_check_change(struct agent *agent, const struct change_mak
                                     const struct origin *origin, struct error *err)
 {
     struct candidate *candidate;
-    struct candidate_edits change = {0}, all;
+    CLEANUP(candidate_edits_clear) struct candidate_edits change = {0};
+    CLEANUP(candidate_edits_clear) struct candidate_edits all = {0};
     enum outcome outcome = candidate_enter(agent, origin->session, &candidate, err);
     if (outcome != DONE)
         return outcome;
     change.base = candidate_show(candidate);
     outcome = running_make_target(agent, maker, origin, change.base, &change.edited, err);
-    if (outcome == DONE) {
-        /*
-         * The edit has passed access control. Skip that control for the whole result, which
-         * includes other users' earlier edits.
-         */
-        struct origin allowed = *origin;
-        allowed.recovery = true;
-        candidate_get(candidate, &all);
-        candidate_edits_append(&all, &change);
-        struct snapshot *target = candidate_is_private(candidate)
-                                      ? candidate_edits_on_running(agent, &all)
-                                      : snapshot_ref(change.edited);
-        outcome = running_check(agent, &(struct change_maker){.make = make_given, .arg = target},
-                                &allowed, err);
-        snapshot_unref(target);
-        candidate_edits_clear(&all);
-    }
-    candidate_edits_clear(&change);
-    return outcome;
+    if (outcome != DONE)
+        return outcome;
+    /*
+     * The edit has passed access control. Skip that control for the whole result, which
+     * includes other users' earlier edits.
+     */
+    struct origin allowed = *origin;
+    allowed.recovery = true;
+    candidate_get(candidate, &all);
+    candidate_edits_append(&all, &change);
+    AUTO_SNAPSHOT struct snapshot *target = candidate_is_private(candidate)
+                                                ? candidate_edits_on_running(agent, &all)
+                                                : snapshot_ref(change.edited);
+    return running_check(agent, &(struct change_maker){.make = make_given, .arg = target}, &allowed,
+                         err);
 }
 
 enum outcome candidate_check_discard(struct agent *agent, const struct origin *origin,
                                      struct error *err)
 {
-    struct candidate_edits edits;
-    struct access access;
-    struct error cause = {0};
+    CLEANUP(candidate_edits_clear) struct candidate_edits edits = {0};
+    CLEANUP(access_end) struct access access = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     if (origin->recovery || !candidate_has_other_editor(agent->candidate, origin->user))
         return DONE;
     candidate_get(agent->candidate, &edits);
@@ -82,9 +79,6 @@ enum outcome candidate_check_discard(struct agent *agent, const struct origin *o
                origin->user);
     else if (cause.outcome != DONE)
         outcome = fail_memory(err);
-    error_clear(&cause);
-    access_end(&access);
-    candidate_edits_clear(&edits);
     return outcome;
 }
 
@@ -104,11 +98,10 @@ static enum outcome refuse_conflict(const struct commit *commit, const struct sn
                                     const struct snapshot *merged, struct error *conflict,
                                     struct error *err)
 {
-    struct access access;
+    CLEANUP(access_end) struct access access = {0};
     enum outcome outcome = access_begin_for(commit->agent, &commit->origin, &access, err);
     if (outcome == DONE)
         outcome = access_check_changes(&access, running, merged, err);
-    access_end(&access);
     if (outcome != DONE)
         return outcome;
     if (err)
@@ -120,14 +113,13 @@ static enum outcome make_merged(const struct schema *schema, const struct snapsh
                                 const void *arg, struct snapshot **target, struct error *err)
 {
     const struct commit *commit = arg;
-    struct error conflict = {0};
+    CLEANUP(error_clear) struct error conflict = {0};
     if (!commit->edits.edited)
         return make_same(schema, base, NULL, target, err);
     enum outcome outcome =
         candidate_merge(commit->candidate, &commit->edits, base, target, &conflict, err);
     if (outcome == DONE && conflict.outcome != DONE)
         outcome = refuse_conflict(commit, base, *target, &conflict, err);
-    error_clear(&conflict);
     return outcome;
 }
 
@@ -207,13 +199,12 @@ enum outcome datastore_update(struct agent *agent, const struct origin *origin,
         return outcome;
     if (!candidate_is_private(commit.candidate))
         return update_shared(agent, origin->session, mode, err);
-    struct snapshot *running = agent_configured(agent), *shown = NULL;
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
+    AUTO_SNAPSHOT struct snapshot *shown = NULL;
     candidate_get(commit.candidate, &commit.edits);
     outcome = resolve(&commit, running, mode, &shown, err);
     if (outcome == DONE)
         candidate_rebase(commit.candidate, running, shown);
-    snapshot_unref(shown);
-    snapshot_unref(running);
     candidate_edits_clear(&commit.edits);
     return outcome;
 }

@@ -176,13 +176,12 @@ static void rolled_back(struct transaction_request *request, enum outcome outcom
 static void roll_back(struct confirmed *confirmed)
 {
     struct agent *agent = confirmed->agent;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     uv_timer_stop(&confirmed->timer);
     if (agent->ending) { /* no transaction may begin any more */
         fail(&error, TAG_RESOURCE_DENIED, NULL,
              "The agent is stopping: its next start takes the commit back.");
         answer(confirmed, FAILED, &error);
-        error_clear(&error);
         return;
     }
     confirmed->rolling_back = true;
@@ -196,7 +195,6 @@ static void roll_back(struct confirmed *confirmed)
         confirmed->base = NULL;
         retry_later(confirmed, &error);
         answer(confirmed, outcome, &error);
-        error_clear(&error);
         return;
     }
     confirmed->in_flight = true;
@@ -544,7 +542,7 @@ void confirmed_take_back(struct confirmed *confirmed)
 void confirmed_cancel(struct confirmed_cancel *cancel)
 {
     struct confirmed *confirmed = cancel->confirmed;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     /* While somebody waits, others are refused. */
     bool again = confirmed->rolling_back && !confirmed->in_flight && !confirmed->cancel;
     enum outcome outcome =
@@ -563,5 +561,4 @@ void confirmed_cancel(struct confirmed_cancel *cancel)
     } else {
         cancel->done(cancel, outcome, &error);
     }
-    error_clear(&error);
 }

@@ -73,7 +73,7 @@ void conflict_refuse(const struct conflict_log *log, const struct merge_conflict
                      bool is_private, struct error *err)
 {
     const char *author = find_author(log, conflict);
-    char *hidden = lysc_path(conflict->node, LYSC_PATH_DATA, NULL, 0);
+    AUTO_FREE char *hidden = lysc_path(conflict->node, LYSC_PATH_DATA, NULL, 0);
     const bool secret = schema_is_marked(conflict->node, "default-deny-all");
     refuse(err, TAG_OPERATION_FAILED, secret ? hidden : conflict->path,
            is_private
@@ -84,5 +84,4 @@ void conflict_refuse(const struct conflict_log *log, const struct merge_conflict
                  "running value.",
            conflict->node->name, author ? author : "another client");
     error_set_app_tag(err, CONFLICT_APP_TAG);
-    free(hidden);
 }

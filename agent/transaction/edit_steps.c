@@ -71,10 +71,9 @@ static enum outcome make_all(const struct schema *schema, const struct snapshot 
         const struct edit_step *step = &steps->all[steps->made];
         const struct change_maker maker = {make_step, step, step->edit,
                                            step->operation == DEFAULT_REPLACE};
-        struct snapshot *before = *target;
+        AUTO_SNAPSHOT struct snapshot *before = *target;
         const enum outcome outcome =
             running_make_target(sequence->agent, &maker, sequence->origin, before, target, err);
-        snapshot_unref(before);
         if (outcome != DONE)
             return outcome;
     }

@@ -7,10 +7,9 @@
 static void fold_work(uv_work_t *work)
 {
     struct transactions *queue = work->data;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     if (journal_fold(&queue->fold, &error) != DONE)
         log_error(AREA_DATASTORE, "cannot fold the journal: %s", error_message(&error));
-    error_clear(&error);
 }
 
 static void fold_done(uv_work_t *work, int status)
@@ -28,13 +27,12 @@ void transactions_fold_with(struct transactions *queue, char *(*whole)(void *arg
 
 void fold_prepare(struct transactions *queue, uint64_t revision)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     if (!queue->may_fold || !journal_is_long(queue->agent->journal))
         return;
     queue->rotated = journal_rotate(queue->agent->journal, revision, &error) == DONE;
     if (!queue->rotated)
         log_error(AREA_DATASTORE, "cannot fold the journal: %s", error_message(&error));
-    error_clear(&error);
 }
 
 void fold_if_long(struct transactions *queue)

@@ -45,26 +45,24 @@ static struct member_check *check_new(const struct effective_view *view,
 static enum outcome follow(struct member_check *check, const struct effective_view *view,
                            const struct snapshot *running, struct error *err)
 {
-    struct change_set changes = {0}, effects = {0};
-    struct snapshot *effective = NULL;
+    CLEANUP(change_set_free) struct change_set changes = {0};
+    CLEANUP(change_set_free) struct change_set effects = {0};
+    AUTO_SNAPSHOT struct snapshot *effective = NULL;
     change_set_make(check->running, running, &changes, NULL);
     enum outcome outcome =
         effective_follow(view, &changes, check->effective, !check->has_rows, &effective, err);
-    if (outcome == DONE) {
-        change_set_make(check->effective, effective, &effects, NULL);
-        outcome = indexes_change(&check->indexes, view->schema, &effects, err);
-    }
-    if (outcome == DONE) {
-        snapshot_unref(check->running);
-        snapshot_unref(check->effective);
-        check->running = snapshot_ref(running);
-        check->effective = snapshot_ref(effective);
-        check->has_rows = true;
-    }
-    change_set_free(&changes);
-    change_set_free(&effects);
-    snapshot_unref(effective);
-    return outcome;
+    if (outcome != DONE)
+        return outcome;
+    change_set_make(check->effective, effective, &effects, NULL);
+    outcome = indexes_change(&check->indexes, view->schema, &effects, err);
+    if (outcome != DONE)
+        return outcome;
+    snapshot_unref(check->running);
+    snapshot_unref(check->effective);
+    check->running = snapshot_ref(running);
+    check->effective = TAKE(effective);
+    check->has_rows = true;
+    return DONE;
 }
 
 /*
@@ -75,11 +73,9 @@ static enum outcome follow(struct member_check *check, const struct effective_vi
 static bool is_old_fault(struct member_check *check, const struct effective_view *view,
                          const struct snapshot *before, const struct error *fault)
 {
-    struct error old = {0};
-    const bool same = follow(check, view, before, &old) == REFUSED &&
-                      !strcmp(error_message(&old), error_message(fault));
-    error_clear(&old);
-    return same;
+    CLEANUP(error_clear) struct error old = {0};
+    return follow(check, view, before, &old) == REFUSED &&
+           !strcmp(error_message(&old), error_message(fault));
 }
 
 /*
@@ -89,19 +85,16 @@ static bool is_old_fault(struct member_check *check, const struct effective_view
 static enum outcome check_running(const struct schema *schema, const struct change_set *changes,
                                   struct error *err)
 {
-    struct entry_indexes indexes = {0};
-    enum outcome outcome = indexes_build(&indexes, schema, changes->before, err);
-    if (outcome == DONE)
-        outcome = indexes_change(&indexes, schema, changes, err);
-    indexes_free(&indexes);
-    return outcome;
+    CLEANUP(indexes_free) struct entry_indexes indexes = {0};
+    const enum outcome outcome = indexes_build(&indexes, schema, changes->before, err);
+    return outcome == DONE ? indexes_change(&indexes, schema, changes, err) : outcome;
 }
 
 enum outcome member_check_change(struct member_check **check, const struct effective_view *view,
                                  const struct change_set *changes, struct error *err)
 {
     const bool rows = member_rows_exist(view->schema, changes->after);
-    struct error fault = {0};
+    CLEANUP(error_clear) struct error fault = {0};
     if (*check && (!rows || strcmp((*check)->member, view->member) != 0)) {
         member_check_free(*check);
         *check = NULL;
@@ -121,6 +114,5 @@ enum outcome member_check_change(struct member_check **check, const struct effec
         if (outcome == REFUSED && fault.app_tag)
             error_set_app_tag(err, fault.app_tag);
     }
-    error_clear(&fault);
     return outcome;
 }

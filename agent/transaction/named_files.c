@@ -184,10 +184,10 @@ static void forget_in_entry(struct agent *agent, const struct change *change)
     const struct lyd_node *node;
     LYD_TREE_DFS_BEGIN(change->before->node, node)
     {
-        char *path = kind_of(node) == NAMED_HOOK ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
+        AUTO_FREE char *path =
+            kind_of(node) == NAMED_HOOK ? lyd_path(node, LYD_PATH_STD, NULL, 0) : NULL;
         if (path && hook_alarm_is_active(agent, path) && !has_same(change->after, node, path))
             hook_alarm_forget(agent, path);
-        free(path);
         LYD_TREE_DFS_END(change->before->node, node);
     }
 }

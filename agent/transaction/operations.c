@@ -52,7 +52,7 @@ static enum outcome refuse_hidden(struct agent *agent, const struct snapshot *ru
     const char *member = transactions_view(agent->transactions)->member;
     enum outcome outcome = DONE;
     for (const struct lyd_node *node = first; node && outcome == DONE; node = node->next) {
-        char *path = lyd_child(node) ? NULL : lyd_path(node, LYD_PATH_STD, NULL, 0);
+        AUTO_FREE char *path = lyd_child(node) ? NULL : lyd_path(node, LYD_PATH_STD, NULL, 0);
         if (path && member_has_value(agent->schema, running, path, member))
             outcome = refuse(
                 err, TAG_INVALID_VALUE, path,
@@ -60,7 +60,6 @@ static enum outcome refuse_hidden(struct agent *agent, const struct snapshot *ru
                 member, member);
         else
             outcome = refuse_hidden(agent, running, lyd_child(node), err);
-        free(path);
     }
     return outcome;
 }
@@ -68,11 +67,9 @@ static enum outcome refuse_hidden(struct agent *agent, const struct snapshot *ru
 enum outcome datastore_check_shown(struct agent *agent, const struct lyd_node *edit,
                                    struct error *err)
 {
-    struct snapshot *running = agent_configured(agent);
-    const enum outcome outcome =
-        member_rows_exist(agent->schema, running) ? refuse_hidden(agent, running, edit, err) : DONE;
-    snapshot_unref(running);
-    return outcome;
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
+    return member_rows_exist(agent->schema, running) ? refuse_hidden(agent, running, edit, err)
+                                                     : DONE;
 }
 
 enum edit_operation edit_operation_by_default(enum default_operation operation)

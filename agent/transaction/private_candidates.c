@@ -155,26 +155,22 @@ struct datastore_locks *locks_of(struct agent *agent, enum datastore datastore, 
 struct snapshot *candidate_preview(struct agent *agent, uint32_t session,
                                    enum rollback_kind *rollback)
 {
-    struct candidate_edits edits;
+    CLEANUP(candidate_edits_clear) struct candidate_edits edits = {0};
     struct private_candidates *all = lock_all(agent);
     const struct private_candidate *own = *place_of(all, session);
     candidate_get(own ? own->candidate : agent->candidate, &edits);
     uv_mutex_unlock(&all->lock);
     if (rollback)
         *rollback = edits.rollback;
-    struct snapshot *shown = candidate_edits_on_running(agent, &edits);
-    candidate_edits_clear(&edits);
-    return shown;
+    return candidate_edits_on_running(agent, &edits);
 }
 
 /* Limits. */
 
 static uint64_t limit_of(struct agent *agent, const char *leaf)
 {
-    struct snapshot *running = agent_running(agent);
-    const uint64_t limit = leaf_number(lookup_container(agent->schema, running, SERVER), leaf);
-    snapshot_unref(running);
-    return limit;
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    return leaf_number(lookup_container(agent->schema, running, SERVER), leaf);
 }
 
 /* Check that the limits allow a user one more private candidate. Call it with the lock held. */
@@ -237,19 +233,16 @@ void private_candidate_release(struct agent *agent, uint32_t session)
 static enum outcome measure(const struct snapshot *base, const struct snapshot *edited,
                             uint64_t *size, struct error *err)
 {
-    struct change_set changes;
-    enum outcome outcome = DONE;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     change_set_make(base, edited, &changes, NULL);
     *size = 0;
-    for (size_t i = 0; outcome == DONE && i < changes.count; i++) {
+    for (size_t i = 0; i < changes.count; i++) {
         const char *text = changes.changes[i].after ? entry_text(changes.changes[i].after) : "";
-        if (text)
-            *size += strlen(text);
-        else
-            outcome = fail_memory(err);
+        if (!text)
+            return fail_memory(err);
+        *size += strlen(text);
     }
-    change_set_free(&changes);
-    return outcome;
+    return DONE;
 }
 
 enum outcome private_candidate_check_size(struct agent *agent, const struct candidate_edits *begun,

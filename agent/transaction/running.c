@@ -80,7 +80,7 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
                                  const struct origin *origin, const struct snapshot *base,
                                  struct snapshot **target, struct error *err)
 {
-    struct access access;
+    CLEANUP(access_end) struct access access = {0};
     enum outcome outcome = access_begin_for(agent, origin, &access, err);
     *target = NULL;
     if (outcome == DONE)
@@ -100,7 +100,6 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
         snapshot_unref(*target);
         *target = NULL;
     }
-    access_end(&access);
     return outcome;
 }
 

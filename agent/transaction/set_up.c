@@ -37,16 +37,14 @@ static void unindex_changes(struct entry_indexes *indexes, const struct schema *
 enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *schema,
                            const struct snapshot *snapshot, struct error *err)
 {
-    struct snapshot *nothing = NULL;
-    struct change_set all = {0};
+    AUTO_SNAPSHOT struct snapshot *nothing = NULL;
+    CLEANUP(change_set_free) struct change_set all = {0};
     enum outcome outcome = snapshot_new_empty(schema, &nothing, err);
     if (outcome == DONE) {
         change_set_make(nothing, snapshot, &all, NULL);
         outcome = indexes_change(indexes, schema, &all, err);
     }
     indexes->built = outcome == DONE;
-    change_set_free(&all);
-    snapshot_unref(nothing);
     return outcome;
 }
 
@@ -95,7 +93,7 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
     struct agent *agent = queue->agent;
     const struct change_set none = {.before = agent->configured, .after = agent->configured};
     struct utsname node;
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     if (member)
         snprintf(queue->member, sizeof(queue->member), "%s", member);
     else if (!uname(&node))
@@ -114,7 +112,6 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
                   queue->member, error_message(&cause));
         agent->running = snapshot_ref(agent->configured);
     }
-    error_clear(&cause);
     queue->newest_effective = snapshot_ref(agent->running);
     return DONE;
 }

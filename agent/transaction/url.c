@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/document.h"
+#include "agent/datastore/lookup.h"
 #include "agent/transaction/transaction.h"
 #include "base/file.h"
 
@@ -68,29 +69,26 @@ static int hex(char c)
 /* The path of a URL without its first slash, %XX decoded, or NULL. */
 static char *decode(const char *path)
 {
-    char *decoded = malloc(strlen(path) + 1), *to = decoded;
-    for (; decoded && *path; path++) {
+    AUTO_FREE char *decoded = xmalloc(strlen(path) + 1);
+    char *to = decoded;
+    for (; *path; path++) {
         char c = *path;
         if (c == '%') {
             if (!isxdigit((unsigned char)path[1]) || !isxdigit((unsigned char)path[2]))
-                goto bad;
+                return NULL;
             c = (char)(hex(path[1]) << 4 | hex(path[2]));
             path += 2;
             if (c == '/')
-                goto bad;
+                return NULL;
         } else if (c == '?' || c == '#') {
-            goto bad;
+            return NULL;
         }
         if ((unsigned char)c < ' ' || c == 127)
-            goto bad;
+            return NULL;
         *to++ = c;
     }
-    if (decoded)
-        *to = '\0';
-    return decoded;
-bad:
-    free(decoded);
-    return NULL;
+    *to = '\0';
+    return TAKE(decoded);
 }
 
 /* RFC 8089: file:/path, file:///path, file://localhost/path. */
@@ -113,17 +111,6 @@ static bool names_are_plain(const char *path)
         if (!*path)
             return true;
     }
-}
-
-static char *folder_of(struct agent *agent)
-{
-    const struct unit *unit = schema_unit_find(agent->schema, "/noria-agent:netconf-server");
-    struct snapshot *running = agent_configured(agent);
-    const struct entry *entry = unit ? snapshot_find(running, unit, "") : NULL;
-    const char *value = entry ? leaf_value(entry->node, "url-directory") : NULL;
-    char *folder = value ? strdup(value) : NULL;
-    snapshot_unref(running);
-    return folder;
 }
 
 static enum outcome open_root(const char *folder, bool make, const struct place *place, int *fd,
@@ -184,13 +171,12 @@ static enum outcome find(struct agent *agent, const char *url, bool make, struct
         return refuse_url(err, TAG_INVALID_VALUE, url,
                           "names of files and folders must not be empty or begin with a dot, "
                           "and hold no control characters.");
-    char *folder = folder_of(agent);
-    enum outcome outcome =
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
+    const char *folder = leaf_value(
+        lookup_container(agent->schema, running, "/noria-agent:netconf-server"), "url-directory");
+    const enum outcome outcome =
         folder ? open_root(folder, make, place, &place->folder, err) : fail_memory(err);
-    if (outcome == DONE)
-        outcome = descend(place, err);
-    free(folder);
-    return outcome;
+    return outcome == DONE ? descend(place, err) : outcome;
 }
 
 static enum outcome check_regular(const struct place *place, bool must_be, struct error *err)
@@ -205,25 +191,21 @@ static enum outcome read_octets(const struct place *place, char **octets, size_t
                                 struct error *err)
 {
     struct stat st;
-    enum outcome outcome = DONE;
     /* Not to wait where a pipe was put. */
-    int fd = openat(place->folder, place->name,
-                    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    AUTO_CLOSE int fd = openat(place->folder, place->name,
+                               O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
     if (fd < 0)
         return refuse_file(err, place, errno);
     if (fstat(fd, &st) || !S_ISREG(st.st_mode))
-        outcome = refuse_file(err, place, ELOOP);
-    else if (!file_read(fd, URL_FILE_MAX, octets, size))
-        outcome = refuse_file(err, place, errno);
-    close(fd);
-    return outcome;
+        return refuse_file(err, place, ELOOP);
+    return file_read(fd, URL_FILE_MAX, octets, size) ? DONE : refuse_file(err, place, errno);
 }
 
 enum outcome url_read(struct agent *agent, const char *url, struct lyd_node **owner,
                       struct lyd_node **config, struct error *err)
 {
-    struct place place;
-    char *octets = NULL;
+    CLEANUP(leave) struct place place = {.folder = -1};
+    AUTO_FREE char *octets = NULL;
     size_t size = 0;
     *owner = NULL;
     enum outcome outcome = find(agent, url, false, &place, err);
@@ -231,15 +213,13 @@ enum outcome url_read(struct agent *agent, const char *url, struct lyd_node **ow
         outcome = read_octets(&place, &octets, &size, err);
     if (outcome == DONE)
         outcome = document_read(agent->schema, octets, size, owner, config, err);
-    free(octets);
-    leave(&place);
     return outcome;
 }
 
 enum outcome url_write(struct agent *agent, const char *url, const char *xml, size_t size,
                        struct error *err)
 {
-    struct place place;
+    CLEANUP(leave) struct place place = {.folder = -1};
     enum outcome outcome = find(agent, url, true, &place, err);
     if (outcome == DONE)
         outcome = check_regular(&place, false, err);
@@ -249,18 +229,16 @@ enum outcome url_write(struct agent *agent, const char *url, const char *xml, si
             outcome = refuse_file(err, &place, errno);
         pthread_mutex_unlock(&writing);
     }
-    leave(&place);
     return outcome;
 }
 
 enum outcome url_delete(struct agent *agent, const char *url, struct error *err)
 {
-    struct place place;
+    CLEANUP(leave) struct place place = {.folder = -1};
     enum outcome outcome = find(agent, url, false, &place, err);
     if (outcome == DONE)
         outcome = check_regular(&place, true, err);
     if (outcome == DONE && !file_remove(place.folder, place.name))
         outcome = refuse_file(err, &place, errno);
-    leave(&place);
     return outcome;
 }

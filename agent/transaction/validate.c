@@ -299,12 +299,12 @@ static enum outcome check_count(const struct snapshot *target, const struct unit
     if (count <= list->max && (count >= list->min || !list->min))
         return DONE;
     bool many = count > list->max;
-    char *path = many ? lyd_path(target->entries[first + list->max]->node, LYD_PATH_STD, NULL, 0)
-                      : strdup(unit->path);
+    AUTO_FREE char *path =
+        many ? lyd_path(target->entries[first + list->max]->node, LYD_PATH_STD, NULL, 0)
+             : strdup(unit->path);
     refuse(err, TAG_OPERATION_FAILED, path, "There are %zu entries of %s, and may be %s %u.", count,
            list->name, many ? "at most" : "no fewer than", many ? list->max : list->min);
     error_set_app_tag(err, many ? "too-many-elements" : "too-few-elements");
-    free(path);
     return REFUSED;
 }
 

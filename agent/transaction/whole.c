@@ -53,11 +53,8 @@ enum outcome datastore_for_member(struct agent *agent, const char *member,
 enum outcome datastore_fetch_config(struct agent *agent, const struct lyd_node *config,
                                     struct snapshot **snapshot, struct error *err)
 {
-    struct snapshot *running = agent_configured(agent);
-    enum outcome outcome =
-        edit_snapshot(agent->schema, running, config, EDIT_REPLACE, snapshot, err);
-    snapshot_unref(running);
-    return outcome;
+    AUTO_SNAPSHOT struct snapshot *running = agent_configured(agent);
+    return edit_snapshot(agent->schema, running, config, EDIT_REPLACE, snapshot, err);
 }
 
 /* A backend that is down does not make a configuration invalid: only a refusal counts. */
@@ -85,26 +82,20 @@ enum outcome datastore_validate(struct agent *agent, enum datastore datastore, u
                                 struct error *err)
 {
     struct error own = {0};
-    struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
     if (datastore == DATASTORE_CANDIDATE)
         return only_refusals(candidate_check(agent, candidate_of(agent, session), &validator, &own),
                              &own, err);
     enum outcome outcome = datastore_fetch(agent, datastore, session, &snapshot, err);
-    if (outcome == DONE)
-        outcome = validate_snapshot(agent, snapshot, err);
-    snapshot_unref(snapshot);
-    return outcome;
+    return outcome == DONE ? validate_snapshot(agent, snapshot, err) : outcome;
 }
 
 enum outcome datastore_validate_config(struct agent *agent, const struct lyd_node *config,
                                        struct error *err)
 {
-    struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
     enum outcome outcome = datastore_fetch_config(agent, config, &snapshot, err);
-    if (outcome == DONE)
-        outcome = validate_snapshot(agent, snapshot, err);
-    snapshot_unref(snapshot);
-    return outcome;
+    return outcome == DONE ? validate_snapshot(agent, snapshot, err) : outcome;
 }
 
 /* Entries that hold the same in both are no changes here, also where they were read anew. */
@@ -154,7 +145,8 @@ static enum outcome store_startup(struct agent *agent, const struct change_maker
                                   const struct origin *origin, const struct snapshot *snapshot,
                                   struct error *err)
 {
-    struct snapshot *before = NULL, *stored = NULL;
+    AUTO_SNAPSHOT struct snapshot *before = NULL;
+    AUTO_SNAPSHOT struct snapshot *stored = NULL;
     enum outcome outcome = fetch_startup(agent, &before, origin->recovery ? NULL : err);
     if (origin->recovery)
         outcome = DONE; /* also where what is there cannot be read any more */
@@ -165,8 +157,6 @@ static enum outcome store_startup(struct agent *agent, const struct change_maker
         outcome = write_startup(agent, origin, snapshot, err);
     if (outcome == DONE)
         tell_startup(agent, origin, before, snapshot);
-    snapshot_unref(stored);
-    snapshot_unref(before);
     return outcome;
 }
 
@@ -225,36 +215,31 @@ enum outcome datastore_fetch_visible(struct agent *agent, enum datastore datasto
                                      const struct origin *origin, struct snapshot **snapshot,
                                      struct error *err)
 {
-    struct access access;
-    struct snapshot *whole = NULL;
+    CLEANUP(access_end) struct access access = {0};
+    AUTO_SNAPSHOT struct snapshot *whole = NULL;
     enum outcome outcome = access_begin_for(agent, origin, &access, err);
     if (outcome == DONE)
         outcome = datastore_fetch(agent, datastore, origin->session, &whole, err);
-    if (outcome == DONE)
-        outcome = access_visible(&access, whole, snapshot, err);
-    snapshot_unref(whole);
-    access_end(&access);
-    return outcome;
+    return outcome == DONE ? access_visible(&access, whole, snapshot, err) : outcome;
 }
 
 enum outcome datastore_replace(struct agent *agent, enum datastore target,
                                const struct origin *origin, struct lyd_node *config,
                                struct error *err)
 {
-    struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
     if (target != DATASTORE_STARTUP)
         return datastore_edit(agent, target, origin, config, DEFAULT_REPLACE, false, err);
     enum outcome outcome = datastore_fetch_config(agent, config, &snapshot, err);
     if (outcome == DONE)
         outcome = store_snapshot(agent, target, origin, snapshot, FROM_CLIENT, err);
-    snapshot_unref(snapshot);
     return outcome;
 }
 
 enum outcome datastore_copy(struct agent *agent, enum datastore target, enum datastore source,
                             const struct origin *origin, struct error *err)
 {
-    struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
     struct origin allowed = *origin;
     if (target == source)
         return refuse(err, TAG_INVALID_VALUE, NULL,
@@ -265,14 +250,14 @@ enum outcome datastore_copy(struct agent *agent, enum datastore target, enum dat
     if (outcome == DONE)
         outcome = store_snapshot(agent, target, &allowed, snapshot,
                                  source == DATASTORE_STARTUP ? FROM_STARTUP : FROM_CLIENT, err);
-    snapshot_unref(snapshot);
     return outcome;
 }
 
 enum outcome datastore_delete_startup(struct agent *agent, const struct origin *origin,
                                       struct error *err)
 {
-    struct snapshot *before = NULL, *nothing = NULL;
+    AUTO_SNAPSHOT struct snapshot *before = NULL;
+    AUTO_SNAPSHOT struct snapshot *nothing = NULL;
     enum outcome outcome =
         locks_begin_change(agent->locks, DATASTORE_STARTUP, origin->session, err);
     if (outcome != DONE)
@@ -282,21 +267,18 @@ enum outcome datastore_delete_startup(struct agent *agent, const struct origin *
     locks_end_change(agent->locks, DATASTORE_STARTUP);
     if (outcome == DONE && snapshot_new_empty(agent->schema, &nothing, NULL) == DONE)
         tell_startup(agent, origin, before, nothing);
-    snapshot_unref(nothing);
-    snapshot_unref(before);
     return outcome;
 }
 
 enum outcome datastore_roll_back(struct agent *agent, enum datastore target, uint64_t revision,
                                  const struct origin *origin, struct error *err)
 {
-    struct snapshot *snapshot = NULL;
+    AUTO_SNAPSHOT struct snapshot *snapshot = NULL;
     struct origin marked = *origin;
     marked.rollback = ROLLBACK_REVISION;
     enum outcome outcome =
         history_read(agent->schema, agent->options.state_dir, revision, &snapshot, err);
     if (outcome == DONE)
         outcome = store_snapshot(agent, target, &marked, snapshot, FROM_HISTORY, err);
-    snapshot_unref(snapshot);
     return outcome;
 }

@@ -83,11 +83,8 @@ static bool has_value(const struct lyd_node *leaf, const struct lyd_node_opaq *e
 {
     if (!leaf->schema || !(leaf->schema->nodetype & LYD_NODE_TERM))
         return false;
-    char *text = canonical_text(element, leaf->schema);
-    bool same =
-        text && !strcmp(without_prefix(leaf, text), without_prefix(leaf, lyd_get_value(leaf)));
-    free(text);
-    return same;
+    AUTO_FREE char *text = canonical_text(element, leaf->schema);
+    return text && !strcmp(without_prefix(leaf, text), without_prefix(leaf, lyd_get_value(leaf)));
 }
 
 bool filter_sees(const struct filter *filter, const struct lyd_node *node)
@@ -190,7 +187,7 @@ static enum selection select_matched(const struct filter *filter, const struct f
 static bool copy_child(const struct filter *filter, const struct filter_set *set,
                        const struct lyd_node *child, struct lyd_node *copy)
 {
-    struct filter_set found = matching(filter, set, child);
+    CLEANUP(filter_set_free) struct filter_set found = matching(filter, set, child);
     struct lyd_node *part = NULL, *all = NULL;
     enum selection selection = select_matched(filter, &found, child, &part);
     /* The keys are there already. */
@@ -202,7 +199,6 @@ static bool copy_child(const struct filter *filter, const struct filter_set *set
         lyd_insert_child(copy, part);
     if (all)
         filter_name(all);
-    filter_set_free(&found);
     return selection != SELECT_NOTHING;
 }
 
@@ -210,28 +206,20 @@ static bool copy_child(const struct filter *filter, const struct filter_set *set
 static enum selection select_matched(const struct filter *filter, const struct filter_set *set,
                                      const struct lyd_node *node, struct lyd_node **part)
 {
-    struct filter_set below;
     if (!set->count)
         return SELECT_NOTHING;
-    enum selection selection = descend(filter, set, node, &below);
-    if (selection == SELECT_PART) {
-        const struct lyd_node *child;
-        bool any = false;
-        selection = SELECT_NOTHING;
-        if (!lyd_dup_single(node, NULL, LYD_DUP_WITH_FLAGS, part)) {
-            LY_LIST_FOR(lyd_child(node), child)
-            {
-                any |= copy_child(filter, &below, child, *part);
-            }
-            selection = any ? SELECT_PART : SELECT_NOTHING;
-            if (!any) {
-                lyd_free_tree(*part);
-                *part = NULL;
-            }
-        }
-    }
-    filter_set_free(&below);
-    return selection;
+    CLEANUP(filter_set_free) struct filter_set below = {0};
+    bool any = false;
+    const enum selection selection = descend(filter, set, node, &below);
+    if (selection != SELECT_PART)
+        return selection;
+    if (lyd_dup_single(node, NULL, LYD_DUP_WITH_FLAGS, part))
+        return SELECT_NOTHING;
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
+        any |= copy_child(filter, &below, child, *part);
+    if (!any)
+        lyd_free_tree(TAKE(*part));
+    return any ? SELECT_PART : SELECT_NOTHING;
 }
 
 static struct filter_set top_elements(const struct filter *filter, const struct lysc_node *top)
@@ -249,20 +237,17 @@ static struct filter_set top_elements(const struct filter *filter, const struct 
 enum selection filter_top(const struct filter *filter, const struct lyd_node *container,
                           struct filter_set *set)
 {
-    struct filter_set tops = top_elements(filter, container->schema);
-    enum selection selection = descend(filter, &tops, container, set);
-    filter_set_free(&tops);
-    return selection;
+    CLEANUP(filter_set_free) struct filter_set tops = top_elements(filter, container->schema);
+    return descend(filter, &tops, container, set);
 }
 
 enum selection filter_select(const struct filter *filter, const struct lyd_node *node,
                              const struct filter_set *set, struct lyd_node **part)
 {
+    CLEANUP(filter_set_free)
     struct filter_set found =
         set ? matching(filter, set, node) : top_elements(filter, node->schema);
-    enum selection selection = select_matched(filter, &found, node, part);
-    filter_set_free(&found);
-    return selection;
+    return select_matched(filter, &found, node, part);
 }
 
 /* Which entries can matter. */
@@ -394,10 +379,9 @@ static void find_units(struct filter *filter)
 {
     for (size_t i = 0; i < filter->schema->unit_count; i++) {
         const struct unit *unit = &filter->schema->units[i];
-        struct filter_set tops = top_elements(filter, unit->top);
+        CLEANUP(filter_set_free) struct filter_set tops = top_elements(filter, unit->top);
         for (size_t t = 0; t < tops.count; t++)
             want_by_top(filter, unit, tops.all[t]);
-        filter_set_free(&tops);
     }
 }
 
@@ -407,10 +391,8 @@ bool filter_wants_top(const struct filter *filter, const struct lysc_node *top)
         return !filter->xpath_top || !strcmp(filter->xpath_top, top->name);
     if (filter->kind == FILTER_NONE)
         return true;
-    struct filter_set tops = top_elements(filter, top);
-    bool any = tops.count;
-    filter_set_free(&tops);
-    return any;
+    CLEANUP(filter_set_free) struct filter_set tops = top_elements(filter, top);
+    return tops.count;
 }
 
 /* Reading. */
