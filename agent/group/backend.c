@@ -64,7 +64,7 @@ static void open_timer(struct group *group, uv_timer_t *timer)
 
 static void load(struct group *group)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     char fault[sizeof(group->fault)];
     const char *folder = group->agent->options.state_dir;
     /*
@@ -85,7 +85,6 @@ static void load(struct group *group)
              "join anew.",
              error_message(&err));
     group_set_fault(group, fault);
-    error_clear(&err);
 }
 
 static enum outcome group_start(struct backend *backend, const struct snapshot *running,

@@ -30,10 +30,9 @@ void group_send_datagram(const struct group *group, uint32_t member, const void 
         union socket_address to;
         if (!socket_address_parse(other->addresses[link], membership->port + link, &to))
             continue;
-        const int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-        if (fd < 0)
-            continue;
-        sendto(fd, data, size, 0, &to.any, sizeof(to));
-        close(fd);
+        AUTO_CLOSE const int fd =
+            socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        if (fd >= 0)
+            sendto(fd, data, size, 0, &to.any, sizeof(to));
     }
 }

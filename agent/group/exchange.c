@@ -105,7 +105,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 {
     struct group *group = arg;
     struct roster roster;
-    json_t *message = json_loadb(data, size, 0, NULL);
+    json_auto_t *message = json_loadb(data, size, 0, NULL);
     const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
     if (sender == group->membership.self && serial && serial == group->task.announced)
         end_announcement(group);
@@ -113,7 +113,6 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
         merge(group, &roster);
     else
         group_key_message(group, sender, message);
-    json_decref(message);
 }
 
 static void on_changed(void *arg, const uint32_t *present, size_t count)

@@ -40,12 +40,11 @@ static bool is_other_machine(const struct group *group)
     char path[PATH_MAX], text[CHECKED_NUMBER_SIZE];
     uint64_t stored;
     size_t size;
-    char *uuid = file_read_at(AT_FDCWD, MACHINE_UUID, UINT16_MAX + 1, &size);
+    AUTO_FREE char *uuid = file_read_at(AT_FDCWD, MACHINE_UUID, UINT16_MAX + 1, &size);
     if (!uuid)
         return false;
     const uint64_t found =
         (uint64_t)group->membership.self << 32 | crc32_z(0, (const unsigned char *)uuid, size);
-    free(uuid);
     snprintf(path, sizeof(path), "%s/" MACHINE_FILE, folder);
     checked_number_read(AT_FDCWD, path, &stored);
     if (stored >> 32 == group->membership.self)

@@ -210,10 +210,8 @@ static enum outcome plan_group(struct group *group, struct roster_member *self, 
                       "and '_'.",
                       node.nodename);
     memcpy(self->name, node.nodename, strlen(node.nodename));
-    json_t *moving = group_moving_addresses(group->agent->running);
-    const bool has_address = links || group_own_address(moving, self->addresses[0]);
-    json_decref(moving);
-    if (!has_address)
+    json_auto_t *moving = group_moving_addresses(group->agent->running);
+    if (!links && !group_own_address(moving, self->addresses[0]))
         return refuse(err, TAG_MISSING_ELEMENT, NULL,
                       "This node has no address that others can reach: name one by --address.");
     if (group_choose_id(&next->roster, self, err) != DONE)

@@ -99,12 +99,11 @@ static enum outcome plan_joiner(struct group *group, struct backend_call *call)
 static enum outcome output_binary(struct group *group, const char *name, const char *data,
                                   size_t size)
 {
-    unsigned char *text = data && size <= RING_MESSAGE_MAX ? malloc(size / 3 * 4 + 5) : NULL;
+    AUTO_FREE unsigned char *text =
+        data && size <= RING_MESSAGE_MAX ? malloc(size / 3 * 4 + 5) : NULL;
     if (text)
         EVP_EncodeBlock(text, (const unsigned char *)data, (int)size);
-    const enum outcome outcome = group_task_output(group, name, (char *)text);
-    free(text);
-    return outcome;
+    return group_task_output(group, name, (char *)text);
 }
 
 /*
@@ -117,14 +116,11 @@ static enum outcome output_configuration(struct group *group)
     const struct group_step *step = &group->task.step;
     const uint32_t head = htonl((uint32_t)step->size);
     uLongf size = compressBound(step->size);
-    char *packed = step->size <= RING_MESSAGE_MAX ? malloc(sizeof(head) + size) : NULL;
+    AUTO_FREE char *packed = step->size <= RING_MESSAGE_MAX ? malloc(sizeof(head) + size) : NULL;
     const bool made =
         packed && compress2(mempcpy(packed, &head, sizeof(head)), &size,
                             (const Bytef *)step->configuration, step->size, Z_BEST_SPEED) == Z_OK;
-    const enum outcome outcome =
-        output_binary(group, "configuration", made ? packed : NULL, sizeof(head) + size);
-    free(packed);
-    return outcome;
+    return output_binary(group, "configuration", made ? packed : NULL, sizeof(head) + size);
 }
 
 static void answer_joiner(struct group *group)
@@ -134,9 +130,8 @@ static void answer_joiner(struct group *group)
     joiner->invitation_count = 0;
     joiner->key = task->step.dry_run ? (struct group_key){0} : group->membership.key;
     joiner->spare = task->step.dry_run ? (struct group_key){0} : group->membership.spare;
-    char *text = membership_print(joiner);
+    AUTO_FREE char *text = membership_print(joiner);
     enum outcome outcome = output_binary(group, "membership", text, text ? strlen(text) : 0);
-    free(text);
     if (outcome == DONE && task->step.configuration)
         outcome = output_configuration(group);
     text_free(&task->step.lines);

@@ -90,14 +90,13 @@ static void swap_keys(struct group *group)
 static void take_offer(struct group *group, const struct group_key *offer)
 {
     struct membership next = group->membership;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     next.spare = *offer;
     forget_answers(group);
     if (group_store(group, &next, &err) == DONE)
         group_send_json(group, RING_MEMBERS, json_pack("{ss#}", "stored", offer->text, TAG_LENGTH));
     else
         log_error(AREA_GROUP, "the group keeps its old key for now: %s", error_message(&err));
-    error_clear(&err);
 }
 
 static void take_answer(struct group *group, uint32_t sender)

@@ -59,13 +59,11 @@ char *membership_print(const struct membership *membership)
                                    (json_int_t)invitation->expires, "used-by", invitation->used_by,
                                    "given", (json_int_t)invitation->given));
     }
-    json_t *json = json_pack("{si si so so so so}", "self", (int)membership->self, "port",
-                             (int)membership->port, "roster", roster_to_json(&membership->roster),
-                             "key", group_key_to_json(&membership->key), "spare",
-                             group_key_to_json(&membership->spare), "invitations", invitations);
-    char *text = json && !failed ? json_dumps(json, JSON_COMPACT) : NULL;
-    json_decref(json);
-    return text;
+    json_auto_t *json = json_pack(
+        "{si si so so so so}", "self", (int)membership->self, "port", (int)membership->port,
+        "roster", roster_to_json(&membership->roster), "key", group_key_to_json(&membership->key),
+        "spare", group_key_to_json(&membership->spare), "invitations", invitations);
+    return json && !failed ? json_dumps(json, JSON_COMPACT) : NULL;
 }
 
 int64_t group_invitation_rest(const struct group_invitation *invitation)
@@ -116,9 +114,8 @@ static bool from_json(json_t *json, struct membership *membership)
 
 bool membership_parse(const char *text, size_t size, struct membership *membership)
 {
-    json_t *json = json_loadb(text, size, 0, NULL);
-    bool good = from_json(json, membership);
-    json_decref(json);
+    json_auto_t *json = json_loadb(text, size, 0, NULL);
+    const bool good = from_json(json, membership);
     if (!good)
         *membership = (struct membership){0};
     return good;
@@ -131,17 +128,15 @@ enum outcome membership_load(const char *state_dir, struct membership *membershi
     size_t size, length;
     *membership = (struct membership){0};
     snprintf(path, sizeof(path), "%s/" GROUP_FOLDER "/" FILE_NAME, state_dir);
-    char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
+    AUTO_FREE char *data = file_read_at(AT_FDCWD, path, FILE_MAX, &size);
     if (!data && errno == ENOENT)
         return DONE;
     if (!data)
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot read %s: %s.", path, strerror(errno));
-    bool good = record_check((unsigned char *)data, size, &length) &&
-                membership_parse(data + RECORD_HEADER_SIZE, length, membership);
-    free(data);
-    return good ? DONE
-                : fail(err, TAG_OPERATION_FAILED, NULL, "%s is damaged, or of a newer version.",
-                       path);
+    if (record_check((unsigned char *)data, size, &length) &&
+        membership_parse(data + RECORD_HEADER_SIZE, length, membership))
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "%s is damaged, or of a newer version.", path);
 }
 
 static bool print_text(FILE *stream, const void *text)
@@ -157,13 +152,12 @@ static bool write_file(int state, const char *data, size_t size)
 {
     if (mkdirat(state, GROUP_FOLDER, 0700) ? errno != EEXIST : fsync(state) != 0)
         return false;
-    int folder = openat(state, GROUP_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    AUTO_CLOSE const int folder = openat(state, GROUP_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (folder < 0)
         return false;
     bool written = data ? file_replace(folder, FILE_NAME, FILE_NAME ".new", data, size)
                         : file_remove(folder, FILE_NAME);
     int reason = errno;
-    close(folder);
     if (!data)
         unlinkat(state, GROUP_FOLDER, AT_REMOVEDIR); /* fails harmlessly if other files remain */
     errno = reason;
@@ -173,21 +167,18 @@ static bool write_file(int state, const char *data, size_t size)
 enum outcome membership_store(const char *state_dir, const struct membership *membership,
                               struct error *err)
 {
-    char *data = NULL;
+    AUTO_FREE char *data = NULL;
     size_t size = 0;
     if (membership->self) {
-        char *text = membership_print(membership);
+        AUTO_FREE char *text = membership_print(membership);
         enum outcome framed =
             text ? record_frame(&data, &size, print_text, text, err) : fail_memory(err);
-        free(text);
         if (framed != DONE)
             return framed;
     }
-    enum outcome outcome = DONE;
-    if (!state_folder_change(state_dir, GROUP_FOLDER "/" FILE_NAME, data, size, write_file))
-        outcome = fail(err, TAG_OPERATION_FAILED, NULL,
-                       "Cannot write %s/" GROUP_FOLDER "/" FILE_NAME ": %s%s.", state_dir,
-                       state_folder_strerror(errno), file_advice(errno));
-    free(data);
-    return outcome;
+    if (state_folder_change(state_dir, GROUP_FOLDER "/" FILE_NAME, data, size, write_file))
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL,
+                "Cannot write %s/" GROUP_FOLDER "/" FILE_NAME ": %s%s.", state_dir,
+                state_folder_strerror(errno), file_advice(errno));
 }

@@ -12,15 +12,13 @@
 
 static void find_default_interface(char name[IF_NAMESIZE])
 {
-    FILE *routes = fopen("/proc/self/net/route", "re");
+    AUTO_FCLOSE FILE *routes = fopen("/proc/self/net/route", "re");
     char line[256], interface[IF_NAMESIZE], mask[9];
     *name = '\0';
     while (routes && !*name && fgets(line, sizeof(line), routes))
         if (sscanf(line, "%15s %*s %*s %*s %*s %*s %*s %8s", interface, mask) == 2 &&
             !strcmp(mask, "00000000"))
             memcpy(name, interface, sizeof(interface));
-    if (routes)
-        fclose(routes);
 }
 
 /*

@@ -142,19 +142,17 @@ static void add_words(struct text *words, const struct lyd_node *node)
 static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
 {
     struct error *err = arg;
-    struct text words = {0};
+    CLEANUP(text_free) struct text words = {0};
     const char *address = lyd_get_value(foreign->leaf);
     if (err->outcome != DONE)
         return;
-    char *path = allocated(lyd_path(foreign->leaf, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *path = allocated(lyd_path(foreign->leaf, LYD_PATH_STD, NULL, 0));
     add_words(&words, foreign->leaf);
     refuse(err, TAG_INVALID_VALUE, path,
            "%s is an address of %s, so %s cannot use it. Make it a member "
            "value: 'noria delete%s', then 'noria set --member %s%s %s'.",
            address, foreign->owner, foreign->member, words.data, foreign->owner, words.data,
            address);
-    text_free(&words);
-    free(path);
 }
 
 /*
@@ -177,7 +175,7 @@ static enum outcome check_leaf(struct review *review, const struct entry *before
 {
     const struct roster *roster = &review->membership->roster;
     const char *address = lyd_get_value(leaf);
-    char *path = allocated(lyd_path(leaf, LYD_PATH_STD, NULL, 0));
+    AUTO_FREE char *path = allocated(lyd_path(leaf, LYD_PATH_STD, NULL, 0));
     enum outcome outcome = DONE;
     const char *owner = has_value(before, path, address) ? NULL : find_owner(review, address);
     for (size_t i = 0; owner && i < roster->count && outcome == DONE; i++) {
@@ -193,7 +191,6 @@ static enum outcome check_leaf(struct review *review, const struct entry *before
                               leaf, owner, other->name, find_counterpart(roster, other, address)});
         entry_unref(own);
     }
-    free(path);
     return outcome;
 }
 

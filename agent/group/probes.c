@@ -110,7 +110,8 @@ static void probe_member(struct group *group, const struct roster_member *member
     const struct group_peer *peer = group_peer(group, member->id);
     const struct group_probed_link *seen = &peer->probed[link];
     union socket_address to = {0};
-    const int fd = socket(own->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    AUTO_CLOSE const int fd =
+        socket(own->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0)
         return;
     if (socket_address_parse(member->addresses[link], membership->port + link, &to) &&
@@ -129,7 +130,6 @@ static void probe_member(struct group *group, const struct roster_member *member
             send_probe(group, fd, json_pack("{so}", "roster", roster_to_json(&membership->roster)),
                        0);
     }
-    close(fd);
 }
 
 /* Receiving. */
@@ -165,7 +165,7 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
                       size_t size)
 {
     struct group_probed_link *seen = &group_peer(group, sender)->probed[link];
-    json_t *message = json_loadb(text, size, 0, NULL);
+    json_auto_t *message = json_loadb(text, size, 0, NULL);
     struct roster roster;
     const json_int_t sent = json_integer_value(json_object_get(message, "sent"));
     json_int_t start, member;
@@ -180,7 +180,6 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
     } else if (roster_from_json(json_object_get(message, "roster"), &roster)) {
         group_take_roster(group, sender, &roster);
     }
-    json_decref(message);
 }
 
 /*

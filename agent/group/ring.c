@@ -254,11 +254,10 @@ enum outcome group_store(struct group *group, const struct membership *membershi
 
 void group_keep(struct group *group, const struct membership *membership)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     const bool stored = membership_store(group->agent->options.state_dir, membership, &err) == DONE;
     if (!stored && !group->unstored)
         log_error(AREA_GROUP, "%s The agent tries again.", error_message(&err));
-    error_clear(&err);
     group->unstored = !stored;
     group_put(group, membership);
 }

@@ -109,20 +109,20 @@ bool roster_merge(struct roster *roster, const struct roster *other)
 
 static json_t *member_to_json(const struct roster_member *member, size_t links)
 {
-    json_t *addresses = json_array();
+    json_auto_t *addresses = json_array();
     int failed = 0;
     for (size_t link = 0; link < links; link++)
         failed |= json_array_append_new(addresses, json_string(member->addresses[link]));
-    json_t *json = failed ? NULL
-                          : json_pack("{si ss sO}", "id", (int)member->id, "name", member->name,
-                                      "addresses", addresses);
-    json_decref(addresses);
-    return json;
+    if (failed)
+        return NULL;
+    return json_pack("{si ss sO}", "id", (int)member->id, "name", member->name, "addresses",
+                     addresses);
 }
 
 json_t *roster_to_json(const struct roster *roster)
 {
-    json_t *members = json_array(), *removed = json_array();
+    json_auto_t *members = json_array();
+    json_auto_t *removed = json_array();
     int failed = 0;
     for (size_t i = 0; i < roster->count; i++)
         failed |=
@@ -130,12 +130,10 @@ json_t *roster_to_json(const struct roster *roster)
     for (uint32_t id = 1; roster->removals && id <= GROUP_ID_MAX; id++)
         if (roster_is_removed(roster, id))
             failed |= json_array_append_new(removed, json_integer(id));
-    json_t *json = failed ? NULL
-                          : json_pack("{si sO sO}", "links", (int)roster->links, "members", members,
-                                      "removed", removed);
-    json_decref(members);
-    json_decref(removed);
-    return json;
+    if (failed)
+        return NULL;
+    return json_pack("{si sO sO}", "links", (int)roster->links, "members", members, "removed",
+                     removed);
 }
 
 static bool is_id(json_int_t id)

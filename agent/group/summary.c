@@ -141,7 +141,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 {
     struct group *group = arg;
     struct group_peer *peer = group_peer(group, sender);
-    json_t *summary = json_loadb(data, size, 0, NULL);
+    json_auto_t *summary = json_loadb(data, size, 0, NULL);
     const json_int_t time = json_integer_value(json_object_get(summary, "time"));
     peer->silent_ticks = 0;
     if (time > 0 && sender != group->membership.self) {
@@ -149,7 +149,6 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
         group_note_clock(peer, time - clock_now(), milliseconds_now());
         group_observe(group);
     }
-    json_decref(summary);
 }
 
 static void on_changed(void *arg, const uint32_t *present, size_t count)

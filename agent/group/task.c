@@ -81,16 +81,14 @@ enum outcome group_task_check_addresses(struct group *group)
 {
     const struct membership *next = &group->task.next;
     const struct roster_member *self = roster_find(&next->roster, next->self);
-    json_t *moving = group_moving_addresses(group->agent->running);
-    enum outcome outcome = DONE;
-    for (size_t link = 0; link < next->roster.links && outcome == DONE; link++)
+    json_auto_t *moving = group_moving_addresses(group->agent->running);
+    for (size_t link = 0; link < next->roster.links; link++)
         if (json_object_get(moving, self->addresses[link]))
-            outcome = refuse(group_task_error(group), TAG_INVALID_VALUE, NULL,
-                             "%s is a virtual address, which moves between nodes. Name this "
-                             "node's own address by --address.",
-                             self->addresses[link]);
-    json_decref(moving);
-    return outcome;
+            return refuse(group_task_error(group), TAG_INVALID_VALUE, NULL,
+                          "%s is a virtual address, which moves between nodes. Name this "
+                          "node's own address by --address.",
+                          self->addresses[link]);
+    return DONE;
 }
 
 void group_task_check(struct group *group, void (*then)(struct group *group))

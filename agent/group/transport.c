@@ -99,11 +99,11 @@ static void send_configuration(struct transport *transport)
     for (size_t i = 0; i < membership->roster.count; i++)
         if (membership->roster.members[i].id != membership->self)
             others[count++] = membership->roster.members[i].id;
-    char *text = membership_corosync_conf(membership, node.nodename, transport->timeout_ms);
+    AUTO_FREE char *text =
+        membership_corosync_conf(membership, node.nodename, transport->timeout_ms);
     if (!send_body(transport, RING_FRAME_WATCH, others, count * sizeof(*others)) ||
         !send_body(transport, RING_FRAME_CONF, text, strlen(text)))
         program_hasten(transport->program, 0);
-    free(text);
 }
 
 /* Reading. */

@@ -19,11 +19,10 @@ void orders_notify(const struct orders *orders, const char *target, const struct
     char quote = strchr(target, '\'') ? '"' : '\'';
     snprintf(resource, sizeof(resource), "%s[%s=%c%s%c]", type->unit ? type->unit : type->list,
              type->key ? type->key : "name", quote, target, quote);
-    char *name = path_name(resource, true);
+    AUTO_FREE char *name = path_name(resource, true);
     log_notice(type->area, "%s: order %s by %s%s%s", name, type->kinds[order->kind].name,
                cause == ORDER_ENDED ? "the end of its time" : order->owner,
                *order->reason ? ": " : "", order->reason);
-    free(name);
     struct lyd_node *notice = notice_new(orders->agent, "noria-operations", "resource-order");
     notice_add_nonempty(notice, "resource", resource);
     notice_add_nonempty(notice, "kind", type->kinds[order->kind].name);

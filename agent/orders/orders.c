@@ -226,7 +226,7 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
     struct order_giving *giving = (struct order_giving *)waiter;
     struct orders *orders = giving->orders;
     struct order_target *target = giving->order ? find(orders, giving->target) : NULL;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     if (outcome != DONE && !orders->type->only_stored) {
         note_unstored(orders, error_message(err));
         outcome = DONE;
@@ -243,7 +243,6 @@ static void stored(struct state_file_waiter *waiter, enum outcome outcome, struc
     else if (target && !target->order && !target->newest)
         drop(orders, target);
     giving->done(giving->arg, outcome, &error);
-    error_clear(&error);
     free(giving->target);
     free(giving->order);
     free(giving);

@@ -117,7 +117,7 @@ static bool add_wrappers(struct command *command, struct arguments *all)
         arguments_add(all, "nsenter", "--target", "1", "--mount");
     if (!command->configured)
         return true;
-    struct program_user *user = program_user_new(name, NULL, &missing);
+    AUTO_FREE struct program_user *user = program_user_new(name, NULL, &missing);
     if (!user) {
         snprintf(command->text, sizeof(command->text), "This node has no user %s.", name);
         return false;
@@ -126,7 +126,6 @@ static bool add_wrappers(struct command *command, struct arguments *all)
     arguments_format(all, "--reuid=%u", (unsigned)user->uid);
     arguments_format(all, "--regid=%u", (unsigned)user->gid);
     arguments_add(all, "--init-groups", "--reset-env", "--");
-    free(user);
     return true;
 }
 
@@ -152,7 +151,7 @@ static void run_wrapped(struct run *run, struct arguments *all)
 bool command_run(struct command *command, command_explain_fn explain)
 {
     struct run run = {command, explain, command->configured ? open_output() : -1};
-    struct arguments all = {0};
+    CLEANUP(arguments_free) struct arguments all = {0};
     command->status = -1;
     command->missing = false;
     command->output = NULL;
@@ -161,7 +160,6 @@ bool command_run(struct command *command, command_explain_fn explain)
         run_wrapped(&run, &all);
     if (run.file >= 0)
         close(run.file);
-    arguments_free(&all);
     arguments_free(&command->arguments);
     return !command->status;
 }

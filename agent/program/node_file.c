@@ -5,53 +5,45 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/offload.h"
 #include "privilege/privilege.h"
 
-/* Close `fd` without changing errno, and return `result`. */
-static int close_after(int fd, int result)
-{
-    const int error = errno;
-    close(fd);
-    errno = error;
-    return result;
-}
-
 FILE *node_file_open(const char *path)
 {
-    const int fd = privilege_open_file(path);
+    AUTO_CLOSE int fd = privilege_open_file(path);
     FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
-    if (fd >= 0 && !file)
-        close_after(fd, 0);
+    if (file)
+        fd = -1; /* the stream owns it */
     return file;
 }
 
 bool node_file_stat_blocking(const char *path, struct stat *status)
 {
-    const int fd = privilege_find_file(path);
-    return fd >= 0 && !close_after(fd, fstat(fd, status));
+    AUTO_CLOSE const int fd = privilege_find_file(path);
+    return fd >= 0 && !fstat(fd, status);
 }
 
 bool node_file_system_stat_blocking(const char *path, struct statfs64 *status)
 {
-    const int fd = privilege_find_file(path);
-    return fd >= 0 && !close_after(fd, fstatfs64(fd, status));
+    AUTO_CLOSE const int fd = privilege_find_file(path);
+    return fd >= 0 && !fstatfs64(fd, status);
 }
 
 int node_file_watch_blocking(int inotify, const char *path, unsigned events)
 {
     char same[40];
-    const int fd = privilege_find_file(path);
+    AUTO_CLOSE const int fd = privilege_find_file(path);
     if (fd < 0)
         return -1;
     snprintf(same, sizeof(same), "/proc/self/fd/%d", fd);
-    return close_after(fd, inotify_add_watch(inotify, same, events));
+    return inotify_add_watch(inotify, same, events);
 }
 
 ssize_t node_file_read_blocking(const char *path, char *text, size_t size)
 {
-    const int fd = privilege_open_file(path);
-    const ssize_t length = fd < 0 ? -1 : close_after(fd, (int)read(fd, text, size - 1));
+    AUTO_CLOSE const int fd = privilege_open_file(path);
+    const ssize_t length = fd < 0 ? -1 : read(fd, text, size - 1);
     text[length < 0 ? 0 : length] = '\0';
     return length;
 }

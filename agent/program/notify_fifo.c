@@ -110,18 +110,15 @@ static bool open_fifo(struct fifo *fifo)
 static enum outcome refuse_fifo(const struct lyd_node *node, int error, struct error *err)
 {
     const char *file = leaf_value(node, "path");
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
     if (error == EEXIST)
-        refuse(err, TAG_INVALID_VALUE, path,
-               "There is something else than a FIFO at %s: name another path.", file);
-    else if (error == ESRCH)
-        refuse(err, TAG_INVALID_VALUE, path, "There is no user %s on this node.",
-               leaf_value(node, "user"));
-    else
-        refuse(err, TAG_INVALID_VALUE, path, "The FIFO %s cannot be had: %s.", file,
-               error == ETIMEDOUT ? "its file system does not answer" : strerror(error));
-    free(path);
-    return REFUSED;
+        return refuse(err, TAG_INVALID_VALUE, path,
+                      "There is something else than a FIFO at %s: name another path.", file);
+    if (error == ESRCH)
+        return refuse(err, TAG_INVALID_VALUE, path, "There is no user %s on this node.",
+                      leaf_value(node, "user"));
+    return refuse(err, TAG_INVALID_VALUE, path, "The FIFO %s cannot be had: %s.", file,
+                  error == ETIMEDOUT ? "its file system does not answer" : strerror(error));
 }
 
 /* Return the FIFOs of a snapshot, not yet open. */

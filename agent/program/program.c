@@ -515,7 +515,7 @@ static void execute(void *arg, struct privilege_program *start)
 static void start_process(struct program *program, uv_loop_t *loop,
                           const struct program_options *options)
 {
-    char **environment = options->variables ? environment_of(options->variables) : NULL;
+    AUTO_FREE char **environment = options->variables ? environment_of(options->variables) : NULL;
     struct privilege_program start = {
         .arguments = options->arguments,
         .environment = options->variables ? environment : environ,
@@ -533,7 +533,6 @@ static void start_process(struct program *program, uv_loop_t *loop,
         note_fault(program, PROGRAM_NO_PROCESS, errno);
     if (!program->launch)
         launch_close_files(&start);
-    free(environment);
 }
 
 static struct program *program_new(uv_loop_t *loop)

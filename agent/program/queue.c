@@ -216,12 +216,11 @@ static void retry_others(struct command_queue *queue, const struct program_resul
     struct command_failure *failures = queue->runner->find_failures(result->output.text, &count);
     bool found = false, ended = false;
     for (size_t i = 0; i < count && !ended; i++) {
-        char *subject = take_subject(queue, failures[i].object);
+        AUTO_FREE char *subject = take_subject(queue, failures[i].object);
         const struct command_fault fault = {
             .subject = subject, .text = *failures[i].text ? failures[i].text : "it failed"};
         found = found || subject;
         ended = subject && !report(queue, &fault);
-        free(subject);
     }
     command_failures_free(failures, count);
     if (ended)
@@ -264,19 +263,17 @@ static void on_done(void *arg, const struct program_result *result)
     }
     if (!failed)
         give_output(queue, result->output.text);
-    char *text = failed ? queue->runner->explain(command->arguments.list[0], result) : NULL;
+    AUTO_FREE char *text =
+        failed ? queue->runner->explain(command->arguments.list[0], result) : NULL;
     struct command_fault fault = {.text = text ? text : no_memory.text,
                                   .missing = result->fault == PROGRAM_NO_FILE,
                                   .unstarted = result->fault,
                                   .late = result->late};
-    bool goes_on = true;
-    for (size_t i = 0; failed && goes_on && i < command->subjects.count; i++) {
+    for (size_t i = 0; failed && i < command->subjects.count; i++) {
         fault.subject = command->subjects.list[i];
-        goes_on = report(queue, &fault);
+        if (!report(queue, &fault))
+            return;
     }
-    free(text);
-    if (!goes_on)
-        return;
     queue->at++;
     run_next(queue);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/program/command.h"
+#include "base/string_match.h"
 
 #define LIMIT_MS 5000
 
@@ -18,7 +19,6 @@ bool shutdown_is_under_way(void)
     struct command tool = {.limit_ms = LIMIT_MS, .output_max = 64};
     command_add(&tool, "systemctl", "is-system-running");
     command_run(&tool, ignore_failure);
-    const bool stopping = tool.output && !strcmp(tool.output, "stopping\n");
-    free(tool.output);
-    return stopping;
+    AUTO_FREE char *output = tool.output;
+    return same_string(output, "stopping\n");
 }

@@ -53,7 +53,7 @@ static struct answer *answers;
 static bool find_user(const char *name, uid_t *uid, gid_t *gid)
 {
     struct passwd entry, *found = NULL;
-    char *text = NULL;
+    AUTO_FREE char *text = NULL;
     int error = ERANGE;
     for (size_t size = FIRST_SIZE; error == ERANGE; size *= 2) {
         free(text);
@@ -64,14 +64,13 @@ static bool find_user(const char *name, uid_t *uid, gid_t *gid)
         *uid = found->pw_uid;
         *gid = found->pw_gid;
     }
-    free(text);
     return found != NULL;
 }
 
 static bool find_group(const char *name, gid_t *gid)
 {
     struct group entry, *found = NULL;
-    char *text = NULL;
+    AUTO_FREE char *text = NULL;
     int error = ERANGE;
     for (size_t size = FIRST_SIZE; error == ERANGE; size *= 2) {
         free(text);
@@ -80,7 +79,6 @@ static bool find_group(const char *name, gid_t *gid)
     }
     if (found)
         *gid = found->gr_gid;
-    free(text);
     return found != NULL;
 }
 

@@ -77,7 +77,7 @@ static void on_ended(void *arg, const struct program_result *result)
 static void start_process(struct guard *guard, const char *namespace)
 {
     char token[24];
-    const int fd = privilege_open_netlink(namespace, NETLINK_ROUTE, 0);
+    AUTO_CLOSE const int fd = privilege_open_netlink(namespace, NETLINK_ROUTE, 0);
     if (fd < 0) {
         note_failure(guard, "netlink", strerror(errno));
         return;
@@ -94,7 +94,6 @@ static void start_process(struct guard *guard, const char *namespace)
         guard->watch = child_watch_start(
             guard->timer->loop,
             &(struct child_watch_options){.name = "noria-guard", .program = &guard->program});
-    close(fd);
 }
 
 /*

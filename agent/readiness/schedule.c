@@ -111,13 +111,12 @@ void services_changed(struct services *services)
 
 static json_t *assess_node(struct agent *agent, bool *settling)
 {
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const bool any = assess_has_services(agent->schema, running);
     struct findings *findings = any ? findings_collect(agent, running) : NULL;
     json_t *result =
         findings || !any ? assess_services(agent->schema, running, findings, settling) : NULL;
     findings_free(findings);
-    snapshot_unref(running);
     return result;
 }
 

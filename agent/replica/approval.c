@@ -58,13 +58,12 @@ static bool is_addition(const struct schema *schema, const struct change_set *ch
 bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
                        const struct snapshot *other)
 {
-    struct change_set changes;
-    bool adds = true;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     change_set_make(own, other, &changes, NULL);
-    for (size_t i = 0; adds && i < changes.count; i++)
-        adds = is_addition(schema, &changes, &changes.changes[i]);
-    change_set_free(&changes);
-    return adds;
+    for (size_t i = 0; i < changes.count; i++)
+        if (!is_addition(schema, &changes, &changes.changes[i]))
+            return false;
+    return true;
 }
 
 bool replica_has_no_orders(const struct replica *replica)

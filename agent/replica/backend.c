@@ -56,7 +56,7 @@ const struct snapshot *replica_committed(void *replica)
 static void update_digest(struct replica *replica)
 {
     struct agent *agent = replica->agent;
-    struct shared_changes changes;
+    CLEANUP(shared_changes_clear) struct shared_changes changes = {0};
     if (!replica->digested && snapshot_new_empty(agent->schema, &replica->digested, NULL) != DONE)
         return;
     if (shared_changes_find(replica->view, replica->digested, agent->configured, &changes)) {
@@ -64,7 +64,6 @@ static void update_digest(struct replica *replica)
         snapshot_unref(replica->digested);
         replica->digested = snapshot_ref(agent->configured);
     }
-    shared_changes_clear(&changes);
 }
 
 struct protocol_local replica_local(struct replica *replica)

@@ -42,10 +42,8 @@ static enum outcome check_exclusive(const struct replica *replica, const struct 
     const char *reason = find_rivalry(replica, changes->after, entry);
     if (!reason || find_rivalry(replica, changes->before, entry))
         return DONE;
-    char *path = entries_name(entry);
-    refuse(err, TAG_INVALID_VALUE, path, "%s", reason);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = entries_name(entry);
+    return refuse(err, TAG_INVALID_VALUE, path, "%s", reason);
 }
 
 /*
@@ -116,16 +114,14 @@ static enum outcome check_nodes(const struct replica *replica, const struct chan
         (change->before && !is_for_a_member(replica, changes->before, change->before)))
         return DONE;
     const char *list = !among ? "member" : strrchr(among, '/') ? strrchr(among, '/') + 1 : among;
-    struct text members = {0};
+    CLEANUP(text_free) struct text members = {0};
     for (size_t i = 0; i < replica->member_count; i++)
         text_printf(&members, "%s%s", i ? ", " : "", replica->members[i].name);
-    char *path = entries_name(entry);
-    refuse(err, TAG_INVALID_VALUE, path,
-           "No '%s' is a member of the device group, so no node would get this. Name one of: %s.",
-           list, text_string(&members));
-    text_free(&members);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = entries_name(entry);
+    return refuse(
+        err, TAG_INVALID_VALUE, path,
+        "No '%s' is a member of the device group, so no node would get this. Name one of: %s.",
+        list, text_string(&members));
 }
 
 /*
@@ -151,7 +147,7 @@ static enum outcome check_row(const struct replica *replica, const struct change
 enum outcome replica_check_members(struct replica *replica,
                                    const struct transaction_request *request, struct error *err)
 {
-    struct change_set changes;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     const bool guarded = request->rollback == ROLLBACK_NONE;
     enum outcome outcome = DONE;
     change_set_make(request->base, request->target, &changes, NULL);
@@ -162,8 +158,5 @@ enum outcome replica_check_members(struct replica *replica,
     }
     if (outcome == DONE && guarded)
         outcome = group_check_own_settings(replica->agent->group, &changes, err);
-    if (outcome == DONE)
-        outcome = check_values(replica, request, &changes, err);
-    change_set_free(&changes);
-    return outcome;
+    return outcome == DONE ? check_values(replica, request, &changes, err) : outcome;
 }

@@ -15,6 +15,7 @@
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 #include "base/string_match.h"
 
 #define DEVICE_GROUP "/noria-device-group:device-group"
@@ -305,10 +306,9 @@ static struct words describe_placement(const struct schema *schema, const struct
                                        const char *path, const struct entry *row)
 {
     struct words words = {""};
-    struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
     if (!row)
         add_word(&words, find_node(schema, side, path, &tree) ? "all members" : "no member");
-    lyd_free_all(tree);
     CHILDREN(row ? row->node : NULL, "member", leaf)
         add_word(&words, lyd_get_value(leaf));
     return words;
@@ -397,11 +397,10 @@ static void join_placements(struct comparison *comparison, const struct snapshot
     const struct schema *schema = comparison->view->schema;
     EACH_ENTRY(schema, comparison->group, PLACEMENTS, placement) {
         const char *path = leaf_value(placement->node, "path");
-        struct lyd_node *tree;
+        AUTO_TREE struct lyd_node *tree = NULL;
         const struct lyd_node *node = find_node(schema, own, path, &tree);
         if (node)
             add_row(comparison, comparison->view->member, PLACEMENTS, node, NULL, true);
-        lyd_free_all(tree);
     }
 }
 
@@ -450,11 +449,10 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
 
 static void compare(struct comparison *comparison)
 {
-    struct change_set changes;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     change_set_make(comparison->own, comparison->group, &changes, NULL);
     for (size_t i = 0; i < changes.count && !comparison->failed; i++)
         compare_change(comparison, &changes.changes[i]);
-    change_set_free(&changes);
 }
 
 static void clear(struct comparison *comparison)
@@ -479,7 +477,7 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
                                     .result = takes_node ? "all members take this node's"
                                                          : "this node takes the group's",
                                     .lines = lines};
-    const struct entry **old = NULL;
+    AUTO_FREE const struct entry **old = NULL;
     compare(&comparison);
     if (take == GROUP_TAKE_BOTH)
         join_placements(&comparison, own);
@@ -491,7 +489,6 @@ enum outcome replica_differences_keep(const struct effective_view *view, const s
     else
         *target = snapshot_with(group, comparison.puts, comparison.put_count, old, old_count);
     clear(&comparison);
-    free((void *)old);
     return *target ? DONE : fail_memory(err);
 }
 

@@ -29,7 +29,7 @@ static const char *text_of(const struct entry *entry, bool *failed)
 bool shared_changes_find(const struct effective_view *view, const struct snapshot *before,
                          const struct snapshot *after, struct shared_changes *changes)
 {
-    struct change_set set;
+    CLEANUP(change_set_free) struct change_set set = {0};
     *changes = (struct shared_changes){0};
     bool failed = false;
     change_set_make(before, after, &set, NULL);
@@ -45,7 +45,6 @@ bool shared_changes_find(const struct effective_view *view, const struct snapsho
         found.name = entries_name(change->after ? change->after : change->before);
         ARRAY_APPEND(changes->list, changes->count, changes->room, found);
     }
-    change_set_free(&set);
     return !failed;
 }
 
@@ -131,7 +130,7 @@ static enum outcome parse(const struct schema *schema, const struct unit *unit, 
                           const struct entry *previous, struct entry **entry, struct error *err)
 {
     struct lyd_node *tree = NULL;
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     char *xml = NULL;
     *entry = NULL;
     if (!text && unit->list)
@@ -146,9 +145,7 @@ static enum outcome parse(const struct schema *schema, const struct unit *unit, 
         return entry_new(unit, tree, previous, entry, err);
     lyd_free_all(tree);
     schema_refuse(schema, NULL, &cause, "An entry cannot be read.");
-    fail_unknown(error_message(&cause), err);
-    error_clear(&cause);
-    return FAILED;
+    return fail_unknown(error_message(&cause), err);
 }
 
 struct edits {
@@ -217,7 +214,7 @@ static enum outcome create(const struct schema *schema, const struct unit *unit,
 {
     struct document document = {0};
     struct snapshot *edited = NULL;
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     char *xml = wrap(unit, texts);
     enum outcome outcome =
         xml ? document_read_bare(schema, xml, strlen(xml), &document, &cause) : FAILED;
@@ -225,16 +222,11 @@ static enum outcome create(const struct schema *schema, const struct unit *unit,
     if (outcome == DONE)
         outcome = edit_snapshot(schema, *snapshot, document.config, EDIT_MERGE, &edited, &cause);
     document_clear(&document);
-    if (outcome == DONE) {
-        snapshot_unref(*snapshot);
-        *snapshot = edited;
-    } else if (outcome == REFUSED) {
-        fail_unknown(error_message(&cause), err);
-    } else {
-        fail_memory(err);
-    }
-    error_clear(&cause);
-    return outcome == DONE ? DONE : FAILED;
+    if (outcome != DONE)
+        return outcome == REFUSED ? fail_unknown(error_message(&cause), err) : fail_memory(err);
+    snapshot_unref(*snapshot);
+    *snapshot = edited;
+    return DONE;
 }
 
 static enum outcome make_edits(const struct schema *schema, const struct snapshot *base,
@@ -346,24 +338,19 @@ static void unref_versions(struct compared_entry *entry)
 static bool store_compare(void *arg, const struct entry_versions *texts, struct differences *found)
 {
     const struct entry_source *source = arg;
-    struct compared_entry entry;
-    const bool done =
-        parse_versions(source->view->schema, texts, &entry) && replica_compare(&entry, found);
-    unref_versions(&entry);
-    return done;
+    CLEANUP(unref_versions) struct compared_entry entry = {0};
+    return parse_versions(source->view->schema, texts, &entry) && replica_compare(&entry, found);
 }
 
 static bool store_combine(void *arg, const struct entry_versions *texts, const enum side *taken,
                           char **text)
 {
     const struct entry_source *source = arg;
-    struct compared_entry entry;
-    struct entry *result = NULL;
+    CLEANUP(unref_versions) struct compared_entry entry = {0};
+    AUTO_ENTRY struct entry *result = NULL;
     bool failed = !parse_versions(source->view->schema, texts, &entry) ||
                   !replica_combine(&entry, taken, &result);
     *text = wire_copy(text_of(result, &failed), &failed);
-    entry_unref(result);
-    unref_versions(&entry);
     return !failed;
 }
 

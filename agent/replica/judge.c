@@ -30,7 +30,7 @@ bool replica_is_writable(const struct replica_observation *seen)
 static void judge_conflicts(const struct open_conflicts *open, struct judgement *judgement)
 {
     const struct conflict *first = open->conflicts->list;
-    char *name = xstrdup(first->settings.list->path);
+    AUTO_FREE char *name = xstrdup(first->settings.list->path);
     const char *ours = first->notes[SIDE_OURS], *theirs = first->notes[SIDE_THEIRS];
     secret_keys_remove(name);
     judgement_add(judgement, CONFLICT, GROUP_SYNC,
@@ -40,7 +40,6 @@ static void judge_conflicts(const struct open_conflicts *open, struct judgement 
                   open->total == 1 ? "place" : "places", name,
                   ours || theirs ? ", changed by " : "", ours ? ours : "",
                   ours && theirs ? " and by " : "", theirs ? theirs : "");
-    free(name);
 }
 
 /*

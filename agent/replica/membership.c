@@ -50,25 +50,21 @@ enum outcome replica_keep_shared(const struct schema *schema, struct journal *jo
                                  struct error *err)
 {
     struct version_log log = {0};
-    struct sharing sharing = {0};
-    struct entry **puts = NULL, **dels = NULL;
+    CLEANUP(sharing_clear) struct sharing sharing = {0};
     const bool grouped =
         version_log_apply(&log, attachments_all(journal_attachments(journal))) && log.vector.count;
     version_log_clear(&log);
-    enum outcome outcome = grouped ? sharing_init(&sharing, schema, err) : DONE;
-    if (grouped && outcome == DONE) {
-        const size_t put_count = pick(running, &sharing, &puts),
-                     del_count = pick(*other, &sharing, &dels);
-        struct snapshot *mixed =
-            snapshot_with(*other, puts, put_count, (const struct entry **)dels, del_count);
-        snapshot_unref(*other);
-        *other = mixed;
-        log_notice(AREA_DATASTORE, "in a device group, startup gives the local entries alone");
-    }
-    free((void *)puts);
-    free((void *)dels);
-    sharing_clear(&sharing);
-    return outcome;
+    const enum outcome outcome = grouped ? sharing_init(&sharing, schema, err) : DONE;
+    if (!grouped || outcome != DONE)
+        return outcome;
+    AUTO_FREE struct entry **puts = NULL;
+    AUTO_FREE struct entry **dels = NULL;
+    const size_t put_count = pick(running, &sharing, &puts),
+                 del_count = pick(*other, &sharing, &dels);
+    AUTO_SNAPSHOT struct snapshot *before = *other;
+    *other = snapshot_with(before, puts, put_count, (const struct entry **)dels, del_count);
+    log_notice(AREA_DATASTORE, "in a device group, startup gives the local entries alone");
+    return DONE;
 }
 
 /* The transaction that changes the node's membership. */
@@ -244,9 +240,8 @@ static enum outcome write_export(struct replica *replica, struct group_step *ste
             "%s does not hold the group's configuration yet: 'noria group' there shows why.",
             replica->view->member);
     package_write(&package, &replica->log, &store, NULL);
-    char *orders = replica->orders ? replica->orders->list(replica->agent) : NULL;
+    AUTO_FREE char *orders = replica->orders ? replica->orders->list(replica->agent) : NULL;
     wire_add_string(&package, orders);
-    free(orders);
     step->size = package.length;
     step->configuration = text_take(&package);
     return step->configuration ? DONE : fail_memory(&step->error);
@@ -265,13 +260,12 @@ static enum outcome take_package(const struct replica *replica, const struct pac
     const struct entry_store store = entries_store(&source);
     const struct version_log none = {0};
     /* Use an empty log, so that the node counts as having no changes that the group lacks. */
+    CLEANUP(reconciliation_clear)
     struct reconciliation work = {.log = &none, .store = &store, .package = package};
     reconcile(&work);
-    const enum outcome outcome =
-        work.failed ? fail_memory(err)
-                    : entries_change(replica->view, own, text_string(&work.changes), group, err);
-    reconciliation_clear(&work);
-    return outcome;
+    if (work.failed)
+        return fail_memory(err);
+    return entries_change(replica->view, own, text_string(&work.changes), group, err);
 }
 
 /*
@@ -282,7 +276,7 @@ static void write_deltas(struct replica *replica, const struct package *package,
                          const struct snapshot *group)
 {
     struct membership_run *run = &replica->membership;
-    struct shared_changes changes;
+    CLEANUP(shared_changes_clear) struct shared_changes changes = {0};
     text_add_string(&run->deltas, package->delta);
     if (!shared_changes_find(replica->view, group, run->request.target, &changes))
         run->deltas.failed = true;
@@ -290,7 +284,6 @@ static void write_deltas(struct replica *replica, const struct package *package,
         delta_of_commit(&run->deltas, &package->log, DELTA_APPEND,
                         protocol_next_id(replica->protocol), "a node that has joined", changes.list,
                         changes.count);
-    shared_changes_clear(&changes);
 }
 
 /*
@@ -327,7 +320,7 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
 {
     struct membership_run *run = &replica->membership;
     struct snapshot *own = joiner_configuration(replica, step->take), *group = NULL, *target = NULL;
-    struct error cause = {0};
+    CLEANUP(error_clear) struct error cause = {0};
     struct package package;
     enum outcome outcome = DONE;
     step->lines.may_fail = true;
@@ -364,7 +357,6 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
     run->orders = strdup(orders ? orders : ORDERS_NONE);
     if (outcome == DONE && !run->orders)
         outcome = fail_memory(err);
-    error_clear(&cause);
     snapshot_unref(own);
     snapshot_unref(group);
     package_close(&package);

@@ -96,12 +96,11 @@ static void log_refusal(const struct replica *replica, const struct transaction_
  */
 static bool refuse_check(struct replica *replica, struct transaction_request *request)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     const enum outcome outcome = replica_check_members(replica, request, &error);
     secret_keys_remove(error.path);
     if (outcome != DONE)
         request->finished(request, outcome, false, &error);
-    error_clear(&error);
     return outcome != DONE;
 }
 
@@ -109,7 +108,7 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
 {
     struct replica *replica = arg;
     struct protocol_request wish = {0};
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     bool concerns = false;
     /*
      * Each member rolls an unconfirmed commit back by itself, since that commit may be what has
@@ -128,7 +127,6 @@ bool replica_requests_take(void *arg, struct transaction_request *request)
         if (wish.kind != ROUND_LOCK)
             log_refusal(replica, request, &error);
         request->finished(request, outcome, false, &error);
-        error_clear(&error);
         return true;
     }
     struct waiting_request *waiting = xmalloc(sizeof(*waiting));
@@ -167,7 +165,7 @@ void replica_requests_answer(void *arg, const struct protocol_answer *answer)
 void replica_requests_advance(struct replica *replica)
 {
     while (replica->waiting && !replica->asked && !replica->membership.active) {
-        struct error error = {0};
+        CLEANUP(error_clear) struct error error = {0};
         replica->asked = true;
         if (replica->agent->ending)
             fail(&error, TAG_RESOURCE_DENIED, NULL, "The agent is stopping: try again later.");
@@ -177,6 +175,5 @@ void replica_requests_advance(struct replica *replica)
                 &(struct protocol_answer){.again = !replica->agent->ending, .error = &error});
         else
             protocol_request(replica->protocol, &replica->waiting->wish);
-        error_clear(&error);
     }
 }

@@ -107,11 +107,10 @@ static void host_describe(void *arg, struct text *out, enum delta_kind kind, str
  */
 static void reserve(struct run *run)
 {
-    struct text delta = {.may_fail = true};
+    CLEANUP(text_free) struct text delta = {.may_fail = true};
     host_describe(run->replica, &delta, DELTA_CHECKPOINT,
                   (struct commit_id){UINT64_MAX, UINT64_MAX});
     transaction_reserve(run->transaction, delta.length);
-    text_free(&delta);
 }
 
 static void reserved(struct transaction_gate *gate)
@@ -125,7 +124,7 @@ static void prepared(struct transaction_gate *gate, struct transaction *transact
                      const struct change_set *changes, uint32_t common)
 {
     struct run *run = (struct run *)gate;
-    struct shared_changes shared = {0};
+    CLEANUP(shared_changes_clear) struct shared_changes shared = {0};
     struct text texts = {.may_fail = true}, terms = {.may_fail = true};
     run->transaction = transaction;
     run->changes = changes;
@@ -144,7 +143,6 @@ static void prepared(struct transaction_gate *gate, struct transaction *transact
         run->next = NEXT_ABANDON;
     else
         protocol_prepared(run->replica->protocol, common, text_string(&texts), terms.data);
-    shared_changes_clear(&shared);
     text_free(&texts);
     text_free(&terms);
     replica_wake(run->replica);
@@ -168,14 +166,13 @@ static void make_target(uv_work_t *work)
     struct run *run = work->data;
     struct transaction_request *request = &run->job_request;
     const struct effective_view *view = run->replica->view;
-    struct snapshot *changed = NULL;
+    AUTO_SNAPSHOT struct snapshot *changed = NULL;
     if (entries_change(view, request->base, run->job->changes, &changed, &run->error) != DONE)
         return;
     const enum outcome outcome =
         transaction_validate(view->schema, request->base, changed, &request->target, &run->error);
     if (outcome == DONE && !request->recovery)
         access_check_way_in(view->schema, request->base, request->target, &run->error);
-    snapshot_unref(changed);
 }
 
 static void target_made(uv_work_t *work, int status)
@@ -294,7 +291,7 @@ static void host_describe(void *arg, struct text *out, enum delta_kind kind, str
 {
     struct replica *replica = arg;
     const struct run *run = &replica->run;
-    struct shared_changes changes;
+    CLEANUP(shared_changes_clear) struct shared_changes changes = {0};
     char time[CLOCK_TEXT_SIZE], note[256];
     snprintf(note, sizeof(note), "%.64s on %s at %s", run->request->user,
              run->job ? run->job->member : replica->view->member,
@@ -304,7 +301,6 @@ static void host_describe(void *arg, struct text *out, enum delta_kind kind, str
         delta_of_commit(out, &replica->log, kind, id, note, changes.list, changes.count);
     else
         out->failed = true;
-    shared_changes_clear(&changes);
 }
 
 static void host_store(void *arg, const char *deltas)

@@ -80,7 +80,7 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
 {
     const struct run *run = &replica->run;
     struct backend_call *call = replica->sync_call;
-    struct text lines = {.may_fail = true};
+    CLEANUP(text_free) struct text lines = {.may_fail = true};
     replica_differences_list(replica->view, run->job_request.base, run->job_request.target,
                              run->job->member, &lines, &call->error);
     text_add_string(&lines, text_string(orders));
@@ -100,7 +100,6 @@ static void output_lines(struct replica *replica, const struct shared_changes *c
     char *rest = NULL, *line = lines.length ? strtok_r(lines.data, "\n", &rest) : NULL;
     for (; line; line = strtok_r(NULL, "\n", &rest))
         output(call, "line", line);
-    text_free(&lines);
 }
 
 bool replica_sync_approve(struct replica *replica)
@@ -109,8 +108,8 @@ bool replica_sync_approve(struct replica *replica)
     struct backend_call *call = replica->sync_call;
     const char *expected = leaf_value(call->request, "digest");
     const bool dry_run = leaf_is(call->request, "dry-run", "true");
-    struct shared_changes changes;
-    struct text orders = {.may_fail = true};
+    CLEANUP(shared_changes_clear) struct shared_changes changes = {0};
+    CLEANUP(text_free) struct text orders = {.may_fail = true};
     char digest[17];
     if (replica->orders && replica->run.job->orders)
         replica->orders->compare(replica->agent, replica->run.job->orders, ORDERS_REPLACE, &orders);
@@ -128,8 +127,6 @@ bool replica_sync_approve(struct replica *replica)
         output_lines(replica, &changes, &orders);
         output(call, "digest", digest);
     }
-    shared_changes_clear(&changes);
-    text_free(&orders);
     return !dry_run && call->error.outcome == DONE;
 }
 

@@ -10,7 +10,7 @@
 static bool reads_everything(struct agent *agent, const struct origin *origin)
 {
     struct access access;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     bool reads = access_begin_for(agent, origin, &access, &error) == DONE;
     for (size_t i = 0; reads && i < agent->schema->unit_count; i++) {
         const struct unit *unit = &agent->schema->units[i];
@@ -22,7 +22,6 @@ static bool reads_everything(struct agent *agent, const struct origin *origin)
             reads = access_covers(&access, unit, ACCESS_READ);
     }
     access_end(&access);
-    error_clear(&error);
     return reads;
 }
 

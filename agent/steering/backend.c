@@ -120,7 +120,7 @@ static enum outcome steering_operational(struct backend *backend,
 
 static void judge_reals(struct agent *agent, const char *name, struct judgement *judgement)
 {
-    struct steering_row *rows;
+    AUTO_FREE struct steering_row *rows = NULL;
     size_t count;
     steering_orders(agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++) {
@@ -131,7 +131,6 @@ static void judge_reals(struct agent *agent, const char *name, struct judgement 
         uv_mutex_unlock(&agent->steering->lock);
         steering_judge_real(&key, order, judgement);
     }
-    free(rows);
 }
 
 static void judge_orders(struct backend *backend, const struct snapshot *running,

@@ -71,10 +71,9 @@ static void list_own(struct listing *listing)
 static char *write_list(struct agent *agent)
 {
     struct listing own = {.steering = agent->steering};
-    json_t *slots = json_array();
+    json_auto_t *slots = json_array();
     list_own(&own);
     char *text = order_book_to_json(&own.book, slots) ? json_dumps(slots, JSON_COMPACT) : NULL;
-    json_decref(slots);
     order_book_clear(&own.book);
     return text;
 }
@@ -130,8 +129,8 @@ static const struct order *order_of(const struct order_page *page)
 static void compare_lists(const struct comparison *comparison, const char *list)
 {
     struct listing own = {.steering = comparison->steering};
-    struct order_book theirs = {0};
-    json_t *slots = json_loads(list, 0, NULL);
+    CLEANUP(order_book_clear) struct order_book theirs = {0};
+    json_auto_t *slots = json_loads(list, 0, NULL);
     list_own(&own);
     const bool whole = order_book_merge(&theirs, slots);
     if (!whole && comparison->lines)
@@ -145,8 +144,6 @@ static void compare_lists(const struct comparison *comparison, const char *list)
             if (!order_book_find(&own.book, scope, page->target))
                 compare_orders(comparison, page, NULL, order_of(page));
     }
-    json_decref(slots);
-    order_book_clear(&theirs);
     order_book_clear(&own.book);
 }
 

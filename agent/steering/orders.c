@@ -176,7 +176,7 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
 {
     struct steering *steering = agent->steering;
     struct order general = steering_general_order(order);
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     char target[ORDER_TARGET_SIZE];
     enum outcome outcome = check(steering, key, &error);
     steering_target_of_key(key, target);
@@ -186,7 +186,6 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
         orders_give(steering->orders, target, &general, done, arg);
     else if (outcome == DONE)
         orders_set(steering->orders, target, &general, done, arg);
-    error_clear(&error);
 }
 
 void steering_set_connections(struct agent *agent, const struct steering_key *key,

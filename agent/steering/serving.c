@@ -200,8 +200,9 @@ void serving_enforce(struct steering *steering)
     struct serving *serving = steering->serving;
     if (!serving->due)
         return;
-    const struct entry **entries = xcalloc(serving->targets.count, sizeof(const struct entry *));
-    struct error err = {0};
+    AUTO_FREE const struct entry **entries =
+        xcalloc(serving->targets.count, sizeof(const struct entry *));
+    CLEANUP(error_clear) struct error err = {0};
     size_t count = 0;
     serving->due = false;
     for (struct target *one = hash_table_next(&serving->targets, NULL), *next; one; one = next) {
@@ -214,10 +215,9 @@ void serving_enforce(struct steering *steering)
             count++;
     }
     for (struct serving_follower *one = serving->followers; one && count; one = one->next) {
-        struct error own = {0};
+        CLEANUP(error_clear) struct error own = {0};
         if (one->changed(one->arg, entries, count, &own) != DONE && err.outcome == DONE)
             error_move(&err, &own);
-        error_clear(&own);
     }
     for (size_t i = 0; i < count; i++)
         /*
@@ -226,8 +226,6 @@ void serving_enforce(struct steering *steering)
          */
         steering_forget_of(steering, entries[i]);
     answer(serving, &err);
-    error_clear(&err);
-    free(entries);
 }
 
 /* Handling the calls serve, stand-by and release. */
@@ -255,7 +253,7 @@ static enum outcome check(const struct giving *giving, unsigned kind, struct err
 {
     const struct serving *serving = giving->serving;
     struct agent *agent = serving->steering->agent;
-    const struct entry **entries = NULL;
+    AUTO_FREE const struct entry **entries = NULL;
     size_t count = 0, room = 0;
     enum outcome outcome = DONE;
     for (const struct lyd_node *name = giving->names; name && outcome == DONE;
@@ -272,7 +270,6 @@ static enum outcome check(const struct giving *giving, unsigned kind, struct err
         outcome = one->check(one->arg, entries, count, err);
     for (size_t i = 0; i < count && outcome == DONE && kind == SERVE; i++)
         outcome = ask_readiness(giving, entries[i]->node, err);
-    free(entries);
     return outcome;
 }
 
@@ -388,12 +385,11 @@ void serving_open(struct steering *steering)
 void serving_close(struct steering *steering)
 {
     struct serving *serving = steering->serving;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     struct target *target;
     orders_close(serving->orders);
     fail(&err, TAG_OPERATION_FAILED, NULL, "The agent is stopping.");
     answer(serving, &err);
-    error_clear(&err);
     while ((target = hash_table_next(&serving->targets, NULL))) {
         hash_table_remove(&serving->targets, &target->link);
         target_free(target);

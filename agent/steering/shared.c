@@ -257,11 +257,10 @@ void shared_orders_adopt(struct steering *steering, const char *target)
     struct order_page *page = order_book_find(&shared->book, ORDER_ON_REAL, target);
     if (!page)
         return;
-    json_t *slots = json_array();
+    json_auto_t *slots = json_array();
     settle(shared, page, NULL);
     if (order_page_to_json(page, slots))
         send_json(shared, json_pack("{sO}", "slots", slots));
-    json_decref(slots);
 }
 
 static void follow_membership(struct shared_orders *shared)
@@ -349,17 +348,14 @@ static json_t *enter_orders(struct shared_orders *shared, enum order_scope scope
                             const char *targets, size_t size, const struct order *order)
 {
     const uint32_t self = group_self(shared->steering->agent->group);
-    json_t *slots = json_array();
+    json_auto_t *slots = json_array();
     bool whole = true;
     for (const char *target = targets; target < targets + size; target += strlen(target) + 1) {
         struct order_page *page = order_book_give(&shared->book, scope, target, self, order);
         whole = order_page_to_json(page, slots) && whole;
         settle(shared, page, NULL);
     }
-    if (whole)
-        return slots;
-    json_decref(slots);
-    return NULL;
+    return whole ? TAKE(slots) : NULL;
 }
 
 void shared_orders_give(struct steering *steering, struct backend_call *call,
@@ -444,14 +440,13 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 {
     struct shared_orders *shared = arg;
     const uint32_t self = group_self(shared->steering->agent->group);
-    json_t *message = sender == self ? NULL : json_loadb(data, size, 0, NULL);
+    json_auto_t *message = sender == self ? NULL : json_loadb(data, size, 0, NULL);
     if (json_object_get(message, "slots"))
         take_pages(shared, sender, message);
     else if (json_object_get(message, "progress"))
         progress_take(shared->steering, sender, json_object_get(message, "progress"));
     else if (json_integer_value(json_object_get(message, "for")) == self)
         take_answer(shared, sender, message);
-    json_decref(message);
 }
 
 static void prune(uv_timer_t *timer)
@@ -464,11 +459,10 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
 {
     struct shared_orders *shared = arg;
     struct group_member members[GROUP_MEMBERS_MAX];
-    json_t *slots = json_array();
+    json_auto_t *slots = json_array();
     follow_membership(shared);
     if (count > 1 && order_book_to_json(&shared->book, slots) && json_array_size(slots))
         send_json(shared, json_pack("{sO}", "slots", slots));
-    json_decref(slots);
     progress_meet(shared->steering);
     if (count && count == group_members(shared->steering->agent->group, members))
         uv_timer_start(shared->prune, prune, TOGETHER_MS, PRUNE_MS);
@@ -482,22 +476,17 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
 static bool write_book(FILE *stream, const void *arg)
 {
     const struct shared_orders *shared = arg;
-    json_t *slots = json_array();
-    const bool written =
-        order_book_to_json(&shared->book, slots) && !json_dumpf(slots, stream, JSON_COMPACT);
-    json_decref(slots);
-    return written;
+    json_auto_t *slots = json_array();
+    return order_book_to_json(&shared->book, slots) && !json_dumpf(slots, stream, JSON_COMPACT);
 }
 
 static enum outcome read_book(void *arg, char *data, size_t size, struct error *err)
 {
     struct shared_orders *shared = arg;
-    json_t *slots = json_loadb(data, size, 0, NULL);
-    const bool whole = order_book_merge(&shared->book, slots);
-    json_decref(slots);
-    return whole
-               ? DONE
-               : fail(err, TAG_OPERATION_FAILED, NULL, "It holds orders that are not understood.");
+    json_auto_t *slots = json_loadb(data, size, 0, NULL);
+    if (order_book_merge(&shared->book, slots))
+        return DONE;
+    return fail(err, TAG_OPERATION_FAILED, NULL, "It holds orders that are not understood.");
 }
 
 static const struct state_file_type file_type = {

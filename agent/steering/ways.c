@@ -301,11 +301,9 @@ struct ways *ways_open(const char *folder)
     ways->first = ways->next = WAYS_FIRST_MARK;
     ways->last = WAYS_LAST_MARK;
     path_of(ways, "", path);
-    FILE *file = fopen(path, "re");
+    AUTO_FCLOSE FILE *file = fopen(path, "re");
     while (file && fgets(line, sizeof(line), file))
         read_line(ways, line);
-    if (file)
-        fclose(file);
     return ways;
 }
 

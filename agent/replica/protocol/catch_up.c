@@ -226,10 +226,9 @@ void catch_up_receive_pull(struct protocol *protocol, uint32_t sender, struct wi
         commit_id_write(&out, id);
         package_write(&out, protocol->log, &protocol->host.store_of_entries,
                       whole ? NULL : &vector);
-        char *orders =
+        AUTO_FREE char *orders =
             whole && protocol->host.orders ? protocol->host.orders(protocol->host.arg) : NULL;
         wire_add_string(&out, orders);
-        free(orders);
         protocol_send(protocol, &out);
     }
     vector_clear(&vector);

@@ -211,14 +211,13 @@ void merging_receive_resolve(struct protocol *protocol, struct wire_reader *read
         wire_number(reader) != protocol->self.status.edition)
         return; /* not for this member's current list of conflicts */
     const enum side winner = wire_number(reader) == SIDE_OURS ? SIDE_OURS : SIDE_THEIRS;
-    bool *chosen = xcalloc(conflicts->count, sizeof(*chosen));
+    AUTO_FREE bool *chosen = xcalloc(conflicts->count, sizeof(*chosen));
     read_chosen(reader, conflicts, chosen);
     for (size_t i = 0; i < conflicts->count && !reader->bad; i++) {
         struct merge_choice *choice = &merging->plan.choices[conflicts->list[i].choice];
         if (chosen[i])
             *choice = (struct merge_choice){.changed = choice->changed, .side = winner};
     }
-    free(chosen);
     free(merging->decider);
     /* An earlier release sends no user name. */
     merging->decider = xstrdup(wire_string(reader));

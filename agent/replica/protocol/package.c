@@ -17,14 +17,13 @@ static void write_entry(void *out, const char *name, const char *text)
 void package_write(struct text *out, const struct version_log *log, const struct entry_store *store,
                    const struct vector *known)
 {
-    struct text delta = {.may_fail = true};
+    CLEANUP(text_free) struct text delta = {.may_fail = true};
     delta_of_log(&delta, log, known);
     wire_add_number(out, !known);
     wire_add_string(out, delta.data);
     if (delta.failed || (!known && !store->each(store->arg, write_entry, out)))
         out->failed = true;
     wire_add_string(out, NULL);
-    text_free(&delta);
 }
 
 bool package_open(struct package *package, const char *data, size_t size)

@@ -49,7 +49,7 @@ void merge_plan_add_base(struct merge_plan *plan, const char *base)
         return;
     const struct planned_entry *entry = &plan->entries[plan->entry_count - 1];
     const struct entry_versions versions = versions_of(entry, base);
-    struct differences other = {0};
+    CLEANUP(differences_clear) struct differences other = {0};
     if (!same_string(base, VERSION_FORGOTTEN))
         plan->failed = !plan->store->compare(plan->store->arg, &versions, &other);
     for (size_t i = 0; i < entry->differences.count; i++) {
@@ -58,7 +58,6 @@ void merge_plan_add_base(struct merge_plan *plan, const char *base)
             own->changed != other.list[i].changed)
             own->changed = SIDE_BOTH;
     }
-    differences_clear(&other);
 }
 
 static int compare_entries(const void *one, const void *other)
@@ -147,7 +146,7 @@ static char *merged_text(const struct merge_plan *plan, const struct planned_ent
                          bool *failed)
 {
     const struct entry_versions versions = versions_of(entry, entry->base);
-    enum side *taken = xcalloc(entry->differences.count + 1, sizeof(*taken));
+    AUTO_FREE enum side *taken = xcalloc(entry->differences.count + 1, sizeof(*taken));
     char *text = NULL;
     bool mixed = false;
     /*
@@ -164,7 +163,6 @@ static char *merged_text(const struct merge_plan *plan, const struct planned_ent
         text = wire_copy(entry->texts[taken[0]], failed);
     else if (!plan->store->combine(plan->store->arg, &versions, taken, &text))
         *failed = true;
-    free(taken);
     return text;
 }
 
@@ -179,14 +177,13 @@ void merge_plan_changes(const struct merge_plan *plan, struct text changes[2])
 {
     for (size_t i = 0; i < plan->entry_count; i++) {
         const struct planned_entry *entry = &plan->entries[i];
-        char *text = merged_text(plan, entry, &changes[SIDE_OURS].failed);
+        AUTO_FREE char *text = merged_text(plan, entry, &changes[SIDE_OURS].failed);
         for (size_t side = 0; side < 2; side++) {
             if (same_string(text, entry->texts[side]))
                 continue;
             wire_add_string(&changes[side], entry->name);
             wire_add_string(&changes[side], text);
         }
-        free(text);
     }
 }
 

@@ -59,7 +59,7 @@ static unsigned char *mark_common(const struct version_history *history,
 static void plan_against_common(struct walk *walk, const struct version_history *history,
                                 struct entry_versions *entry, const char *const notes[2])
 {
-    unsigned char *marks = mark_common(history, walk->theirs);
+    AUTO_FREE unsigned char *marks = mark_common(history, walk->theirs);
     bool first = true;
     for (size_t i = history->count; i-- > 0;) {
         const char *base = history->versions[i].text;
@@ -73,7 +73,6 @@ static void plan_against_common(struct walk *walk, const struct version_history 
             merge_plan_add_base(walk->plan, base);
         first = false;
     }
-    free(marks);
 }
 
 static void plan_entry(struct walk *walk, const struct sides *sides)
@@ -160,13 +159,13 @@ static void merge_entry(struct walk *walk, const struct sides *sides, bool diffe
 {
     struct reconciliation *work = walk->work;
     const bool planned = differ && work->plan;
-    char *merged = planned ? merge_plan_text(work->plan, sides->name, &work->failed) : NULL;
+    AUTO_FREE char *merged =
+        planned ? merge_plan_text(work->plan, sides->name, &work->failed) : NULL;
     const char *text = planned ? merged : sides->texts[SIDE_THEIRS];
     if (sides->changed == SIDE_BOTH || (differ && !walk->related) ||
         !same_string(text, sides->texts[sides->changed]))
         add_merged_version(walk, sides, sides->changed != SIDE_THEIRS, text);
     take(walk, sides, text);
-    free(merged);
 }
 
 static void reconcile_entry(struct walk *walk, const char *name)
@@ -246,7 +245,7 @@ void reconcile(struct reconciliation *work)
     struct walk walk = {.work = work, .versions.may_fail = true};
     work->changes.may_fail = work->deltas.may_fail = true;
     walk_entries(&walk);
-    struct vector ours = {0};
+    CLEANUP(vector_clear) struct vector ours = {0};
     vector_join(&ours, &work->log->vector);
     if (walk.versions.length)
         vector_add(&ours, work->id);
@@ -257,7 +256,6 @@ void reconcile(struct reconciliation *work)
     delta_end(&work->deltas);
     work->failed =
         work->failed || walk.versions.failed || work->deltas.failed || work->changes.failed;
-    vector_clear(&ours);
     text_free(&walk.versions);
 }
 

@@ -194,7 +194,7 @@ static void answer(struct protocol *protocol)
     }
     if (stored || round->error.outcome != DONE)
         protocol->attempts = 0;
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     error_move(&error, &round->error);
     end_round(protocol);
     protocol->requested = false;
@@ -203,7 +203,6 @@ static void answer(struct protocol *protocol)
                                                     .error = &error,
                                                     .holders = holders,
                                                     .lacking = lacking});
-    error_clear(&error);
 }
 
 /* Timeouts. */

@@ -181,7 +181,7 @@ void sync_receive_package(struct protocol *protocol, struct wire_reader *reader)
 {
     struct sync *sync = &protocol->sync;
     struct package package;
-    struct text delta = {0};
+    CLEANUP(text_free) struct text delta = {0};
     if (!commit_id_same(commit_id_read(reader), sync->pull) || reader->bad)
         return;
     sync->pull = (struct commit_id){0};
@@ -198,5 +198,4 @@ void sync_receive_package(struct protocol *protocol, struct wire_reader *reader)
              protocol_name(protocol, sync->source));
     sync->source = 0;
     package_close(&package);
-    text_free(&delta);
 }

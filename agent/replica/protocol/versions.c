@@ -188,12 +188,10 @@ bool version_log_apply(struct version_log *log, const char *deltas)
      */
     if (log->size > VERSION_LOG_SIZE)
         forget_former_texts(log);
-    struct wire_reader reader = wire_open(deltas, strlen(deltas));
+    CLEANUP(wire_close) struct wire_reader reader = wire_open(deltas, strlen(deltas));
     while (!reader.bad && reader.at < reader.end)
         read_delta(&reader, log);
-    const bool whole = !reader.bad;
-    wire_close(&reader);
-    return whole;
+    return !reader.bad;
 }
 
 void version_log_clear(struct version_log *log)
