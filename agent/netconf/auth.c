@@ -32,8 +32,9 @@ bool auth_key(struct agent *agent, const char *user, const char *type, const cha
     ssh_key key = NULL;
     bool known = false;
     bool good = ssh_pki_import_pubkey_base64(base64, ssh_key_type_from_name(type), &key) == SSH_OK;
-    CHILDREN(entry &&good ? entry->node : NULL, "authorized-key", line)
-        known = known || is_key_of_line(lyd_get_value(line), key);
+    if (entry && good)
+        CHILDREN(entry->node, "authorized-key", line)
+            known = known || is_key_of_line(lyd_get_value(line), key);
     ssh_key_free(key);
     return known;
 }

@@ -54,9 +54,7 @@ struct listeners {
 static int bind_socket(const struct listener *listener)
 {
     union socket_address address;
-    /* An address that is not understood, as one with a zone, stands for "::". */
-    if (!socket_address_parse(listener->address, listener->port, &address))
-        socket_address_parse("::", listener->port, &address);
+    socket_address_parse(listener->address, listener->port, &address);
     int on = 1;
     int descriptor =
         socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_TCP);
