@@ -95,10 +95,8 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     directors->running = snapshot_ref(running);
     directors->mounts_file = -1;
     directors->observed = ipvs_watch_publish;
-    const struct unit *unit = schema_unit_find(backend->schema, SERVERS);
-    size_t count = 0, first = unit ? snapshot_range(running, unit, &count) : 0;
-    directors->groups =
-        ipvs_groups_in((const struct entry *const *)&running->entries[first], count);
+    const struct entry_list servers = lookup_list(backend->schema, running, SERVERS);
+    directors->groups = ipvs_groups_in((const struct entry *const *)servers.entries, servers.count);
     directors->steered = ipvs_steered_begin(directors);
     directors->backup = ipvs_backup_begin(directors, ipvs_steered_pass);
     directors->drains = ipvs_drains_begin(directors);

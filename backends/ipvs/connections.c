@@ -42,12 +42,9 @@ static bool is_of_service(const struct wanted *wanted, const struct ipvs_connect
         const uint16_t port = connection->virtual.port;
         if (id->mark && !ipvs_ports_find(wanted->server, (struct ipvs_port_range){port, port}))
             continue;
-        const char *protocol = id->protocol == IPPROTO_UDP    ? "udp"
-                               : id->protocol == IPPROTO_SCTP ? "sctp"
-                                                              : "tcp";
         if (id->family == connection->virtual.family && (!id->port || id->port == port) &&
             memcmp(id->address, connection->virtual.address, sizeof id->address) == 0 &&
-            (strcmp(protocol, connection->protocol) == 0 ||
+            (strcmp(ipvs_protocol_name(id->protocol), connection->protocol) == 0 ||
              strcmp("ip", connection->protocol) == 0))
             return true;
     }

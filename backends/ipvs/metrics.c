@@ -4,8 +4,6 @@
  */
 #include "backends/ipvs/metrics.h"
 
-#include <string.h>
-
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
@@ -76,12 +74,9 @@ static void add_reals(struct metric_table *table, const struct lyd_node *node,
                       const struct ipvs_service *service)
 {
     const char *name = leaf_value(node, "name");
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
+    CHILDREN(node, "real-server", child) {
         struct ipvs_destination_id id;
-        if (strcmp(child->schema->name, "real-server") != 0 || !ipvs_desired_enabled(child) ||
-            !ipvs_desired_destination_id(child, &service->id, &id))
+        if (!ipvs_desired_enabled(child) || !ipvs_desired_destination_id(child, &service->id, &id))
             continue;
         const struct ipvs_destination *destination = ipvs_service_find(service, &id);
         if (destination)

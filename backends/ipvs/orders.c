@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/schema/libyang.h"
 #include "agent/transaction/operations.h"
 #include "backends/ipvs/adopt.h"
@@ -85,7 +86,7 @@ static enum outcome adopt(struct ipvs_engine *engine, struct backend_call *call)
     struct lyd_node *tree = NULL;
     const struct schema *schema = engine->backend->schema;
     size_t count = 0;
-    bool show_only = strcmp(leaf_value(call->request, "show-only"), "true") == 0;
+    bool show_only = leaf_flag(call->request, "show-only");
     enum outcome outcome = read_held(engine, &table, &settings, err);
     if (outcome == DONE)
         outcome = ipvs_adopt(schema, call->running, engine->name, &table, &tree, &count, err);

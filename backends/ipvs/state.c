@@ -134,15 +134,6 @@ static void fill_sorry(struct lyd_node *sorry, bool lost, const struct ipvs_serv
     state_put_flag(sorry, "in-use", lost && held && held->weight);
 }
 
-static bool takes_connections(const struct ipvs_service *service)
-{
-    for (size_t i = 0; i < service->count; i++) {
-        if (service->destinations[i].weight)
-            return true;
-    }
-    return false;
-}
-
 /* Add the state of each member of a group. */
 static void fill_members(const struct reading *reading, struct lyd_node *node)
 {
@@ -207,11 +198,11 @@ static const char *placed_name(const struct reading *reading, const struct entry
 static void fill_service(const struct reading *reading, const struct entry *entry,
                          struct lyd_node *node, bool enabled, const struct ipvs_service *service)
 {
-    const char *status = !enabled                     ? "disabled"
-                         : !reading->known            ? "unknown"
-                         : !service                   ? "absent"
-                         : takes_connections(service) ? "active"
-                                                      : "no-real-server";
+    const char *status = !enabled                              ? "disabled"
+                         : !reading->known                     ? "unknown"
+                         : !service                            ? "absent"
+                         : ipvs_service_takes_clients(service) ? "active"
+                                                               : "no-real-server";
     if (entry->number)
         state_put_number(node, "number", entry->number);
     state_put(node, "oper-status", status);

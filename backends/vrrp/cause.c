@@ -142,18 +142,13 @@ static bool find_interface(const struct finding *finding, const char *name, bool
 static bool find_interfaces(const struct finding *finding, const struct lyd_node *node)
 {
     const char *own = leaf_value(node, "interface");
-    const char *tracks = leaf_value(node, "track-interface-of-instance");
-    const char *family = leaf_value(node, "address-family");
-    bool addressed = family && !strcmp(family, "ipv4") && !leaf_value(node, "source-address");
-    const struct lyd_node *child;
-    if (own && tracks && !strcmp(tracks, "true") && find_interface(finding, own, addressed))
+    bool addressed = leaf_is(node, "address-family", "ipv4") && !leaf_value(node, "source-address");
+    if (own && leaf_flag(node, "track-interface-of-instance") &&
+        find_interface(finding, own, addressed))
         return true;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (vrrp_is_child(child, "track-interface") &&
-            find_interface(finding, leaf_value(child, "interface"), false))
+    CHILDREN(node, "track-interface", child)
+        if (find_interface(finding, leaf_value(child, "interface"), false))
             return true;
-    }
     return false;
 }
 
@@ -228,18 +223,14 @@ static bool find_tracked(const struct finding *finding, const struct lyd_node *n
 static bool find_among(const struct finding *finding,
                        bool (*find)(const struct finding *finding, const struct lyd_node *node))
 {
-    const struct lyd_node *child;
     if (finding->node && find(finding, finding->node))
         return true;
     if (!finding->group)
         return false;
-    LY_LIST_FOR(lyd_child(finding->group), child)
-    {
+    CHILDREN(finding->group, "member", child) {
         const struct lyd_node *member =
-            vrrp_is_child(child, "member")
-                ? lookup_node(finding->vrrp->backend->schema, finding->vrrp->running, VRRP_INSTANCE,
-                              lyd_get_value(child))
-                : NULL;
+            lookup_node(finding->vrrp->backend->schema, finding->vrrp->running, VRRP_INSTANCE,
+                        lyd_get_value(child));
         if (member && member != finding->node && find(finding, member))
             return true;
     }

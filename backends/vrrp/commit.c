@@ -60,11 +60,9 @@ static void note_addresses(struct vrrp *vrrp)
 {
     const struct lyd_node *top = lookup_container(vrrp->backend->schema, vrrp->running, VRRP_TOP);
     static const char *const leaves[] = {"multicast-group", "multicast-group-ipv6"};
-    for (size_t i = 0; i < 2; i++) {
-        const char *address = leaf_value(top, leaves[i]);
+    for (size_t i = 0; i < 2; i++)
         snprintf(vrrp->states.groups[i], sizeof(vrrp->states.groups[i]), "%s",
-                 address ? address : "");
-    }
+                 leaf_value_or(top, leaves[i], ""));
 }
 
 void vrrp_note_configured(struct vrrp *vrrp)
@@ -74,10 +72,8 @@ void vrrp_note_configured(struct vrrp *vrrp)
     for (size_t i = 0; i < vrrp->states.count; i++)
         vrrp->states.items[i].configured = false;
     for (size_t list = 0; list < 2; list++) {
-        const struct unit *unit = schema_unit_find(vrrp->backend->schema, lists[list]);
-        size_t count = 0, first = unit ? snapshot_range(vrrp->running, unit, &count) : 0;
-        for (size_t i = first; i < first + count; i++) {
-            const char *name = leaf_value(vrrp->running->entries[i]->node, "name");
+        EACH_ENTRY(vrrp->backend->schema, vrrp->running, lists[list], entry) {
+            const char *name = leaf_value(entry->node, "name");
             struct vrrp_item *item = vrrp_states_find(&vrrp->states, list == 1, name, true);
             /*
              * Reload the operator's order, because a rollback may have restored a removed instance.
@@ -133,9 +129,9 @@ static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
 static void note_all_enabled(struct vrrp *vrrp, const struct change_set *changes)
 {
     const struct unit *unit = schema_unit_find(vrrp->backend->schema, VRRP_INSTANCE);
-    size_t count = 0, first = unit && !changes ? snapshot_range(vrrp->running, unit, &count) : 0;
-    for (size_t i = first; i < first + count; i++)
-        note_enabled(vrrp, vrrp->running->entries[i]->node);
+    if (!changes)
+        EACH_ENTRY(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, entry)
+            note_enabled(vrrp, entry->node);
     for (size_t i = 0; changes && i < changes->count; i++)
         if (changes->changes[i].unit == unit && changes->changes[i].after)
             note_enabled(vrrp, changes->changes[i].after->node);

@@ -57,23 +57,19 @@ static bool is_watched(const struct vrrp_item *item)
 static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
                           struct watch_list *list)
 {
-    const struct lyd_node *child,
-        *node = lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
     if (!node)
         return;
-    const char *version = leaf_value(node, "version");
     struct watched one = {.item = item,
                           .router_id = leaf_number(node, "virtual-router-id"),
-                          .version = version && !strcmp(version, "vrrp-v2") ? 2 : 3};
+                          .version = leaf_is(node, "version", "vrrp-v2") ? 2 : 3};
     one.empty = family == AF_INET && !child_node(node, "virtual-address");
     if (one.empty)
         ARRAY_APPEND(list->all, list->count, list->room, one);
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!strcmp(LYD_NAME(child), "virtual-address") &&
-            inet_pton(family, leaf_value(child, "address"), one.address) == 1)
+    CHILDREN(node, "virtual-address", entry)
+        if (inet_pton(family, leaf_value(entry, "address"), one.address) == 1)
             ARRAY_APPEND(list->all, list->count, list->room, one);
-    }
 }
 
 static void note_rival(struct vrrp *vrrp, const struct watched *watched,

@@ -26,8 +26,7 @@ static int configured_priority(const struct vrrp *vrrp, const char *name)
 {
     const struct lyd_node *node =
         lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
-    const char *priority = node ? leaf_value(node, "priority") : NULL;
-    return priority ? (int)strtol(priority, NULL, 10) : 0;
+    return (int)leaf_number(node, "priority");
 }
 
 /* The limit that volumes set. Members of groups and owners have no other priority for a time. */

@@ -47,26 +47,28 @@ static bool has_failed(const struct vrrp_states *states, const struct ifaddrs *l
                                         : vrrp_object_works(object) == leaf_flag(entry, "reverse");
 }
 
+static void append(struct vrrp_failures *names, const char *separator,
+                   const struct tracked_list *list, const struct lyd_node *entry)
+{
+    const size_t length = strlen(names->text);
+    snprintf(names->text + length, sizeof(names->text) - length, "%s%s %s", length ? separator : "",
+             list->noun, leaf_value(entry, list->key));
+}
+
 void vrrp_tracked_add_failures(const struct vrrp_states *states, const struct ifaddrs *links,
                                const struct lyd_node *node, struct vrrp_failures *failures)
 {
     for (size_t i = 0; i < COUNT(lists); i++)
-        CHILDREN(node, lists[i].name, entry) {
-            const size_t length = strlen(failures->text);
+        CHILDREN(node, lists[i].name, entry)
             if (has_failed(states, links, &lists[i], entry))
-                snprintf(failures->text + length, sizeof(failures->text) - length, "%s%s %s",
-                         length ? ", " : "", lists[i].noun, leaf_value(entry, lists[i].key));
-        }
+                append(failures, ", ", &lists[i], entry);
 }
 
 void vrrp_tracked_add_names(const struct lyd_node *node, bool weightless,
                             struct vrrp_failures *names)
 {
     for (size_t i = 0; i < COUNT(lists); i++)
-        CHILDREN(node, lists[i].name, entry) {
-            const size_t length = strlen(names->text);
+        CHILDREN(node, lists[i].name, entry)
             if (lists[i].kind != VRRP_KIND_NONE && leaf_is(entry, "weight", "0") == weightless)
-                snprintf(names->text + length, sizeof(names->text) - length, "%s%s %s",
-                         length ? " or " : "", lists[i].noun, leaf_value(entry, lists[i].key));
-        }
+                append(names, " or ", &lists[i], entry);
 }

@@ -62,13 +62,10 @@ static void take(const struct vrrp_dumped *dumped, void *arg)
 static void take_group(struct vrrp *vrrp, const struct lyd_node *group)
 {
     struct vrrp_notice notice = {.group = true, .state = VRRP_INITIALIZE, .priority = -1};
-    const struct lyd_node *child;
     enum vrrp_state before;
-    LY_LIST_FOR(lyd_child(group), child)
-    {
-        bool member = child->schema && !strcmp(child->schema->name, "member");
+    CHILDREN(group, "member", member) {
         const struct vrrp_item *item =
-            member ? vrrp_states_find(&vrrp->states, false, lyd_get_value(child), false) : NULL;
+            vrrp_states_find(&vrrp->states, false, lyd_get_value(member), false);
         if (item && item->state != VRRP_INITIALIZE)
             notice.state = item->state;
     }

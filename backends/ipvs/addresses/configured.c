@@ -2,7 +2,6 @@
 
 #include <linux/rtnetlink.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
@@ -24,15 +23,13 @@ static uint8_t scope_of(const char *name)
 struct ipvs_address ipvs_address_bound(const struct lyd_node *server,
                                        const struct ipvs_service_id *id)
 {
-    const char *length = leaf_value(server, "bind-address/prefix-length");
     const char *label = leaf_value(server, "bind-address/label");
     struct ipvs_address address = {.family = id->family};
     snprintf(address.interface, sizeof address.interface, "%s",
              leaf_value(server, "bind-address/interface"));
     memcpy(address.address, id->address, sizeof address.address);
-    address.prefix_length = (uint8_t)(length                   ? strtoul(length, NULL, 10)
-                                      : id->family == AF_INET6 ? 128
-                                                               : 32);
+    address.prefix_length = (uint8_t)leaf_number_or(server, "bind-address/prefix-length",
+                                                    id->family == AF_INET6 ? 128 : 32);
     address.no_prefix_route = leaf_flag(server, "bind-address/no-prefix-route");
     if (id->family == AF_INET6)
         return address;

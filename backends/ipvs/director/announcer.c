@@ -124,14 +124,6 @@ static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announ
     return ipvs_offer_by_steering(agent, server);
 }
 
-static bool takes_clients(const struct ipvs_service *service)
-{
-    for (size_t i = 0; i < service->count; i++)
-        if (service->destinations[i].weight)
-            return true;
-    return false;
-}
-
 /* Whether IPVS has all services of a virtual server, each with a real server that takes clients. */
 static bool is_filled(struct ipvs_engine *engine, const struct lyd_node *server)
 {
@@ -140,7 +132,7 @@ static bool is_filled(struct ipvs_engine *engine, const struct lyd_node *server)
     bool filled = ipvs_ids_of(server, &ids, NULL) == DONE &&
                   !ipvs_engine_read(engine, ids.list, ids.count, &held) && held.count == ids.count;
     for (size_t i = 0; i < held.count && filled; i++)
-        filled = takes_clients(&held.services[i]);
+        filled = ipvs_service_takes_clients(&held.services[i]);
     ipvs_table_clear(&held);
     ipvs_ids_clear(&ids);
     return filled;

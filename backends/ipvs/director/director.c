@@ -9,6 +9,7 @@
 #include "backends/ipvs/director/guard.h"
 #include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/kernel/area.h"
+#include "base/string_match.h"
 
 char *ipvs_director_path(const struct lyd_node *node)
 {
@@ -49,8 +50,7 @@ static void set_unreachable(struct ipvs_engine *engine, int error)
 {
     engine->absent = error == ENOENT;
     const char *name = strrchr(engine->path, '/') + 1;
-    const bool named =
-        name == engine->path + strlen(NAMED) && !strncmp(engine->path, NAMED, strlen(NAMED));
+    const bool named = name == after_prefix(engine->path, NAMED);
     if (error == ENOENT && named) /* without a loopback, the kernel takes no real server there */
         ipvs_engine_down(
             engine,

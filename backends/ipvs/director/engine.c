@@ -14,6 +14,7 @@
 #include "backends/ipvs/model/explain.h"
 #include "backends/ipvs/model/named.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 
 #define RETRY_MS 5000
 #define PATIENCE_MS 250 /* doubles, up to the most */
@@ -127,9 +128,7 @@ static bool set_status(struct ipvs_engine *engine, bool up, char *reason)
 {
     struct ipvs_status *status = &engine->status;
     uv_mutex_lock(&engine->lock);
-    bool same_reason =
-        reason && status->reason ? strcmp(reason, status->reason) == 0 : reason == status->reason;
-    bool news = !status->last_change || status->up != up || !same_reason;
+    bool news = !status->last_change || status->up != up || !same_string(reason, status->reason);
     if (!status->last_change || status->up != up)
         status->last_change = clock_now();
     free(status->reason);

@@ -159,14 +159,7 @@ static const struct ipvs_address *find_held(const struct ipvs_addresses *held,
                                             const struct ipvs_address *address, bool *foreign)
 {
     const struct ipvs_address *found = NULL;
-    size_t low = 0, high = held->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (order_addresses(&held->list[middle], address) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    size_t low = array_lower_bound(address, held->list, held->count, sizeof *address, order_held);
     *foreign = false;
     for (; low < held->count && order_addresses(&held->list[low], address) == 0; low++) {
         if (held->list[low].ours)

@@ -149,8 +149,7 @@ static void keep_leaving(const struct steering_row *row, const struct ipvs_servi
 static void add_sorry(struct ipvs_service *service, size_t reals,
                       const struct ipvs_destination *sorry, bool lost, bool quiesces)
 {
-    const char *inhibit = leaf_value(sorry->node, "inhibit");
-    bool stays = quiesces && inhibit && strcmp(inhibit, "true") == 0;
+    bool stays = quiesces && leaf_flag(sorry->node, "inhibit");
     struct ipvs_destination wanted = *sorry;
     if (!lost && !stays)
         return;

@@ -14,6 +14,7 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/kernel.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define PREFIX "unsettled."
 #define OWN "-" /* for the path of our own namespace; others are absolute */
@@ -144,15 +145,10 @@ static void each_file(const struct ipvs_directors *directors, struct lefts *left
     DIR *folder = opendir(directors->backend->agent->options.run_dir);
     const struct dirent *file;
     while (folder && (file = readdir(folder)))
-        if (!strncmp(file->d_name, PREFIX, strlen(PREFIX)))
+        if (starts_with(file->d_name, PREFIX))
             visit(directors, file->d_name, lefts);
     if (folder)
         closedir(folder);
-}
-
-static bool same_path(const char *a, const char *b)
-{
-    return a && b ? !strcmp(a, b) : a == b;
 }
 
 static int order_lefts(const void *a, const void *b)
@@ -208,7 +204,7 @@ static void desire_in(const struct ipvs_directors *directors, const char *path,
                       struct ipvs_table *desired)
 {
     for (size_t i = 0; i < directors->count; i++)
-        if (same_path(directors->engines[i]->path, path)) {
+        if (same_string(directors->engines[i]->path, path)) {
             ipvs_engine_desire(directors->engines[i], directors->running, false, desired);
             return;
         }
@@ -245,7 +241,7 @@ void ipvs_unsettled_remove(const struct ipvs_directors *directors)
         qsort(lefts.list, lefts.count, sizeof *lefts.list, order_lefts);
     for (size_t i = 0; i < lefts.count; i = next) {
         for (next = i + 1; next < lefts.count; next++)
-            if (!same_path(lefts.list[i].path, lefts.list[next].path))
+            if (!same_string(lefts.list[i].path, lefts.list[next].path))
                 break;
         remove_in(directors, &lefts.list[i], next - i);
     }

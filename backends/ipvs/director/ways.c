@@ -14,6 +14,7 @@
 #include "backends/ipvs/model/explain.h"
 #include "backends/ipvs/model/group.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define TRIES 16 /* The most attempts to find firewall marks that no other service uses. */
 
@@ -311,11 +312,8 @@ size_t ipvs_ways_ready(const struct ipvs_engine *engine)
 {
     size_t count, ready = 0;
     struct way *const *ways = ways_of(steering_ways(engine->backend->agent), NULL, &count);
-    for (size_t i = 0; i < count; i++) {
-        const char *path = ways[i]->director;
-        bool here = path && engine->path ? !strcmp(path, engine->path) : path == engine->path;
-        ready += ways[i]->ready && here;
-    }
+    for (size_t i = 0; i < count; i++)
+        ready += ways[i]->ready && same_string(ways[i]->director, engine->path);
     return ready;
 }
 

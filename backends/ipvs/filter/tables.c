@@ -135,15 +135,10 @@ void filter_tables_note(struct ipvs_filter *filter)
     struct text text = {0};
     if (!filter->tables && !filter->notes)
         return;
-    for (const struct filter_table *table = filter->tables; table; table = table->next) {
-        text_add_string(&text, table->written ? filter->boot : "-");
-        text_add_string(&text, table->nat.used ? NAT_USED : "");
-        text_add_string(&text, " ");
-        text_add_string(&text, table->director);
-        text_add_string(&text, table->path ? " " : "");
-        text_add_string(&text, table->path ? table->path : "");
-        text_add_string(&text, "\n");
-    }
+    for (const struct filter_table *table = filter->tables; table; table = table->next)
+        text_printf(&text, "%s%s %s%s%s\n", table->written ? filter->boot : "-",
+                    table->nat.used ? NAT_USED : "", table->director, table->path ? " " : "",
+                    table->path ? table->path : "");
     char *notes = text_take(&text);
     if (!same_string(notes, filter->notes) && !write_notes(filter, notes))
         log_warning(AREA_IPVS,

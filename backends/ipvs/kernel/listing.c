@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/string_match.h"
 #include "privilege/privilege.h"
 
 #define TITLE "IP Virtual Server version "
@@ -17,10 +18,10 @@
 
 static bool take(const char **at, const char *word)
 {
-    size_t length = strlen(word);
-    bool there = strncmp(*at, word, length) == 0;
-    *at += there ? length : 0;
-    return there;
+    const char *rest = after_prefix(*at, word);
+    if (rest)
+        *at = rest;
+    return rest;
 }
 
 static bool take_hex(const char **at, int digits, uint32_t *number)

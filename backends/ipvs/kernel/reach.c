@@ -13,7 +13,6 @@
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "base/array.h"
 
-#define DUMPS 100          /* The most attempts at an interrupted dump. Each takes a millisecond. */
 #define TARGETS_MOST 20000 /* With more routes than this, single lookups cost less than a dump. */
 #define FORCE_FORWARDING 9 /* NETCONFA_FORCE_FORWARDING, since Linux 6.17 */
 #define RTA_LAST_READ RTA_VIA
@@ -50,18 +49,6 @@ struct ipvs_lookups {
      */
     bool targets_read;
 };
-
-/*
- * Run a netlink dump, and repeat it if a concurrent change interrupts it. The results of an
- * interrupted attempt are kept, since they were true a moment before.
- */
-static int dump(int fd, int type, void *body, size_t size, ipvs_route_take take, void *data)
-{
-    int error = EINTR;
-    for (int i = 0; i < DUMPS && error == EINTR; i++)
-        error = ipvs_route_ask(fd, ipvs_route_request(type, NLM_F_DUMP, body, size), take, data);
-    return error;
-}
 
 /* Get an interface's name, and return its flags, or 0 if it has gone. */
 static unsigned read_interface(int fd, uint32_t interface, char name[IF_NAMESIZE])
@@ -158,11 +145,11 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
     for (size_t i = 0; i < sizeof families && !error; i++) {
         struct rtmsg routes = {.rtm_family = families[i], .rtm_table = RT_TABLE_LOCAL};
         struct netconfmsg settings = {.ncm_family = families[i]};
-        error = dump(lookups->fd, RTM_GETROUTE, &routes, sizeof routes, take_local,
-                     &(struct local_reading){.reach = reach});
+        error = ipvs_route_dump(lookups->fd, RTM_GETROUTE, &routes, sizeof routes, take_local,
+                                &(struct local_reading){.reach = reach});
         if (!error || error == ENOENT) /* ENOENT: the table exists only once it has a route */
-            error = dump(lookups->fd, RTM_GETNETCONF, &settings, sizeof settings, take_forwarding,
-                         reach);
+            error = ipvs_route_dump(lookups->fd, RTM_GETNETCONF, &settings, sizeof settings,
+                                    take_forwarding, reach);
         if (error == EOPNOTSUPP && families[i] == AF_INET6) /* a kernel without IPv6 */
             error = 0;
     }
@@ -273,7 +260,8 @@ static void read_targets(struct ipvs_lookups *lookups)
         return;
     for (size_t i = 0; i < 2 * sizeof families && !error; i++) {
         struct rtmsg body = {.rtm_family = families[i / 2]};
-        error = dump(fd, types[i % 2], &body, sizeof body, take_target, &lookups->targets);
+        error =
+            ipvs_route_dump(fd, types[i % 2], &body, sizeof body, take_target, &lookups->targets);
         if (error == EOPNOTSUPP || error == EAFNOSUPPORT) /* a kernel without IPv6 or rules */
             error = 0;
     }

@@ -21,6 +21,7 @@
 #define PROTOCOL_ATTRIBUTE 11 /* IFA_PROTO of Linux 5.18; older kernels pass over it */
 #define SILENCE_SECONDS 5
 #define READINGS 100 /* until two agree; each takes a millisecond */
+#define DUMPS 100    /* the most attempts at a dump that is not interrupted */
 
 /* -- Sockets ---------------------------------------------------------------------------------- */
 
@@ -93,6 +94,15 @@ int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data)
     }
     nlmsg_free(msg);
     free(buffer);
+    return error;
+}
+
+int ipvs_route_dump(int fd, int type, const void *body, size_t size, ipvs_route_take take,
+                    void *data)
+{
+    int error = EINTR;
+    for (int i = 0; i < DUMPS && error == EINTR; i++)
+        error = ipvs_route_ask(fd, ipvs_route_request(type, NLM_F_DUMP, body, size), take, data);
     return error;
 }
 

@@ -88,6 +88,14 @@ struct nl_msg *ipvs_route_request(int type, int flags, const void *body, size_t 
 int ipvs_route_ask(int fd, struct nl_msg *msg, ipvs_route_take take, void *data);
 
 /**
+ * Run a dump, and repeat it if a concurrent change interrupts it. `take` also gets the results of
+ * an interrupted attempt, since they were true a moment before.
+ * @return 0 or an errno.
+ */
+int ipvs_route_dump(int fd, int type, const void *body, size_t size, ipvs_route_take take,
+                    void *data);
+
+/**
  * Add an address to its interface (RTM_NEWADDR). An IPv6 address is marked as deprecated, so that
  * it does not become the source of the node's own traffic (RFC 6724, 5).
  * @return 0 or an errno, which is ENODEV if the interface does not exist.

@@ -56,7 +56,7 @@ bool ipvs_destination_same(const struct ipvs_destination *a, const struct ipvs_d
             a->tunnel_flags == b->tunnel_flags);
 }
 
-static const char *protocol_name(uint16_t protocol)
+const char *ipvs_protocol_name(uint16_t protocol)
 {
     switch (protocol) {
     case IPPROTO_TCP:
@@ -86,7 +86,7 @@ const char *ipvs_service_text(const struct ipvs_service_id *id, char text[IPVS_T
         snprintf(text, IPVS_TEXT_SIZE, "%s mark %u", id->family == AF_INET6 ? "ipv6" : "ipv4",
                  id->mark);
     } else {
-        int length = snprintf(text, IPVS_TEXT_SIZE, "%s ", protocol_name(id->protocol));
+        int length = snprintf(text, IPVS_TEXT_SIZE, "%s ", ipvs_protocol_name(id->protocol));
         put_endpoint(text + length, IPVS_TEXT_SIZE - (size_t)length, id->family, id->address,
                      id->port);
     }
@@ -144,6 +144,14 @@ struct ipvs_destination *ipvs_service_add(struct ipvs_service *service)
     struct ipvs_destination *destination = &service->destinations[service->count++];
     memset(destination, 0, sizeof *destination);
     return destination;
+}
+
+bool ipvs_service_takes_clients(const struct ipvs_service *service)
+{
+    for (size_t i = 0; i < service->count; i++)
+        if (service->destinations[i].weight)
+            return true;
+    return false;
 }
 
 void ipvs_service_exchange(struct ipvs_service *service)

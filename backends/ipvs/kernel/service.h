@@ -136,6 +136,12 @@ bool ipvs_service_same(const struct ipvs_service *a, const struct ipvs_service *
 /** Return whether two destinations have equal settings, ignoring identity and counters. */
 bool ipvs_destination_same(const struct ipvs_destination *a, const struct ipvs_destination *b);
 
+/** Return the name of a service's protocol, such as "tcp". */
+const char *ipvs_protocol_name(uint16_t protocol);
+
+/** Return whether any destination of a service has a weight above 0. */
+bool ipvs_service_takes_clients(const struct ipvs_service *service);
+
 /** Format a service's identity, such as "tcp 10.0.0.1:80" or "ipv4 mark 7". Return `text`. */
 const char *ipvs_service_text(const struct ipvs_service_id *id, char text[IPVS_TEXT_SIZE]);
 

@@ -1,9 +1,9 @@
 /*
  * KEEPALIVED-MIB: realServerTable.
  */
-#include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/mail/keepalived_mail.h"
 #include "agent/mib/keepalived.h"
 #include "backends/ipvs/mib/tables.h"
@@ -37,9 +37,7 @@ static bool status(const struct lyd_node *row, struct snmp_value *value)
 /* keepalived has no instance where there is no limit. */
 static bool limit(const struct lyd_node *row, const char *leaf, struct snmp_value *value)
 {
-    const char *text = leaf_value(row, leaf);
-
-    value->number = text ? strtoul(text, NULL, 10) : 0;
+    value->number = leaf_number(row, leaf);
     return value->number != 0;
 }
 
@@ -55,14 +53,8 @@ static bool lower_limit(const struct lyd_node *row, struct snmp_value *value)
 
 static bool failed_checks(const struct lyd_node *row, struct snmp_value *value)
 {
-    const struct lyd_node *state = child_node(child_node(row, "health"), "status");
-
-    for (const struct lyd_node *check = state ? lyd_child(state) : NULL; check;
-         check = check->next) {
-        const char *verdict = leaf_value(check, "state");
-        if (!strcmp(check->schema->name, "check"))
-            value->number += verdict && !strcmp(verdict, "down");
-    }
+    CHILDREN(child_node(child_node(row, "health"), "status"), "check", check)
+        value->number += leaf_is(check, "state", "down");
     return true;
 }
 

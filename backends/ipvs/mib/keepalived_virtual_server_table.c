@@ -2,12 +2,13 @@
  * KEEPALIVED-MIB: virtualServerTable.
  */
 #include <arpa/inet.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/mail/keepalived_mail.h"
 #include "agent/mib/keepalived.h"
 #include "backends/ipvs/mib/tables.h"
+#include "base/string_match.h"
 
 /* What has the addresses or the mark: a group's first member, or the virtual server itself. */
 static const struct lyd_node *service_of(const struct lyd_node *row)
@@ -20,9 +21,9 @@ static const struct lyd_node *service_of(const struct lyd_node *row)
 static bool is_ipv6(const struct lyd_node *row)
 {
     const char *address = leaf_value(service_of(row), "address");
-    const char *family = leaf_value(service_of(row), "address-family");
 
-    return address ? strchr(address, ':') != NULL : family && !strcmp(family, "ipv6");
+    return address ? strchr(address, ':') != NULL
+                   : leaf_is(service_of(row), "address-family", "ipv6");
 }
 
 static bool type(const struct lyd_node *row, struct snmp_value *value)
@@ -51,13 +52,9 @@ static bool address_type(const struct lyd_node *row, struct snmp_value *value)
 static bool protocol(const struct lyd_node *row, struct snmp_value *value)
 {
     static const char *const names[] = {"tcp", "udp", "sctp"};
-    const char *name = leaf_value(service_of(row), "protocol");
+    const int index = string_index(leaf_value(service_of(row), "protocol"), names, COUNT(names));
 
-    value->number = 4; /* none: a mark */
-    for (size_t i = 0; name && i < COUNT(names); i++) {
-        if (!strcmp(name, names[i]))
-            value->number = i + 1;
-    }
+    value->number = index < 0 ? 4 /* none: a mark */ : index + 1;
     return true;
 }
 
@@ -92,16 +89,9 @@ static bool persistence(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
-static unsigned long persistence_prefix(const struct lyd_node *row, unsigned long whole)
-{
-    const char *text = leaf_value(row, "persistence/prefix-length");
-
-    return text ? strtoul(text, NULL, 10) : whole;
-}
-
 static bool granularity_ipv4(const struct lyd_node *row, struct snmp_value *value)
 {
-    unsigned long prefix = persistence_prefix(row, 32);
+    unsigned long prefix = leaf_number_or(row, "persistence/prefix-length", 32);
 
     if (is_ipv6(row))
         return false;
@@ -113,7 +103,7 @@ static bool granularity_ipv4(const struct lyd_node *row, struct snmp_value *valu
 
 static bool granularity_ipv6(const struct lyd_node *row, struct snmp_value *value)
 {
-    value->number = persistence_prefix(row, 128);
+    value->number = leaf_number_or(row, "persistence/prefix-length", 128);
     return is_ipv6(row);
 }
 
@@ -121,10 +111,8 @@ static uint64_t count_real_servers(const struct lyd_node *row, bool alive)
 {
     uint64_t count = 0;
 
-    for (const struct lyd_node *child = lyd_child(row); child; child = child->next) {
-        if (child->schema && !strcmp(child->schema->name, "real-server"))
-            count += !alive || keepalived_is_alive(child);
-    }
+    CHILDREN(row, "real-server", real)
+        count += !alive || keepalived_is_alive(real);
     return count;
 }
 
@@ -142,9 +130,7 @@ static bool real_servers_up(const struct lyd_node *row, struct snmp_value *value
 
 static bool quorum(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *text = leaf_value(row, "health/quorum");
-
-    value->number = text ? strtoul(text, NULL, 10) : 1;
+    value->number = leaf_number_or(row, "health/quorum", 1);
     return true;
 }
 
@@ -162,9 +148,7 @@ static bool quorum_status(const struct lyd_node *row, struct snmp_value *value)
 
 static bool hysteresis(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *text = leaf_value(row, "health/hysteresis");
-
-    value->number = text ? strtoul(text, NULL, 10) : 0;
+    value->number = leaf_number(row, "health/hysteresis");
     return true;
 }
 

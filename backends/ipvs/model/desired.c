@@ -258,7 +258,7 @@ static enum outcome read_service(struct work *work, const struct ipvs_service_id
     if (outcome == DONE)
         outcome = read_name(work, "persistence/engine", service->engine, sizeof service->engine);
     service->flags = read_flags(leaf_value_or(node, "scheduler-flags", ""));
-    if (strcmp(leaf_value_or(node, "one-packet", "false"), "true") == 0)
+    if (leaf_flag(node, "one-packet"))
         service->flags |= IP_VS_SVC_F_ONEPACKET;
     read_persistence(node, service);
     work->method = leaf_value_or(node, "forwarding-method", "nat");

@@ -13,6 +13,7 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define LIMIT_MS 5000
@@ -44,8 +45,7 @@ static bool find_socket(pid_t process, const char *ending, struct sockaddr_un *a
         line[strcspn(line, "\n")] = '\0';
         const char *blank = strstr(line, " /");
         const size_t length = blank ? strlen(blank + 1) : 0;
-        found = blank && length >= strlen(ending) && length < sizeof address->sun_path &&
-                !strcmp(blank + 1 + length - strlen(ending), ending);
+        found = blank && length < sizeof address->sun_path && ends_with(blank + 1, ending);
         if (found)
             memcpy(address->sun_path, blank + 1, length + 1);
     }

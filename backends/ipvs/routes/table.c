@@ -13,7 +13,6 @@
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "base/array.h"
 
-#define DUMPS 100 /* The maximum number of attempts to get a dump that is not interrupted. */
 #define NEWS_SIZE 8192
 
 static int size_of(uint32_t family)
@@ -138,12 +137,8 @@ static int take_route(int fd, const struct nlmsghdr *msg, void *data)
 int ipvs_routes_read(int fd, void (*take)(void *arg, const struct ipvs_routes_key *key), void *arg)
 {
     struct rtmsg body = {.rtm_protocol = IPVS_ROUTES_PROTOCOL};
-    int error = EINTR;
-    for (int i = 0; i < DUMPS && error == EINTR; i++) {
-        struct nl_msg *msg = ipvs_route_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof body);
-        error = ipvs_route_ask(fd, msg, take_route, &(struct reading){take, arg});
-    }
-    return error;
+    return ipvs_route_dump(fd, RTM_GETROUTE, &body, sizeof body, take_route,
+                           &(struct reading){take, arg});
 }
 
 /* The monitor. */

@@ -7,15 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 uint64_t keepalived_vrrp_state(const char *name)
 {
     static const char *const names[] = {"initialize", "backup", "master", "fault"};
+    const int index = string_index(name, names, COUNT(names));
 
-    for (size_t i = 0; name && i < COUNT(names); i++) {
-        if (!strcmp(name, names[i]))
-            return i;
-    }
-    return 4;
+    return index < 0 ? 4 : (uint64_t)index;
 }
 
 bool keepalived_vrrp_state_of(const struct lyd_node *row, struct snmp_value *value)

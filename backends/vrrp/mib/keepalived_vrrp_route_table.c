@@ -3,9 +3,9 @@
  *
  * A column about a property is there where it is configured; one about its lock beside it.
  */
-#include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 #include "backends/vrrp/mib/tables.h"
 
@@ -13,9 +13,7 @@
 
 static bool scope(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *name = leaf_value(row, "scope");
-
-    value->number = keepalived_vrrp_scope(name ? name : "global");
+    value->number = keepalived_vrrp_scope(leaf_value_or(row, "scope", "global"));
     return true;
 }
 
@@ -40,9 +38,7 @@ static bool kind(const struct lyd_node *row, struct snmp_value *value)
 
 static bool table(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *name = leaf_value(row, "table");
-
-    return keepalived_vrrp_table(name ? name : "main", value);
+    return keepalived_vrrp_table(leaf_value_or(row, "table", "main"), value);
 }
 
 static bool protocol(const struct lyd_node *row, struct snmp_value *value)
@@ -52,27 +48,21 @@ static bool protocol(const struct lyd_node *row, struct snmp_value *value)
 
 static bool mtu_lock(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *locked = leaf_value(row, "mtu-lock");
-
-    value->number = locked && !strcmp(locked, "true") ? 1 : 2;
+    value->number = leaf_flag(row, "mtu-lock") ? 1 : 2;
     return leaf_value(row, "mtu");
 }
 
 /* These two are told in the kernel's units. */
 static bool rtt(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *milliseconds = leaf_value(row, "round-trip-time");
-
-    value->number = milliseconds ? strtoull(milliseconds, NULL, 10) * 8 : 0;
-    return milliseconds;
+    value->number = leaf_number(row, "round-trip-time") * 8;
+    return leaf_value(row, "round-trip-time");
 }
 
 static bool variance(const struct lyd_node *row, struct snmp_value *value)
 {
-    const char *milliseconds = leaf_value(row, "round-trip-variance");
-
-    value->number = milliseconds ? strtoull(milliseconds, NULL, 10) * 4 : 0;
-    return milliseconds;
+    value->number = leaf_number(row, "round-trip-variance") * 4;
+    return leaf_value(row, "round-trip-variance");
 }
 
 #define UNLOCKED(function, leaf)                                                                   \
@@ -151,8 +141,7 @@ const struct snmp_table keepalived_vrrp_route_table = {
 /* By their numbers, of which one may be 0; an index may not. */
 static uint32_t hop_number(const struct entry *entry, const struct lyd_node *row)
 {
-    const char *text = leaf_value(row, "number");
-    unsigned long number = text ? strtoul(text, NULL, 10) : 0;
+    const uint64_t number = leaf_number(row, "number");
 
     return number ? (uint32_t)number : UINT8_MAX + 1;
 }

@@ -203,9 +203,8 @@ static bool write_known(struct generation *generation, const struct entry *entry
 
 static enum outcome write_instances(struct generation *generation, struct error *err)
 {
-    size_t count, first = vrrp_range_of(generation, VRRP_INSTANCE, &count), at = 0;
-    for (size_t i = first; i < first + count; i++) {
-        const struct entry *entry = generation->snapshot->entries[i];
+    size_t at = 0;
+    EACH_ENTRY(generation->schema, generation->snapshot, VRRP_INSTANCE, entry) {
         if (!is_written(generation, entry->node))
             continue;
         bool grouped = vrrp_group_of(&generation->members, leaf_value(entry->node, "name")) != NULL;
@@ -240,15 +239,12 @@ static enum outcome refuse_second(const struct generation *generation, const str
 static enum outcome write_group(struct generation *generation, const struct lyd_node *group,
                                 struct error *err)
 {
-    const struct lyd_node *child;
     size_t members = 0;
-    LY_LIST_FOR(lyd_child(group), child)
-    {
-        const char *name = vrrp_is_child(child, "member") ? lyd_get_value(child) : NULL;
+    CHILDREN(group, "member", member) {
+        const char *name = lyd_get_value(member);
         const struct lyd_node *instance =
-            name ? lookup_node(generation->schema, generation->snapshot, VRRP_INSTANCE, name)
-                 : NULL;
-        if (name && refuse_second(generation, group, name, err) != DONE)
+            lookup_node(generation->schema, generation->snapshot, VRRP_INSTANCE, name);
+        if (refuse_second(generation, group, name, err) != DONE)
             return REFUSED;
         if (!instance || !is_written(generation, instance))
             continue;
@@ -273,13 +269,10 @@ static enum outcome write_group(struct generation *generation, const struct lyd_
 
 static enum outcome write_groups(struct generation *generation, struct error *err)
 {
-    size_t count, first = vrrp_range_of(generation, VRRP_GROUP, &count);
-    enum outcome outcome = DONE;
-    for (size_t i = first; i < first + count && outcome == DONE; i++) {
-        const struct lyd_node *group = generation->snapshot->entries[i]->node;
-        outcome = write_group(generation, group, err);
-    }
-    return outcome;
+    EACH_ENTRY(generation->schema, generation->snapshot, VRRP_GROUP, entry)
+        if (write_group(generation, entry->node, err) != DONE)
+            return REFUSED;
+    return DONE;
 }
 
 /* All of it. */

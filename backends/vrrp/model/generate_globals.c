@@ -8,18 +8,6 @@
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/generation.h"
 
-static bool is_zero(const char *value)
-{
-    return !value || !strcmp(value, "0") || !strcmp(value, "0.0");
-}
-
-static void write_seconds(const struct generation *generation, const char *keyword,
-                          const struct lyd_node *node, const char *leaf)
-{
-    if (!is_zero(leaf_value(node, leaf)))
-        vrrp_write_word(generation, keyword, node, leaf);
-}
-
 static void write_scripts(const struct generation *generation, const struct lyd_node *top)
 {
     const char *user = leaf_value(top, "script-user"), *group = leaf_value(top, "script-group");
@@ -50,7 +38,6 @@ static void write_process(const struct generation *generation, const struct lyd_
         {"buffers/receive-multiplier", "vrrp_rx_bufs_multiplier"},
         {0}};
     const char *policy = leaf_value(top, "buffers/receive-policy");
-    const struct lyd_node *child;
     bool any = false;
     vrrp_write_words(generation, top, words);
     vrrp_write_flag(generation, "vrrp_no_swap", top, "scheduling/no-swap");
@@ -60,10 +47,7 @@ static void write_process(const struct generation *generation, const struct lyd_
     if (policy)
         vrrp_write_line(generation, top, "buffers/receive-policy", "vrrp_rx_bufs_policy %s",
                         strcmp(policy, "mtu") ? "ADVERT" : "MTU");
-    LY_LIST_FOR(lyd_child(child_node(top, "scheduling")), child)
-    {
-        if (!vrrp_is_child(child, "cpu"))
-            continue;
+    CHILDREN(child_node(top, "scheduling"), "cpu", child) {
         if (!any)
             vrrp_mark(generation, top, "scheduling/cpu");
         fprintf(generation->out, "%s %s", any ? "" : "    vrrp_cpu_affinity", lyd_get_value(child));
@@ -82,9 +66,9 @@ static void write_protocol(const struct generation *generation, const struct lyd
                                                 {0}};
     vrrp_write_words(generation, top, words);
     vrrp_write_time(generation, "vrrp_startup_delay", top, "startup-delay");
-    write_seconds(generation, "vrrp_garp_interval", top, "announcements/arp-interval");
-    write_seconds(generation, "vrrp_gna_interval", top,
-                  "announcements/neighbor-advertisement-interval");
+    vrrp_write_seconds(generation, "vrrp_garp_interval", top, "announcements/arp-interval");
+    vrrp_write_seconds(generation, "vrrp_gna_interval", top,
+                       "announcements/neighbor-advertisement-interval");
     vrrp_write_flag(generation, "vrrp_min_garp", top, "announcements/minimal");
     vrrp_write_flag(generation, "vrrp_strict", top, "strict");
     vrrp_write_flag(generation, "log_unknown_vrids", top, "log-unknown-routers");
@@ -98,21 +82,14 @@ static void write_protocol(const struct generation *generation, const struct lyd
 
 static void write_rates(const struct generation *generation, const struct lyd_node *announcements)
 {
-    const struct lyd_node *group, *child;
-    LY_LIST_FOR(lyd_child(announcements), group)
-    {
-        if (!vrrp_is_child(group, "group"))
-            continue;
+    CHILDREN(announcements, "group", group) {
         vrrp_mark(generation, group, NULL);
         fputs("garp_group {\n", generation->out);
-        write_seconds(generation, "garp_interval", group, "arp-interval");
-        write_seconds(generation, "gna_interval", group, "neighbor-advertisement-interval");
+        vrrp_write_seconds(generation, "garp_interval", group, "arp-interval");
+        vrrp_write_seconds(generation, "gna_interval", group, "neighbor-advertisement-interval");
         vrrp_write_line(generation, group, "interface", "interfaces {");
-        LY_LIST_FOR(lyd_child(group), child)
-        {
-            if (vrrp_is_child(child, "interface"))
-                fprintf(generation->out, "        %s\n", lyd_get_value(child));
-        }
+        CHILDREN(group, "interface", child)
+            fprintf(generation->out, "        %s\n", lyd_get_value(child));
         fputs("    }\n}\n", generation->out);
     }
 }
@@ -175,18 +152,6 @@ static void write_delay(const struct generation *generation, const struct lyd_no
             leaf_value(node, "down"), up ? up : "");
 }
 
-static void write_block(const struct generation *generation, const char *path, const char *block,
-                        void (*write)(const struct generation *, const struct lyd_node *))
-{
-    size_t count;
-    vrrp_range_of(generation, path, &count);
-    if (!count)
-        return;
-    fprintf(generation->out, "%s {\n", block);
-    vrrp_write_list(generation, path, write);
-    fputs("}\n", generation->out);
-}
-
 void vrrp_write_globals(const struct generation *generation)
 {
     const struct lyd_node *top =
@@ -208,5 +173,6 @@ void vrrp_write_globals(const struct generation *generation)
     if (top && child_node(top, "announcements"))
         write_rates(generation, child_node(top, "announcements"));
     write_polls(generation);
-    write_block(generation, VRRP_TOP "/interface-delay", "interface_up_down_delays", write_delay);
+    vrrp_write_block(generation, VRRP_TOP "/interface-delay", "interface_up_down_delays",
+                     write_delay);
 }

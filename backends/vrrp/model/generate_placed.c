@@ -15,14 +15,13 @@ const char *vrrp_ipvlan_of(const struct lyd_node *instance, char name[VRRP_INTER
 {
     const struct lyd_node *ipvlan = child_node(instance, "ipvlan");
     const char *own = leaf_value(ipvlan, "interface");
-    const char *family = leaf_value(instance, "address-family");
     if (!ipvlan)
         return NULL;
     if (own)
         snprintf(name, VRRP_INTERFACE_ROOM, "%s", own);
     else
         snprintf(name, VRRP_INTERFACE_ROOM, "vrrp%s.%s",
-                 family && !strcmp(family, "ipv6") ? "6" : "",
+                 leaf_is(instance, "address-family", "ipv6") ? "6" : "",
                  leaf_value(instance, "virtual-router-id"));
     return name;
 }
@@ -137,11 +136,7 @@ static void write_hop(const struct generation *generation, const struct lyd_node
 
 static void write_hops(const struct generation *generation, const struct lyd_node *route)
 {
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(route), child)
-    {
-        if (!vrrp_is_child(child, "next-hop"))
-            continue;
+    CHILDREN(route, "next-hop", child) {
         fputs(" nexthop", generation->out);
         write_hop(generation, child);
         fprintf(generation->out, " weight %s", leaf_value(child, "weight"));
@@ -335,19 +330,6 @@ void vrrp_write_placed(const struct generation *generation, const struct lyd_nod
 
 /* Static ones. */
 
-static void write_static_block(const struct generation *generation, const char *path,
-                               const char *block,
-                               void (*write)(const struct generation *, const struct lyd_node *))
-{
-    size_t count;
-    vrrp_range_of(generation, path, &count);
-    if (!count)
-        return;
-    fprintf(generation->out, "%s {\n", block);
-    vrrp_write_list(generation, path, write);
-    fputs("}\n", generation->out);
-}
-
 static void write_member(const struct generation *generation, const struct lyd_node *member)
 {
     fprintf(generation->out, "        \"%s\"\n", lyd_get_value(member));
@@ -363,7 +345,7 @@ static void write_track_group(const struct generation *generation, const struct 
 void vrrp_write_static(const struct generation *generation)
 {
     vrrp_write_list(generation, VRRP_TOP "/track-group", write_track_group);
-    write_static_block(generation, VRRP_TOP "/static-address", "static_ipaddress", write_address);
+    vrrp_write_block(generation, VRRP_TOP "/static-address", "static_ipaddress", write_address);
     write_static_routes(generation);
-    write_static_block(generation, VRRP_TOP "/static-rule", "static_rules", write_rules);
+    vrrp_write_block(generation, VRRP_TOP "/static-rule", "static_rules", write_rules);
 }

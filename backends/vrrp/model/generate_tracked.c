@@ -11,12 +11,6 @@
 
 /* Definitions. */
 
-static bool is_zero(const struct lyd_node *node, const char *leaf)
-{
-    const char *value = leaf_value(node, leaf);
-    return !value || !strcmp(value, "0") || !strcmp(value, "0.0");
-}
-
 static void write_script(const struct generation *generation, const struct lyd_node *node)
 {
     static const struct vrrp_keyword words[] = {
@@ -52,10 +46,8 @@ static void write_process(const struct generation *generation, const struct lyd_
         vrrp_write_line(generation, node, "match", "param_match %s", match);
     vrrp_write_word(generation, "quorum", node, "quorum");
     vrrp_write_word(generation, "quorum_max", node, "maximum");
-    if (!is_zero(node, "start-delay"))
-        vrrp_write_word(generation, "fork_delay", node, "start-delay");
-    if (!is_zero(node, "end-delay"))
-        vrrp_write_word(generation, "terminate_delay", node, "end-delay");
+    vrrp_write_seconds(generation, "fork_delay", node, "start-delay");
+    vrrp_write_seconds(generation, "terminate_delay", node, "end-delay");
     fputs("}\n", generation->out);
 }
 
@@ -89,9 +81,8 @@ static bool tracks(const struct entry *entry, const char *list, const char *name
 /* Each virtual server that anything tracks, once. */
 static bool is_tracked(const struct generation *generation, const char *list, const char *name)
 {
-    size_t count, first = vrrp_range_of(generation, list, &count);
-    for (size_t i = first; i < first + count; i++)
-        if (tracks(generation->snapshot->entries[i], "track-virtual-server", name))
+    EACH_ENTRY(generation->schema, generation->snapshot, list, entry)
+        if (tracks(entry, "track-virtual-server", name))
             return true;
     return false;
 }
@@ -100,23 +91,20 @@ static bool is_tracked(const struct generation *generation, const char *list, co
 static bool any_tracks(const struct generation *generation, const char *what)
 {
     static const char *const lists[] = {VRRP_INSTANCE, VRRP_GROUP};
-    for (size_t list = 0; list < 2; list++) {
-        size_t count, first = vrrp_range_of(generation, lists[list], &count);
-        for (size_t i = first; i < first + count; i++)
-            if (child_node(generation->snapshot->entries[i]->node, what))
+    for (size_t list = 0; list < 2; list++)
+        EACH_ENTRY(generation->schema, generation->snapshot, lists[list], entry)
+            if (child_node(entry->node, what))
                 return true;
-    }
     return false;
 }
 
 static void write_virtual_servers(const struct generation *generation)
 {
-    size_t count, first = vrrp_range_of(
-                      generation, "/noria-virtual-server:virtual-servers/virtual-server", &count);
     if (!any_tracks(generation, "track-virtual-server"))
         return;
-    for (size_t i = first; i < first + count; i++) {
-        const char *name = leaf_value(generation->snapshot->entries[i]->node, "name");
+    EACH_ENTRY(generation->schema, generation->snapshot,
+               "/noria-virtual-server:virtual-servers/virtual-server", entry) {
+        const char *name = leaf_value(entry->node, "name");
         if (is_tracked(generation, VRRP_INSTANCE, name) || is_tracked(generation, VRRP_GROUP, name))
             vrrp_write_own_file(generation, VRRP_QUORUM, name);
     }
@@ -135,15 +123,10 @@ static bool is_defined(const struct generation *generation, size_t first, size_t
 static void write_volumes(const struct generation *generation)
 {
     size_t count, first = vrrp_range_of(generation, VRRP_INSTANCE, &count);
-    for (size_t i = first; i < first + count; i++) {
-        const struct lyd_node *child;
-        LY_LIST_FOR(lyd_child(generation->snapshot->entries[i]->node), child)
-        {
-            if (vrrp_is_child(child, "track-volume") &&
-                !is_defined(generation, first, i, leaf_value(child, "resource")))
+    for (size_t i = first; i < first + count; i++)
+        CHILDREN(generation->snapshot->entries[i]->node, "track-volume", child)
+            if (!is_defined(generation, first, i, leaf_value(child, "resource")))
                 vrrp_write_own_file(generation, VRRP_VOLUME, leaf_value(child, "resource"));
-        }
-    }
 }
 
 /*
@@ -208,7 +191,7 @@ static void track_bfd(const struct generation *generation, const struct lyd_node
 /* Those of the operator, and the one that knows whether the agent is gone: it succeeds then. */
 static void track_scripts(const struct generation *generation, const struct lyd_node *node)
 {
-    const struct lyd_node *child, *agent = child_node(node, "track-agent");
+    const struct lyd_node *agent = child_node(node, "track-agent");
     bool any = agent || child_node(node, "track-script");
     if (any)
         fputs("    track_script {\n", generation->out);
@@ -217,10 +200,7 @@ static void track_scripts(const struct generation *generation, const struct lyd_
         fprintf(generation->out, "        \"" VRRP_OWN VRRP_AGENT "\" weight %s reverse\n",
                 weight + (*weight == '-'));
     }
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!vrrp_is_child(child, "track-script"))
-            continue;
+    CHILDREN(node, "track-script", child) {
         vrrp_mark(generation, child, NULL);
         fprintf(generation->out, "        \"%s\"", leaf_value(child, "script"));
         write_weight(generation, child);

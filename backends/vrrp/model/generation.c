@@ -78,6 +78,13 @@ void vrrp_write_word(const struct generation *generation, const char *keyword,
         vrrp_write_line(generation, node, leaf, "%s %s", keyword, value);
 }
 
+void vrrp_write_seconds(const struct generation *generation, const char *keyword,
+                        const struct lyd_node *node, const char *leaf)
+{
+    if (!leaf_is(node, leaf, "0") && !leaf_is(node, leaf, "0.0"))
+        vrrp_write_word(generation, keyword, node, leaf);
+}
+
 void vrrp_write_quoted(const struct generation *generation, const char *keyword,
                        const struct lyd_node *node, const char *leaf)
 {
@@ -203,28 +210,31 @@ void vrrp_write_each(const struct generation *generation, const struct lyd_node 
                      const char *list, const char *block,
                      void (*write)(const struct generation *, const struct lyd_node *))
 {
-    const struct lyd_node *child;
-    bool any = false;
-    LY_LIST_FOR(lyd_child(node), child)
-    {
-        if (!vrrp_is_child(child, list))
-            continue;
-        if (!any)
-            vrrp_write_line(generation, node, list, "%s {", block);
-        any = true;
+    if (!child_node(node, list))
+        return;
+    vrrp_write_line(generation, node, list, "%s {", block);
+    CHILDREN(node, list, child) {
         vrrp_mark(generation, child, NULL);
         write(generation, child);
     }
-    if (any)
-        fputs("    }\n", generation->out);
+    fputs("    }\n", generation->out);
 }
 
 void vrrp_write_list(const struct generation *generation, const char *path,
                      void (*write)(const struct generation *, const struct lyd_node *))
 {
-    size_t count, first = vrrp_range_of(generation, path, &count);
-    for (size_t i = first; i < first + count; i++) {
-        vrrp_mark(generation, generation->snapshot->entries[i]->node, NULL);
-        write(generation, generation->snapshot->entries[i]->node);
+    EACH_ENTRY(generation->schema, generation->snapshot, path, entry) {
+        vrrp_mark(generation, entry->node, NULL);
+        write(generation, entry->node);
     }
+}
+
+void vrrp_write_block(const struct generation *generation, const char *path, const char *block,
+                      void (*write)(const struct generation *, const struct lyd_node *))
+{
+    if (!lookup_list(generation->schema, generation->snapshot, path).count)
+        return;
+    fprintf(generation->out, "%s {\n", block);
+    vrrp_write_list(generation, path, write);
+    fputs("}\n", generation->out);
 }

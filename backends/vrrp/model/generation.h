@@ -77,6 +77,10 @@ void vrrp_write_time(const struct generation *generation, const char *keyword,
 void vrrp_write_word(const struct generation *generation, const char *keyword,
                      const struct lyd_node *node, const char *leaf);
 
+/** Like vrrp_write_word(), for a number of seconds. Nothing is written for 0. */
+void vrrp_write_seconds(const struct generation *generation, const char *keyword,
+                        const struct lyd_node *node, const char *leaf);
+
 /** Like vrrp_write_word(), but quote the value. */
 void vrrp_write_quoted(const struct generation *generation, const char *keyword,
                        const struct lyd_node *node, const char *leaf);
@@ -126,6 +130,10 @@ void vrrp_write_each(const struct generation *generation, const struct lyd_node 
 /** Call `write` for each entry of the list at `path`. */
 void vrrp_write_list(const struct generation *generation, const char *path,
                      void (*write)(const struct generation *, const struct lyd_node *));
+
+/** Like vrrp_write_list(), but within a top-level block. An empty list gives no block. */
+void vrrp_write_block(const struct generation *generation, const char *path, const char *block,
+                      void (*write)(const struct generation *, const struct lyd_node *));
 
 /* generate_tracked.c: the tracked objects, and the references to them in instances and groups. */
 
