@@ -211,7 +211,6 @@ struct view_row {
 struct view_rows {
     struct view_row *list;
     size_t count, room;
-    bool failed; /**< Never set. */
 };
 
 /**

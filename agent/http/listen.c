@@ -1,7 +1,6 @@
 #include "agent/http/listen.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <unistd.h>
 
 #include "base/ip_address.h"

@@ -21,9 +21,7 @@ struct ly_ctx *api_context_new(void);
  */
 struct lyd_node *api_state_new(const struct ly_ctx *own);
 
-/**
- * Add RESTCONF's own modules to the YANG library, if the trees contain it.
- */
+/** Add RESTCONF's own modules to the YANG library, if the trees contain it. */
 void api_add_modules(const struct ly_ctx *own, struct lyd_node *trees);
 
 /** GET /.well-known/host-meta (RFC 8040, 3.1). */
