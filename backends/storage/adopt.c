@@ -225,17 +225,15 @@ static char *read_resources(void)
 
 enum outcome storage_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err)
 {
-    struct lvm_report *report = read_report();
+    AUTO_REPORT struct lvm_report *report = read_report();
     struct kernel_view *view = report ? kernel_view_read() : NULL;
-    char *resources = NULL;
+    AUTO_FREE char *resources = NULL;
     if (report && report->group_count && kernel_daemon_runs("/run/corosync.pid", "corosync"))
         resources = read_resources();
     struct adoption adoption = {.schema = schema, .view = view, .resources = resources};
     for (size_t i = 0; report && i < report->group_count; i++)
         add_group(&adoption, &report->groups[i]);
-    free(resources);
     kernel_view_free(view);
-    lvm_report_unref(report);
     *tree = adoption.failed ? NULL : adoption.top;
     if (!adoption.failed)
         return DONE;

@@ -120,7 +120,7 @@ static void run(struct storage_job *job)
                          *after = storage_group_read(storage, applied, node);
     struct storage_part part;
     struct storage_runtime runtime;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     storage_runtime_read(storage, given_up->name, &runtime);
     const bool resting = runtime.order.kind == STORAGE_ORDER_STOP;
     if (after && resting)
@@ -134,7 +134,6 @@ static void run(struct storage_job *job)
         snprintf(attempt->fault, sizeof(attempt->fault), "%s", error_message(&err));
     else if (storage_part_run(storage, &part, attempt->fault))
         memcpy(attempt->fault, part.fault, sizeof(attempt->fault));
-    error_clear(&err);
     storage_part_end(&part);
 }
 

@@ -236,13 +236,12 @@ static char *describe_left(const struct plan *plan)
 
 static void fail_part(struct plan *plan, const struct storage_part *part, const char *cause)
 {
-    char *left = describe_left(plan);
+    AUTO_FREE char *left = describe_left(plan);
     plan->outcome =
         fail(&plan->step->error, left ? TAG_ROLLBACK_FAILED : TAG_OPERATION_FAILED, STORAGE_TOP,
              "The volume group %s cannot be brought to this configuration: %s%s%s%s",
              part->wide.name, cause, left && *cause && cause[strlen(cause) - 1] != '.' ? "." : "",
              left ? " Not all could be undone: " : "", left ? left : "");
-    free(left);
 }
 
 /*
@@ -299,7 +298,7 @@ static void run_parts(struct storage_job *job)
 static void report_rollback(struct storage *storage, struct plan *plan)
 {
     struct backend_step *step = plan->step;
-    char *faults = NULL;
+    AUTO_FREE char *faults = NULL;
     for (size_t i = 0; i < plan->count; i++) {
         const struct storage_part *part = &plan->parts[i];
         if (part->notes)
@@ -312,7 +311,6 @@ static void report_rollback(struct storage *storage, struct plan *plan)
     }
     if (faults)
         fail(&step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", faults);
-    free(faults);
 }
 
 static void on_applied(struct storage_job *job)
@@ -419,10 +417,9 @@ static void revert_parts(struct storage_job *job)
     struct plan *plan = (struct plan *)job;
     undo_parts(job->storage, plan, plan->count);
     storage_applied_set(job->storage, plan->step->changes->before);
-    char *left = describe_left(plan);
+    AUTO_FREE char *left = describe_left(plan);
     plan->outcome =
         left ? fail(&plan->step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", left) : DONE;
-    free(left);
 }
 
 static void on_reverted(struct storage_job *job)

@@ -159,27 +159,25 @@ static char *read_begun(const struct storage *storage)
  */
 static void keep_begun(const struct storage *storage, const char *present)
 {
-    char *begun = read_begun(storage), path[PATH_MAX];
+    AUTO_FREE char *begun = read_begun(storage);
+    char path[PATH_MAX];
     begun_path(storage, path);
     if (!begun && !generated_text_put(GENERATED_RUN, path, present))
         log_error(AREA_STORAGE, "Cannot write %s: %s", path, strerror(errno));
-    free(begun);
 }
 
 bool storage_fencing_is_in_force(struct storage *storage)
 {
-    char *begun = read_begun(storage), *wanted = begun ? copy_conf(storage) : NULL;
-    const bool same = !begun || !strcmp(begun, wanted);
-    free(begun);
-    free(wanted);
-    return same;
+    AUTO_FREE char *begun = read_begun(storage);
+    AUTO_FREE char *wanted = begun ? copy_conf(storage) : NULL;
+    return !begun || !strcmp(begun, wanted);
 }
 
 /* Write dlm.conf. An existing file that Noria has not written is left unchanged. */
 bool storage_fencing_write(struct storage *storage, char text[512])
 {
-    char *wanted = copy_conf(storage);
-    char *present = file_read_at(AT_FDCWD, DLM_CONF, DLM_CONF_MAX, NULL);
+    AUTO_FREE char *wanted = copy_conf(storage);
+    AUTO_FREE char *present = file_read_at(AT_FDCWD, DLM_CONF, DLM_CONF_MAX, NULL);
     bool ours = !present || !*present || starts_with(present, "# Noria"), fine = true;
     if (!ours)
         log_warning(AREA_STORAGE, "%s is not Noria's: it says how nodes are fenced", DLM_CONF);
@@ -192,7 +190,5 @@ bool storage_fencing_write(struct storage *storage, char text[512])
     }
     if (fine)
         note_written(storage, wanted);
-    free(present);
-    free(wanted);
     return fine;
 }

@@ -25,10 +25,8 @@
 /* Read the first line of a small file. Return false if the file is missing or empty. */
 static bool read_line(const char *path, char *line, size_t size)
 {
-    FILE *file = fopen(path, "re");
+    AUTO_FCLOSE FILE *file = fopen(path, "re");
     bool found = file && fgets(line, (int)size, file);
-    if (file)
-        fclose(file);
     if (found)
         line[strcspn(line, "\n")] = 0;
     else
@@ -88,13 +86,11 @@ bool kernel_has_volume(const char *group, const char *volume)
 {
     char path[300], name[300];
     bool found = false;
-    DIR *folder = opendir("/sys/block");
+    AUTO_CLOSEDIR DIR *folder = opendir("/sys/block");
     for (struct dirent *entry; folder && !found && (entry = readdir(folder));) {
         snprintf(path, sizeof(path), "/sys/block/%s/dm/name", entry->d_name);
         found = read_line(path, name, sizeof(name)) && is_volume(name, group, volume);
     }
-    if (folder)
-        closedir(folder);
     return found;
 }
 
@@ -246,7 +242,7 @@ static bool find_gfs2(const struct kernel_mount *mount, char path[300])
     char link[320], number[32], found[32];
     bool is = false;
     snprintf(number, sizeof(number), "%u:%u", mount->major, mount->minor);
-    DIR *folder = opendir("/sys/fs/gfs2");
+    AUTO_CLOSEDIR DIR *folder = opendir("/sys/fs/gfs2");
     for (struct dirent *entry; folder && !is && (entry = readdir(folder));) {
         if (*entry->d_name == '.')
             continue;
@@ -254,8 +250,6 @@ static bool find_gfs2(const struct kernel_mount *mount, char path[300])
         snprintf(link, sizeof(link), "%s/device/dev", path);
         is = read_line(link, found, sizeof(found)) && !strcmp(found, number);
     }
-    if (folder)
-        closedir(folder);
     return is;
 }
 
@@ -283,14 +277,12 @@ bool kernel_members_read(const char *lockspace, struct kernel_members *members)
 {
     char path[300];
     snprintf(path, sizeof(path), SPACES "/%.200s/nodes", lockspace);
-    DIR *folder = opendir(path);
+    AUTO_CLOSEDIR DIR *folder = opendir(path);
     members->count = 0;
     for (struct dirent *entry; folder && (entry = readdir(folder));)
         if (isdigit((unsigned char)*entry->d_name) && members->count < COUNT(members->nodes))
             members->nodes[members->count++] = (uint32_t)strtoul(entry->d_name, NULL, 10);
-    if (folder)
-        closedir(folder);
-    return folder;
+    return folder != NULL;
 }
 
 char *kernel_lockspaces(void)
@@ -324,25 +316,21 @@ uint32_t kernel_own_node(void)
 {
     char path[320];
     uint32_t own = 0;
-    DIR *folder = opendir(NODES);
+    AUTO_CLOSEDIR DIR *folder = opendir(NODES);
     for (struct dirent *entry; folder && !own && (entry = readdir(folder));) {
         snprintf(path, sizeof(path), NODES "/%s/local", entry->d_name);
         if (read_number(path))
             own = (uint32_t)strtoul(entry->d_name, NULL, 10);
     }
-    if (folder)
-        closedir(folder);
     return own;
 }
 
 unsigned kernel_count_nodes(void)
 {
     unsigned count = 0;
-    DIR *folder = opendir(NODES);
+    AUTO_CLOSEDIR DIR *folder = opendir(NODES);
     for (struct dirent *entry; folder && (entry = readdir(folder));)
         count += isdigit((unsigned char)*entry->d_name) != 0;
-    if (folder)
-        closedir(folder);
     return count;
 }
 

@@ -3,7 +3,6 @@
  * changed until this node reboots.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
@@ -17,10 +16,9 @@
 const char *storage_adopt_option(struct storage *storage)
 {
     char version[32] = "";
-    char *output = tool_read(ARGUMENTS("lvmlockd", "--version"), &storage->ending);
+    AUTO_FREE char *output = tool_read(ARGUMENTS("lvmlockd", "--version"), &storage->ending);
     if (output)
         sscanf(output, "lvmlockd version: %31[0-9.]", version);
-    free(output);
     const bool waits = strverscmp(version, LVMLOCKD_WAITS_FROM) >= 0 &&
                        strverscmp(version, LVMLOCKD_WAITS_TO) <= 0;
     return waits ? "0" : "1";
@@ -55,25 +53,22 @@ static bool leave_idle_lockspace(struct storage *storage, const struct storage_g
                                  char text[512])
 {
     char known[STORAGE_NAME_SIZE + 24], lock[STORAGE_NAME_SIZE + 16], space[STORAGE_NAME_SIZE + 16];
-    char *info = tool_read(ARGUMENTS("lvmlockctl", "--info"), &storage->ending);
-    char *status = tool_read(ARGUMENTS("sanlock", "client", "status"), &storage->ending);
+    AUTO_FREE char *info = tool_read(ARGUMENTS("lvmlockctl", "--info"), &storage->ending);
+    AUTO_FREE char *status = tool_read(ARGUMENTS("sanlock", "client", "status"), &storage->ending);
     snprintf(known, sizeof(known), "LS sanlock lvm_%s\n", group->name);
     snprintf(lock, sizeof(lock), "\nr lvm_%s:", group->name);
     snprintf(space, sizeof(space), "\ns lvm_%s:", group->name);
     const char *line = status ? strstr(status, space) : NULL;
-    bool idle = info && line && !strstr(info, known) && !strstr(status, lock), fine = true;
+    bool idle = info && line && !strstr(info, known) && !strstr(status, lock);
     for (size_t i = 0; idle && i < group->volume_count; i++)
         idle = !kernel_has_volume(group->name, group->volumes[i].name);
-    if (idle) {
-        struct command tool = {0};
-        line += strlen("\ns ");
-        command_add(&tool, "sanlock", "client", "rem_lockspace", "-s");
-        command_format(&tool, "%.*s", (int)strcspn(line, " \n"), line);
-        fine = tool_do(&tool, TOOL_WRITES_MS, &storage->ending, text);
-    }
-    free(info);
-    free(status);
-    return fine;
+    if (!idle)
+        return true;
+    struct command tool = {0};
+    line += strlen("\ns ");
+    command_add(&tool, "sanlock", "client", "rem_lockspace", "-s");
+    command_format(&tool, "%.*s", (int)strcspn(line, " \n"), line);
+    return tool_do(&tool, TOOL_WRITES_MS, &storage->ending, text);
 }
 
 static void adopt_group(struct storage *storage, const struct storage_group *group)
@@ -94,12 +89,10 @@ static void adopt_group(struct storage *storage, const struct storage_group *gro
 
 void storage_adopt_locks(struct storage *storage)
 {
-    struct snapshot *running = agent_running(storage->backend->agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(storage->backend->agent);
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
-        struct storage_group *group = storage_group_read(storage, running, entry->node);
+        AUTO_GROUP struct storage_group *group = storage_group_read(storage, running, entry->node);
         if (group->shared && !group->lent && kernel_has_locks(group))
             adopt_group(storage, group);
-        storage_group_free(group);
     }
-    snapshot_unref(running);
 }

@@ -28,7 +28,7 @@ void storage_lock_owner_add(const struct storage *storage, const struct storage_
 void storage_lock_owner_note(struct storage *storage, const struct storage_part *part,
                              const struct storage_volume *volume, bool holds)
 {
-    struct lvm_report *report = storage_report_take(storage);
+    AUTO_REPORT struct lvm_report *report = storage_report_take(storage);
     const struct lvm_volume *there =
         lvm_volume_find(lvm_group_find(report, part->wide.name), volume->name);
     char text[512];
@@ -43,7 +43,6 @@ void storage_lock_owner_note(struct storage *storage, const struct storage_part 
     command_format(&tool, "%s/%s", part->wide.name, volume->name);
     /* Ignore a failure: the tag is only informational. */
     tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, text);
-    lvm_report_unref(report);
 }
 
 /* Locks of sanlock. */
@@ -104,7 +103,7 @@ bool storage_lock_owner_explain(struct storage *storage, const struct storage_pa
     struct sanlock_host host;
     if (!strstr(text, "locked by other host"))
         return false;
-    struct lvm_report *report = storage_report_read(storage, part);
+    AUTO_REPORT struct lvm_report *report = storage_report_read(storage, part);
     const struct lvm_volume *there =
         lvm_volume_find(lvm_group_find(report, part->wide.name), volume->name);
     const bool known = there && *there->holder && strcmp(there->holder, storage->host) != 0;
@@ -127,6 +126,5 @@ bool storage_lock_owner_explain(struct storage *storage, const struct storage_pa
         snprintf(text + length, 512 - (size_t)length,
                  " If that node is lost, sanlock ends its locks %u seconds after the loss.",
                  host.dead);
-    lvm_report_unref(report);
     return lost;
 }

@@ -18,18 +18,17 @@ static enum outcome read_groups(struct backend *backend, const struct snapshot *
 {
     struct storage *storage = backend->data;
     const struct entry_list list = lookup_list(backend->schema, running, STORAGE_GROUP);
-    struct lvm_report *report = list.count ? storage_report_take(storage) : NULL;
+    AUTO_REPORT struct lvm_report *report = list.count ? storage_report_take(storage) : NULL;
     struct kernel_view *view = report ? kernel_view_read() : NULL;
     atomic_store(&storage->wanted, true);
     for (size_t i = 0; view && i < list.count; i++) {
-        struct storage_group *group = storage_group_new(list.entries[i]->node, storage->host);
+        AUTO_GROUP struct storage_group *group =
+            storage_group_new(list.entries[i]->node, storage->host);
         const struct lvm_group *there = lvm_group_find(report, group->name);
         if (there)
             add(storage, table, group, there, view);
-        storage_group_free(group);
     }
     kernel_view_free(view);
-    lvm_report_unref(report);
     return DONE;
 }
 

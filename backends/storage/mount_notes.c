@@ -3,10 +3,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/core/agent.h"
 #include "base/file.h"
@@ -31,26 +29,22 @@ void mount_note_write(const struct storage *storage, const char *group,
                       const struct storage_volume *volume, bool in_force)
 {
     const char *options = in_force ? volume->options : NOT_KNOWN;
-    const int folder = open_folder(storage, group, true);
+    AUTO_CLOSE const int folder = open_folder(storage, group, true);
     /* The temporary name "new note" cannot clash with a volume: LVM allows no space in a name. */
     if (folder < 0 || !file_replace(folder, volume->name, "new note", options, strlen(options)))
         log_warning(AREA_STORAGE, "the mount options of %s/%s cannot be noted: %s", group,
                     volume->name, strerror(errno));
-    if (folder >= 0)
-        close(folder);
 }
 
 void mount_notes_read(const struct storage *storage, struct storage_group *group)
 {
-    const int folder = open_folder(storage, group->name, false);
+    AUTO_CLOSE const int folder = open_folder(storage, group->name, false);
     if (folder < 0)
         return;
     for (size_t i = 0; i < group->volume_count; i++) {
         struct storage_volume *volume = &group->volumes[i];
-        char *options = file_read_at(folder, volume->name, sizeof(volume->options), NULL);
+        AUTO_FREE char *options = file_read_at(folder, volume->name, sizeof(volume->options), NULL);
         if (options)
             snprintf(volume->options, sizeof(volume->options), "%s", options);
-        free(options);
     }
-    close(folder);
 }

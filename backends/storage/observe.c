@@ -3,7 +3,6 @@
  * such as faults from it, and publishes these. Runs on the watcher thread. Only that thread changes
  * storage->usages and storage->waits, so it reads them without the lock.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -63,8 +62,8 @@ static void observe_group(const struct sources *from, struct storage_group_seen 
 {
     struct storage *storage = from->storage;
     const struct storage_answers *answers = &storage->answers;
-    struct storage_group *group = storage_group_read(storage, from->running, seen.node);
-    struct storage_volume_seen *volumes = xcalloc(group->volume_count, sizeof(*volumes));
+    AUTO_GROUP struct storage_group *group = storage_group_read(storage, from->running, seen.node);
+    AUTO_FREE struct storage_volume_seen *volumes = xcalloc(group->volume_count, sizeof(*volumes));
     seen.group = group;
     seen.volumes = volumes;
     seen.there = lvm_group_find(from->report, group->name);
@@ -83,8 +82,6 @@ static void observe_group(const struct sources *from, struct storage_group_seen 
         locks->needed = true;
         locks->starting = locks->starting || !seen.runtime.known || seen.changing;
     }
-    storage_group_free(group);
-    free(volumes);
 }
 
 static void observe_locks(const struct sources *from, struct storage_locks_seen *seen)

@@ -73,23 +73,20 @@ static void on_given(void *arg, enum outcome outcome, struct error *err)
  */
 static enum outcome check_order(struct storage *storage, struct backend_call *call, bool stops)
 {
-    struct snapshot *running = agent_running(storage->backend->agent);
-    struct storage_group *group = storage_group_read(
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(storage->backend->agent);
+    AUTO_GROUP struct storage_group *group = storage_group_read(
         storage, running,
         storage_group_find(storage, running, leaf_value(lyd_parent(call->request), "name")));
-    enum outcome outcome = DONE;
     char text[512];
     if (group && group->lent)
-        outcome = refuse(&call->error, TAG_OPERATION_FAILED, NULL,
-                         "The cluster manager activates and mounts this volume group. Put the node "
-                         "into standby there, or stop the resources whose names begin with "
-                         "storage-.");
-    for (size_t i = 0; outcome == DONE && stops && group && i < group->volume_count; i++)
+        return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                      "The cluster manager activates and mounts this volume group. Put the node "
+                      "into standby there, or stop the resources whose names begin with "
+                      "storage-.");
+    for (size_t i = 0; stops && group && i < group->volume_count; i++)
         if (storage_is_held(group->name, group->volumes[i].name, text))
-            outcome = refuse(&call->error, TAG_IN_USE, NULL, "%s", text);
-    storage_group_free(group);
-    snapshot_unref(running);
-    return outcome;
+            return refuse(&call->error, TAG_IN_USE, NULL, "%s", text);
+    return DONE;
 }
 
 static void give(struct backend *backend, struct backend_call *call, enum storage_order kind)

@@ -3,7 +3,6 @@
  * manager. Also finds the configured objects that are built on a logical volume.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -93,11 +92,10 @@ enum outcome storage_check_owners(const struct schema *schema, const struct snap
  */
 enum outcome storage_check_lvm_conf(struct storage *storage, struct error *err)
 {
-    char *setting =
+    AUTO_FREE char *setting =
         tool_read(ARGUMENTS("lvm", "lvmconfig", "--typeconfig", "full", "global/use_lvmlockd"),
                   &storage->ending);
     const bool off = setting && strstr(setting, "use_lvmlockd=0");
-    free(setting);
     if (!off || !storage_runs_lvmlockd())
         return DONE;
     return refuse(err, TAG_INVALID_VALUE, STORAGE_TOP "/cluster-resources",

@@ -135,11 +135,10 @@ static void add_strays(struct storage_group *wide, const struct lvm_group *there
  */
 static void find_anywhere(struct storage *storage, const char *name, char device[STORAGE_PATH_SIZE])
 {
-    char *devices = storage_find_disks(storage, "vg_name", name);
+    AUTO_FREE char *devices = storage_find_disks(storage, "vg_name", name);
     const char *found = devices ? strchr(devices, '/') : NULL;
     snprintf(device, STORAGE_PATH_SIZE, "%s", found ? found : "");
     device[strcspn(device, " \n")] = 0;
-    free(devices);
 }
 
 /*
@@ -443,12 +442,10 @@ bool storage_part_run(struct storage *storage, struct storage_part *part, char t
 static bool is_back(struct storage *storage, const struct storage_part *part,
                     const struct storage_step *step)
 {
-    struct snapshot *applied = storage_applied(storage);
-    struct storage_group *group =
+    AUTO_SNAPSHOT struct snapshot *applied = storage_applied(storage);
+    AUTO_GROUP struct storage_group *group =
         storage_group_read(storage, applied, storage_group_find(storage, applied, part->wide.name));
     bool back = group && (!step->volume || storage_volume_find(group, step->volume->name));
-    storage_group_free(group);
-    snapshot_unref(applied);
     if (back)
         log_notice(AREA_STORAGE, "%s%s%s is configured again, and keeps its data", part->wide.name,
                    step->volume ? "/" : "", step->volume ? step->volume->name : "");

@@ -47,7 +47,7 @@ static bool begin(struct storage *storage, struct reconcile *reconcile)
 static void run(struct storage_job *job)
 {
     struct reconcile *reconcile = (struct reconcile *)job;
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     if (!begin(job->storage, reconcile))
         return;
     /*
@@ -61,7 +61,6 @@ static void run(struct storage_job *job)
         snprintf(reconcile->fault, sizeof(reconcile->fault), "%s", error_message(&err));
     else if (storage_part_run(job->storage, &reconcile->part, reconcile->fault))
         memcpy(reconcile->fault, reconcile->part.fault, sizeof(reconcile->fault));
-    error_clear(&err);
     const size_t length = strlen(reconcile->fault);
     if (reconcile->creates && reconcile->part.left)
         snprintf(reconcile->fault + length, sizeof(reconcile->fault) - length,
@@ -115,7 +114,7 @@ static void leave(struct storage *storage, const struct snapshot *running,
     struct storage_part part;
     struct storage_group *before = storage_group_read(storage, running, node),
                          *after = storage_group_read(storage, running, node);
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     char text[512] = "";
 
     storage_group_rest(after);
@@ -128,25 +127,21 @@ static void leave(struct storage *storage, const struct snapshot *running,
                   err.message   ? err.message
                   : *part.fault ? part.fault
                                 : text);
-    error_clear(&err);
     storage_part_end(&part);
 }
 
 void storage_leave(struct storage *storage)
 {
-    struct snapshot *running = agent_running(storage->backend->agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(storage->backend->agent);
     bool ending = false;
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
-        struct storage_group *group = storage_group_read(storage, running, entry->node);
-        const bool ours = group->shared && !group->lent;
-        storage_group_free(group);
-        if (!ours)
+        AUTO_GROUP struct storage_group *group = storage_group_read(storage, running, entry->node);
+        if (!group->shared || group->lent)
             continue;
         if (!ending && !(ending = shutdown_is_under_way()))
             break;
         leave(storage, running, entry->node);
     }
-    snapshot_unref(running);
 }
 
 /* The lock manager. */

@@ -209,10 +209,9 @@ void storage_removals_spare(struct storage *storage, const struct snapshot *runn
         next = removal->next;
         const struct lyd_node *node =
             removal->held ? NULL : storage_group_find(storage, running, removal->group.name);
-        struct storage_group *configured = storage_group_read(storage, running, node);
+        AUTO_GROUP struct storage_group *configured = storage_group_read(storage, running, node);
         if (configured)
             spare(storage, removal, configured);
-        storage_group_free(configured);
     }
 }
 
@@ -319,7 +318,7 @@ static bool can_remove(struct storage *storage, const struct storage_pending_rem
  */
 static bool is_unused(struct storage *storage, const struct storage_group *removed, char fault[512])
 {
-    struct snapshot *applied = storage_applied(storage);
+    AUTO_SNAPSHOT struct snapshot *applied = storage_applied(storage);
     char device[STORAGE_PATH_SIZE], user[DISK_USER_SIZE];
     for (size_t i = 0; i < removed->volume_count && !*fault; i++) {
         storage_device_path(removed, &removed->volumes[i], device);
@@ -329,7 +328,6 @@ static bool is_unused(struct storage *storage, const struct storage_group *remov
         else
             storage_find_user(storage, applied, removed->name, removed->volumes[i].name, fault);
     }
-    snapshot_unref(applied);
     return !*fault;
 }
 
@@ -338,7 +336,7 @@ static void remove_rest(struct storage *storage, struct attempt *attempt,
 {
     const struct storage_pending_removal *removal = attempt->removal;
     const struct lvm_group *there = lvm_group_find(report, removal->group.name);
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     if (there && strcmp(there->uuid, removal->group.uuid) != 0)
         return; /* This is a different group with the same name. */
     if (!can_remove(storage, removal, there, attempt->fault))
@@ -355,7 +353,6 @@ static void remove_rest(struct storage *storage, struct attempt *attempt,
     else if (storage_part_run(storage, &attempt->part, attempt->fault) &&
              storage_part_finish(storage, &attempt->part, attempt->fault))
         *attempt->fault = 0;
-    error_clear(&err);
 }
 
 static void run(struct storage_job *job)
@@ -365,21 +362,19 @@ static void run(struct storage_job *job)
     const struct storage_pending_removal *removal = attempt->removal;
     struct snapshot *applied = storage_applied(storage);
     const struct lyd_node *node = storage_group_find(storage, applied, removal->group.name);
-    struct storage_group *configured = storage_group_read(storage, applied, node);
+    AUTO_GROUP struct storage_group *configured = storage_group_read(storage, applied, node);
     const unsigned host_id = storage_host_id(storage, applied);
     struct storage_group *before = make_group(removal, host_id, true),
                          *after = removal->whole ? NULL : make_group(removal, host_id, false);
     snapshot_unref(applied);
     storage_part_begin(&attempt->part, before, after);
     if (!removal->whole || !configured) {
-        struct lvm_report *report = storage_report_read(storage, &attempt->part);
+        AUTO_REPORT struct lvm_report *report = storage_report_read(storage, &attempt->part);
         if (report)
             remove_rest(storage, attempt, configured, report);
         else
             snprintf(attempt->fault, sizeof(attempt->fault), "LVM does not answer.");
-        lvm_report_unref(report);
     }
-    storage_group_free(configured);
 }
 
 static void on_done(struct storage_job *job)

@@ -75,19 +75,17 @@ static struct lvm_report *ask(struct storage *storage, const struct storage_part
 static bool find_strays(struct storage *storage, const struct storage_part *part,
                         const struct lvm_report *report)
 {
-    struct snapshot *applied = storage_applied(storage);
+    AUTO_SNAPSHOT struct snapshot *applied = storage_applied(storage);
     bool found = false;
     for (size_t i = 0; i < report->group_count; i++) {
         const struct lvm_group *there = &report->groups[i];
         if (!there->missing)
             continue;
-        struct storage_group *group =
+        AUTO_GROUP struct storage_group *group =
             storage_group_read(storage, applied, storage_group_find(storage, applied, there->name));
         const bool own = !group && part && !strcmp(part->wide.name, there->name);
         found = storage_strays_find(storage, there, own ? &part->wide : group) || found;
-        storage_group_free(group);
     }
-    snapshot_unref(applied);
     return found;
 }
 

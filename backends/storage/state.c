@@ -115,7 +115,7 @@ static void add_volume(struct reading *reading, struct lyd_node *node,
 
 static void add_group(struct reading *reading, struct lyd_node *node)
 {
-    struct storage_group *group = storage_group_new(node, reading->storage->host);
+    AUTO_GROUP struct storage_group *group = storage_group_new(node, reading->storage->host);
     const struct lvm_group *there = lvm_group_find(reading->report, group->name);
     struct storage_runtime runtime;
     storage_runtime_read(reading->storage, group->name, &runtime);
@@ -132,7 +132,6 @@ static void add_group(struct reading *reading, struct lyd_node *node)
     size_t next = 0;
     CHILDREN(node, "logical-volume", child)
         add_volume(reading, (struct lyd_node *)child, group, &group->volumes[next++]);
-    storage_group_free(group);
 }
 
 /* The lock manager. */
@@ -185,7 +184,7 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
                                  struct error *err)
 {
     struct storage *storage = backend->data;
-    struct lvm_report *report = storage_report_take(storage);
+    AUTO_REPORT struct lvm_report *report = storage_report_take(storage);
     struct kernel_view *view = kernel_view_read();
     struct reading reading = {.storage = storage, .report = report, .view = view};
     atomic_store(&storage->wanted, true);
@@ -197,6 +196,5 @@ enum outcome storage_operational(struct backend *backend, const struct state_req
             add_lock_manager(&reading, request->nodes[i], request->running);
     }
     kernel_view_free(view);
-    lvm_report_unref(report);
     return DONE;
 }

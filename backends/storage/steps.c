@@ -235,7 +235,7 @@ static bool create_volume(struct storage *storage, const struct storage_part *pa
 static void note_size(struct storage *storage, const struct storage_part *part,
                       const struct storage_step *step)
 {
-    struct lvm_report *report = storage_report_take(storage);
+    AUTO_REPORT struct lvm_report *report = storage_report_take(storage);
     const struct lvm_group *group = lvm_group_find(report, part->wide.name);
     struct lvm_report *next = group
                                   ? lvm_report_resized(report, part->wide.name, step->volume->name,
@@ -243,7 +243,6 @@ static void note_size(struct storage *storage, const struct storage_part *part,
                                   : NULL;
     if (next)
         storage_report_put(storage, next);
-    lvm_report_unref(report);
 }
 
 /* Extend a volume. It is not an error if another node has already extended it. */

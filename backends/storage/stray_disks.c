@@ -4,7 +4,6 @@
  * be given these disks too.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/storage/storage.h"
@@ -66,7 +65,7 @@ bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
     bool found = false;
     if (!there || !there->missing || !group || !has_all_disks(there, group))
         return false;
-    char *devices = storage_find_disks(storage, "vg_uuid", there->uuid);
+    AUTO_FREE char *devices = storage_find_disks(storage, "vg_uuid", there->uuid);
     for (char *device = devices ? strtok_r(devices, " \n", &rest) : NULL; device;
          device = strtok_r(NULL, " \n", &rest)) {
         const dev_t number = kernel_device_number(device);
@@ -76,7 +75,6 @@ bool storage_strays_find(struct storage *storage, const struct lvm_group *there,
         log_notice(AREA_STORAGE, "%s is a disk of %s, and is not configured", device, group->name);
         found = true;
     }
-    free(devices);
     return found;
 }
 

@@ -107,12 +107,11 @@ static bool undo_creation(struct storage *storage, const struct storage_part *pa
 static bool undo_group(struct storage *storage, const struct storage_part *part,
                        const struct storage_step *step, char text[512])
 {
-    struct lvm_report *report = storage_report_read(storage, part);
+    AUTO_REPORT struct lvm_report *report = storage_report_read(storage, part);
     const struct lvm_group *there = lvm_group_find(report, part->wide.name);
     bool empty = there;
     for (size_t i = 0; there && i < there->volume_count; i++)
         empty = empty && lvm_volume_is_internal(&there->volumes[i]);
-    lvm_report_unref(report);
     if (empty)
         return run_verb(storage, part, step, STORAGE_DESTROY_GROUP, text);
     snprintf(text, 512, "The new volume group %s stays, as it may hold volumes.", part->wide.name);

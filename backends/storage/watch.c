@@ -48,10 +48,11 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
                         struct mounts *mounts)
 {
     const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
-    struct lvm_report *report = storage_report_take(storage);
+    AUTO_REPORT struct lvm_report *report = storage_report_take(storage);
     *mounts = (struct mounts){.view = kernel_view_read()};
     for (size_t i = 0; i < list.count; i++) {
-        struct storage_group *group = storage_group_new(list.entries[i]->node, storage->host);
+        AUTO_GROUP struct storage_group *group =
+            storage_group_new(list.entries[i]->node, storage->host);
         const struct lvm_group *there = lvm_group_find(report, group->name);
         for (size_t j = 0; j < group->volume_count; j++) {
             const struct storage_volume *volume = &group->volumes[j];
@@ -61,9 +62,7 @@ static void find_mounts(struct storage *storage, const struct snapshot *running,
             if (mount && *volume->mount_point)
                 ARRAY_APPEND(mounts->list, mounts->count, mounts->room, mount);
         }
-        storage_group_free(group);
     }
-    lvm_report_unref(report);
 }
 
 static bool is_listed(const char *lines, const char *point)
@@ -351,7 +350,7 @@ static void look(struct storage *storage, struct looks *looks)
             rest = atomic_exchange(&storage->wanted, false) ? READ : REST;
     const bool idle = !atomic_load(&storage->commits);
     const unsigned changes = atomic_load(&storage->changes);
-    struct snapshot *running = storage_applied(storage);
+    AUTO_SNAPSHOT struct snapshot *running = storage_applied(storage);
     uv_mutex_lock(&storage->lock);
     bool stale = storage->stale,
          some = storage->runtime_count || storage->removals_idle || storage->cleanups_due;
@@ -381,7 +380,6 @@ static void look(struct storage *storage, struct looks *looks)
     if (!some)
         look_at_locks(storage, false, false);
     storage_observe(storage);
-    snapshot_unref(running);
 }
 
 static void watch(void *arg)

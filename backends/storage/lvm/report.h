@@ -12,6 +12,7 @@
 #include <sys/types.h>
 
 #include "backends/storage/model/group.h"
+#include "base/cleanup.h"
 
 #define LVM_NAME_SIZE 129
 #define LVM_UUID_SIZE 39
@@ -88,6 +89,15 @@ struct lvm_report *lvm_report_ref(struct lvm_report *report);
 
 /** Drop a reference to a report, which may be NULL. */
 void lvm_report_unref(struct lvm_report *report);
+
+/** For a local reference to lvm_report_unref() (base/cleanup.h). */
+#define AUTO_REPORT CLEANUP(cleanup_lvm_report)
+
+/** The function behind AUTO_REPORT. */
+static inline void cleanup_lvm_report(struct lvm_report *const *variable)
+{
+    lvm_report_unref(*variable);
+}
 
 /** Find a volume group by name, or return NULL. `report` may be NULL. */
 const struct lvm_group *lvm_group_find(const struct lvm_report *report, const char *name);

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include "agent/disk/content.h"
+#include "base/cleanup.h"
 
 struct lyd_node;
 
@@ -119,6 +120,15 @@ struct storage_group *storage_group_copy(const struct storage_group *group);
 
 /** Free a group, which may be NULL. */
 void storage_group_free(struct storage_group *group);
+
+/** For a local group to storage_group_free() (base/cleanup.h). */
+#define AUTO_GROUP CLEANUP(cleanup_storage_group)
+
+/** The function behind AUTO_GROUP. */
+static inline void cleanup_storage_group(struct storage_group *const *variable)
+{
+    storage_group_free(*variable);
+}
 
 /** Change a group's configuration so that every volume is inactive and unmounted. */
 void storage_group_rest(struct storage_group *group);
