@@ -5,9 +5,6 @@
  * is that all nodes share one cluster configuration, and this node's stored copy may lack changes
  * that were committed through another node's agent.
  */
-#include <stdlib.h>
-#include <string.h>
-
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"

@@ -1,6 +1,5 @@
 #include "backends/cluster/judge.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 

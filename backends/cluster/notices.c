@@ -1,8 +1,6 @@
 /*
  * Events and log lines of the cluster backend.
  */
-#include <string.h>
-
 #include "agent/core/agent.h"
 #include "agent/event/builder.h"
 #include "agent/readiness/readiness.h"

@@ -5,7 +5,6 @@
  */
 #include "backends/cluster/shared_storage.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

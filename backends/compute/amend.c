@@ -3,7 +3,6 @@
  */
 #include "backends/compute/amend.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define KEPT " # kept for jobs\n"

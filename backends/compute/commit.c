@@ -2,7 +2,6 @@
  * The callers that change slurm.conf: transactions, their preview, and the reconciliation when the
  * agent starts.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

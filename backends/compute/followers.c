@@ -7,7 +7,6 @@
  * survive a restart of the agent. Overrides from other owners are left alone.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"

@@ -11,7 +11,6 @@
  * would lack the partition states that operators have set, and they would be lost.
  */
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>

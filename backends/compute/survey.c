@@ -4,7 +4,6 @@
 #include "backends/compute/survey.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/compute/model/wanted_conf.h"

@@ -3,7 +3,6 @@
  */
 #include "backends/cluster/heartbeat/agreement.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 

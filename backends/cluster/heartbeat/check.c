@@ -1,6 +1,5 @@
 #include "backends/cluster/heartbeat/check.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"

@@ -5,7 +5,6 @@
 #include "backends/cluster/heartbeat/compare.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/cluster/heartbeat/files.h"

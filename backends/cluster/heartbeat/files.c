@@ -3,7 +3,6 @@
  */
 #include "backends/cluster/heartbeat/files.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

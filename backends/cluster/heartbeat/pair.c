@@ -1,6 +1,5 @@
 #include "backends/cluster/heartbeat/pair.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -3,7 +3,6 @@
  * status. The output of status contains the word "running" only if the resource runs.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -1,7 +1,6 @@
 #include "backends/cluster/model/gaps.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/array.h"
 

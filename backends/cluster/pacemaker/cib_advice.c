@@ -1,7 +1,6 @@
 #include "backends/cluster/pacemaker/cib_advice.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"

@@ -5,7 +5,6 @@
 #include "backends/cluster/pacemaker/cib_plan.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 

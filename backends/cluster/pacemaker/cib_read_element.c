@@ -3,7 +3,6 @@
  * constraints, rules and alerts.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/entry.h"

@@ -3,7 +3,6 @@
  */
 #include "backends/cluster/pacemaker/cib_verify.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/cluster/model/paths.h"

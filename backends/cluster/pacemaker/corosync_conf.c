@@ -3,8 +3,6 @@
  */
 #include "backends/cluster/pacemaker/corosync_conf.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"

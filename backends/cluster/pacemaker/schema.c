@@ -7,7 +7,6 @@
 #include <libxml/relaxng.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -4,7 +4,6 @@
  */
 #include "backends/compute/model/validate.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
