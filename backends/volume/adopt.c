@@ -133,7 +133,7 @@ static void keep_running(struct adoption *adoption)
 enum outcome volume_adopt(const struct schema *schema, struct lyd_node **tree, struct error *err)
 {
     char *events[] = {"drbdsetup", "events2", "--now", NULL};
-    char *option = modules_option(schema);
+    AUTO_FREE char *option = modules_option(schema);
     char *import[] = {"noria-import", option, "drbd", "/etc/drbd.conf", NULL};
     struct adoption adoption = {.schema = schema, .outcome = DONE, .err = err};
     *tree = NULL;
@@ -141,7 +141,6 @@ enum outcome volume_adopt(const struct schema *schema, struct lyd_node **tree, s
         run(&adoption, import, on_imported) && adoption.tree)
         keep_running(&adoption);
     drbd_table_clear(&adoption.table);
-    free(option);
     if (adoption.outcome == DONE)
         *tree = adoption.tree;
     else

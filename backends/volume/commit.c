@@ -21,10 +21,8 @@
 static void warn_of_ports(const struct change_set *changes)
 {
     unsigned first = 0, last = 0;
-    FILE *file = fopen("/proc/sys/net/ipv4/ip_local_port_range", "re");
+    AUTO_FCLOSE FILE *file = fopen("/proc/sys/net/ipv4/ip_local_port_range", "re");
     bool known = file && fscanf(file, "%u %u", &first, &last) == 2;
-    if (file)
-        fclose(file);
     for (size_t i = 0; known && i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
         CHILDREN(change->after ? change->after->node : NULL, "node", node) {

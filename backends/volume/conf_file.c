@@ -92,14 +92,12 @@ void volume_file_recall(struct volume *volume)
  */
 static bool is_written(const struct volume *volume, const char *text, const struct lyd_node *node)
 {
-    char *section = NULL;
+    AUTO_FREE char *section = NULL;
     size_t size;
     FILE *out = text ? open_memstream(&section, &size) : NULL;
     if (out)
         volume_resource_write(out, node, volume->version);
-    bool same = out && !fclose(out) && strstr(text, section);
-    free(section);
-    return same;
+    return out && !fclose(out) && strstr(text, section);
 }
 
 /*
@@ -126,7 +124,7 @@ static void look_at_disks(struct volume *volume, struct volume_runtime *runtime,
 
 void volume_take_over(struct volume *volume)
 {
-    char *before = read_file(volume);
+    AUTO_FREE char *before = read_file(volume);
     for (size_t i = 0; i < volume->runtime_count; i++) {
         struct volume_runtime *runtime = &volume->runtimes[i];
         const struct lyd_node *node = volume_node_of(volume, runtime->name);
@@ -139,7 +137,6 @@ void volume_take_over(struct volume *volume)
             look_at_disks(volume, runtime, node, resource);
         }
     }
-    free(before);
     volume_file_put(volume, NULL);
     volume->taken_over = true;
 }

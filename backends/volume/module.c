@@ -3,7 +3,6 @@
  */
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/volume/volume.h"
@@ -14,15 +13,13 @@
 
 bool volume_module_look(struct volume *volume)
 {
-    char *text = file_read_at(AT_FDCWD, VERSION_FILE, 4096, NULL);
+    AUTO_FREE char *text = file_read_at(AT_FDCWD, VERSION_FILE, 4096, NULL);
     uv_mutex_lock(&volume->lock);
     snprintf(volume->module, sizeof(volume->module), "%.*s", text ? (int)strcspn(text, "\n") : 0,
              text ? text : "");
     volume->version = !text ? DRBD_NONE : starts_with(text, "8.") ? DRBD_8_4 : DRBD_9;
     uv_mutex_unlock(&volume->lock);
-    bool found = text;
-    free(text);
-    return found;
+    return text != NULL;
 }
 
 void volume_module_load(struct command_queue *commands)

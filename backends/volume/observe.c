@@ -3,7 +3,6 @@
  * as faults), and publishes those conditions and the resource's role.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -166,11 +165,10 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
 
 void volume_observe(struct volume *volume, const char *name)
 {
-    char *mounts = NULL;
+    AUTO_FREE char *mounts = NULL;
     for (size_t i = 0; i < volume->runtime_count; i++)
         if (!name || !strcmp(volume->runtimes[i].name, name))
             observe(volume, &volume->runtimes[i], &mounts);
-    free(mounts);
 }
 
 void volume_observe_removal(struct volume *volume, const char *name)

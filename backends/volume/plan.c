@@ -50,10 +50,8 @@ static size_t count_resources(const struct volume *volume, const struct snapshot
 static enum outcome refuse_at(const struct lyd_node *node, enum error_tag tag, const char *why,
                               struct error *err)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    refuse(err, tag, path, "%s", why);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return refuse(err, tag, path, "%s", why);
 }
 
 const char *volume_demotion_advice(const struct lyd_node *node)
@@ -297,11 +295,9 @@ static enum outcome check_service(const struct lyd_node *service, const struct l
             lack = service_find_lack(service, leaves[i]);
         if (!lack)
             continue;
-        char *path = lyd_path(child_node(service, leaves[i]), LYD_PATH_STD, NULL, 0);
-        refuse(err, TAG_INVALID_VALUE, path, "This node has no %s %.*s.", lack,
-               (int)strcspn(value, " "), value);
-        free(path);
-        return REFUSED;
+        AUTO_FREE char *path = lyd_path(child_node(service, leaves[i]), LYD_PATH_STD, NULL, 0);
+        return refuse(err, TAG_INVALID_VALUE, path, "This node has no %s %.*s.", lack,
+                      (int)strcspn(value, " "), value);
     }
     return DONE;
 }
@@ -335,13 +331,12 @@ static enum outcome check_owners(const struct volume *volume, const struct snaps
                  tracked) {
             if (!leaf_is(tracked, "resource", leaf_value(node, "name")))
                 continue;
-            char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-            refuse(err, TAG_INVALID_VALUE, path,
-                   "%s follows the VRRP instance %s, which tracks it: one of the two decides. "
-                   "Remove vrrp-instance here, or track-volume there.",
-                   leaf_value(node, "name"), name);
-            free(path);
-            return REFUSED;
+            AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+            return refuse(
+                err, TAG_INVALID_VALUE, path,
+                "%s follows the VRRP instance %s, which tracks it: one of the two decides. "
+                "Remove vrrp-instance here, or track-volume there.",
+                leaf_value(node, "name"), name);
         }
     }
     return DONE;

@@ -172,13 +172,11 @@ uint64_t drbd_disk_identity(const char *device)
     static const char *const names[] = {"dm/uuid",       "dm/name",          "md/uuid",
                                         "wwid",          "device/wwid",      "serial",
                                         "device/serial", "loop/backing_file"};
-    char *partition = read_attribute(device, "", "partition"), *text = NULL;
+    AUTO_FREE char *partition = read_attribute(device, "", "partition");
+    AUTO_FREE char *text = NULL;
     for (size_t i = 0; !text && i < COUNT(names); i++)
         text = read_attribute(device, partition ? "../" : "", names[i]);
-    const uint64_t identity = mix(mix(DRBD_NO_IDENTITY, text), partition);
-    free(partition);
-    free(text);
-    return identity;
+    return mix(mix(DRBD_NO_IDENTITY, text), partition);
 }
 
 /*
@@ -187,27 +185,23 @@ uint64_t drbd_disk_identity(const char *device)
  */
 enum drbd_backing drbd_disk_backs(const char *device, const char *minor)
 {
-    char path[NAME_MAX + 8], *number = read_attribute(device, "", "dev");
+    char path[NAME_MAX + 8];
+    AUTO_FREE char *number = read_attribute(device, "", "dev");
     enum drbd_backing found = DRBD_BACKING_UNKNOWN;
     snprintf(path, sizeof(path), "/sys/block/drbd%s/slaves", minor);
-    DIR *folder = opendir(path);
+    AUTO_CLOSEDIR DIR *folder = opendir(path);
     for (struct dirent *entry; folder && found != DRBD_BACKING_SAME && (entry = readdir(folder));) {
         snprintf(path, sizeof(path), "%s/dev", entry->d_name);
-        char *held = *entry->d_name == '.' ? NULL : file_read_at(dirfd(folder), path, 4096, NULL);
+        AUTO_FREE char *held =
+            *entry->d_name == '.' ? NULL : file_read_at(dirfd(folder), path, 4096, NULL);
         if (held)
             found = number && !strcmp(held, number) ? DRBD_BACKING_SAME : DRBD_BACKING_OTHER;
-        free(held);
     }
-    if (folder)
-        closedir(folder);
-    free(number);
     return found;
 }
 
 uint64_t drbd_disk_size(const char *device)
 {
-    char *text = read_attribute(device, "", "size");
-    const uint64_t size = text ? strtoull(text, NULL, 10) * SECTOR : 0;
-    free(text);
-    return size;
+    AUTO_FREE char *text = read_attribute(device, "", "size");
+    return text ? strtoull(text, NULL, 10) * SECTOR : 0;
 }

@@ -78,13 +78,11 @@ static enum outcome claim_resource(struct claims *claims, const struct lyd_node 
 {
     const struct lyd_node *node = lookup_child(resource, "node", name);
     if (!node) {
-        char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
-        refuse(
+        AUTO_FREE char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
+        return refuse(
             err, TAG_INVALID_VALUE, path,
             "This node, %s, is not in the list node. Add it, with the name that 'uname -n' says.",
             name);
-        free(path);
-        return REFUSED;
     }
     add(claims, resource, NULL, "address %s port %s", leaf_value(node, "address"),
         leaf_value(node, "port"));
@@ -105,11 +103,10 @@ static enum outcome refuse_conflict(const struct claim *first, const struct clai
                                     struct error *err)
 {
     const struct lyd_node *node = second->volume ? second->volume : second->resource;
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_INVALID_VALUE, path, "The resources %s and %s both have the %s. Change one.",
-           leaf_value(first->resource, "name"), leaf_value(second->resource, "name"), first->what);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return refuse(
+        err, TAG_INVALID_VALUE, path, "The resources %s and %s both have the %s. Change one.",
+        leaf_value(first->resource, "name"), leaf_value(second->resource, "name"), first->what);
 }
 
 enum outcome volume_claims_check(const struct schema *schema, const struct snapshot *running,

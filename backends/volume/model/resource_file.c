@@ -1,7 +1,6 @@
 #include "backends/volume/model/resource_file.h"
 
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -52,11 +51,9 @@ static const char *version_name(enum drbd_version version)
 static enum outcome refuse_at(const struct lyd_node *node, enum drbd_version version,
                               const char *what, struct error *err)
 {
-    char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_OPERATION_NOT_SUPPORTED, path, "%s has no %s. Remove it.",
-           version_name(version), what);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_OPERATION_NOT_SUPPORTED, path, "%s has no %s. Remove it.",
+                  version_name(version), what);
 }
 
 static enum outcome check_leaf(const struct lyd_node *leaf, enum drbd_version version,
@@ -197,14 +194,12 @@ static enum outcome check_value(const struct lyd_node *before, const struct lyd_
             most = lengths[i].most;
     if (!most)
         return DONE;
-    char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = DONE;
+    AUTO_FREE char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
     if (!is_stored(before, leaf, path))
-        outcome = refuse(err, TAG_INVALID_VALUE, path,
-                         "The %s has %zu characters, and DRBD takes %zu at most.", name,
-                         strlen(value), most);
-    free(path);
-    return outcome;
+        return refuse(err, TAG_INVALID_VALUE, path,
+                      "The %s has %zu characters, and DRBD takes %zu at most.", name, strlen(value),
+                      most);
+    return DONE;
 }
 
 static enum outcome check_fencing(const struct lyd_node *before, const struct lyd_node *resource,
@@ -213,16 +208,14 @@ static enum outcome check_fencing(const struct lyd_node *before, const struct ly
     if (!volume_fences(resource) || volume_is_clustered(resource))
         return DONE;
     const struct lyd_node *leaf = child_node(child_node(resource, "net-options"), "fencing");
-    char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
-    enum outcome outcome = DONE;
+    AUTO_FREE char *path = lyd_path(leaf, LYD_PATH_STD, NULL, 0);
     if (!is_stored(before, leaf, path) || volume_is_clustered(before))
-        outcome = refuse(err, TAG_INVALID_VALUE, path,
-                         "fencing %s needs a cluster that fences the peer: the volume would wait "
-                         "for ever when its peer is lost. Set cluster-manager, or leave fencing "
-                         "at dont-care.",
-                         lyd_get_value(leaf));
-    free(path);
-    return outcome;
+        return refuse(err, TAG_INVALID_VALUE, path,
+                      "fencing %s needs a cluster that fences the peer: the volume would wait "
+                      "for ever when its peer is lost. Set cluster-manager, or leave fencing "
+                      "at dont-care.",
+                      lyd_get_value(leaf));
+    return DONE;
 }
 
 enum outcome volume_values_check(const struct lyd_node *before, const struct lyd_node *resource,
@@ -232,13 +225,12 @@ enum outcome volume_values_check(const struct lyd_node *before, const struct lyd
     const char *name = leaf_value(resource, "name");
     const char *digits = starts_with(name, "minor-") ? name + 6 : name;
     if (!before && !digits[strspn(digits, "0123456789")]) {
-        char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
-        refuse(err, TAG_INVALID_VALUE, path,
-               "DRBD's tools take the name %s for the minor of a device, and would act on another "
-               "resource. Choose a name with a letter, as r%s.",
-               name, digits);
-        free(path);
-        return REFUSED;
+        AUTO_FREE char *path = lyd_path(resource, LYD_PATH_STD, NULL, 0);
+        return refuse(
+            err, TAG_INVALID_VALUE, path,
+            "DRBD's tools take the name %s for the minor of a device, and would act on another "
+            "resource. Choose a name with a letter, as r%s.",
+            name, digits);
     }
     LYD_TREE_DFS_BEGIN(resource, node)
     {

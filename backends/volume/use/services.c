@@ -26,14 +26,12 @@ static bool run(const struct ledger_service *service, const char *verb, const ch
 {
     if (*service->unit)
         return volume_tool_run(tool, ARGUMENTS("systemctl", verb, "--", service->unit));
-    char **words = command_line_split(command, NULL);
+    AUTO_FREE char **words = command_line_split(command, NULL);
     tool->outside = tool->configured = true;
     tool->user = service->user;
     tool->status = -1;
     snprintf(tool->text, sizeof(tool->text), "The agent has no memory.");
-    const bool fine = *words && volume_tool_run(tool, (const char *const *)words);
-    free(words);
-    return fine;
+    return *words && volume_tool_run(tool, (const char *const *)words);
 }
 
 /*
@@ -83,7 +81,7 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
         if (point && starts_with(command, point))
             return NULL;
     }
-    char **words = command_line_split(command, NULL);
+    AUTO_FREE char **words = command_line_split(command, NULL);
     /*
      * The agent's sandbox hides /tmp, /var/tmp, /home and /root, so programs there cannot be
      * checked.
@@ -92,7 +90,6 @@ static const char *find_missing_program(const struct lyd_node *resource, const c
                          errno == ENOENT && !starts_with(command, "/tmp/") &&
                          !starts_with(command, "/var/tmp/") && !starts_with(command, "/home/") &&
                          !starts_with(command, "/root/");
-    free(words);
     return missing ? "program" : NULL;
 }
 

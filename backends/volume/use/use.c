@@ -383,7 +383,7 @@ static bool mount_one(struct use *use, struct use_volume *volume, const char *mo
  */
 static bool mount_all(struct use *use, bool *done)
 {
-    char *mounts = volume_mounts();
+    AUTO_FREE char *mounts = volume_mounts();
     bool fine = mounts || volume_fail(use->fault, "The mounts cannot be read.");
     memset(done, 0, use->count * sizeof(*done));
     while (fine) {
@@ -400,7 +400,6 @@ static bool mount_all(struct use *use, bool *done)
         done[next] = true;
         fine = mount_one(use, &use->volumes[next], mounts);
     }
-    free(mounts);
     return fine;
 }
 
@@ -410,7 +409,7 @@ static bool mount_all(struct use *use, bool *done)
  */
 static size_t choose_misplaced(struct use *use, bool *chosen)
 {
-    char *mounts = volume_mounts();
+    AUTO_FREE char *mounts = volume_mounts();
     size_t keep = services_count_right(use->ledger, use->node);
     for (size_t i = 0; mounts && i < use->count; i++) {
         const struct use_volume *volume = &use->volumes[i];
@@ -423,7 +422,6 @@ static size_t choose_misplaced(struct use *use, bool *chosen)
         chosen[i] = is_misplaced(use, volume, mounts) || (lost && !place_of(use, volume));
         keep = chosen[i] || lost ? 0 : keep;
     }
-    free(mounts);
     return keep;
 }
 

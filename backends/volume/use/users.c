@@ -35,24 +35,20 @@ struct processes {
 /* Whether a process sees a mount of the volume. */
 static bool sees_mount(pid_t pid, unsigned minor)
 {
-    char *mounts = volume_mounts_of(pid);
-    const bool sees = volume_is_mounted(mounts, minor, NULL);
-    free(mounts);
-    return sees;
+    AUTO_FREE char *mounts = volume_mounts_of(pid);
+    return volume_is_mounted(mounts, minor, NULL);
 }
 
 static struct processes find(bool (*is)(pid_t pid, unsigned minor), unsigned minor,
                              const atomic_bool *hurry)
 {
     struct processes found = {0};
-    DIR *folder = opendir("/proc");
+    AUTO_CLOSEDIR DIR *folder = opendir("/proc");
     for (struct dirent *entry; folder && !atomic_load(hurry) && (entry = readdir(folder));) {
         const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
         if (pid > 0 && is(pid, minor))
             ARRAY_APPEND(found.list, found.count, found.room, pid);
     }
-    if (folder)
-        closedir(folder);
     return found;
 }
 
@@ -61,13 +57,12 @@ static const char *describe(pid_t pid, char text[64])
 {
     char path[64];
     snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
-    char *name = file_read_at(AT_FDCWD, path, 256, NULL);
+    AUTO_FREE char *name = file_read_at(AT_FDCWD, path, 256, NULL);
     const int length = name ? (int)strcspn(name, "\n") : 0;
     for (int i = 0; i < length; i++)
         if (!isprint((unsigned char)name[i]))
             name[i] = '?';
     snprintf(text, 64, "%.*s (%d)", length < 32 ? length : 32, name ? name : "", (int)pid);
-    free(name);
     return text;
 }
 
@@ -97,10 +92,10 @@ void volume_users_name(unsigned minor, const atomic_bool *hurry, char fault[VOLU
 {
     char holder[DISK_USER_SIZE];
     struct mount_line mount;
-    FILE *out = fmemopen(fault, VOLUME_FAULT_SIZE - 1, "a");
+    AUTO_FCLOSE FILE *out = fmemopen(fault, VOLUME_FAULT_SIZE - 1, "a");
     if (!out)
         return;
-    char *mounts = volume_mounts();
+    AUTO_FREE char *mounts = volume_mounts();
     fault[VOLUME_FAULT_SIZE - 1] = 0;
     write_processes(out, " It is used by ", find(privilege_uses_volume, minor, hurry));
     if (volume_mount_find(mounts, minor, NULL, &mount))
@@ -110,8 +105,6 @@ void volume_users_name(unsigned minor, const atomic_bool *hurry, char fault[VOLU
                         find(sees_mount, minor, hurry));
     if (disk_find_holder(makedev(VOLUME_MAJOR, minor), holder))
         fprintf(out, " It is held: %s.", holder);
-    free(mounts);
-    fclose(out);
 }
 
 /*
