@@ -142,7 +142,7 @@ bool keepalived_omega(const struct lyd_node *row, struct snmp_value *value)
 bool keepalived_command(const struct lyd_node *row, const char *leaf, struct snmp_value *value)
 {
     const char *line = said_of(row, leaf);
-    char **words = line ? command_line_split(line, NULL) : NULL;
+    AUTO_FREE char **words = line ? command_line_split(line, NULL) : NULL;
     char text[SNMP_TEXT_MAX + 1];
     size_t length = 0;
 
@@ -153,7 +153,6 @@ bool keepalived_command(const struct lyd_node *row, const char *leaf, struct snm
                                    length ? " " : "", *word);
     value->length = length > SNMP_TEXT_MAX ? SNMP_TEXT_MAX : length;
     memcpy(value->text, text, value->length);
-    free(words);
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include "agent/access/access.h"
 #include "agent/rpc/rpc.h"
 #include "agent/transaction/operations.h"
+#include "base/cleanup_tree.h"
 #include "base/log.h"
 
 /* A call that the SNMP thread waits for. */
@@ -17,13 +18,6 @@ struct waiter {
     bool done;
     enum outcome outcome;
 };
-
-static void free_whole_tree(struct lyd_node *node)
-{
-    while (node && lyd_parent(node))
-        node = (struct lyd_node *)lyd_parent(node);
-    lyd_free_all(node);
-}
 
 /* The action's node, in a tree of its own. */
 static struct lyd_node *make_node(struct agent *agent, const struct snmp_action *action, bool input)
@@ -60,13 +54,11 @@ static enum outcome check(struct agent *agent, const struct origin *origin,
 enum outcome snmp_action_check(struct agent *agent, const struct origin *origin,
                                const struct snmp_action *action, struct error *err)
 {
-    struct lyd_node *node = make_node(agent, action, true);
+    AUTO_TREE struct lyd_node *node = make_node(agent, action, true);
 
     if (!node)
         return fail_memory(err);
-    enum outcome outcome = check(agent, origin, node, err);
-    free_whole_tree(node);
-    return outcome;
+    return check(agent, origin, node, err);
 }
 
 static void on_done(struct backend_call *call, enum outcome outcome)
@@ -104,7 +96,7 @@ static enum outcome run(struct agent *agent, const struct origin *origin,
 {
     struct waiter waiter = {0};
     struct backend *backend = NULL;
-    struct snapshot *running = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
 
     waiter.operation = rpc_backend_find(agent, node->schema, &backend);
     waiter.call = (struct backend_call){.backend = backend,
@@ -120,19 +112,16 @@ static enum outcome run(struct agent *agent, const struct origin *origin,
                                                    "There is no %s here.", node->schema->name);
     uv_cond_destroy(&waiter.ended);
     uv_mutex_destroy(&waiter.lock);
-    snapshot_unref(running);
     return outcome;
 }
 
 enum outcome snmp_action_run(struct agent *agent, const struct origin *origin,
                              const struct snmp_action *action, struct error *err)
 {
-    struct lyd_node *node = make_node(agent, action, true);
-    struct lyd_node *reply = make_node(agent, action, false);
+    AUTO_TREE struct lyd_node *node = make_node(agent, action, true);
+    AUTO_TREE struct lyd_node *reply = make_node(agent, action, false);
     enum outcome outcome = node && reply ? run(agent, origin, node, reply, err) : fail_memory(err);
 
-    free_whole_tree(node);
-    free_whole_tree(reply);
     if (outcome == DONE)
         log_info(AREA_SNMP, "%s%s%s, by user %s", action->path, action->leaf ? " of " : "",
                  action->leaf ? action->value : "", origin->user);

@@ -22,7 +22,7 @@ void snmp_boots_keep(const char *folder)
 {
     struct state_write write;
     uint64_t boots = 0;
-    const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    AUTO_CLOSE const int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd >= 0 && !checked_number_read(fd, FILE_NAME, &boots))
         log_warning(AREA_SNMP, "%s/" FILE_NAME " is damaged: Net-SNMP's own count takes its place",
                     folder);
@@ -38,6 +38,4 @@ void snmp_boots_keep(const char *folder)
                          checked_number_write(fd, FILE_NAME, snmpv3_local_snmpEngineBoots())))
         log_error(AREA_SNMP, "the number of boots cannot be kept in %s/" FILE_NAME ": %s", folder,
                   state_folder_strerror(errno));
-    if (fd >= 0)
-        close(fd);
 }

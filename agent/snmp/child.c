@@ -295,7 +295,7 @@ static void answer_request(struct snmp_child *child)
 static void log_statement(struct octets *statement, bool of_library)
 {
     uint32_t level = octets_get(statement);
-    char *line = octets_get_text(statement);
+    AUTO_FREE char *line = octets_get_text(statement);
     if (!line)
         return;
     if (level < LOG_LEVEL_ERROR)
@@ -306,7 +306,6 @@ static void log_statement(struct octets *statement, bool of_library)
         snmp_library_log_line((enum log_level)level, line);
     else
         log_line((enum log_level)level, AREA_SNMP, "%s", line);
-    free(line);
 }
 
 /* Answer one message from noria-snmp. Return whether it was a manager's request. */

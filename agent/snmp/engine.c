@@ -245,12 +245,11 @@ static enum outcome open_addresses(struct snmp_engine *engine, const struct snmp
         const struct snmp_address *address = &settings->addresses[i];
         bool spared = strict && former && former->mode == SNMP_MASTER &&
                       snmp_settings_have(former, address->spec);
-        struct error cause = {0};
+        CLEANUP(error_clear) struct error cause = {0};
         if (snmp_listeners_open(&engine->listeners, address, &cause) != DONE && !spared) {
             tell_overlap(settings, address, err);
             outcome = fail(err, cause.tag, cause.path, "%s", error_message(&cause));
         }
-        error_clear(&cause);
     }
     return outcome;
 }
@@ -284,7 +283,7 @@ enum outcome snmp_engine_apply(struct snmp_engine *engine, struct snmp_settings 
                                bool strict, struct error *err)
 {
     struct snmp_settings *former = engine->settings;
-    struct error ignored = {0};
+    CLEANUP(error_clear) struct error ignored = {0};
 
     if (set(engine, settings, former, strict, strict ? err : NULL) == DONE || !strict) {
         engine->settings = settings;
@@ -293,7 +292,6 @@ enum outcome snmp_engine_apply(struct snmp_engine *engine, struct snmp_settings 
     }
     if (former && set(engine, former, former, false, &ignored) != DONE)
         log_error(AREA_SNMP, "SNMP is not served as before: %s", error_message(&ignored));
-    error_clear(&ignored);
     if (engine->served == settings)
         engine->served = NULL;
     snmp_settings_free(settings);

@@ -121,14 +121,13 @@ bool snmp_pages_begin(struct snmp_pages *pages)
 void snmp_pages_fill(struct agent *agent, struct snmp_rows *rows, const struct operational *state)
 {
     const struct snmp_table *table = rows->table;
-    struct snapshot *running = table->look ? agent_running(agent) : NULL;
+    AUTO_SNAPSHOT struct snapshot *running = table->look ? agent_running(agent) : NULL;
 
     if (table->look)
         table->look(agent->schema, running);
     snmp_rows_fill(rows, state);
     if (table->look)
         table->look(agent->schema, NULL);
-    snapshot_unref(running);
 }
 
 static int compare_keys(const void *a, const void *b)

@@ -299,7 +299,7 @@ static enum outcome act_all(struct snmp_set *set, bool test_only, struct error *
 
 static enum outcome change(struct snmp_set *set, bool test_only, struct error *err)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     enum outcome outcome = commit(set, set->edit, test_only, err);
     if (outcome != DONE)
         return outcome;
@@ -307,7 +307,6 @@ static enum outcome change(struct snmp_set *set, bool test_only, struct error *e
     if (outcome != DONE && !test_only && commit(set, set->undo, false, &error) != DONE)
         log_error(AREA_SNMP, "a SET of user %s cannot be taken back: %s", set->user,
                   error_message(&error));
-    error_clear(&error);
     if (!test_only)
         snmp_cache_expire(set->context.cache);
     return outcome;
@@ -320,7 +319,7 @@ static enum outcome change(struct snmp_set *set, bool test_only, struct error *e
 static void run(struct snmp_set *set, enum stage stage, bool test_only, int if_failed,
                 netsnmp_agent_request_info *info, netsnmp_request_info *requests)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     if (set->stage >= stage)
         return;
     set->stage = stage;
@@ -333,7 +332,6 @@ static void run(struct snmp_set *set, enum stage stage, bool test_only, int if_f
                  error_message(&error));
         blame(set, info, requests, &error);
     }
-    error_clear(&error);
 }
 
 /* What takes the change back: the values of now, or nothing where there was none set. */
@@ -372,7 +370,7 @@ static bool has_acted(const struct snmp_set *set)
 
 static int take_back(struct snmp_set *set)
 {
-    struct error error = {0};
+    CLEANUP(error_clear) struct error error = {0};
     bool made = set->stage == STAGE_MADE && set->status == SNMP_ERR_NOERROR;
     int status = made && has_acted(set) ? SNMP_ERR_UNDOFAILED : SNMP_ERR_NOERROR;
     if (made && commit(set, set->undo, false, &error) != DONE) {
@@ -381,7 +379,6 @@ static int take_back(struct snmp_set *set)
         status = SNMP_ERR_UNDOFAILED;
     }
     snmp_cache_expire(set->context.cache);
-    error_clear(&error);
     forget(set);
     return status;
 }

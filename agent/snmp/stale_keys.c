@@ -1,6 +1,5 @@
 #include "agent/snmp/stale_keys.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/string_match.h"
@@ -18,13 +17,12 @@ static enum outcome check_key(const struct lyd_node *before, const struct lyd_no
                                                                : NULL;
     if (!cause || !leaf_value(after, key) || !stays(before, after, key))
         return DONE;
-    char *path = lyd_path(after, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_INVALID_VALUE, path,
-           "The SNMP user %s gets another %s, but keeps a key that was made for the old one. Set "
-           "its '%s' again; by NETCONF, localize-snmp-password makes the key.",
-           leaf_value(after, "name"), cause, password);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(after, LYD_PATH_STD, NULL, 0);
+    return refuse(
+        err, TAG_INVALID_VALUE, path,
+        "The SNMP user %s gets another %s, but keeps a key that was made for the old one. Set "
+        "its '%s' again; by NETCONF, localize-snmp-password makes the key.",
+        leaf_value(after, "name"), cause, password);
 }
 
 static const struct lyd_node *user_of(const struct entry *entry)

@@ -56,18 +56,17 @@ static void tell(struct snmp_thread *thread, bool finished, enum outcome outcome
 static void look(struct snmp_thread *thread, bool finished, enum outcome outcome,
                  struct error *error)
 {
-    struct error missing = {0};
+    CLEANUP(error_clear) struct error missing = {0};
 
     snmp_engine_retry(&thread->engine, &missing);
     thread->retry_at = uv_hrtime() + RETRY_INTERVAL * UINT64_C(1000000);
     tell(thread, finished, outcome, error, &missing);
-    error_clear(&missing);
 }
 
 /* @return Whether to go on. */
 static bool take_orders(struct snmp_thread *thread)
 {
-    struct error err = {0};
+    CLEANUP(error_clear) struct error err = {0};
     eventfd_t count;
 
     if (eventfd_read(thread->wake, &count) < 0 && errno != EAGAIN)
@@ -85,7 +84,6 @@ static bool take_orders(struct snmp_thread *thread)
     if (wanted) {
         enum outcome outcome = snmp_engine_apply(&thread->engine, wanted, strict, &err);
         look(thread, awaited, outcome, &err);
-        error_clear(&err);
     } else if (uv_hrtime() >= thread->retry_at) {
         look(thread, false, DONE, NULL);
     }

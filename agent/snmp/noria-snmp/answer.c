@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup.h"
+
 /* A PDU to encode, and the buffer for the result. */
 struct message {
     netsnmp_session *session;
@@ -115,7 +117,7 @@ static int shorten(const struct message *message)
 
     for (netsnmp_variable_list *at = message->pdu->variables; at; at = at->next_variable)
         count++;
-    netsnmp_variable_list **variables = calloc(count + 1, sizeof(*variables));
+    AUTO_FREE netsnmp_variable_list **variables = calloc(count + 1, sizeof(*variables));
     if (!variables) {
         message->session->s_snmp_errno = SNMPERR_MALLOC;
         return -1;
@@ -123,9 +125,7 @@ static int shorten(const struct message *message)
     count = 0;
     for (netsnmp_variable_list *at = message->pdu->variables; at; at = at->next_variable)
         variables[count++] = at;
-    int status = encode_fit(message, variables, count);
-    free(variables);
-    return status;
+    return encode_fit(message, variables, count);
 }
 
 int answer_build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, size_t *size,
