@@ -13,6 +13,7 @@
 #include "backends/ipvs/model/explain.h"
 #include "backends/ipvs/model/group.h"
 #include "base/array.h"
+#include "base/timer.h"
 
 #define COUNT_MS 1000
 
@@ -44,8 +45,8 @@ struct counted {
 struct ipvs_drains {
     struct ipvs_directors *directors;
     struct steering_follower follower;
-    uv_timer_t timer; /* runs while there are names */
-    char **names;     /* of virtual servers of which some real server may drain; owned */
+    uv_timer_t *timer; /* runs while there are names */
+    char **names;      /* of virtual servers of which some real server may drain; owned */
     size_t name_count, name_room;
 
     bool counting; /* the helper thread has what follows */
@@ -278,8 +279,8 @@ static void on_changed(void *arg, const char *const *names, size_t count)
             ARRAY_APPEND(drains->names, drains->name_count, drains->name_room, xstrdup(names[i]));
     if (drains->name_count)
         drop_doubles(drains);
-    if (drains->name_count && !uv_is_active((uv_handle_t *)&drains->timer))
-        uv_timer_start(&drains->timer, on_time, COUNT_MS, COUNT_MS);
+    if (drains->name_count && !uv_is_active((uv_handle_t *)drains->timer))
+        uv_timer_start(drains->timer, on_time, COUNT_MS, COUNT_MS);
 }
 
 static void resume(struct ipvs_drains *drains, enum steering_order_kind kind)
@@ -296,30 +297,24 @@ struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors)
     struct ipvs_drains *drains = xcalloc(1, sizeof *drains);
     drains->directors = directors;
     drains->follower = (struct steering_follower){.changed = on_changed, .arg = drains};
-    uv_timer_init(directors->backend->loop, &drains->timer);
-    drains->timer.data = drains;
+    drains->timer = timer_new(directors->backend->loop, drains);
     steering_follow(directors->backend->agent, &drains->follower);
     resume(drains, STEERING_ORDER_DRAIN);
     resume(drains, STEERING_ORDER_LEAVE);
     return drains;
 }
 
-static void on_closed(uv_handle_t *timer)
+void ipvs_drains_end(struct ipvs_drains *drains)
 {
-    struct ipvs_drains *drains = timer->data;
+    steering_unfollow(drains->directors->backend->agent, &drains->follower);
+    uv_timer_stop(drains->timer);
+    while (drains->counting)
+        uv_run(drains->directors->backend->loop, UV_RUN_ONCE);
+    timer_free(drains->timer);
     for (size_t i = 0; i < drains->name_count; i++)
         free(drains->names[i]);
     free(drains->names);
     free(drains->counted);
     free(drains->draining);
     free(drains);
-}
-
-void ipvs_drains_end(struct ipvs_drains *drains)
-{
-    steering_unfollow(drains->directors->backend->agent, &drains->follower);
-    uv_timer_stop(&drains->timer);
-    while (drains->counting)
-        uv_run(drains->directors->backend->loop, UV_RUN_ONCE);
-    uv_close((uv_handle_t *)&drains->timer, on_closed);
 }

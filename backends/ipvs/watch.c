@@ -16,6 +16,7 @@
 #include "backends/ipvs/routes/inquiry.h"
 #include "base/milliseconds.h"
 #include "base/offload.h"
+#include "base/timer.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -29,7 +30,7 @@
 
 struct ipvs_watch {
     struct ipvs_directors *directors;
-    uv_timer_t timer;
+    uv_timer_t *timer;
     struct readiness_follower follower;
     struct offload *gauging; /* The running read of resource usage, or NULL. */
     /* The index of the director that was read last, not counting the director "main". */
@@ -183,8 +184,7 @@ struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
     watch->follower = (struct readiness_follower){.changed = follow_members, .arg = directors};
     readiness_follow(agent, &watch->follower);
     watch->directors = directors;
-    uv_timer_init(directors->backend->loop, &watch->timer);
-    watch->timer.data = watch;
+    watch->timer = timer_new(directors->backend->loop, watch);
     ipvs_watch_resume(watch);
     return watch;
 }
@@ -193,13 +193,8 @@ void ipvs_watch_resume(struct ipvs_watch *watch)
 {
     for (size_t i = 0; i < watch->directors->count; i++)
         guard_review(watch->directors->engines[i]->guard);
-    if (!uv_is_active((uv_handle_t *)&watch->timer))
-        uv_timer_start(&watch->timer, look, 0, LOOK_MS);
-}
-
-static void on_closed(uv_handle_t *timer)
-{
-    free(timer->data);
+    if (!uv_is_active((uv_handle_t *)watch->timer))
+        uv_timer_start(watch->timer, look, 0, LOOK_MS);
 }
 
 void ipvs_watch_end(struct ipvs_watch *watch)
@@ -207,5 +202,6 @@ void ipvs_watch_end(struct ipvs_watch *watch)
     readiness_unfollow(watch->directors->backend->agent, &watch->follower);
     offload_cancel(watch->gauging);
     ipvs_holders_end(watch->directors->holders);
-    uv_close((uv_handle_t *)&watch->timer, on_closed);
+    timer_free(watch->timer);
+    free(watch);
 }

@@ -30,7 +30,7 @@ struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors);
 /** Restart the polling if it has stopped. Call it when the configuration has changed. */
 void ipvs_watch_resume(struct ipvs_watch *watch);
 
-/** Stop polling. The event loop frees `watch` once its timer is closed. */
+/** Stop polling, and free `watch`. */
 void ipvs_watch_end(struct ipvs_watch *watch);
 
 #endif

@@ -16,6 +16,7 @@
 #include "backends/ipvs/kernel/area.h"
 #include "base/hash_table.h"
 #include "base/milliseconds.h"
+#include "base/timer.h"
 
 #define TICK_MS 200
 #define PACKETS_PER_TICK 1000
@@ -78,7 +79,7 @@ struct ipvs_election {
     struct hash_table seats;
     json_t *served; /* A set of the virtual servers that have an address on this node, or NULL. */
     struct neighbours neighbours;
-    uv_timer_t timer;
+    uv_timer_t *timer;
     bool grouped;   /* The node was in a device group at the last ipvs_election_review(). */
     bool waits;     /* An address needs the timer to keep running. */
     size_t packets; /* The packets sent since the last tick. */
@@ -384,8 +385,8 @@ static void on_tick(uv_timer_t *timer)
 
 static void keep_ticking(struct ipvs_election *election)
 {
-    if (election->waits && !uv_is_active((uv_handle_t *)&election->timer))
-        uv_timer_start(&election->timer, on_tick, TICK_MS, 0);
+    if (election->waits && !uv_is_active((uv_handle_t *)election->timer))
+        uv_timer_start(election->timer, on_tick, TICK_MS, 0);
 }
 
 /*
@@ -571,14 +572,8 @@ struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owne
     election->owner = *owner;
     election->agent = owner->backend->agent;
     election->neighbours = (struct neighbours){.path = owner->path, .fds = {-1, -1}};
-    uv_timer_init(owner->backend->loop, &election->timer);
-    election->timer.data = election;
+    election->timer = timer_new(owner->backend->loop, election);
     return election;
-}
-
-static void on_closed(uv_handle_t *timer)
-{
-    free(timer->data);
 }
 
 void ipvs_election_end(struct ipvs_election *election)
@@ -591,6 +586,7 @@ void ipvs_election_end(struct ipvs_election *election)
     }
     hash_table_clear(&election->seats);
     json_decref(election->served);
-    neighbours_close(&election->neighbours, election->timer.loop);
-    uv_close((uv_handle_t *)&election->timer, on_closed);
+    neighbours_close(&election->neighbours, election->timer->loop);
+    timer_free(election->timer);
+    free(election);
 }

@@ -19,6 +19,7 @@
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
 #include "base/array.h"
+#include "base/timer.h"
 #include "privilege/privilege.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -46,8 +47,8 @@ struct watch {
 struct ipvs_director_drains {
     struct ipvs_directors *directors;
     struct transactions_follower follower;
-    uv_timer_t timer; /* Runs while any director is drained. */
-    uv_mutex_t lock;  /* Guards `watches`. The core thread reads them without it. */
+    uv_timer_t *timer; /* Runs while any director is drained. */
+    uv_mutex_t lock;   /* Guards `watches`. The core thread reads them without it. */
     struct watch *watches;
     size_t count, room;
 
@@ -138,8 +139,8 @@ static void on_counted(uv_work_t *work, int status)
         note_count(drains, watch);
     ipvs_engine_unref(drains->engine);
     drains->engine = NULL;
-    if (uv_is_active((uv_handle_t *)&drains->timer))
-        count_next(&drains->timer);
+    if (uv_is_active((uv_handle_t *)drains->timer))
+        count_next(drains->timer);
 }
 
 /*
@@ -177,9 +178,9 @@ static void set_watch(struct ipvs_director_drains *drains, const char *name, boo
     }
     uv_mutex_unlock(&drains->lock);
     if (drains->count)
-        uv_timer_start(&drains->timer, count_next, 0, COUNT_MS);
+        uv_timer_start(drains->timer, count_next, 0, COUNT_MS);
     else
-        uv_timer_stop(&drains->timer);
+        uv_timer_stop(drains->timer);
 }
 
 struct ipvs_silence_wait ipvs_director_drain_progress(struct ipvs_directors *directors,
@@ -351,28 +352,23 @@ void ipvs_director_drains_begin(struct ipvs_directors *directors)
     uv_mutex_init(&drains->lock);
     drains->directors = directors;
     drains->follower = (struct transactions_follower){.ended = forget_deleted, .arg = drains};
-    uv_timer_init(directors->backend->loop, &drains->timer);
-    drains->timer.data = drains->work.data = drains;
+    drains->timer = timer_new(directors->backend->loop, drains);
+    drains->work.data = drains;
     transactions_follow(agent->transactions, &drains->follower);
     directors->director_drains = drains;
     directors->orders = orders_open(&type, agent, drains);
 }
 
-static void on_closed(uv_handle_t *timer)
-{
-    struct ipvs_director_drains *drains = timer->data;
-    uv_mutex_destroy(&drains->lock);
-    free(drains->watches);
-    free(drains);
-}
-
 void ipvs_director_drains_end(struct ipvs_directors *directors)
 {
     struct ipvs_director_drains *drains = directors->director_drains;
-    uv_timer_stop(&drains->timer);
+    uv_timer_stop(drains->timer);
     while (drains->engine)
         uv_run(directors->backend->loop, UV_RUN_ONCE);
     transactions_unfollow(directors->backend->agent->transactions, &drains->follower);
     orders_close(directors->orders);
-    uv_close((uv_handle_t *)&drains->timer, on_closed);
+    timer_free(drains->timer);
+    uv_mutex_destroy(&drains->lock);
+    free(drains->watches);
+    free(drains);
 }

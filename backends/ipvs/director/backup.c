@@ -15,6 +15,7 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/prefixes.h"
 #include "backends/ipvs/model/named.h"
+#include "base/timer.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -32,8 +33,8 @@ struct ipvs_backup {
     int (*changed)(struct ipvs_directors *directors, const char *const *names, size_t count);
     struct standing_follower roles;
     struct transactions_follower commits;
-    uv_timer_t review; /* Many instances that change together cause one review. */
-    uv_mutex_t lock;   /* Guards `addresses` for other threads. */
+    uv_timer_t *review; /* Many instances that change together cause one review. */
+    uv_mutex_t lock;    /* Guards `addresses` for other threads. */
     struct addresses addresses;
 };
 
@@ -232,7 +233,7 @@ static void on_role(void *arg, const char *kind, const char *name)
 {
     struct ipvs_backup *backup = arg;
     if (!strcmp(kind, STANDING_INSTANCE))
-        uv_timer_start(&backup->review, on_review, 0, 0);
+        uv_timer_start(backup->review, on_review, 0, 0);
 }
 
 /*
@@ -256,7 +257,7 @@ static void on_commit(void *arg, const struct change_set *changes)
     struct ipvs_backup *backup = arg;
     for (size_t i = 0; changes && i < changes->count; i++)
         if (needs_review(changes->changes[i].after) || needs_review(changes->changes[i].before)) {
-            uv_timer_start(&backup->review, on_review, 0, 0);
+            uv_timer_start(backup->review, on_review, 0, 0);
             return;
         }
 }
@@ -272,20 +273,11 @@ struct ipvs_backup *ipvs_backup_begin(struct ipvs_directors *directors,
     backup->changed = changed;
     backup->roles = (struct standing_follower){.changed = on_role, .arg = backup};
     backup->commits = (struct transactions_follower){.ended = on_commit, .arg = backup};
-    uv_timer_init(directors->backend->loop, &backup->review);
-    backup->review.data = backup;
+    backup->review = timer_new(directors->backend->loop, backup);
     standing_follow(agent, &backup->roles);
     transactions_follow(agent->transactions, &backup->commits);
-    on_review(&backup->review);
+    on_review(backup->review);
     return backup;
-}
-
-static void on_closed(uv_handle_t *review)
-{
-    struct ipvs_backup *backup = review->data;
-    clear_addresses(&backup->addresses);
-    uv_mutex_destroy(&backup->lock);
-    free(backup);
 }
 
 void ipvs_backup_end(struct ipvs_backup *backup)
@@ -293,5 +285,8 @@ void ipvs_backup_end(struct ipvs_backup *backup)
     struct agent *agent = backup->directors->backend->agent;
     standing_unfollow(agent, &backup->roles);
     transactions_unfollow(agent->transactions, &backup->commits);
-    uv_close((uv_handle_t *)&backup->review, on_closed);
+    timer_free(backup->review);
+    clear_addresses(&backup->addresses);
+    uv_mutex_destroy(&backup->lock);
+    free(backup);
 }

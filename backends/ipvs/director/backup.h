@@ -32,7 +32,7 @@ struct ipvs_backup *ipvs_backup_begin(struct ipvs_directors *directors,
                                       int (*changed)(struct ipvs_directors *directors,
                                                      const char *const *names, size_t count));
 
-/** Stop following, and free `backup` from the event loop. */
+/** Stop following, and free `backup`. */
 void ipvs_backup_end(struct ipvs_backup *backup);
 
 /**

@@ -11,6 +11,7 @@
 #include "backends/ipvs/filter/listing.h"
 #include "backends/ipvs/kernel/area.h"
 #include "base/clock.h"
+#include "base/timer.h"
 #include "privilege/privilege.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -94,9 +95,9 @@ static void schedule(struct filter_table *table)
     else if (table->doubted)
         delay = QUIET_MS;
     if (delay)
-        uv_timer_start(&table->timer, on_timer, delay, 0);
+        uv_timer_start(table->timer, on_timer, delay, 0);
     else
-        uv_timer_stop(&table->timer);
+        uv_timer_stop(table->timer);
 }
 
 static void set_status(struct filter_table *table, enum filter_status status)
@@ -163,7 +164,7 @@ static void on_bell(uv_poll_t *poll, int status, int events)
     if (table->doubted)
         return;
     table->doubted = true;
-    uv_timer_start(&table->timer, on_timer, QUIET_MS, 0);
+    uv_timer_start(table->timer, on_timer, QUIET_MS, 0);
 }
 
 static int open_watch(struct filter_table *table)
@@ -324,7 +325,7 @@ bool filter_table_write(struct filter_table *table, char reason[FILTER_REASON_SI
         return false;
     if (table->status != TABLE_ACTIVE)
         return true;
-    if (!uv_is_active((uv_handle_t *)&table->timer))
+    if (!uv_is_active((uv_handle_t *)table->timer))
         schedule(table);
     return tune(table, reason);
 }
@@ -416,14 +417,6 @@ void filter_table_follow(struct filter_table *table)
 
 /* Creating and closing a table. */
 
-static void free_table(struct filter_table *table)
-{
-    filter_ruleset_clear(&table->ruleset);
-    free(table->director);
-    free(table->path);
-    free(table);
-}
-
 struct filter_table *filter_table_new(struct ipvs_directors *directors, const char *director,
                                       const char *path, void (*acted)(struct ipvs_directors *))
 {
@@ -434,20 +427,18 @@ struct filter_table *filter_table_new(struct ipvs_directors *directors, const ch
     table->acted = acted;
     table->since = clock_now();
     table->patience_ms = PATIENCE_MS;
-    uv_timer_init(directors->backend->loop, &table->timer);
-    table->timer.data = table;
+    table->timer = timer_new(directors->backend->loop, table);
     return table;
-}
-
-static void on_closed(uv_handle_t *handle)
-{
-    free_table(handle->data);
 }
 
 void filter_table_close(struct filter_table *table)
 {
     disconnect(table);
-    uv_close((uv_handle_t *)&table->timer, on_closed);
+    timer_free(table->timer);
+    filter_ruleset_clear(&table->ruleset);
+    free(table->director);
+    free(table->path);
+    free(table);
 }
 
 enum filter_scope filter_table_needs(const struct filter_table *table)

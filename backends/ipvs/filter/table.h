@@ -61,7 +61,7 @@ struct filter_table {
     /** The descriptor for the kernel's nftables, or NULL if closed. Owned. */
     struct filter_watch *watch;
     struct namespace_id id; /**< The namespace that `watch` is in. */
-    uv_timer_t timer;       /**< Fires for the next check. */
+    uv_timer_t *timer;      /**< Fires for the next check. */
     bool doubted;           /**< The rules may have changed, so the next check must compare them. */
     bool unreadable;        /**< The last comparison could not read the rules. */
     uint64_t patience_ms;   /**< The delay until the next retry. */
