@@ -116,25 +116,54 @@ static const struct peer *choose_source(const struct protocol *protocol, bool *l
     return ahead ? ahead : forked;
 }
 
+bool catch_up_send_pull(struct protocol *protocol, uint32_t source, struct commit_id id, bool whole)
+{
+    struct text out = protocol_message(MESSAGE_PULL);
+    wire_add_number(&out, source);
+    commit_id_write(&out, id);
+    wire_add_number(&out, whole);
+    vector_write(&out, &protocol->log->vector);
+    vector_write(&out, &protocol->log->checkpoint);
+    return protocol_send(protocol, &out);
+}
+
 static void pull(struct protocol *protocol, const struct peer *source)
 {
     struct catch_up *catch_up = &protocol->catch_up;
-    struct text out = protocol_message(MESSAGE_PULL);
     merging_clear(protocol);
     catch_up->source = source->member.id;
     catch_up->pull = protocol_next_id(protocol);
     catch_up->token = protocol->self.token;
     catch_up->unrelated = source->token == protocol->self.token;
     catch_up->since = protocol_now(protocol);
-    wire_add_number(&out, source->member.id);
-    commit_id_write(&out, catch_up->pull);
-    wire_add_number(&out, catch_up->unrelated);
-    vector_write(&out, &protocol->log->vector);
-    vector_write(&out, &protocol->log->checkpoint);
-    if (protocol_send(protocol, &out))
+    if (catch_up_send_pull(protocol, catch_up->source, catch_up->pull, catch_up->unrelated))
         catch_up->state = CATCH_UP_PULLING;
     else
         catch_up->not_before = catch_up->since + BUSY_MS;
+}
+
+bool catch_up_prepare_job(struct protocol *protocol, const char *action, uint32_t source,
+                          struct reconciliation inputs)
+{
+    struct catch_up *catch_up = &protocol->catch_up;
+    AUTO_FREE char *note = xformat("%s on %s", action, protocol->self.member.name);
+    inputs.log = protocol->log;
+    inputs.store = &protocol->host.store_of_entries;
+    inputs.id = protocol_next_id(protocol);
+    inputs.note = note;
+    reconcile(&inputs);
+    if (inputs.failed) {
+        reconciliation_clear(&inputs);
+        return false;
+    }
+    reconciliation_clear(&catch_up->work);
+    catch_up->work = (struct reconciliation){.changes = inputs.changes, .deltas = inputs.deltas};
+    snprintf(catch_up->member, sizeof(catch_up->member), "%s", protocol_name(protocol, source));
+    catch_up->job = (struct protocol_job){.kind = ROUND_CATCH_UP,
+                                          .member = catch_up->member,
+                                          .changes = text_string(&catch_up->work.changes)};
+    catch_up->state = CATCH_UP_RUNNING;
+    return true;
 }
 
 /*
@@ -145,30 +174,14 @@ static void begin_job(struct protocol *protocol, const struct peer *source,
                       const struct package *package, const struct merge_plan *plan)
 {
     struct catch_up *catch_up = &protocol->catch_up;
-    char note[sizeof(protocol->self.member.name) + 16];
-    snprintf(note, sizeof(note), "a merge on %s", protocol->self.member.name);
-    catch_up->work = (struct reconciliation){.log = protocol->log,
-                                             .store = &protocol->host.store_of_entries,
-                                             .package = package,
-                                             .plan = plan,
-                                             .id = protocol_next_id(protocol),
-                                             .note = note,
-                                             .unrelated = catch_up->unrelated};
-    reconcile(&catch_up->work);
-    catch_up->work.note = NULL;
-    catch_up->work.package = NULL;
-    if (catch_up->work.failed) {
+    const struct reconciliation inputs = {
+        .package = package, .plan = plan, .unrelated = catch_up->unrelated};
+    if (!catch_up_prepare_job(protocol, "a merge", source->member.id, inputs)) {
         hold_unreadable(protocol);
-        reconciliation_clear(&catch_up->work);
         return;
     }
-    snprintf(catch_up->member, sizeof(catch_up->member), "%s", source->member.name);
-    catch_up->job = (struct protocol_job){.kind = ROUND_CATCH_UP,
-                                          .member = catch_up->member,
-                                          .changes = text_string(&catch_up->work.changes),
-                                          .decider = plan ? protocol->merging.decider : NULL,
-                                          .merges = plan != NULL};
-    catch_up->state = CATCH_UP_RUNNING;
+    catch_up->job.decider = plan ? protocol->merging.decider : NULL;
+    catch_up->job.merges = plan != NULL;
     protocol->host.begin(protocol->host.arg, &catch_up->job);
 }
 

@@ -433,6 +433,23 @@ void review_clear(struct protocol *protocol);
 
 /* Functions of catch_up.c. */
 
+/**
+ * Send a PULL message, and return whether it was sent.
+ * @param whole Request the whole log and all entries, not only the missing commits.
+ */
+bool catch_up_send_pull(struct protocol *protocol, uint32_t source, struct commit_id id,
+                        bool whole);
+
+/**
+ * Reconcile a package of the member `source`, and fill in catch_up.job with the result. The caller
+ * completes the job, and passes it to host.begin().
+ * @param action Names the new versions in the commit log, such as "a merge".
+ * @param inputs The caller sets `package`, `plan` and `unrelated`.
+ * @return false if the package's entries cannot be read. There is no job then.
+ */
+bool catch_up_prepare_job(struct protocol *protocol, const char *action, uint32_t source,
+                          struct reconciliation inputs);
+
 /** Begin a catch-up or a merge, if one is due. */
 void catch_up_advance(struct protocol *protocol);
 

@@ -117,15 +117,9 @@ void sync_advance(struct protocol *protocol)
     if (!sync->source || sync->pull.author || is_occupied(protocol) ||
         !is_source(protocol, protocol_peer(protocol, sync->source)))
         return;
-    struct text out = protocol_message(MESSAGE_PULL);
     protocol->catch_up.state = CATCH_UP_IDLE;
     sync->pull = protocol_next_id(protocol);
-    wire_add_number(&out, sync->source);
-    commit_id_write(&out, sync->pull);
-    wire_add_number(&out, true); /* request the whole log and all entries */
-    vector_write(&out, &protocol->log->vector);
-    vector_write(&out, &protocol->log->checkpoint);
-    if (!protocol_send(protocol, &out))
+    if (!catch_up_send_pull(protocol, sync->source, sync->pull, true))
         sync->pull = (struct commit_id){0};
 }
 
@@ -144,36 +138,18 @@ static bool begin_log(struct protocol *protocol, struct package *package, struct
 
 static bool begin_job(struct protocol *protocol, struct package *package, bool founds)
 {
-    struct catch_up *catch_up = &protocol->catch_up;
-    struct reconciliation *work = &catch_up->work;
+    struct protocol_job *job = &protocol->catch_up.job;
     struct sync *sync = &protocol->sync;
-    char note[sizeof(protocol->self.member.name) + 16];
-    snprintf(note, sizeof(note), "a sync on %s", protocol->self.member.name);
-    reconciliation_clear(work);
-    *work = (struct reconciliation){.log = protocol->log,
-                                    .store = &protocol->host.store_of_entries,
-                                    .package = package,
-                                    .id = protocol_next_id(protocol),
-                                    .note = note};
-    reconcile(work);
-    work->package = NULL;
-    work->note = NULL;
+    const struct reconciliation inputs = {.package = package};
+    bool failed = false;
     free(sync->orders);
-    sync->orders = wire_copy(wire_string(&package->reader), &work->failed);
-    if (work->failed) {
-        reconciliation_clear(work);
+    sync->orders = wire_copy(wire_string(&package->reader), &failed);
+    if (failed || !catch_up_prepare_job(protocol, "a sync", sync->source, inputs))
         return false;
-    }
-    snprintf(catch_up->member, sizeof(catch_up->member), "%s",
-             protocol_name(protocol, sync->source));
-    catch_up->job = (struct protocol_job){.kind = ROUND_CATCH_UP,
-                                          .member = catch_up->member,
-                                          .changes = text_string(&work->changes),
-                                          .replaces = true,
-                                          .founds = founds,
-                                          .orders = sync->orders};
-    catch_up->state = CATCH_UP_RUNNING;
-    protocol->host.begin(protocol->host.arg, &catch_up->job);
+    job->replaces = true;
+    job->founds = founds;
+    job->orders = sync->orders;
+    protocol->host.begin(protocol->host.arg, job);
     return true;
 }
 
