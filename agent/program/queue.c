@@ -21,7 +21,7 @@ struct queued {
 };
 
 struct command_queue {
-    struct command_queue *next, **link; /* in the runner's list */
+    LIST_ENTRY(command_queue) link; /* in the runner's list */
     const struct command_runner *runner;
     struct command_callbacks callbacks;
     struct queued *commands;
@@ -133,9 +133,9 @@ static void run_next(struct command_queue *queue);
  */
 static void feed_next(const struct command_runner *runner)
 {
-    struct command_queue *oldest = runner->ended ? NULL : runner->first;
-    while (oldest && oldest->next)
-        oldest = oldest->next;
+    struct command_queue *oldest = runner->ended ? NULL : LIST_FIRST(&runner->running);
+    while (oldest && LIST_NEXT(oldest, link))
+        oldest = LIST_NEXT(oldest, link);
     if (oldest && !oldest->started)
         run_next(oldest);
 }
@@ -147,9 +147,7 @@ static void feed_next(const struct command_runner *runner)
 static void end(struct command_queue *queue, const struct command_fault *fault)
 {
     const struct command_runner *fed = queue->runner->feed ? queue->runner : NULL;
-    *queue->link = queue->next;
-    if (queue->next)
-        queue->next->link = queue->link;
+    LIST_REMOVE(queue, link);
     queue->callbacks.done(queue->callbacks.arg, fault);
     command_queue_free(queue);
     if (fed)
@@ -318,11 +316,7 @@ void command_queue_run(struct command_runner *runner, struct command_queue *queu
     }
     queue->runner = runner;
     queue->callbacks = *callbacks;
-    queue->next = runner->first;
-    queue->link = &runner->first;
-    if (queue->next)
-        queue->next->link = &queue->next;
-    runner->first = queue;
+    LIST_INSERT_HEAD(&runner->running, queue, link);
     if (runner->feed)
         feed_next(runner);
     else
@@ -332,9 +326,9 @@ void command_queue_run(struct command_runner *runner, struct command_queue *queu
 void command_runner_end(struct command_runner *runner)
 {
     runner->ended = true;
-    while (runner->first) {
+    while (!LIST_EMPTY(&runner->running)) {
         /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): end() unlinks the queue that it frees. */
-        program_cancel(runner->first->program);
-        end(runner->first, &agent_ends);
+        program_cancel(LIST_FIRST(&runner->running)->program);
+        end(LIST_FIRST(&runner->running), &agent_ends);
     }
 }

@@ -9,6 +9,8 @@
 #ifndef NORIA_PROGRAM_QUEUE_H
 #define NORIA_PROGRAM_QUEUE_H
 
+#include <sys/queue.h>
+
 #include "agent/program/command.h"
 #include "base/log.h"
 
@@ -55,8 +57,8 @@ struct command_failure {
 };
 
 /**
- * The settings and state for running an engine's command queues. Set the fields above `first`, and
- * zero the rest.
+ * The settings and state for running an engine's command queues. Set the fields above `running`,
+ * and zero the rest.
  */
 struct command_runner {
     uv_loop_t *loop;
@@ -88,8 +90,8 @@ struct command_runner {
     bool (*feed)(void *arg, const struct program_options *options);
     void *arg;
 
-    struct command_queue *first; /**< The head of the list of running queues. */
-    bool ended;                  /**< command_runner_end() was called: new queues fail at once. */
+    LIST_HEAD(, command_queue) running; /**< The running queues, newest first. */
+    bool ended; /**< command_runner_end() was called: new queues fail at once. */
 };
 
 /** Create an empty queue. All the functions below also accept NULL. */
