@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/journal.h"
 #include "agent/replica/internal.h"
 #include "agent/schema/secret_keys.h"
 
@@ -25,6 +26,12 @@ const struct condition_table replica_conditions = CONDITION_TABLE(kinds);
 bool replica_is_writable(const struct replica_observation *seen)
 {
     return (seen->needs_all ? seen->side : 2 * seen->side) >= seen->members;
+}
+
+bool replica_is_store_fault(const char *message)
+{
+    /* Take the words from the message's own format, so that they follow a rewording. */
+    return memmem(message, strlen(message), JOURNAL_NOT_STORED, strcspn(JOURNAL_NOT_STORED, "%"));
 }
 
 static void judge_conflicts(const struct open_conflicts *open, struct judgement *judgement)
@@ -53,7 +60,7 @@ static void judge_held(const struct replica_observation *seen, struct judgement 
     char advice[400] = "";
     if (!strcmp(reason, PROTOCOL_SILENT))
         snprintf(advice, sizeof(advice), " Run 'systemctl restart noriad' there.");
-    else if (strstr(reason, "Cannot store the configuration"))
+    else if (replica_is_store_fault(reason))
         snprintf(advice, sizeof(advice),
                  " It catches up when its disk takes writes: 'noria --member %s alarms' shows the "
                  "fault.",

@@ -32,6 +32,12 @@ extern const struct condition_table replica_conditions;
 bool replica_is_writable(const struct replica_observation *seen);
 
 /**
+ * Whether an error's message says that a member could not write its journal. The text is all there
+ * is to go by: members report no more to each other, and an error-app-tag would reach the clients.
+ */
+bool replica_is_store_fault(const char *message);
+
+/**
  * Add to `judgement` the faults that follow from the replication state `seen`. They are reported on
  * the YANG container group-sync.
  */

@@ -8,6 +8,7 @@
 
 #include "agent/core/origin.h"
 #include "agent/replica/internal.h"
+#include "agent/replica/judge.h"
 #include "agent/replica/visibility.h"
 #include "agent/transaction/locks.h"
 #include "base/hash_table.h"
@@ -146,8 +147,7 @@ void replica_sync_ended(struct replica *replica, enum job_end end, const struct 
                    job->member);
         if (replica->orders && job->orders)
             replica->orders->take(replica->agent, job->orders, ORDERS_REPLACE, call->origin->user);
-    } else if (error->outcome != DONE &&
-               strstr(error_message(error), "Cannot store the configuration")) {
+    } else if (error->outcome != DONE && replica_is_store_fault(error_message(error))) {
         fail(&call->error, error->tag, NULL,
              "This member cannot take the configuration of %s: %s Free space on that disk, or make "
              "it writable, and try again.",
