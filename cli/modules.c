@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/string_match.h"
 #include "distribution.h"
 #include "view/data.h"
 
@@ -52,7 +53,7 @@ static bool has_revision(const char *text, const char *revision)
         const char *date = at + strlen("revision");
         date += strspn(date, " \t\n\"'");
         if (isdigit((unsigned char)*date))
-            return !strncmp(date, revision, strlen(revision));
+            return starts_with(date, revision);
     }
     return !*revision;
 }

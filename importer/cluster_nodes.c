@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/ip_address.h"
 #include "importer/cluster.h"
 #include "importer/hosts.h"
 
@@ -28,12 +29,6 @@ void cluster_set(char **text, const char *value)
     *text = xstrdup(value);
 }
 
-static bool is_address(const char *text)
-{
-    unsigned char octets[16];
-    return inet_pton(AF_INET, text, octets) == 1 || inet_pton(AF_INET6, text, octets) == 1;
-}
-
 static char *look_up(const struct import *import, const struct cluster_nodes *nodes,
                      const char *host)
 {
@@ -49,7 +44,7 @@ static bool complete(struct import *import, const struct cluster_nodes *nodes,
                      struct cluster_node *node)
 {
     size_t links = 0;
-    if (!node->name && node->addresses[0] && !is_address(node->addresses[0]))
+    if (!node->name && node->addresses[0] && ip_family(node->addresses[0]) == AF_UNSPEC)
         /* Like pacemaker, use the host name of the first link as the node's name. */
         cluster_set(&node->name, node->addresses[0]);
     if (!node->name) {
@@ -59,7 +54,7 @@ static bool complete(struct import *import, const struct cluster_nodes *nodes,
     }
     for (size_t i = 0; i < CLUSTER_LINKS; i++) {
         char **address = &node->addresses[i];
-        if (*address && !is_address(*address)) {
+        if (*address && ip_family(*address) == AF_UNSPEC) {
             char *found = look_up(import, nodes, *address);
             if (!found) {
                 import_left(import, node->place,

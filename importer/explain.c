@@ -7,13 +7,9 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/string_match.h"
 #include "base/yang_string.h"
 #include "importer/import.h"
-
-static bool begins(const char *text, const char *with)
-{
-    return !strncmp(text, with, strlen(with));
-}
 
 static const struct lysc_type *type_of(const struct lysc_node *node)
 {
@@ -27,11 +23,13 @@ char *import_explain(const struct lysc_node *node, const char *message)
     char *why;
     const struct lysc_type *type = type_of(node);
     if (allowed)
-        why = xformat(begins(message, "Unsatisfied length") ? "it must have %s" : "it must be %s",
+        why = xformat(starts_with(message, "Unsatisfied length") ? "it must have %s"
+                                                                 : "it must be %s",
                       allowed);
     else if (type && type->basetype == LY_TYPE_IDENT)
         why = xformat("Noria does not know it");
-    else if (!message || begins(message, "Unsatisfied pattern") || begins(message, "Invalid "))
+    else if (!message || starts_with(message, "Unsatisfied pattern") ||
+             starts_with(message, "Invalid "))
         why = xformat("it has characters that Noria does not take here");
     else
         why = xformat("%s", message);

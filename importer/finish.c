@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
+#include "base/text.h"
 #include "importer/import.h"
 
 /* Whether there is data of a schema node, or of something in a choice. */
@@ -133,17 +135,14 @@ static struct lyd_node *later_alike(const struct import *import, const char *mes
     if (!one || !other)
         return NULL;
     struct lyd_node *later = is_before(one, other) ? other : one;
-    char *same = xformat("%.*s", (int)(first - names) - 1, names + 1), *rest = NULL;
-    *why = xformat("%s", "it has the same");
-    for (char *name = strtok_r(same, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
-        char *longer = xformat("%s %s%s", *why, name, *rest ? "," : "");
-        free(*why);
-        *why = longer;
-    }
-    char *whole = xformat("%s as %s", *why, lyd_get_value(lyd_child(later == one ? other : one)));
-    free(*why);
-    *why = whole;
-    free(same);
+    AUTO_FREE char *same = xformat("%.*s", (int)(first - names) - 1, names + 1);
+    char *rest = NULL;
+    struct text reason = {0};
+    text_add_string(&reason, "it has the same");
+    for (char *name = strtok_r(same, " ", &rest); name; name = strtok_r(NULL, " ", &rest))
+        text_printf(&reason, " %s%s", name, *rest ? "," : "");
+    text_printf(&reason, " as %s", lyd_get_value(lyd_child(later == one ? other : one)));
+    *why = text_take(&reason);
     return later;
 }
 
@@ -154,7 +153,7 @@ static struct lyd_node *refused_by(const struct import *import, const struct err
     const char *message = error_message(err);
     struct lyd_node *node = NULL;
     *why = NULL;
-    if (!strncmp(message, unique, strlen(unique)))
+    if (starts_with(message, unique))
         node = later_alike(import, message, why);
     if (!node && (!err->path || lyd_find_path(import->tree, err->path, 0, &node)))
         return NULL;

@@ -1,18 +1,18 @@
 #include "importer/hosts.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/ip_address.h"
+
 #define BLANKS " \t\r\n"
 
 static bool is_wanted(const char *address, int family, bool loopback)
 {
-    unsigned char octets[16];
-    int own = strchr(address, ':') ? AF_INET6 : AF_INET;
-    return (family == AF_UNSPEC || family == own) && inet_pton(own, address, octets) == 1 &&
+    const int own = ip_family(address);
+    return own != AF_UNSPEC && (family == AF_UNSPEC || family == own) &&
            (loopback || (strncmp(address, "127.", 4) != 0 && strcmp(address, "::1") != 0));
 }
 

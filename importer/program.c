@@ -41,7 +41,7 @@ char *program_complete(const char *command)
     command += strspn(command, " \t");
     size_t length = strcspn(command, " \t");
     if (memchr(command, '/', length))
-        return xformat("%s", command);
+        return xstrdup(command);
     AUTO_FREE char *name = xformat("%.*s", (int)length, command);
     AUTO_FREE char *program = *name ? program_find(name) : NULL;
     return program ? xformat("%s%s", program, command + length) : NULL;
@@ -62,7 +62,7 @@ char *program_find_fault(const char *path)
 void program_note_fault(struct import *import, struct place place, const char *keyword,
                         const char *command)
 {
-    AUTO_FREE char *path = xformat("%.*s", (int)strcspn(command, " \t"), command);
+    AUTO_FREE char *path = xstrndup(command, strcspn(command, " \t"));
     AUTO_FREE char *fault = import->other_node ? NULL : program_find_fault(path);
     if (fault)
         import_left(import, place, "%s: %s; mend that, or the commit is refused", keyword, fault);

@@ -9,17 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-bool service_text_is_ipv4(const char *text)
-{
-    struct in_addr address;
-    return inet_pton(AF_INET, text, &address) == 1;
-}
-
-bool service_text_is_ipv6(const char *text)
-{
-    struct in6_addr address;
-    return inet_pton(AF_INET6, text, &address) == 1;
-}
+#include "base/ip_address.h"
 
 /* A number without a sign, as inet:port-number has it. */
 static bool is_number(const char *text, unsigned long max)
@@ -34,8 +24,7 @@ bool service_of_address(struct service *service, const char *protocol, const cha
     *service = (struct service){0};
     if (!port)
         port = "0";
-    if ((!service_text_is_ipv4(address) && !service_text_is_ipv6(address)) ||
-        !is_number(port, 65535))
+    if (ip_family(address) == AF_UNSPEC || !is_number(port, 65535))
         return false;
     snprintf(service->protocol, sizeof(service->protocol), "%s", protocol);
     snprintf(service->address, sizeof(service->address), "%s", address);
@@ -55,7 +44,7 @@ bool service_of_text(struct service *service, const char *protocol, const char *
         port = end[1] ? end + 2 : NULL;
         length = (size_t)(end - text) - 1;
         text++;
-    } else if (service_text_is_ipv6(text)) {
+    } else if (ip_family(text) == AF_INET6) {
         length = strlen(text);
         port = NULL;
     }

@@ -36,10 +36,6 @@ bool service_of_mark(struct service *service, const char *mark, bool ipv6);
 /** Return whether a service uses IPv6. */
 bool service_is_ipv6(const struct service *service);
 
-/** Return whether a text is an IPv6 address or an IPv4 address, respectively. */
-bool service_text_is_ipv6(const char *text);
-bool service_text_is_ipv4(const char *text);
-
 /**
  * Create the virtual server for a service in the imported tree.
  * @param name Its name, or NULL to derive a name from the service.

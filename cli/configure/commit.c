@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/misspelt.h"
 #include "cli/configure/needs.h"
@@ -301,7 +302,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     else
         outcome = commit(session, &terms, token, &confirmed, &err);
     const bool changed = (outcome == DONE && (terms.cancel || company.edited)) ||
-                         (err.app_tag && !strcmp(err.app_tag, "engine-not-restored"));
+                         (same_string(err.app_tag, "engine-not-restored"));
     struct lyd_node *effects = changed ? read_effects(session) : NULL;
     if (outcome == DONE && terms.cancel)
         terminal_print(PLAIN, "The commit was taken back.\n");

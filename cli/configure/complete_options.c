@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -24,7 +25,7 @@ void complete_offer(const char *word, const char *about, const char *begin)
 {
     /* Skip a word with unsafe characters, since a shell may print it unescaped. */
     AUTO_FREE char *safe = terminal_text(word);
-    const bool fits = !strcmp(safe, word) && !strncmp(word, begin, strlen(begin));
+    const bool fits = !strcmp(safe, word) && starts_with(word, begin);
     if (fits && taker)
         taker(taker_arg, word, about);
     else if (fits)

@@ -5,6 +5,7 @@
 
 #include "base/cleanup_tree.h"
 #include "base/like.h"
+#include "base/string_match.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/line.h"
 #include "cli/grammar/next.h"
@@ -91,7 +92,7 @@ static void hint_on_path(struct session *session, const char *path)
 static bool may_be_incomplete(const struct error *err)
 {
     return err->tag == TAG_DATA_MISSING || err->tag == TAG_MISSING_ELEMENT ||
-           (err->app_tag && !strcmp(err->app_tag, "must-violation"));
+           (same_string(err->app_tag, "must-violation"));
 }
 
 enum status misspelt_failed(struct session *session, struct error *err)

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/string_match.h"
 #include "cli/command.h"
 #include "cli/configure/complete.h"
 #include "cli/configure/complete_options.h"
@@ -138,7 +139,7 @@ static void find_next(const struct prompt *prompt, const struct typed *typed, st
 
 static bool fits(const struct next_word *next, const struct typed *typed)
 {
-    return next->word && !strncmp(next->word, typed->last, strlen(typed->last));
+    return next->word && starts_with(next->word, typed->last);
 }
 
 /* Print a text in the right-hand column, wrapped to `width`. */

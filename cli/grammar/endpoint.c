@@ -3,12 +3,13 @@
  */
 #include "cli/grammar/endpoint.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/array.h"
+#include "base/ip_address.h"
+#include "base/string_match.h"
 #include "cli/grammar/value.h"
 
 static const char *const protocols[] = {"tcp", "udp", "sctp"};
@@ -29,9 +30,8 @@ static const struct lysc_node *port_of(const struct lysc_node *leaf)
     static const char *const hosts[] = {"address", "server", "host", "multicast-group"};
     const char *end = strrchr(leaf->name, '-');
     char name[64];
-    for (size_t i = 0; i < COUNT(hosts); i++)
-        if (!strcmp(leaf->name, hosts[i]))
-            return sibling(leaf, "port");
+    if (string_index(leaf->name, hosts, COUNT(hosts)) >= 0)
+        return sibling(leaf, "port");
     if (!end || strcmp(end, "-address") != 0)
         return NULL;
     snprintf(name, sizeof(name), "%.*s-port", (int)(end - leaf->name), leaf->name);
@@ -132,7 +132,7 @@ static bool is_number(const char *text, size_t digits)
 bool endpoint_read_address(const char *word, struct endpoint_address *address)
 {
     char text[80], *host = text;
-    struct in6_addr octets;
+    struct ip_address ip;
     if (strlen(word) >= sizeof(text))
         return false;
     stpcpy(text, word);
@@ -146,9 +146,7 @@ bool endpoint_read_address(const char *word, struct endpoint_address *address)
     if ((suffix && !is_number(suffix, 3)) || (port && !is_number(port, 5)))
         return false;
     stpcpy(address->port, port ? port : "");
-    const int family = strchr(host, ':') ? AF_INET6 : AF_INET;
-    return inet_pton(family, host, &octets) == 1 &&
-           inet_ntop(family, &octets, address->address, sizeof(address->address));
+    return ip_parse(host, &ip) && ip_text(ip, address->address);
 }
 
 bool endpoint_read_unbracketed(const char *word, struct endpoint_address *address)

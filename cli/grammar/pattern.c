@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 
 static const struct {
     const char *begin, *words;
@@ -147,7 +148,7 @@ bool pattern_describe(FILE *out, const char *pattern)
     if (describe_sets(out, pattern))
         return true;
     for (size_t i = 0; i < COUNT(known); i++)
-        if (!strncmp(pattern, known[i].begin, strlen(known[i].begin)))
+        if (starts_with(pattern, known[i].begin))
             return fputs(known[i].words, out), true;
     return false;
 }

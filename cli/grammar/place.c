@@ -8,6 +8,7 @@
 
 #include "base/array.h"
 #include "base/like.h"
+#include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/vocabulary.h"
 
@@ -197,7 +198,7 @@ const struct lysc_node *place_find(const struct place *place, const char *name)
 bool place_is_short(const struct place *place, const struct lysc_node *node)
 {
     const struct lysc_node *top = lysc_data_parent(node);
-    return !place->in && top && !strncmp(top->name, node->name, strlen(node->name)) &&
+    return !place->in && top && starts_with(top->name, node->name) &&
            place_find(place, node->name) == node;
 }
 
@@ -208,7 +209,7 @@ bool place_is_offered(const struct place *place, const struct lysc_node *node)
     if (lysc_data_parent(node))
         return place_is_short(place, node);
     if (place_is_operation(node)) /* NETCONF's own operations are only for programs. */
-        return strncmp(node->module->name, "ietf-netconf", strlen("ietf-netconf")) != 0;
+        return !starts_with(node->module->name, "ietf-netconf");
     const struct lysc_node *only =
         node->nodetype == LYS_CONTAINER ? next_child(place, node, NULL) : NULL;
     return !only || next_child(place, node, only) || !place_is_short(place, only);
@@ -415,13 +416,11 @@ static bool is_called_secret(const struct lysc_node *node)
 {
     static const char *const names[] = {"password",    "passphrase", "secret",
                                         "private-key", "auth-key",   "privacy-key"};
-    size_t length = strlen(node->name);
     if (((const struct lysc_node_leaf *)node)->type->basetype != LY_TYPE_STRING)
         return false;
-    for (size_t i = 0; i < COUNT(names); i++) {
-        if (length >= strlen(names[i]) && !strcmp(node->name + length - strlen(names[i]), names[i]))
+    for (size_t i = 0; i < COUNT(names); i++)
+        if (ends_with(node->name, names[i]))
             return true;
-    }
     return false;
 }
 

@@ -2,7 +2,6 @@
  * Warn about values that are valid but probably not intended. For example, "advertise-interval 1"
  * means 10 ms, and "10.1.2.3/8" means 10.0.0.0/8.
  */
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -62,30 +61,20 @@ static bool is_network(const struct lysc_type *type)
                : value_type_is(type, "-prefix");
 }
 
-/* Clear the host bits after a prefix length, as libyang does. Return whether any was set. */
-static bool clear_host(unsigned char address[16], unsigned long length)
-{
-    bool any = false;
-    for (unsigned long bit = length; bit < 128; bit++) {
-        any |= (address[bit / 8] & 0x80 >> bit % 8) != 0;
-        address[bit / 8] &= (unsigned char)~(0x80 >> bit % 8);
-    }
-    return any;
-}
-
 static char *doubt_network(const struct lysc_node *node, const char *word)
 {
-    unsigned char address[16] = {0};
-    char network[INET6_ADDRSTRLEN];
+    struct ip_address address;
+    char text[INET6_ADDRSTRLEN];
     AUTO_FREE char *value = value_read(node, word);
     char *length = value;
     const char *host = strsep(&length, "/");
-    const int family = strchr(word, ':') ? AF_INET6 : AF_INET;
-    if (!length || inet_pton(family, host, address) != 1 ||
-        !clear_host(address, strtoul(length, NULL, 10)))
+    if (!length || !ip_parse(host, &address))
+        return NULL;
+    const struct ip_address network = ip_prefix(address, (unsigned)strtoul(length, NULL, 10));
+    if (!memcmp(network.octets, address.octets, sizeof(address.octets)))
         return NULL;
     return xformat("'%s %s' is the whole network %s/%s. If you meant one host, write %s.",
-                   node->name, word, ip_text(ip_of_octets(family, address), network), length, host);
+                   node->name, word, ip_text(network, text), length, host);
 }
 
 char *value_doubt(const struct lysc_node *node, const char *word)

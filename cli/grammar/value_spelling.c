@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
@@ -19,11 +21,6 @@
 /* Alternative spellings are not tried for longer words. */
 #define WORD_MAX 255
 
-static bool ends_with(const char *name, const char *end)
-{
-    return strlen(name) >= strlen(end) && !strcmp(name + strlen(name) - strlen(end), end);
-}
-
 /* Numbers. */
 
 /*
@@ -32,12 +29,12 @@ static bool ends_with(const char *name, const char *end)
  */
 static int length_of_mask(const char *word)
 {
-    unsigned char mask[16] = {0};
+    struct ip_address mask;
     int length = 0;
-    if (inet_pton(AF_INET, word, mask) != 1 && inet_pton(AF_INET6, word, mask) != 1)
+    if (!ip_parse(word, &mask))
         return -1;
     for (int bit = 0; bit < 128; bit++) {
-        if (!(mask[bit / 8] & 0x80 >> bit % 8))
+        if (!(mask.octets[bit / 8] & 0x80 >> bit % 8))
             continue;
         if (length++ != bit)
             return -1;

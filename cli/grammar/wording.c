@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
 
@@ -68,9 +69,7 @@ static const char *write_path(FILE *out, const char *at);
 static const char *skip_step(const char *at, const char *name)
 {
     const char *own = at && *at == '/' ? skip_prefix(at + 1) : "";
-    return name_length(own) == strlen(name) && !strncmp(own, name, strlen(name))
-               ? own + strlen(name)
-               : NULL;
+    return name_length(own) == strlen(name) && starts_with(own, name) ? own + strlen(name) : NULL;
 }
 
 /*
@@ -233,7 +232,7 @@ static void write_message(FILE *out, const char *message)
         {"Too many \"", write_too_many},
     };
     for (size_t i = 0; i < COUNT(phrases); i++)
-        if (!strncmp(message, phrases[i].begin, strlen(phrases[i].begin)))
+        if (starts_with(message, phrases[i].begin))
             return phrases[i].write(out, message + strlen(phrases[i].begin));
     write_text(out, message);
 }

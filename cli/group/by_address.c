@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/group/group.h"
 #include "view/data.h"
@@ -37,9 +38,8 @@ static bool names_member(char *const *argv, int at)
     const char *before = argv[at - 1];
     if (strcmp(*argv, "group") != 0)
         return !strcmp(before, "--member");
-    for (size_t i = 0; i < COUNT(verbs); i++)
-        if (!strcmp(argv[1], verbs[i]))
-            return strcmp(before, "--reason") != 0;
+    if (string_index(argv[1], verbs, COUNT(verbs)) >= 0)
+        return strcmp(before, "--reason") != 0;
     return !strcmp(before, "--take");
 }
 

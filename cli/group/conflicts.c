@@ -12,6 +12,7 @@
 
 #include "base/cleanup_tree.h"
 #include "base/conflict_name.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/line.h"
@@ -53,7 +54,7 @@ static void print_name(const struct lyd_node *setting, bool strong, const char *
 static const char *value_of(const struct lyd_node *side)
 {
     const char *value = data_text(side, "value");
-    if (!strncmp(value, "noria-", strlen("noria-")) && strchr(value, ':'))
+    if (starts_with(value, "noria-") && strchr(value, ':'))
         return data_identity(side, "value");
     return *value ? value : data_find(side, "value") ? "(has it)" : "(lacks it)";
 }
@@ -64,8 +65,7 @@ static const char *value_of(const struct lyd_node *side)
  */
 static const char *before_value(const struct lyd_node *setting, const struct lyd_node *side)
 {
-    return !strncmp(data_text(setting, "row"), PLACEMENT_ROW, strlen(PLACEMENT_ROW)) &&
-                   data_find(side, "value")
+    return starts_with(data_text(setting, "row"), PLACEMENT_ROW) && data_find(side, "value")
                ? "puts it on "
                : "";
 }

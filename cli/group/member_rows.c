@@ -9,6 +9,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "cli/configure/configure.h"
 #include "cli/grammar/capture.h"
@@ -23,7 +24,7 @@
 const char *group_take_member(int *argc, char **argv)
 {
     for (int i = 1; i < *argc; i++) {
-        const bool joined = !strncmp(argv[i], "--member=", strlen("--member="));
+        const bool joined = starts_with(argv[i], "--member=");
         const int words = joined ? 1 : 2;
         if (!joined && (strcmp(argv[i], "--member") != 0 || i + 1 == *argc))
             continue;
@@ -167,8 +168,8 @@ bool group_print_rows(struct session *session, bool candidate, const struct lyd_
     LY_LIST_FOR_SAFE(lyd_child(rows), next, row)
     {
         const char *named = data_text(row, "path");
-        if (!part || strncmp(named, part, strlen(part)) != 0 ||
-            !strchr("/[", named[strlen(part)]) || (leaf && !names_leaf(named + strlen(part), leaf)))
+        if (!part || !starts_with(named, part) || !strchr("/[", named[strlen(part)]) ||
+            (leaf && !names_leaf(named + strlen(part), leaf)))
             lyd_free_tree(row);
     }
     const bool any = lyd_child(rows);

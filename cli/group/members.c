@@ -1,13 +1,13 @@
 /*
  * The commands "noria group invite", "leave" and "remove".
  */
-#include <arpa/inet.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/ip_address.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/wording.h"
 #include "cli/group/group.h"
@@ -34,10 +34,9 @@ void group_print_lines(const struct lyd_node *reply)
 
 bool group_add_address(const char **addresses, size_t *count, const char *address)
 {
-    struct in6_addr octets;
     if (*count == GROUP_LINKS_MAX)
         return command_usage("group", "a group has %d links at most", GROUP_LINKS_MAX), false;
-    if (inet_pton(AF_INET, address, &octets) != 1 && inet_pton(AF_INET6, address, &octets) != 1)
+    if (ip_family(address) == AF_UNSPEC)
         return command_usage("group", "'%s' is no IPv4 or IPv6 address", address), false;
     addresses[(*count)++] = address;
     return true;

@@ -10,6 +10,7 @@
 
 #include "base/cleanup_tree.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/display.h"
@@ -141,8 +142,7 @@ static enum status write_image(const struct graph *graph, const char *base64)
 static enum status draw_file(struct session *session, const struct graph *graph)
 {
     static const char operation[] = "draw-metrics-history";
-    size_t length = strlen(graph->file);
-    bool vector = length > 4 && !strcmp(graph->file + length - 4, ".svg");
+    const bool vector = strlen(graph->file) > 4 && ends_with(graph->file, ".svg");
     AUTO_TREE struct lyd_node *reply = NULL;
     struct capture request;
     FILE *stream = begin_request(graph, operation, &request);

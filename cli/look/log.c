@@ -10,6 +10,7 @@
 #include "base/array.h"
 #include "base/cleanup_tree.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/display.h"
 #include "cli/look/sentence.h"
@@ -109,7 +110,7 @@ static bool has_word(const char *text, const char *word)
  */
 static bool is_noise(const struct lyd_node *event)
 {
-    return terminal.json ? !strncmp(LYD_NAME(event), "netconf-session-", strlen("netconf-session-"))
+    return terminal.json ? starts_with(LYD_NAME(event), "netconf-session-")
                          : sentence_is_noise(event);
 }
 

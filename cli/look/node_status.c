@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/path_name.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "cli/look/display.h"
 #include "view/data.h"
@@ -94,8 +95,7 @@ static bool is_of_another(const char *path, const struct lyd_node *node)
         const char *name = data_text(child, "name");
         if (!strcmp(LYD_NAME(child), "status"))
             other |= is_of_another(path, child);
-        else if (*name && !strncmp(key + 1, name, strlen(name)) &&
-                 key[1 + strlen(name)] == *VIEW_STEP)
+        else if (*name && starts_with(key + 1, name) && key[1 + strlen(name)] == *VIEW_STEP)
             return false;
         else
             other |= *name && key[1];

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
@@ -340,7 +341,7 @@ bool sentence_is_noise(const struct lyd_node *event)
      */
     if (!strcmp(name, "backend-status-change"))
         return !data_is(event, "name", "access");
-    return !strncmp(name, "netconf-session-", strlen("netconf-session-")) ||
-           !strcmp(name, "vrrp-new-master") || data_is(event, "event", "waiting") ||
-           !strcmp(alarm, "real-server-down") || !strcmp(alarm, "quorum-lost");
+    return starts_with(name, "netconf-session-") || !strcmp(name, "vrrp-new-master") ||
+           data_is(event, "event", "waiting") || !strcmp(alarm, "real-server-down") ||
+           !strcmp(alarm, "quorum-lost");
 }

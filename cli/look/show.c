@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/configure/candidate.h"
 #include "cli/configure/named_entry.h"
 #include "cli/configure/named_leaf.h"
@@ -178,10 +179,7 @@ static const struct command *command_behind_show(const char *word)
                                         "log",    "compare", "group"};
     if (!strcmp(word, "configuration"))
         return command_find("config");
-    for (size_t i = 0; i < COUNT(names); i++)
-        if (!strcmp(word, names[i]))
-            return command_find(word);
-    return NULL;
+    return string_index(word, names, COUNT(names)) >= 0 ? command_find(word) : NULL;
 }
 
 enum status look_show(struct session *session, int argc, char **argv)

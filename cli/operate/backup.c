@@ -14,6 +14,7 @@
 #include "agent/schema/libyang_fields.h"
 #include "base/cleanup_tree.h"
 #include "base/file.h"
+#include "base/string_match.h"
 #include "cli/configure/configure.h"
 #include "cli/operate/operate.h"
 #include "cli/progress.h"
@@ -257,7 +258,7 @@ enum status operate_restore(struct session *session, int argc, char **argv)
         terminal_print(GOOD, "Restored.\n");
         return STATUS_WELL;
     }
-    const bool by_commit = err.app_tag && !strcmp(err.app_tag, "restore-commit");
+    const bool by_commit = same_string(err.app_tag, "restore-commit");
     const enum status status = command_failed(&err);
     if (by_commit)
         terminal_error(

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/operate/diagnosis.h"
 #include "view/data.h"
 
@@ -52,19 +53,18 @@ static void say_drops(struct diagnosis *diagnosis, const char *what, const char 
 
 static void say_clients(struct diagnosis *diagnosis)
 {
-    char rule[256] = "only these clients are allowed:";
+    CLEANUP(text_free) struct text rule = {0};
     size_t count = 0;
     DATA_FOR(diagnosis->server, "allowed-client", client) {
-        const size_t length = strlen(rule);
         if (count++ == CLIENTS_MOST) {
-            snprintf(rule + length, sizeof(rule) - length, " and more");
+            text_add_string(&rule, " and more");
             break;
         }
-        snprintf(rule + length, sizeof(rule) - length, "%s %s", count > 1 ? "," : "",
-                 lyd_get_value(client));
+        text_printf(&rule, "%s %s",
+                    count > 1 ? "," : "only these clients are allowed:", lyd_get_value(client));
     }
     if (count)
-        say_drops(diagnosis, "allowed clients", rule, RULES "denied-packets",
+        say_drops(diagnosis, "allowed clients", rule.data, RULES "denied-packets",
                   "if a client is missing, add it as allowed-client");
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/group/group.h"
@@ -272,8 +273,7 @@ void director_mention_option(struct session *session, const char *command, const
 bool director_is_named(int argc, char **argv)
 {
     for (int i = 1; i < argc; i++)
-        if (!strcmp(argv[i], "--director") ||
-            !strncmp(argv[i], "--director=", strlen("--director=")))
+        if (!strcmp(argv[i], "--director") || starts_with(argv[i], "--director="))
             return true;
     return false;
 }

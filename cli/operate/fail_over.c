@@ -15,6 +15,7 @@
 
 #include "base/cleanup_tree.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/look/display.h"
 #include "cli/operate/giver.h"
@@ -52,17 +53,13 @@ static struct lyd_node *read_instances(struct session *session, bool *read)
     return data;
 }
 
-static bool has_app_tag(const struct error *err, const char *tag)
-{
-    return err->app_tag && !strcmp(err->app_tag, tag);
-}
-
 enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err)
 {
     for (const int64_t deadline = milliseconds_now() + READY_MS;;
          progress_pause(5 * LOOK_MS * 1000)) {
         const enum outcome outcome = session_call(session, xml, NULL, err);
-        if (outcome == DONE || !has_app_tag(err, "not-ready-yet") || milliseconds_now() > deadline)
+        if (outcome == DONE || !same_string(err->app_tag, "not-ready-yet") ||
+            milliseconds_now() > deadline)
             return outcome;
         error_clear(err);
     }
@@ -97,7 +94,8 @@ static enum status call(struct session *session, const char *action, const char 
     AUTO_FREE char *plain = write_action(action, input, &request);
     enum outcome outcome = force ? session_call(session, plain, NULL, &err)
                                  : fail_over_call_patiently(session, plain, &err);
-    if (force && (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))) {
+    if (force &&
+        (same_string(err.app_tag, "not-ready") || same_string(err.app_tag, "not-ready-yet"))) {
         error_clear(&err);
         outcome = session_call(session, forced, NULL, &err);
     }
@@ -239,7 +237,7 @@ static enum status check_takers(struct session *session, const struct lyd_node *
             write_action("fail-over", "<dry-run>true</dry-run>",
                          &(struct fail_over){.name = data_text(instance, "name")});
         fail_over_call_patiently(session, xml, &err);
-        if (has_app_tag(&err, "not-ready") || has_app_tag(&err, "not-ready-yet"))
+        if (same_string(err.app_tag, "not-ready") || same_string(err.app_tag, "not-ready-yet"))
             return command_failed(&err);
         error_clear(&err);
     }

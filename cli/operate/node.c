@@ -18,11 +18,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/address_link.h"
 #include "base/cleanup.h"
+#include "base/ip_address.h"
+#include "base/milliseconds.h"
 
 /* The maximum number of connections that are tried in parallel. */
 #define AT_ONCE 256
@@ -47,24 +48,6 @@ static struct addrinfo *resolve(const char *address, const char *port)
     return getaddrinfo(address, port, &hints, &found) ? NULL : found;
 }
 
-static bool same_address(const struct sockaddr *a, const struct sockaddr *b)
-{
-    if (!a || a->sa_family != b->sa_family)
-        return false;
-    if (a->sa_family == AF_INET)
-        return ((const struct sockaddr_in *)a)->sin_addr.s_addr ==
-               ((const struct sockaddr_in *)b)->sin_addr.s_addr;
-    return !memcmp(&((const struct sockaddr_in6 *)a)->sin6_addr,
-                   &((const struct sockaddr_in6 *)b)->sin6_addr, sizeof(struct in6_addr));
-}
-
-static const uint8_t *octets_of(const struct sockaddr *address)
-{
-    return address->sa_family == AF_INET
-               ? (const uint8_t *)&((const struct sockaddr_in *)address)->sin_addr
-               : (const uint8_t *)&((const struct sockaddr_in6 *)address)->sin6_addr;
-}
-
 /*
  * Return whether the kernel has a local route for an address. bind(2) is no test for that: with
  * ip_nonlocal_bind, which directors often set, it accepts any address.
@@ -82,7 +65,7 @@ static bool has_local_route(const struct sockaddr *address)
                           .nlmsg_flags = NLM_F_REQUEST},
                  .route = {.rtm_family = address->sa_family, .rtm_dst_len = 8 * size},
                  .destination = {.rta_len = RTA_LENGTH(size), .rta_type = RTA_DST}};
-    memcpy(message.octets, octets_of(address), size);
+    memcpy(message.octets, ip_of_socket(address).octets, size);
     AUTO_CLOSE const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
     /* The kernel replies at once, so recv() need not block. Only the start of the reply is read. */
     const bool answered = fd >= 0 && send(fd, &message, message.head.nlmsg_len, 0) > 0 &&
@@ -106,7 +89,7 @@ bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
     if (getifaddrs(&all))
         all = NULL;
     for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
-        if (same_address(at->ifa_addr, wanted->ai_addr))
+        if (ip_equal(ip_of_socket(at->ifa_addr), ip_of_socket(wanted->ai_addr)))
             name_interface(at, interface);
     bool has = *interface || has_local_route(wanted->ai_addr);
     freeifaddrs(all);
@@ -118,8 +101,10 @@ static bool is_in_subnet(const struct ifaddrs *own, const struct sockaddr *addre
 {
     if (!own->ifa_addr || !own->ifa_netmask || own->ifa_addr->sa_family != address->sa_family)
         return false;
-    for (size_t i = 0; i < (address->sa_family == AF_INET ? 4U : 16U); i++)
-        if ((octets_of(own->ifa_addr)[i] ^ octets_of(address)[i]) & octets_of(own->ifa_netmask)[i])
+    const struct ip_address base = ip_of_socket(own->ifa_addr), wanted = ip_of_socket(address);
+    const struct ip_address mask = ip_of_socket(own->ifa_netmask);
+    for (size_t i = 0; i < sizeof(mask.octets); i++)
+        if ((base.octets[i] ^ wanted.octets[i]) & mask.octets[i])
             return false;
     return true;
 }
@@ -191,13 +176,6 @@ int node_setting(const char *format, ...)
     return file && fgets(text, sizeof(text), file) ? (int)strtol(text, NULL, 10) : -1;
 }
 
-static unsigned now_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (unsigned)now.tv_sec * 1000 + (unsigned)(now.tv_nsec / 1000000);
-}
-
 static void begin(struct node_peer *peer)
 {
     struct addrinfo *to = resolve(peer->address, peer->port);
@@ -217,9 +195,10 @@ static void begin(struct node_peer *peer)
 static void finish(struct node_peer *peers, size_t count, unsigned limit_ms)
 {
     struct pollfd ready[AT_ONCE];
-    unsigned since = now_ms(), took = 0;
+    const int64_t since = milliseconds_now();
+    unsigned took = 0;
     size_t waiting = 1;
-    while (waiting && (took = now_ms() - since) < limit_ms) {
+    while (waiting && (took = (unsigned)(milliseconds_now() - since)) < limit_ms) {
         waiting = 0;
         for (size_t i = 0; i < count; i++) {
             bool waits = peers[i].error == EINPROGRESS;
@@ -233,7 +212,7 @@ static void finish(struct node_peer *peers, size_t count, unsigned limit_ms)
             if (ready[i].fd < 0 || !ready[i].revents)
                 continue;
             getsockopt(peers[i].fd, SOL_SOCKET, SO_ERROR, &peers[i].error, &size);
-            peers[i].took_ms = now_ms() - since;
+            peers[i].took_ms = (unsigned)(milliseconds_now() - since);
         }
     }
     for (size_t i = 0; i < count; i++) {

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/string_match.h"
 #include "importer/cman/cman.h"
 
 /* The maximum nesting depth of resources. */
@@ -127,7 +128,7 @@ static bool take_netfs(const struct resource *resource)
 static bool take_ip(const struct resource *resource)
 {
     const char *address = xml_take_or(resource->element, "address", "");
-    AUTO_FREE char *alone = xformat("%.*s", (int)strcspn(address, "/"), address);
+    AUTO_FREE char *alone = xstrndup(address, strcspn(address, "/"));
     bool whole = set(resource, "ip", alone);
     if (strchr(address, '/'))
         set(resource, "cidr_netmask", strchr(address, '/') + 1);
@@ -143,10 +144,9 @@ static bool take_script(const struct resource *resource)
     const char *file = xml_take_or(resource->element, "file", "");
     import_leaf(resource->import, resource->place, resource->member, "class", "service");
     for (size_t i = 0; i < COUNT(folders); i++) {
-        size_t length = strlen(folders[i]);
-        if (!strncmp(file, folders[i], length) && !strchr(file + length, '/'))
-            return import_leaf(resource->import, resource->place, resource->member, "type",
-                               file + length);
+        const char *name = after_prefix(file, folders[i]);
+        if (name && !strchr(name, '/'))
+            return import_leaf(resource->import, resource->place, resource->member, "type", name);
     }
     return false;
 }

@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <sys/socket.h>
 
+#include "base/string_match.h"
 #include "importer/cluster.h"
 #include "importer/corosync/corosync_read.h"
 
@@ -63,7 +64,7 @@ static const char *explain(const char *path)
                                  "cluster that has a higher one"},
     };
     for (size_t i = 0; i < COUNT(reasons); i++)
-        if (!strncmp(path, reasons[i][0], strlen(reasons[i][0])))
+        if (starts_with(path, reasons[i][0]))
             return reasons[i][1];
     return NULL;
 }

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 /* The kinds of statement in a resource, or in the "common" section that resources inherit from. */
 enum kind {
     OPTIONS,  /* a section of options that map to YANG leaves */
@@ -249,8 +251,7 @@ void import_drbd(struct import *import, const char *text, const char *file)
             common = one;
         else if (drbd_is(one, "global"))
             report_global(import, one->child);
-        else if (!drbd_is(one, "resource") &&
-                 strncmp(one->words[0], MODULE_VERSION, strlen(MODULE_VERSION)) != 0)
+        else if (!drbd_is(one, "resource") && !starts_with(one->words[0], MODULE_VERSION))
             import_left(import, one->place, "%s: it is not known here; is a { missing above?",
                         drbd_keyword(one));
     }

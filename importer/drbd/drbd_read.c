@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 #include "importer/drbd/drbd_token.h"
 #include "importer/input.h"
 
@@ -118,9 +119,8 @@ static bool begins_anew(const struct drbd_statement *statement, struct drbd_toke
     const struct keyword *keyword = find_keyword(statement->words[0]);
     if (keyword && keyword->words && statement->count >= keyword->words)
         return true;
-    for (size_t i = 0; i < COUNT(options); i++)
-        if (!strcmp(around, options[i]))
-            return statement->count > 1 && strcmp(statement->words[0], "become-primary-on") != 0;
+    if (string_index(around, options, COUNT(options)) >= 0)
+        return statement->count > 1 && strcmp(statement->words[0], "become-primary-on") != 0;
     bool has_address = !strcmp(statement->words[0], "host") && !strcmp(token.text, "address");
     return find_keyword(token.text) && !has_address;
 }
@@ -309,7 +309,7 @@ include(struct reader *reader, const struct drbd_statement *statement, struct dr
     const struct place place = statement->place;
     const char *slash = strrchr(place.file, '/');
     AUTO_FREE char *path = pattern[0] == '/' || !slash
-                               ? xformat("%s", pattern)
+                               ? xstrdup(pattern)
                                : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
     glob_t found = {0};
     bool deep = reader->file_depth == FILE_DEPTH;

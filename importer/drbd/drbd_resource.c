@@ -8,6 +8,7 @@
 #include <sys/utsname.h>
 
 #include "base/array.h"
+#include "base/text.h"
 #include "importer/drbd/drbd.h"
 #include "importer/service.h"
 
@@ -61,13 +62,10 @@ void drbd_leave(struct drbd_resource *resource, struct place place, const char *
  */
 static char *join(const struct drbd_statement *statement, size_t from)
 {
-    char *all = xformat("%s", "");
-    for (size_t i = from; i < statement->count; i++) {
-        char *more = xformat("%s%s", all, statement->words[i]);
-        free(all);
-        all = more;
-    }
-    return all;
+    struct text all = {0};
+    for (size_t i = from; i < statement->count; i++)
+        text_add_string(&all, statement->words[i]);
+    return text_take(&all);
 }
 
 /* The accepted forms are "ipv4 10.0.0.1:7788", "ipv6 [fd00::1]:7788" and "10.0.0.1:7788". */

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 /* The maximum lengths that drbdadm accepts for an unquoted word and for a quoted text. */
 enum { WORD_MAX_LENGTH = 128, TEXT_MAX_LENGTH = 255 };
 
@@ -24,7 +26,7 @@ static bool is_of_word(char c)
 
 static bool pass_no_break_space(struct drbd_scanner *scanner)
 {
-    if (strncmp(scanner->at, NO_BREAK_SPACE, strlen(NO_BREAK_SPACE)) != 0)
+    if (!starts_with(scanner->at, NO_BREAK_SPACE))
         return false;
     if (!scanner->pasted && !scanner->quiet) {
         import_left(scanner->import, scanner->place,

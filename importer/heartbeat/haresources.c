@@ -5,11 +5,12 @@
  */
 #include "importer/heartbeat/haresources.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
+
+#include "base/ip_address.h"
 
 #define BLANKS " \t\r"
 
@@ -81,9 +82,8 @@ static struct lyd_node *add_member(struct line *line, const char *name, const ch
 
 static bool is_address(const char *word)
 {
-    unsigned char octets[16];
-    AUTO_FREE char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
-    return inet_pton(AF_INET, alone, octets) == 1 || inet_pton(AF_INET6, alone, octets) == 1;
+    AUTO_FREE char *alone = xstrndup(word, strcspn(word, "/"));
+    return ip_family(alone) != AF_UNSPEC;
 }
 
 /*

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+#include "base/text.h"
 #include "importer/import.h"
 #include "importer/service.h"
 
@@ -48,21 +50,18 @@ static void set(struct command *command, const char *leaf, const char *value)
 
 static void take_flags(struct command *command)
 {
-    char *flags = xstrdup(argument(command)), *rest = NULL, *bits = xstrdup("");
+    AUTO_FREE char *flags = xstrdup(argument(command));
+    CLEANUP(text_free) struct text bits = {0};
+    char *rest = NULL;
     for (char *flag = strtok_r(flags, ",", &rest); flag; flag = strtok_r(NULL, ",", &rest)) {
         const char *bit = service_scheduler_flag(flag);
-        if (!bit) {
+        if (bit)
+            text_printf(&bits, "%s%s", bits.length ? " " : "", bit);
+        else
             import_left(command->import, command->place, "-b %s: an unknown flag", flag);
-            continue;
-        }
-        char *more = xformat("%s%s%s", bits, *bits ? " " : "", bit);
-        free(bits);
-        bits = more;
     }
-    if (*bits)
-        set(command, "scheduler-flags", bits);
-    free(bits);
-    free(flags);
+    if (bits.length)
+        set(command, "scheduler-flags", bits.data);
 }
 
 static void take_persistence(struct command *command)
@@ -171,11 +170,9 @@ static void take_rest(struct command *command)
         "-f", "--fwmark-service", "-r", "--real-server"};
     const char *word;
     while ((word = next_word(command))) {
-        bool known = is(word, "-6", "--ipv6");
-        for (size_t i = 0; i < COUNT(subjects) && !known; i++)
-            if ((known = !strcmp(word, subjects[i])))
-                argument(command);
-        if (!known && !take_option(command, word))
+        if (string_index(word, subjects, COUNT(subjects)) >= 0)
+            argument(command);
+        else if (!is(word, "-6", "--ipv6") && !take_option(command, word))
             import_left(command->import, command->place, "%s: unknown option", word);
     }
 }
@@ -339,7 +336,7 @@ void import_ipvsadm(struct import *import, const char *text, const char *file)
     char *copy = xstrdup(text), *rest = copy, *line;
     while ((line = strsep(&rest, "\n"))) {
         place.line++;
-        if (!strncmp(line, "IP Virtual Server version", strlen("IP Virtual Server version"))) {
+        if (starts_with(line, "IP Virtual Server version")) {
             import_left(import, place,
                         "this is the table of 'ipvsadm -L'; import the output of 'ipvsadm -Sn'");
             break;

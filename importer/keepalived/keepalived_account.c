@@ -75,14 +75,14 @@ char *account_command(struct import *import, const struct statement *all,
     struct account account = account_of_hook(all, hook);
     const char *keyword = hook->words[0], *command = hook->words[1];
     if (account_same(account, runner))
-        return xformat("%s", command);
+        return xstrdup(command);
     const bool changes = !strcmp(runner.user, root.user) && strcmp(account.user, root.user) != 0;
     if (!changes || (account.group && !strcmp(account.group, "root"))) {
         import_left(import, hook->place, "%s: it runs with the group of its user", keyword);
         account.group = NULL;
     }
     if (!changes)
-        return xformat("%s", command);
+        return xstrdup(command);
     const char *group = account.group ? account.group : find_own_group(account.user);
     if (!group)
         import_left(import, hook->place,

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/string_match.h"
+#include "base/text.h"
 #include "importer/check.h"
 #include "importer/keepalived/keepalived.h"
 #include "importer/keepalived/keepalived_tokens.h"
@@ -114,8 +116,8 @@ static void take_url(const struct reading *reading, const struct statement *stat
     const struct statement *path = statement_find(statement->child, "path", NULL);
     const char *value = path->words[1];
     /* keepalived sends any text. Noria's paths begin with a slash, or are a proxy's URL. */
-    const bool valid = *value == '/' || (!strncmp(value, "http://", strlen("http://")) &&
-                                         strchr(value + strlen("http://"), '/'));
+    const bool valid =
+        *value == '/' || (starts_with(value, "http://") && strchr(value + strlen("http://"), '/'));
     AUTO_FREE char *key = xformat("%s%s", valid ? "" : "/", value);
     struct lyd_node *url =
         import_entry(reading->import, path->place, reading->node, "url", key, NULL);
@@ -268,16 +270,13 @@ static void take_misc(struct import *import, const struct source *source, struct
 /* "Ab12f 3 456": octets, of which the last one of a word may have a single digit. */
 static char *octets_of(const struct statement *statement)
 {
-    char *octets = xformat("%s", "");
+    struct text digits = {0};
     for (size_t i = 1; i < statement->count; i++) {
         const char *word = statement->words[i];
-        for (size_t at = 0, size = strlen(word); at < size; at += 2) {
-            char *more = at + 1 < size ? xformat("%s%.2s", octets, word + at)
-                                       : xformat("%s0%c", octets, word[at]);
-            free(octets);
-            octets = more;
-        }
+        for (size_t at = 0, size = strlen(word); at < size; at += 2)
+            text_printf(&digits, "%s%.2s", at + 1 < size ? "" : "0", word + at);
     }
+    char *octets = text_take(&digits);
     for (char *c = octets; *c; c++)
         if (*c == 'X')
             *c = 'x';
@@ -511,10 +510,10 @@ static struct lyd_node *make_check(struct import *import, const struct source *s
     LY_LIST_FOR(lyd_child(health), check)
     {
         const char *name = lyd_get_value(lyd_child(check));
-        same += name && !strncmp(name, type, strlen(type)) &&
-                (!name[strlen(type)] || name[strlen(type)] == '-');
+        same +=
+            name && starts_with(name, type) && (!name[strlen(type)] || name[strlen(type)] == '-');
     }
-    AUTO_FREE char *name = same > 1 ? xformat("%s-%u", type, same) : xformat("%s", type);
+    AUTO_FREE char *name = same > 1 ? xformat("%s-%u", type, same) : xstrdup(type);
     return import_entry(import, source->check->place, health, "check", name, NULL);
 }
 

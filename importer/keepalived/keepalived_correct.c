@@ -13,6 +13,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/ip_address.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "importer/keepalived/keepalived_tokens.h"
 #include "importer/program.h"
@@ -106,18 +108,15 @@ static bool correct_time(struct import *import, struct statement *statement)
     const struct rule *rule = statement->rule;
     int64_t value = read_time(statement->words[1]);
     if (value < rule->min || (rule->max && value > rule->max)) {
-        char wanted[80];
-        size_t length = (size_t)snprintf(wanted, sizeof(wanted), "a number of seconds%s",
-                                         rule->min > 1 ? " from "
-                                         : rule->min   ? " above 0"
-                                                       : "");
+        CLEANUP(text_free) struct text wanted = {0};
+        text_add_string(&wanted, "a number of seconds");
         if (rule->min > 1)
-            length += (size_t)snprintf(wanted + length, sizeof(wanted) - length, "%g",
-                                       (double)rule->min / SECOND);
+            text_printf(&wanted, " from %g", (double)rule->min / SECOND);
+        else if (rule->min)
+            text_add_string(&wanted, " above 0");
         if (rule->max)
-            snprintf(wanted + length, sizeof(wanted) - length, " up to %.10g",
-                     (double)rule->max / SECOND);
-        return replace(import, statement, wanted);
+            text_printf(&wanted, " up to %.10g", (double)rule->max / SECOND);
+        return replace(import, statement, wanted.data);
     }
     char text[32];
     int length =
@@ -201,9 +200,8 @@ static bool lacks_multicast(const char *keyword, const char *address)
 /* Correct an IP address. Like keepalived, ignore a trailing "/mask" or "-end" of a range. */
 static bool correct_address(struct import *import, struct statement *statement)
 {
-    AUTO_FREE char *address =
-        xformat("%.*s", (int)strcspn(statement->words[1], "-/"), statement->words[1]);
-    bool taken = service_text_is_ipv4(address) || service_text_is_ipv6(address);
+    AUTO_FREE char *address = xstrndup(statement->words[1], strcspn(statement->words[1], "-/"));
+    bool taken = ip_family(address) != AF_UNSPEC;
     if (taken && lacks_multicast(statement->words[0], address))
         taken = replace(import, statement, "a multicast group of the link");
     else if (taken)
@@ -414,10 +412,7 @@ static bool is_nameless(const struct statement *statement)
 {
     static const char *const named[] = {"vrrp_instance", "vrrp_sync_group", "track_group",
                                         "virtual_server", "virtual_server_group"};
-    for (size_t i = 0; i < COUNT(named); i++)
-        if (statement->count < 2 && !strcmp(statement->words[0], named[i]))
-            return true;
-    return false;
+    return statement->count < 2 && string_index(statement->words[0], named, COUNT(named)) >= 0;
 }
 
 /* Return whether an earlier statement in the list has the same keyword. */

@@ -80,7 +80,7 @@ void correct_own_macs(struct import *import, struct statement *instance, bool ip
  */
 static char *key_of(const struct statement *line, const char *interface)
 {
-    char *address = xformat("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
+    char *address = xstrndup(line->words[0], strcspn(line->words[0], "/"));
     char text[INET6_ADDRSTRLEN];
     struct in6_addr bytes;
     if (inet_pton(AF_INET6, address, &bytes) != 1)

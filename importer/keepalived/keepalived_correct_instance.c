@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -61,8 +63,8 @@ struct family {
 /* Return whether an address is valid and of the instance's family. If not, report it. */
 static bool fits(struct family *family, const struct statement *line, const char *text)
 {
-    AUTO_FREE char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
-    bool ipv6 = service_text_is_ipv6(address), valid = ipv6 || service_text_is_ipv4(address);
+    AUTO_FREE char *address = xstrndup(text, strcspn(text, "/"));
+    bool ipv6 = ip_family(address) == AF_INET6, valid = ip_family(address) != AF_UNSPEC;
     if (valid && (!family->known || family->ipv6 == ipv6)) {
         *family = (struct family){family->instance, true, ipv6};
         return true;
@@ -356,8 +358,7 @@ static const struct inherited {
 bool keepalived_is_inherited(const char *keyword)
 {
     for (const struct inherited *one = inherited; one->keyword; one++)
-        if (!strncmp(keyword, "vrrp_", strlen("vrrp_")) &&
-            !strcmp(keyword + strlen("vrrp_"), one->keyword))
+        if (starts_with(keyword, "vrrp_") && !strcmp(keyword + strlen("vrrp_"), one->keyword))
             return true;
     return false;
 }

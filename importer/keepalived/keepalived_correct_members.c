@@ -52,7 +52,7 @@ static const char *fault_of(const struct statement *line)
     struct service service;
     if (!strcmp(line->words[0], "fwmark"))
         return fault_of_mark(line);
-    AUTO_FREE char *first = xformat("%.*s", (int)strcspn(line->words[0], "-/"), line->words[0]);
+    AUTO_FREE char *first = xstrndup(line->words[0], strcspn(line->words[0], "-/"));
     const char *port = line->count > 1 ? line->words[1] : "0";
     return service_of_address(&service, "tcp", first, port)
                ? fault_of_range(line->words[0], first)

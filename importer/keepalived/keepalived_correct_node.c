@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/keepalived/keepalived_service.h"
 #include "importer/keepalived/keepalived_tokens.h"
@@ -130,10 +131,7 @@ static bool is_of_vrrp(const struct statement *statement)
 {
     static const char *const others[] = {"misc_path", "notify_up",   "notify_down",
                                          "quorum_up", "quorum_down", "lvs_notify_fifo_script"};
-    for (size_t i = 0; i < COUNT(others); i++)
-        if (is(statement, others[i]))
-            return false;
-    return true;
+    return string_index(statement->words[0], others, COUNT(others)) < 0;
 }
 
 /*

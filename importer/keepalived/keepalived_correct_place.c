@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -83,8 +85,8 @@ static void correct_options(struct import *import, struct statement *line)
 /* Correct one line with an address. Return whether keepalived accepts the address. */
 static bool correct_address(struct import *import, struct statement *line)
 {
-    AUTO_FREE char *address = xformat("%.*s", (int)strcspn(line->words[0], "/"), line->words[0]);
-    bool ipv6 = service_text_is_ipv6(address), taken = ipv6 || service_text_is_ipv4(address);
+    AUTO_FREE char *address = xstrndup(line->words[0], strcspn(line->words[0], "/"));
+    bool ipv6 = ip_family(address) == AF_INET6, taken = ip_family(address) != AF_UNSPEC;
     if (!taken) {
         import_same(import, line->place, "%s: it is no IP address; keepalived ignores it",
                     line->words[0]);
@@ -96,7 +98,7 @@ static bool correct_address(struct import *import, struct statement *line)
         return false;
     }
     const char *peer = statement_value(line, "peer");
-    if (peer && !(ipv6 ? service_text_is_ipv6(peer) : service_text_is_ipv4(peer))) {
+    if (peer && ip_family(peer) != ip_family(address)) {
         import_same(import, line->place,
                     "%s: the peer %s is no address of its family; keepalived ignores the peer",
                     line->words[0], peer);
@@ -139,10 +141,9 @@ static bool mixes_families(const struct statement *line)
 {
     bool ipv4 = false, ipv6 = false;
     for (size_t i = 0; i < line->count; i++) {
-        AUTO_FREE char *address =
-            xformat("%.*s", (int)strcspn(line->words[i], "/"), line->words[i]);
-        ipv4 |= service_text_is_ipv4(address);
-        ipv6 |= service_text_is_ipv6(address);
+        AUTO_FREE char *address = xstrndup(line->words[i], strcspn(line->words[i], "/"));
+        ipv4 |= ip_family(address) == AF_INET;
+        ipv6 |= ip_family(address) == AF_INET6;
     }
     return ipv4 && ipv6;
 }
@@ -189,9 +190,8 @@ static bool has_preference(const struct statement *line)
 {
     static const char *const names[] = {"preference", "priority", "order"};
     for (size_t i = 0; i + 1 < line->count; i++)
-        for (size_t j = 0; j < COUNT(names); j++)
-            if (!strcmp(line->words[i], names[j]))
-                return true;
+        if (string_index(line->words[i], names, COUNT(names)) >= 0)
+            return true;
     return false;
 }
 
@@ -206,9 +206,8 @@ static const char *wrong_network(const struct statement *line)
         if ((strcmp(line->words[i], "from") && strcmp(line->words[i], "to")) ||
             !strcmp(text, "all") || !strcmp(text, "any") || !strcmp(text, "default"))
             continue;
-        AUTO_FREE char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
-        bool valid = service_text_is_ipv4(address) || service_text_is_ipv6(address);
-        if (!valid)
+        AUTO_FREE char *address = xstrndup(text, strcspn(text, "/"));
+        if (ip_family(address) == AF_UNSPEC)
             return text;
     }
     return NULL;
@@ -272,9 +271,8 @@ static void correct_block(struct import *import, struct statement *block, unsign
 {
     static const char *const addresses[] = {"static_ipaddress", "virtual_ipaddress",
                                             "virtual_ipaddress_excluded"};
-    for (size_t i = 0; i < COUNT(addresses); i++)
-        if (!strcmp(block->words[0], addresses[i]))
-            correct_addresses(import, block);
+    if (string_index(block->words[0], addresses, COUNT(addresses)) >= 0)
+        correct_addresses(import, block);
     const char *keyword = block->words[0];
     /* In virtual_ipaddress, a repeated line counts: advertisements carry the address twice. */
     if (!strcmp(keyword, "static_ipaddress") || !strcmp(keyword, "virtual_ipaddress_excluded"))
@@ -285,7 +283,7 @@ static void correct_block(struct import *import, struct statement *block, unsign
     if (rules)
         correct_rules(import, block, next);
     /* Drop no_track from static entries, which are tracked only through a track_group. */
-    if (!strncmp(keyword, "static_", strlen("static_")))
+    if (starts_with(keyword, "static_"))
         for (struct statement *line = block->child; line; line = line->next)
             statement_remove(line, "no_track", 0);
 }

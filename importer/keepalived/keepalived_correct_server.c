@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+#include "base/text.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -109,7 +111,7 @@ static bool correct_target(struct import *import, struct statement *statement)
     const char *text = statement->count > 2 ? statement->words[2] : "0";
     AUTO_FREE char *address =
         xformat("%.*s", given ? (int)strcspn(given, "-/") : 0, given ? given : "");
-    AUTO_FREE char *port = xformat("%.*s", (int)strspn(text, "0123456789"), text);
+    AUTO_FREE char *port = xstrndup(text, strspn(text, "0123456789"));
     bool taken = *port && service_of_address(&service, "tcp", address, port);
     if (!taken) {
         import_same(import, statement->place,
@@ -182,7 +184,7 @@ static void correct_sorry(const struct server *server)
     const struct statement *last = statement_find(server->statement->child, "sorry_server", NULL);
     for (struct statement **at = &server->statement->child; last && *at != last;) {
         const char *keyword = (*at)->words[0];
-        if (strncmp(keyword, "sorry_server", strlen("sorry_server")) != 0) {
+        if (!starts_with(keyword, "sorry_server")) {
             at = &(*at)->next;
             continue;
         }
@@ -238,9 +240,8 @@ static void keep_port_of_checks(struct statement *real, const char *port)
     static const char *const kinds[] = {"TCP_CHECK",  "HTTP_GET",  "SSL_GET",
                                         "SMTP_CHECK", "DNS_CHECK", "UDP_CHECK"};
     for (struct statement *check = real->child; check; check = check->next)
-        for (size_t i = 0; i < COUNT(kinds); i++)
-            if (!strcmp(check->words[0], kinds[i]))
-                add_port(check, port);
+        if (string_index(check->words[0], kinds, COUNT(kinds)) >= 0)
+            add_port(check, port);
 }
 
 /*
@@ -293,28 +294,26 @@ static bool needs_method(const struct statement *statement)
  * @param[in,out] told The text that lists the defaults added so far, for the report.
  */
 static void add_default(const struct server *server, const char *keyword, const char *synonym,
-                        const char *value, char **told)
+                        const char *value, struct text *told)
 {
     struct statement *statement = server->statement;
     if (statement_find(statement->child, keyword, synonym))
         return;
-    char *more = xformat("%s%s%s %s", *told, **told ? ", " : "", keyword, value);
-    free(*told);
-    *told = more;
+    text_printf(told, "%s%s %s", told->length ? ", " : "", keyword, value);
     statement_add(&statement->child, statement->place, keyword, value);
 }
 
 static void add_defaults(const struct server *server)
 {
-    AUTO_FREE char *told = xformat("%s", "");
+    CLEANUP(text_free) struct text told = {0};
     if (!server->mark)
         add_default(server, "protocol", NULL, "UDP", &told);
     add_default(server, "lb_algo", "lvs_sched", "wlc", &told);
     if (needs_method(server->statement))
         add_default(server, "lb_kind", "lvs_method", "NAT", &told);
-    if (*told)
+    if (told.length)
         import_same(server->import, server->statement->place,
-                    "virtual_server: keepalived's defaults apply: %s", told);
+                    "virtual_server: keepalived's defaults apply: %s", told.data);
 }
 
 static void drop(const struct server *server, const char *keyword, const char *why)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/program.h"
 
@@ -16,7 +17,7 @@ static bool is_hidden(const char *path)
 {
     static const char *const folders[] = {"/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"};
     for (size_t i = 0; i < COUNT(folders); i++)
-        if (!strncmp(path, folders[i], strlen(folders[i])))
+        if (starts_with(path, folders[i]))
             return true;
     return false;
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -212,9 +213,8 @@ static void correct_trackers(struct tracking *tracking, struct statement *of)
     static const char *const kinds[] = {"track_interface", "track_script", "track_file",
                                         "track_process", "track_bfd"};
     for (struct statement *one = of->child; one; one = one->next)
-        for (size_t i = 0; i < COUNT(kinds); i++)
-            if (one->block && !strcmp(one->words[0], kinds[i]))
-                correct_lines(tracking, one);
+        if (one->block && string_index(one->words[0], kinds, COUNT(kinds)) >= 0)
+            correct_lines(tracking, one);
 }
 
 /*

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived.h"
 
 #define RECIPIENT "keepalived"
@@ -15,7 +16,7 @@
  */
 static bool is_told(const struct statement *all, const struct statement *block)
 {
-    const bool vrrp = !strncmp(block->words[0], "vrrp_", strlen("vrrp_"));
+    const bool vrrp = starts_with(block->words[0], "vrrp_");
     const bool of_all =
         statement_on(keepalived_global(all, "smtp_alert"), !strcmp(block->words[0], "real_server"));
     const bool of_kind = statement_on(

@@ -187,7 +187,7 @@ static void take_address(struct import *import, const struct statement *line,
                          struct lyd_node *parent, const char *list, const char *interface)
 {
     const char *text = line->words[0], *slash = strchr(text, '/');
-    AUTO_FREE char *address = xformat("%.*s", (int)strcspn(text, "/"), text);
+    AUTO_FREE char *address = xstrndup(text, strcspn(text, "/"));
     if (!strcmp(list, "virtual-address") && statement_value(line, "dev") &&
         import_find_entry(import, parent, list, address, NULL)) {
         import_left(

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <sys/utsname.h>
 
+#include "base/string_match.h"
 #include "importer/input.h"
 #include "importer/keepalived/keepalived_builder.h"
 #include "importer/keepalived/keepalived_repeat.h"
@@ -114,7 +115,7 @@ static const char *find_id(const struct reader *reader, struct utsname *node)
 static char *find_folder(struct import *import, struct place place)
 {
     struct stat state;
-    AUTO_FREE char *file = xformat("%s", place.file);
+    AUTO_FREE char *file = xstrdup(place.file);
     char *real =
         !stat(file, &state) && S_ISREG(state.st_mode) ? realpath(dirname(file), NULL) : NULL;
     char *folder = real ? real : xformat("/etc/keepalived");
@@ -140,7 +141,7 @@ static char *value_of(struct reader *reader, struct place place, const struct re
 {
     const struct definition *one = reference->definition;
     if (one->value)
-        return xformat("%s", one->value);
+        return xstrdup(one->value);
     if (!strcmp(one->name, "_PWD"))
         return find_folder(reader->import, place);
     if (!strcmp(one->name, "_RANDOM"))
@@ -174,7 +175,7 @@ static bool may_expand(struct reader *reader, struct place place, bool fits)
  */
 static char *expand(struct reader *reader, struct place place, const char *line)
 {
-    char *text = xformat("%s", line);
+    char *text = xstrdup(line);
     struct reference found;
     bool repeats = false;
     for (size_t from = 0, count = 0; !repeats && find_reference(reader, text + from, &found);) {
@@ -232,7 +233,7 @@ static void take_expanded(struct reader *reader, struct place place, const char 
 static void take_repeated(struct reader *reader, struct place place, const char *line,
                           unsigned level)
 {
-    const char *end = !strncmp(line, "~SEQ", strlen("~SEQ")) ? strchrnul(line, ')') : line;
+    const char *end = starts_with(line, "~SEQ") ? strchrnul(line, ')') : line;
     AUTO_FREE char *given = xformat("%.*s", (int)(end - line), line);
     AUTO_FREE char *head = expand(reader, place, given);
     AUTO_FREE char *text = xformat("%s%s", head ? head : given, end);
@@ -272,7 +273,7 @@ static void include(struct reader *reader, struct place place, const char *patte
     glob_t found = {0};
     const char *slash = strrchr(place.file, '/');
     AUTO_FREE char *path = pattern[0] == '/' || !slash
-                               ? xformat("%s", pattern)
+                               ? xstrdup(pattern)
                                : xformat("%.*s/%s", (int)(slash - place.file), place.file, pattern);
     if (level >= DEPTH / 2)
         import_left(reader->import, place, "include %s: the includes are nested too deeply",

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived.h"
 
 static void include_hooks(struct account *runner, const struct statement *all,
@@ -48,7 +49,7 @@ static void take_hook(const struct hooks *hooks, const struct statement *script,
     const struct place place = script->place;
     struct lyd_node *health = import_container(import, place, hooks->server, "noria-health:health");
     import_leaf(import, place, health, "hook-arguments", "own");
-    if (!strncmp(script->words[0], "quorum", strlen("quorum")))
+    if (starts_with(script->words[0], "quorum"))
         import_leaf(import, place, health, "hook-at-start", "true");
     if (hooks->user)
         import_leaf(import, place, health, "hook-user", hooks->user);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
 #include "importer/keepalived/keepalived.h"
 #include "importer/service.h"
 
@@ -47,8 +48,7 @@ static void take_flag(const struct reading *reading, const struct statement *sta
 {
     struct lyd_node *before = import_find(reading->node, "scheduler-flags");
     const char *bit = service_scheduler_flag(statement->words[0]);
-    AUTO_FREE char *bits =
-        before ? xformat("%s %s", lyd_get_value(before), bit) : xformat("%s", bit);
+    AUTO_FREE char *bits = before ? xformat("%s %s", lyd_get_value(before), bit) : xstrdup(bit);
     if (!before || !strstr(lyd_get_value(before), bit))
         import_leaf(reading->import, statement->place, reading->node, "scheduler-flags", bits);
 }
@@ -347,13 +347,13 @@ static bool mark_is_ipv6(const struct statement *server)
     const char *real = statement_argument(statement_find(server->child, "real_server", NULL));
     if (family)
         return !strcmp(family, "inet6");
-    return real && service_text_is_ipv6(real);
+    return ip_family(real) == AF_INET6;
 }
 
 /* "192.0.2.1-5", "192.0.2.1-192.0.2.5", "2001:db8::1-a": the last address. @return To be freed. */
 static char *last_of_range(const char *first, const char *last)
 {
-    if (service_text_is_ipv4(last) || service_text_is_ipv6(last))
+    if (ip_family(last) != AF_UNSPEC)
         return xformat("%s", last);
     const char *end = strrchr(first, strchr(first, ':') ? ':' : '.');
     return xformat("%.*s%s", end ? (int)(end - first + 1) : 0, first, last);
@@ -363,8 +363,7 @@ static void take_addresses(struct import *import, const struct statement *statem
                            struct lyd_node *server, const char *protocol)
 {
     const char *word = statement->words[0];
-    AUTO_FREE char *name = import_name(word),
-                   *first = xformat("%.*s", (int)strcspn(word, "-/"), word);
+    AUTO_FREE char *name = import_name(word), *first = xstrndup(word, strcspn(word, "-/"));
     const char *port = statement->count > 1 ? statement->words[1] : "0";
     AUTO_FREE char *key = xformat("a%s-%s", name, port);
     struct lyd_node *member = import_entry(import, statement->place, server, "member", key, NULL);

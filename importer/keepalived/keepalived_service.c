@@ -43,7 +43,7 @@ static size_t find_use_in_file(const regex_t *pattern, const char *path)
 /* Return where a command acts on keepalived, or NULL. The caller frees the text. */
 static char *find_place(const regex_t *pattern, const char *line, const struct words *command)
 {
-    AUTO_FREE char *copy = xformat("%s", line);
+    AUTO_FREE char *copy = xstrdup(line);
     if (find_use(pattern, copy))
         return xformat("the command");
     for (size_t i = 0; i < command->count; i++) {

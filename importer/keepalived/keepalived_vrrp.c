@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/model/id_space.h"
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
 #include "importer/service.h"
@@ -111,7 +112,7 @@ static void take_ipvlan(const struct reading *reading, const struct statement *s
         const char *word = statement->words[i];
         bool mode = !strcmp(word, "bridge") || !strcmp(word, "private") || !strcmp(word, "vepa");
         bool address = strchr(word, ':') || strspn(word, "0123456789./") == strlen(word);
-        AUTO_FREE char *alone = xformat("%.*s", (int)strcspn(word, "/"), word);
+        AUTO_FREE char *alone = xstrndup(word, strcspn(word, "/"));
         import_leaf(reading->import, statement->place, ipvlan,
                     mode      ? "mode"
                     : address ? "address"
@@ -345,8 +346,8 @@ static bool runs_without_instances(const struct lyd_node *vrrp)
         if (!strcmp(name, "instance") && (lyd_find_path(node, "enabled", 0, &enabled) ||
                                           !strcmp(lyd_get_value(enabled), "true")))
             return false;
-        work = work || !strncmp(name, "static-", strlen("static-")) ||
-               !strcmp(name, "startup-script") || !strcmp(name, "shutdown-script");
+        work = work || starts_with(name, "static-") || !strcmp(name, "startup-script") ||
+               !strcmp(name, "shutdown-script");
     }
     return work;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived.h"
 #include "importer/keepalived/keepalived_place.h"
 #include "importer/keepalived/keepalived_vrrp.h"
@@ -24,7 +25,7 @@ static bool add(const struct reading *reading, const struct statement *statement
  */
 static bool is_second_fifo(const struct statement *all, const struct statement *statement)
 {
-    return !strncmp(statement->words[0], "vrrp_notify_fifo", strlen("vrrp_notify_fifo")) &&
+    return starts_with(statement->words[0], "vrrp_notify_fifo") &&
            keepalived_global(all, "notify_fifo");
 }
 
@@ -288,7 +289,7 @@ static bool has_account(const struct statement *all, const struct statement *lin
 {
     const char *keyword = line->words[0];
     return line->rule && statement_argument(line) && !is_second_fifo(all, line) &&
-           strncmp(keyword, "lvs_", strlen("lvs_")) != 0 &&
+           !starts_with(keyword, "lvs_") &&
            (line->rule->kind == RULE_COMMAND || strstr(keyword, "notify_fifo"));
 }
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "importer/keepalived/keepalived_vrrp.h"
 #include "importer/service.h"
 
@@ -143,15 +144,13 @@ static void take_process(const struct reading *reading, const struct statement *
 {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
                                 "0123456789_./@%+=:,-";
-    AUTO_FREE char *command = xformat("%s", "");
+    CLEANUP(text_free) struct text command = {0};
     for (size_t i = 1; i < statement->count; i++) {
         const char *word = statement->words[i];
         const char *quote = !*word || word[strspn(word, plain)] ? "\"" : "";
-        char *longer = xformat("%s%s%s%s%s", command, i > 1 ? " " : "", quote, word, quote);
-        free(command);
-        command = longer;
+        text_printf(&command, "%s%s%s%s", i > 1 ? " " : "", quote, word, quote);
     }
-    import_leaf(reading->import, statement->place, reading->node, "command", command);
+    import_leaf(reading->import, statement->place, reading->node, "command", text_string(&command));
 }
 
 /* 'param_match' alone means exact, which Noria applies only to a command with arguments. */
@@ -266,7 +265,7 @@ static void take_tracked(const struct reading *reading, const struct tracked *ki
     struct import *import = reading->import;
     bool interface = !strcmp(kind->keyword, "track_interface");
     AUTO_FREE char *name =
-        interface ? xformat("%s", statement->words[0]) : import_name(statement->words[0]);
+        interface ? xstrdup(statement->words[0]) : import_name(statement->words[0]);
     struct lyd_node *node =
         import_entry(import, statement->place, reading->node, kind->list, name, NULL);
     if (!node || statement->count < 3)

@@ -9,6 +9,8 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 enum { RANGE_MAX = 1024 };
 
@@ -69,9 +71,8 @@ static const char *why_left(const char *key)
                                         "secret",
                                         "servicename",
                                         "comment"};
-    for (size_t i = 0; i < COUNT(known); i++)
-        if (!strcmp(key, known[i]))
-            return "";
+    if (string_index(key, known, COUNT(known)) >= 0)
+        return "";
     for (size_t i = 0; i < COUNT(left); i++)
         if (!strcmp(key, left[i][0]))
             return left[i][1];
@@ -282,19 +283,16 @@ static void take_flags(struct import *import, const struct section *section,
 {
     const struct setting *flags = ldirectord_setting(section, "schedflags");
     char *copy = flags ? xstrdup(flags->value) : NULL, *rest = copy, *word;
-    AUTO_FREE char *bits = xstrdup("");
+    CLEANUP(text_free) struct text bits = {0};
     while (copy && (word = strsep(&rest, ","))) {
         const char *bit = service_scheduler_flag(word);
         if (!bit)
             import_left(import, flags->place, "schedflags: %s is not known", word);
-        if (!bit || strstr(bits, bit))
-            continue;
-        char *more = xformat("%s%s%s", bits, *bits ? " " : "", bit);
-        free(bits);
-        bits = more;
+        else if (!strstr(text_string(&bits), bit))
+            text_printf(&bits, "%s%s", bits.length ? " " : "", bit);
     }
-    if (*bits)
-        import_leaf(import, flags->place, server, "scheduler-flags", bits);
+    if (bits.length)
+        import_leaf(import, flags->place, server, "scheduler-flags", bits.data);
     free(copy);
 }
 

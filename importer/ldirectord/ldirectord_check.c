@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "base/string_match.h"
 #include "importer/check.h"
 #include "importer/ldirectord/ldirectord.h"
 #include "importer/program.h"
@@ -151,7 +152,7 @@ static void take_proxy(const struct source *source, const struct kind *kind, str
 {
     struct lyd_node *web = import_container(source->import, source->place, check, "http");
     const char *request = source->request ? source->request : "";
-    bool whole = !strncmp(request, "http://", strlen("http://"));
+    bool whole = starts_with(request, "http://");
     AUTO_FREE char *url = whole ? xformat("%s%s", request, strchr(request + 7, '/') ? "" : "/")
                                 : xformat("%s%s", request[0] == '/' ? "" : "/", request);
     struct lyd_node *entry = add_url(source, web, url);
@@ -351,7 +352,7 @@ static void add_check(const struct source *source, const char *type, struct lyd_
                       atol(interval_of(section)) * (connections_of(type) + 1));
     if (kind && kind->take)
         kind->take(source, kind, check);
-    else if (!strncmp(type, "external", strlen("external")))
+    else if (starts_with(type, "external"))
         take_command(source, !strcmp(type, "external-perl"), check);
     else
         import_container(source->import, source->place, check,
@@ -490,7 +491,7 @@ void ldirectord_port(struct import *import, struct place place, const struct sec
         !has_port(ldirectord_value(section, "checktype", "negotiate")))
         return;
     AUTO_FREE char *checked =
-        strcmp(port, "0") ? xformat("%s", port) : xformat("%u", kind ? kind->port : 0);
+        strcmp(port, "0") ? xstrdup(port) : xformat("%u", kind ? kind->port : 0);
     if (!strcmp(served, "0") && section->service.port[0])
         served = section->service.port;
     if (strcmp(checked, "0") != 0 && strcmp(checked, served) != 0)
