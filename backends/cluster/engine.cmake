@@ -7,10 +7,12 @@ if(NOT NORIA_CLUSTER)
 endif()
 
 # Opened while the agent runs (base/library.h), so only their headers are needed here.
-find_path(COROSYNC_INCLUDE corosync/votequorum.h)
-if(NOT COROSYNC_INCLUDE)
-  message(FATAL_ERROR "The headers of corosync are missing: install them (tools/packages build), "
-                      "or leave clusters out with -DNORIA_CLUSTER=OFF")
-endif()
+foreach(header cmap quorum votequorum)
+  find_path(COROSYNC_INCLUDE_${header} corosync/${header}.h)
+  if(NOT COROSYNC_INCLUDE_${header})
+    message(FATAL_ERROR "The headers of corosync are missing: install them (tools/packages build), "
+                        "or leave clusters out with -DNORIA_CLUSTER=OFF")
+  endif()
+endforeach()
 
 include(backends/cluster/heartbeat/noria-heartbeat/heartbeat.cmake)

@@ -10,8 +10,6 @@
 #include "base/array.h"
 #include "base/string_match.h"
 
-#ifdef COROSYNC_KNOWN
-
 static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t count,
                       uint32_t *members)
 {
@@ -400,42 +398,3 @@ struct cluster_state *corosync_read(struct corosync *corosync)
     add_reported(corosync, state);
     return state;
 }
-
-#else /* Built without corosync's headers. */
-
-bool corosync_connect(struct corosync *corosync)
-{
-    return false;
-}
-
-void corosync_disconnect(struct corosync *corosync)
-{
-}
-
-void corosync_descriptors(const struct corosync *corosync, struct pollfd fds[COROSYNC_DESCRIPTORS])
-{
-    for (size_t i = 0; i < COROSYNC_DESCRIPTORS; i++)
-        fds[i].fd = -1;
-}
-
-bool corosync_dispatch(struct corosync *corosync, const struct pollfd fds[COROSYNC_DESCRIPTORS])
-{
-    return false;
-}
-
-bool corosync_ping(struct corosync *corosync, bool *news)
-{
-    return false;
-}
-
-struct cluster_state *corosync_take_reported(struct corosync *corosync,
-                                             const struct cluster_state *known)
-{
-    return NULL;
-}
-
-struct cluster_state *corosync_read(struct corosync *corosync)
-{
-    return NULL;
-}
-#endif

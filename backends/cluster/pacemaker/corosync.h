@@ -38,11 +38,9 @@ struct corosync {
     uint32_t member_count;
     unsigned vote_flags; /**< votequorum's flags, as last read. */
     bool renewed;        /**< The node list has changed, so the links may have changed too. */
-#ifdef COROSYNC_KNOWN
     quorum_handle_t quorum;
     votequorum_handle_t votequorum;
     cmap_handle_t map, statistics;
-#endif
 };
 
 /**

@@ -6,7 +6,6 @@
 #include "base/array.h"
 #include "distribution.h"
 
-#ifdef COROSYNC_KNOWN
 static struct corosync_library corosync;
 
 static const struct library_function cmap[] = {CMAP_FUNCTIONS(LIBRARY_FUNCTION){NULL, NULL}};
@@ -28,4 +27,3 @@ const struct corosync_library *corosync_library(void)
             return NULL;
     return &corosync;
 }
-#endif

@@ -8,11 +8,6 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_LIBRARY_H
 #define NORIA_CLUSTER_PACEMAKER_LIBRARY_H
 
-#include <stdbool.h>
-
-#if __has_include(<corosync/cmap.h>) && __has_include(<corosync/quorum.h>) && \
-    __has_include(<corosync/votequorum.h>)
-#define COROSYNC_KNOWN 1
 #include <corosync/cmap.h>
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
@@ -61,6 +56,5 @@ struct corosync_library {
  *     installed.
  */
 const struct corosync_library *corosync_library(void);
-#endif
 
 #endif

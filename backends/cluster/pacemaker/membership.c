@@ -156,9 +156,7 @@ static void run(void *arg)
     struct corosync corosync = {.between = on_question, .arg = membership};
     bool news, told = false;
     while (!atomic_load(&membership->ending)) {
-#ifdef COROSYNC_KNOWN
         corosync.library = corosync_library();
-#endif
         if (corosync.library && corosync_connect(&corosync)) {
             follow(membership, &corosync);
         } else {
