@@ -68,11 +68,6 @@ const char *statement_argument(const struct statement *statement);
  */
 bool statement_on(const struct statement *statement, bool fallback);
 
-/**
- * Join a statement's words with blanks, starting at the index `from`. The caller frees the result.
- */
-char *statement_rest(const struct statement *statement, size_t from);
-
 /* The functions that import each kind of block. */
 void keepalived_settings(struct import *import, const struct statement *all,
                          const struct statement *statement);

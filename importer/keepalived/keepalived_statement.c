@@ -32,17 +32,6 @@ bool statement_on(const struct statement *statement, bool fallback)
     return statement ? true : fallback;
 }
 
-char *statement_rest(const struct statement *statement, size_t from)
-{
-    char *rest = xformat("%s", from < statement->count ? statement->words[from] : "");
-    for (size_t i = from + 1; i < statement->count; i++) {
-        char *more = xformat("%s %s", rest, statement->words[i]);
-        free(rest);
-        rest = more;
-    }
-    return rest;
-}
-
 const struct statement *keepalived_global(const struct statement *all, const char *keyword)
 {
     bool any = all && !strcmp(all->words[0], "global_defs");
