@@ -179,12 +179,11 @@ static enum outcome plan(struct heartbeat_command *command, const struct cluster
                          struct error *err)
 {
     const struct cluster_state *state = command->commands->watch->state;
-    const char *local = "";
+    const struct cluster_node *own = cluster_node_local(state);
+    const char *local = own ? own->name : "";
     size_t online = 0;
-    for (size_t i = 0; state && i < state->node_count; i++) {
+    for (size_t i = 0; state && i < state->node_count; i++)
         online += state->nodes[i].state == CLUSTER_NODE_ONLINE;
-        local = state->nodes[i].local ? state->nodes[i].name : local;
-    }
     if (order->verb == CLUSTER_SETTLE || order->verb == CLUSTER_START)
         /* With Heartbeat, no command can stop a resource, so "start" has nothing to do. */
         return DONE;

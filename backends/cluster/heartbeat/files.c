@@ -81,11 +81,10 @@ static enum outcome put_resource(struct making *making, const struct lyd_node *r
 
 static enum outcome put_group(struct making *making, const struct lyd_node *group)
 {
-    enum outcome outcome = DONE;
     CHILDREN(group, "member", member)
-        if (outcome == DONE)
-            outcome = put_resource(making, member);
-    return outcome;
+        if (put_resource(making, member) != DONE)
+            return REFUSED;
+    return DONE;
 }
 
 static enum outcome put_lines(struct making *making, const char *list,
@@ -93,11 +92,8 @@ static enum outcome put_lines(struct making *making, const char *list,
 {
     EACH_ENTRY(making->schema, making->snapshot, list, entry) {
         const struct lyd_node *node = entry->node;
-        enum outcome outcome = put_location(making, leaf_value(node, "name"));
-        if (outcome == DONE)
-            outcome = put(making, node);
-        if (outcome != DONE)
-            return outcome;
+        if (put_location(making, leaf_value(node, "name")) != DONE || put(making, node) != DONE)
+            return REFUSED;
         text_add_string(&making->haresources, "\n");
     }
     return DONE;

@@ -48,9 +48,8 @@ static enum outcome put_settings(const struct schema *schema, const struct snaps
                  {"initdead", dead * 2 < 10000 ? 10000 : dead * 2}};
     EACH_ENTRY(schema, snapshot, CLUSTER_TOP "/option", entry) {
         const struct lyd_node *option = entry->node;
-        enum outcome outcome = check_option(option, err);
-        if (outcome != DONE)
-            return outcome;
+        if (check_option(option, err) != DONE)
+            return REFUSED;
         text_printf(out, "%s %s\n", leaf_value(option, "name"), leaf_value(option, "value"));
     }
     text_printf(out, "cluster %s\ndeadtime %lums\n", leaf_value(top, "name"), dead);

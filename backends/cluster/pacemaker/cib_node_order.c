@@ -29,19 +29,6 @@ static xmlNode *find_node(const struct cib *cib, const char *name)
     return NULL;
 }
 
-/*
- * Add a <node> element for a remote node. Only remote nodes can lack one, until they get their
- * first attribute.
- */
-static xmlNode *add_node(struct cib *cib, const char *name)
-{
-    xmlNode *node = cib_add(cib, (xmlNode *)xml_find(cib->configuration, "nodes"), "node");
-    cib_set(cib, node, "id", name);
-    cib_set(cib, node, "uname", name);
-    cib_set(cib, node, "type", "remote");
-    return node;
-}
-
 void cib_node_order(struct cib *cib, const struct cluster_command *order)
 {
     const enum cluster_verb kind = order->ends ? order->ends : order->verb;
@@ -59,7 +46,7 @@ void cib_node_order(struct cib *cib, const struct cluster_command *order)
     if (order->yields && cib_is_true(cib_pair_value(pair)) &&
         (!cib_node_order_end(pair) || cib_node_order_end(pair) > end))
         return;
-    if (!sets.owner && !(sets.owner = add_node(cib, order->target)))
+    if (!sets.owner && !(sets.owner = cib_add_remote_node(cib, order->target)))
         return;
     snprintf(set_id, sizeof(set_id), "nodes-%s", xml_value_or(sets.owner, "id", ""));
     snprintf(id, sizeof(id), MARK "%lld.%s.%s", end, name, xml_value_or(sets.owner, "id", ""));

@@ -66,18 +66,13 @@ static void note_named_sets(const struct schema *schema, const struct snapshot *
 static xmlNode *find_node(struct cib *cib, const xmlNode *fragment, bool make)
 {
     const char *key = xml_value(fragment, "id") ? "id" : "uname", *name = xml_value(fragment, key);
-    xmlNode *nodes = (xmlNode *)xml_find(cib->configuration, "nodes");
-    CIB_EACH(node, nodes)
+    CIB_EACH(node, xml_find(cib->configuration, "nodes"))
         if (!strcasecmp(xml_value_or(node, key, ""), name))
             return node;
     const xmlNode *resource = make ? cib_find(cib, name) : NULL;
     if (!resource || strcmp(xml_value_or(resource, "type", ""), "remote") != 0)
         return NULL;
-    xmlNode *node = cib_add(cib, nodes, "node");
-    cib_set(cib, node, "id", name);
-    cib_set(cib, node, "uname", name);
-    cib_set(cib, node, "type", "remote");
-    return node;
+    return cib_add_remote_node(cib, name);
 }
 
 /*

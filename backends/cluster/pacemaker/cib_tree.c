@@ -199,6 +199,15 @@ xmlNode *cib_add(struct cib *cib, xmlNode *parent, const char *name)
     return element;
 }
 
+xmlNode *cib_add_remote_node(struct cib *cib, const char *name)
+{
+    xmlNode *node = cib_add(cib, (xmlNode *)xml_find(cib->configuration, "nodes"), "node");
+    cib_set(cib, node, "id", name);
+    cib_set(cib, node, "uname", name);
+    cib_set(cib, node, "type", "remote");
+    return node;
+}
+
 void cib_move(xmlNode *element, xmlNode *parent, xmlNode *next)
 {
     if (element == next)

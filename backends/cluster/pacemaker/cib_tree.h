@@ -111,6 +111,13 @@ void cib_set_new_id(struct cib *cib, xmlNode *element, const char *wanted);
 xmlNode *cib_add(struct cib *cib, xmlNode *parent, const char *name);
 
 /**
+ * Add a <node> element for a remote node. Only remote nodes can lack one, until they get their
+ * first attribute.
+ * @return As cib_add().
+ */
+xmlNode *cib_add_remote_node(struct cib *cib, const char *name);
+
+/**
  * Move an element under a new parent, in front of the child 'next'. If next is NULL, move it to the
  * end.
  */
