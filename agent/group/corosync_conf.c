@@ -2,8 +2,6 @@
  * Generates the configuration of the group's private corosync. It has no quorum provider, because
  * the agent counts the members itself.
  */
-#include <stdio.h>
-#include <stdlib.h>
 
 #include "agent/group/frames.h"
 #include "agent/group/internal.h"

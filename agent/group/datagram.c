@@ -2,7 +2,6 @@
 
 #include <openssl/sha.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/group/internal.h"
 #include "base/ip_address.h"

@@ -4,7 +4,6 @@
  *
  *     {"roster": ROSTER, "serial": N}
  */
-#include <stdlib.h>
 
 #include "agent/group/internal.h"
 #include "base/milliseconds.h"

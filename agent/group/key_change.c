@@ -11,7 +11,6 @@
  * A member that crashes in between does not know whether the others have swapped. So both keys are
  * kept until all members have met again, and a member that finds nobody tries the other key.
  */
-#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 

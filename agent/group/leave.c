@@ -4,7 +4,6 @@
  * configuration, and forgets the group.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "agent/group/internal.h"
 #include "agent/transaction/gate.h"

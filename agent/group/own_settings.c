@@ -2,7 +2,6 @@
  * Checks the settings whose value must be an address of the node that uses them. A commit must not
  * give one member's address to another member.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"

@@ -10,8 +10,6 @@
  * Earlier versions do not send "addresses". They have no "standbys", or true for a master's
  * address.
  */
-#include <stdlib.h>
-#include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/alarm_list.h"

@@ -2,7 +2,6 @@
  * Builds operator orders (temporary overrides, such as a drain) from the input of YANG actions, and
  * adds them to the operational state.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/state.h"

@@ -2,7 +2,6 @@
  * Logs changes of operator orders, such as drains, and reports them as events.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/event/builder.h"

@@ -1,7 +1,6 @@
 #include "agent/program/arguments.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/array.h"

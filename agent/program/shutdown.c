@@ -1,8 +1,5 @@
 #include "agent/program/shutdown.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "agent/program/command.h"
 #include "base/string_match.h"
 

@@ -9,7 +9,6 @@
  * channel also carries heartbeats (beacon.c). Earlier versions of the agent drop this channel's
  * messages.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/readiness/guard_file.h"

@@ -3,7 +3,6 @@
  * This state, called its duty, is stored as an operator's order (agent/orders) whose only target is
  * the member itself.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"

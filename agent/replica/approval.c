@@ -1,7 +1,6 @@
 /*
  * Decides whether a join only adds to a node, so that no person has to approve the differences.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/member_rows.h"

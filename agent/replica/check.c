@@ -2,7 +2,6 @@
  * Checks that the member where a commit originates makes on behalf of all members, without querying
  * them.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/member_rows.h"

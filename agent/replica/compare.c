@@ -1,8 +1,5 @@
 #include "agent/replica/compare.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "agent/datastore/member_rows.h"
 #include "agent/datastore/merge.h"
 #include "agent/schema/secret_keys.h"

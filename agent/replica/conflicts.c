@@ -3,7 +3,6 @@
  * names.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/state.h"

@@ -1,7 +1,6 @@
 #include "agent/replica/judge.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/journal.h"

@@ -3,7 +3,6 @@
  * operational state of noria-group-sync, and to agent/group.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/state.h"

@@ -1,7 +1,5 @@
 #include "agent/replica/visibility.h"
 
-#include <string.h>
-
 #include "agent/access/access.h"
 #include "agent/core/origin.h"
 #include "agent/replica/internal.h"

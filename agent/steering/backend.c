@@ -5,9 +5,6 @@
 #include "agent/core/state.h"
 #include "agent/event/mail_topic.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"

@@ -1,8 +1,6 @@
 /*
  * What has changed, and who is told of it, once per turn of the loop.
  */
-#include <stdlib.h>
-#include <string.h>
 
 #include "agent/steering/internal.h"
 

@@ -5,7 +5,6 @@
  * each real server or host.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "agent/steering/internal.h"
 #include "agent/steering/shared.h"

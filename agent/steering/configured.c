@@ -2,7 +2,6 @@
  * What of steering is configured.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/child_index.h"

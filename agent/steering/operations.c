@@ -3,8 +3,6 @@
  */
 #include "agent/steering/operations.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +13,6 @@
 #include "agent/steering/notices.h"
 #include "agent/steering/steering.h"
 #include "agent/transaction/operations.h"
-#include "base/clock.h"
 #include "base/text.h"
 
 #define SECOND ((int64_t)1000000000)

@@ -1,7 +1,6 @@
 /*
  * Orders on real servers (agent/orders/orders.h): what holds in the table, and drains.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/orders/term.h"

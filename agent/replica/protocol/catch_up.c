@@ -6,7 +6,6 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/replica/protocol/internal.h"
 #include "base/string_match.h"

@@ -1,8 +1,5 @@
 #include "agent/replica/protocol/reconcile.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/string_match.h"
 
 /* The state of one pass over all entries. */

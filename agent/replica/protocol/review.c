@@ -8,7 +8,6 @@
  * TOKEN and DIGEST identify a side's commits and configuration. Only a refusal stops the merge. A
  * member that fails, hangs or runs an earlier release is ignored.
  */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "agent/replica/protocol/internal.h"

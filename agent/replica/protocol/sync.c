@@ -5,7 +5,6 @@
  * This is a merge that the other member wins in every entry. Ordinary catch-ups and merges pause
  * meanwhile.
  */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "agent/replica/protocol/internal.h"
