@@ -12,13 +12,14 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
+#include "base/timer.h"
 
 /* So many crashes within the window raise the alarm. It ends after a window without a crash. */
 #define CRASHES_MOST 3
 #define WINDOW_MS 600000
 
 struct crashes {
-    uv_timer_t calm; /* Must be first, for free_crashes(). */
+    uv_timer_t *calm;
     char path[PATH_MAX];
 };
 
@@ -57,8 +58,7 @@ void crashes_start(struct agent *agent)
     struct history history = {0};
     agent->crashes = crashes;
     snprintf(crashes->path, sizeof(crashes->path), "%s/crashes", agent->options.run_dir);
-    uv_timer_init(&agent->loop, &crashes->calm);
-    crashes->calm.data = agent;
+    crashes->calm = timer_new(&agent->loop, agent);
     if (read_history(crashes->path, &history)) {
         log_warning(AREA_AGENT, "the last run did not end in order");
         event_emit(agent, notice_new(agent, "noria-agent", "unexpected-restart"));
@@ -66,18 +66,13 @@ void crashes_start(struct agent *agent)
     write_history(crashes->path, &history);
     const int64_t oldest = history.times[CRASHES_MOST - 1];
     if (!oldest || milliseconds_now() - oldest > WINDOW_MS) {
-        on_calm(&crashes->calm);
+        on_calm(crashes->calm);
         return;
     }
     agent_fault_begins(agent, AGENT_CRASHING, AGENT_RESOURCE, NULL,
                        "The agent has crashed or was killed at least %d times within ten minutes.",
                        CRASHES_MOST);
-    uv_timer_start(&crashes->calm, on_calm, WINDOW_MS, 0);
-}
-
-static void free_crashes(uv_handle_t *calm)
-{
-    free(calm);
+    uv_timer_start(crashes->calm, on_calm, WINDOW_MS, 0);
 }
 
 void crashes_stop(struct agent *agent)
@@ -88,5 +83,6 @@ void crashes_stop(struct agent *agent)
     if (!agent->failed)
         unlink(crashes->path);
     agent->crashes = NULL;
-    uv_close((uv_handle_t *)&crashes->calm, free_crashes);
+    timer_free(crashes->calm);
+    free(crashes);
 }

@@ -233,10 +233,10 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     agent->locks = locks_new();
     agent->confirmed = confirmed_new(agent);
     outcome = events_start(agent, err);
-    if (outcome == DONE)
-        outcome = alarms_start(agent, err);
-    if (outcome == DONE)
-        outcome = conditions_start(agent, err);
+    if (outcome != DONE)
+        return outcome;
+    alarms_start(agent);
+    outcome = conditions_start(agent, err);
     if (outcome != DONE)
         return outcome;
     judge_state_folder(agent);
@@ -254,7 +254,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         return outcome;
     metrics_start(agent);
     restconf_start(agent);
-    return status_watch_start(agent, err);
+    status_watch_start(agent);
+    return DONE;
 }
 
 void life_run(struct agent *agent)

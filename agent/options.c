@@ -12,6 +12,7 @@
 
 #include "agent/core/backends.h"
 #include "base/log.h"
+#include "base/string_match.h"
 #include "distribution.h"
 
 enum long_only {
@@ -73,22 +74,17 @@ static void print_version(void)
 
 static bool set_level(const char *name)
 {
-    static const struct {
-        const char *name;
-        enum log_level level;
-    } levels[] = {{"error", LOG_LEVEL_ERROR},
-                  {"warning", LOG_LEVEL_WARNING},
-                  {"notice", LOG_LEVEL_NOTICE},
-                  {"info", LOG_LEVEL_INFO},
-                  {"debug", LOG_LEVEL_DEBUG}};
-    for (size_t i = 0; i < COUNT(levels); i++) {
-        if (!strcmp(levels[i].name, name)) {
-            log_set_level(levels[i].level);
-            return true;
-        }
-    }
-    fprintf(stderr, "noriad: there is no log level '%s'; see noriad --help\n", name);
-    return false;
+    static const char *const names[] = {[LOG_LEVEL_ERROR] = "error",
+                                        [LOG_LEVEL_WARNING] = "warning",
+                                        [LOG_LEVEL_NOTICE] = "notice",
+                                        [LOG_LEVEL_INFO] = "info",
+                                        [LOG_LEVEL_DEBUG] = "debug"};
+    const int level = string_index(name, names, COUNT(names));
+    if (level >= 0)
+        log_set_level((enum log_level)level);
+    else
+        fprintf(stderr, "noriad: there is no log level '%s'; see noriad --help\n", name);
+    return level >= 0;
 }
 
 static bool set_debug(const char *areas)

@@ -6,14 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 /* The access of a request. */
 
 static bool is_among(const char *name, char *const *names, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(names[i], name))
-            return true;
-    return false;
+    return string_index(name, (const char *const *)names, count) >= 0;
 }
 
 static bool is_member(const struct rule_group *group, const char *user)
@@ -111,14 +110,8 @@ static bool fits(const struct rule_predicate *predicate, const struct lyd_node *
     const struct lysc_node *key = predicate->key;
     bool list = key->nodetype == LYS_LEAF;
     const struct lyd_node *named = at_or_above(node, list ? key->parent : key);
-    if (list && named) {
-        const struct lyd_node *instance = named;
-        LY_LIST_FOR(lyd_child(instance), named)
-        {
-            if (named->schema == key)
-                break;
-        }
-    }
+    if (list)
+        named = schema_next_instance(key, lyd_child(named));
     return named && !strcmp(lyd_get_value(named), predicate->value ? predicate->value : user);
 }
 
@@ -272,13 +265,6 @@ bool access_receives(const struct access *access, const struct lyd_node *notific
 /* What of a unit a rule is about. */
 enum reach { REACH_NONE, REACH_PART, REACH_ALL };
 
-static bool is_at_or_above(const struct lysc_node *above, const struct lysc_node *node)
-{
-    while (node && node != above)
-        node = node->parent;
-    return node;
-}
-
 /* Facts about all nodes of a subtree of the schema. */
 struct survey {
     const struct lys_module *module;
@@ -317,9 +303,9 @@ static enum reach reach_of(const struct rule *rule, const struct unit *unit)
         return REACH_NONE;
     if (rule->type == RULE_DATA && rule->where) {
         const struct lysc_node *node = unit->list ? unit->list : unit->top;
-        if (is_at_or_above(rule->where, unit->top))
+        if (schema_is_within(unit->top, rule->where))
             reach = rule->predicate_count ? REACH_PART : REACH_ALL;
-        else if (is_at_or_above(rule->where, node) || is_at_or_above(node, rule->where))
+        else if (schema_is_within(node, rule->where) || schema_is_within(rule->where, node))
             reach = REACH_PART;
         else
             return REACH_NONE;

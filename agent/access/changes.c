@@ -94,8 +94,8 @@ static enum outcome check_children(const struct access *access, const struct lyd
                                    const struct lyd_node *after, struct error *err);
 
 /* A node that is on both sides. */
-static enum outcome check_both(const struct access *access, const struct lyd_node *before,
-                               const struct lyd_node *after, struct error *err)
+static enum outcome check_kept_node(const struct access *access, const struct lyd_node *before,
+                                    const struct lyd_node *after, struct error *err)
 {
     if (after->schema->nodetype & LYD_NODE_INNER)
         return check_children(access, before, after, err);
@@ -115,7 +115,7 @@ static enum outcome check_children(const struct access *access, const struct lyd
         if (outcome != DONE || !edit_exists(child))
             continue;
         const struct lyd_node *twin = twin_of(child, before);
-        outcome = twin ? check_both(access, twin, child, err)
+        outcome = twin ? check_kept_node(access, twin, child, err)
                        : check_whole(access, child, ACCESS_CREATE, err);
         if (outcome == DONE && lysc_is_userordered(child->schema) && child->schema != ordered) {
             ordered = child->schema;
@@ -146,7 +146,7 @@ static enum outcome check_change(struct access *access, const struct change *cha
         return check_whole(access, change->after->node, ACCESS_CREATE, err);
     if (!change->after)
         return check_whole(access, change->before->node, ACCESS_DELETE, err);
-    return check_both(access, change->before->node, change->after->node, err);
+    return check_kept_node(access, change->before->node, change->after->node, err);
 }
 
 enum outcome access_check_changes(struct access *access, const struct snapshot *before,
@@ -195,7 +195,7 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
 enum outcome access_visible_entry(const struct access *access, const struct entry *entry,
                                   struct entry **visible, struct error *err)
 {
-    struct lyd_node *tree, *node = NULL;
+    struct lyd_node *tree;
     *visible = NULL;
     if (!entry_copy_as_stored(entry, &tree, NULL))
         return fail_memory(err);
@@ -206,16 +206,9 @@ enum outcome access_visible_entry(const struct access *access, const struct entr
         if (lyd_new_inner(NULL, entry->unit->top->module, entry->unit->top->name, 0, &tree))
             return fail_memory(err);
     }
-    if (entry->unit->list) {
-        LY_LIST_FOR(lyd_child(tree), node)
-        {
-            if (node->schema == entry->unit->list)
-                break;
-        }
-        if (!node) {
-            lyd_free_all(tree);
-            return DONE;
-        }
+    if (!entry_instance_in(entry->unit, tree)) {
+        lyd_free_all(tree);
+        return DONE;
     }
     return entry_new(entry->unit, tree, entry, visible, err);
 }

@@ -26,10 +26,8 @@ const struct entry *login_find_user(const struct schema *schema, const struct sn
  */
 static const char *some_hash(struct agent *agent, const struct snapshot *running)
 {
-    const struct unit *unit = schema_unit_find(agent->schema, LOGIN_USERS);
-    size_t count, first = unit ? snapshot_range(running, unit, &count) : 0;
-    for (size_t i = first; unit && i < first + count; i++) {
-        const char *hash = leaf_value(running->entries[i]->node, "password");
+    EACH_ENTRY(agent->schema, running, LOGIN_USERS, user) {
+        const char *hash = leaf_value(user->node, "password");
         if (hash)
             return hash;
     }

@@ -114,8 +114,7 @@ static enum outcome keep_in_entry(const struct access *access, const struct sche
     const struct entry *before = change->before;
     AUTO_ENTRY struct entry *seen = NULL;
     AUTO_TREE struct lyd_node *tree = NULL;
-    while (top && top->schema != change->unit->top)
-        top = top->next;
+    top = schema_next_instance(change->unit->top, top);
     struct versions own = {before->node,
                            .stated = change->unit->list ? edit_twin(before->node, top) : top};
     *kept = NULL;

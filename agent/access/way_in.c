@@ -18,11 +18,10 @@
 static bool is_same(const struct schema *schema, const char *path, const struct snapshot *before,
                     const struct snapshot *after)
 {
-    const struct unit *unit = schema_unit_find(schema, path);
-    size_t count, others, first = snapshot_range(before, unit, &count),
-                          other = snapshot_range(after, unit, &others);
-    return count == others && (!count || !memcmp(before->entries + first, after->entries + other,
-                                                 count * sizeof(*before->entries)));
+    const struct entry_list one = lookup_list(schema, before, path);
+    const struct entry_list other = lookup_list(schema, after, path);
+    return one.count == other.count &&
+           !memcmp(one.entries, other.entries, one.count * sizeof(*one.entries));
 }
 
 /* Whether a user may change the rules, and so get every other right. */

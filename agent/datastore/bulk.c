@@ -142,13 +142,9 @@ static struct entry *read_alone(struct cutter *cutter, const struct unit *unit, 
     struct lyd_node *tree = NULL;
     struct entry *entry = NULL;
     alone->length = 0;
-    const char *const start[] = {"<", unit->top->name, " xmlns='", unit->top->module->ns, "'>"};
-    for (size_t i = 0; i < COUNT(start); i++)
-        text_add_string(alone, start[i]);
+    text_printf(alone, "<%s xmlns='%s'>", unit->top->name, unit->top->module->ns);
     text_add(alone, xml, (size_t)(behind - xml));
-    text_add_string(alone, "</");
-    text_add_string(alone, unit->top->name);
-    text_add_string(alone, ">");
+    text_printf(alone, "</%s>", unit->top->name);
     if (!alone->failed && !libyang_parse_data(cutter->schema->ctx, alone->data, &tree) && tree &&
         entry_new_checked(cutter->schema, unit, tree, NULL, &entry, NULL) == DONE && entry->valid &&
         !needs_edit(entry->node))

@@ -11,6 +11,7 @@
 #include "agent/datastore/edit.h"
 #include "agent/schema/libyang.h"
 #include "agent/schema/libyang_fields.h"
+#include "base/text.h"
 #include "base/xml_file.h"
 #include "base/xml_scan.h"
 
@@ -137,21 +138,19 @@ void document_clear(struct document *document)
 }
 
 /* A container's own part; its end tag waits for its lists. */
-static bool begin_top(FILE *stream, const struct unit *unit, const struct entry *entry)
+static void begin_top(struct text *xml, const struct unit *unit, const struct entry *entry)
 {
     const char *name = unit->top->name, *text = entry ? entry_text(entry) : "";
-    if (!text)
-        return false;
-    size_t length = strlen(text), end = strlen(name) + 3;
+    xml->failed |= !text;
+    size_t length = text ? strlen(text) : 0, end = strlen(name) + 3;
     if (length > end && text[length - 2] != '/')
-        fwrite(text, 1, length - end, stream);
+        text_add(xml, text, length - end);
     else
-        fprintf(stream, "<%s xmlns=\"%s\">", name, unit->top->module->ns);
-    return true;
+        text_printf(xml, "<%s xmlns=\"%s\">", name, unit->top->module->ns);
 }
 
-static bool write_lists(FILE *stream, const struct schema *schema, const struct snapshot *snapshot,
-                        const struct lysc_node *top)
+static void write_lists(struct text *xml, const struct schema *schema,
+                        const struct snapshot *snapshot, const struct lysc_node *top)
 {
     for (size_t i = 0; i < schema->unit_count; i++) {
         const struct unit *unit = &schema->units[i];
@@ -160,40 +159,28 @@ static bool write_lists(FILE *stream, const struct schema *schema, const struct 
         size_t count, first = snapshot_range(snapshot, unit, &count);
         for (size_t e = first; e < first + count; e++) {
             const char *text = entry_text(snapshot->entries[e]);
-            if (!text || fprintf(stream, "%s\n", text) < 0)
-                return false;
+            xml->failed |= !text;
+            text_add_string(xml, text ? text : "");
+            text_add_string(xml, "\n");
         }
     }
-    return true;
-}
-
-static bool write_all(FILE *stream, const struct schema *schema, const struct snapshot *snapshot)
-{
-    fprintf(stream, "<config xmlns=\"" BASE "\">\n");
-    for (size_t i = 0; i < schema->unit_count; i++) {
-        const struct unit *unit = &schema->units[i];
-        if (unit->list || !unit->config)
-            continue;
-        if (!begin_top(stream, unit, snapshot_find(snapshot, unit, "")) ||
-            !write_lists(stream, schema, snapshot, unit->top))
-            return false;
-        fprintf(stream, "</%s>\n", unit->top->name);
-    }
-    fprintf(stream, "</config>\n");
-    return !ferror(stream);
 }
 
 enum outcome document_write(const struct schema *schema, const struct snapshot *snapshot,
                             char **xml, size_t *size, struct error *err)
 {
-    *xml = NULL;
-    FILE *stream = open_memstream(xml, size);
-    if (!stream)
-        return fail_memory(err);
-    bool whole = write_all(stream, schema, snapshot);
-    if (!fclose(stream) && whole)
-        return DONE;
-    free(*xml);
-    *xml = NULL;
-    return fail_memory(err);
+    struct text text = {.may_fail = true};
+    text_add_string(&text, "<config xmlns=\"" BASE "\">\n");
+    for (size_t i = 0; i < schema->unit_count; i++) {
+        const struct unit *unit = &schema->units[i];
+        if (unit->list || !unit->config)
+            continue;
+        begin_top(&text, unit, snapshot_find(snapshot, unit, ""));
+        write_lists(&text, schema, snapshot, unit->top);
+        text_printf(&text, "</%s>\n", unit->top->name);
+    }
+    text_add_string(&text, "</config>\n");
+    *size = text.length;
+    *xml = text_take(&text);
+    return *xml ? DONE : fail_memory(err);
 }

@@ -9,35 +9,24 @@
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 #include "agent/schema/libyang_fields.h"
+#include "base/string_match.h"
 
 #define NETCONF_NAMESPACE "urn:ietf:params:xml:ns:netconf:base:1.0"
 #define GIVEN_TWICE "This %s is given twice in one edit."
 
 static enum edit_operation operation_named(const char *name, enum edit_operation inherited)
 {
-    static const struct {
-        const char *name;
-        enum edit_operation operation;
-    } operations[] = {{"merge", EDIT_MERGE},   {"replace", EDIT_REPLACE}, {"create", EDIT_CREATE},
-                      {"delete", EDIT_DELETE}, {"remove", EDIT_REMOVE},   {"none", EDIT_NONE}};
-    for (size_t i = 0; i < COUNT(operations); i++)
-        if (!strcmp(operations[i].name, name))
-            return operations[i].operation;
-    return inherited;
+    static const char *const names[] = {
+        [EDIT_MERGE] = "merge",   [EDIT_REPLACE] = "replace", [EDIT_CREATE] = "create",
+        [EDIT_DELETE] = "delete", [EDIT_REMOVE] = "remove",   [EDIT_NONE] = "none"};
+    const int index = string_index(name, names, COUNT(names));
+    return index < 0 ? inherited : (enum edit_operation)index;
 }
 
 enum edit_operation edit_operation_of(const struct lyd_node *node, enum edit_operation inherited)
 {
-    if (node->schema) {
-        const struct lyd_meta *meta;
-        LY_LIST_FOR(node->meta, meta)
-        {
-            if (!strcmp(meta->name, "operation") &&
-                !strcmp(meta->annotation->module->name, "ietf-netconf"))
-                return operation_named(lyd_get_meta_value(meta), inherited);
-        }
-        return inherited;
-    }
+    if (node->schema)
+        return operation_named(edit_attribute(node, "ietf-netconf", "operation"), inherited);
     const struct lyd_attr *attr;
     LY_LIST_FOR(((const struct lyd_node_opaq *)node)->attr, attr)
     {
@@ -114,12 +103,9 @@ static enum outcome refuse_instance(const struct lyd_node *node, const struct ly
 {
     const struct lysc_node *key;
     for (key = lysc_node_child(schema); key && lysc_is_key(key); key = key->next) {
-        const struct lyd_node *child;
-        LY_LIST_FOR(lyd_child(node), child)
-        {
-            if (!strcmp(LYD_NAME(child), key->name))
-                break;
-        }
+        const struct lyd_node *child = lyd_child(node);
+        while (child && strcmp(LYD_NAME(child), key->name) != 0)
+            child = child->next;
         if (!child) {
             edit_refuse(node, TAG_MISSING_ELEMENT, err, "The %s lacks its key <%s>.", schema->name,
                         key->name);

@@ -12,6 +12,7 @@
 #include "agent/datastore/long_lists.h"
 #include "agent/datastore/musts.h"
 #include "agent/datastore/plain.h"
+#include "agent/datastore/snapshot.h"
 #include "agent/datastore/structure.h"
 #include "agent/datastore/xml.h"
 #include "agent/schema/defaults.h"
@@ -85,10 +86,7 @@ static void settle_values(const struct lyd_node *tree)
 /* Beside a list's instance there may be leaves of the container, by their defaults. */
 struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree)
 {
-    struct lyd_node *node = unit->list ? lyd_child(tree) : tree;
-    while (node && unit->list && node->schema != unit->list)
-        node = node->next;
-    return node;
+    return unit->list ? schema_next_instance(unit->list, lyd_child(tree)) : tree;
 }
 
 /* Room for rows, with their paths behind them. @return Where the paths begin. */
@@ -164,12 +162,9 @@ bool entry_copy_as_stored(const struct entry *entry, struct lyd_node **tree, str
 
 bool entry_copy(const struct entry *entry, struct lyd_node **tree, struct lyd_node **node)
 {
-    if (entry_copy_as_stored(entry, tree, node) &&
-        defaults_put_back(entry_instance_in(entry->unit, *tree)))
-        return true;
-    lyd_free_all(*tree);
-    *tree = NULL;
-    return false;
+    static const struct entry_choice whole;
+    struct lyd_node *unused;
+    return entry_copy_chosen(entry, &whole, true, tree, node ? node : &unused);
 }
 
 /* The path of a node from the entry's node on, as put() writes. @return Its length. */
@@ -331,11 +326,6 @@ static struct lyd_node *keep_alone(struct lyd_node *tree, const struct unit *uni
     return kept;
 }
 
-static bool is_plain_container(const struct lyd_node *node)
-{
-    return node->schema->nodetype == LYS_CONTAINER && !(node->schema->flags & LYS_PRESENCE);
-}
-
 /* What validation notes in nodes that it finds right, in a node and all below it. */
 static void mark_valid(struct lyd_node *node)
 {
@@ -349,7 +339,7 @@ static void mark_valid(struct lyd_node *node)
     node->flags &= ~LYD_NEW;
     if (lysc_has_when(node->schema))
         node->flags |= LYD_WHEN_TRUE;
-    if (is_plain_container(node) && !given)
+    if (lysc_is_np_cont(node->schema) && !given)
         node->flags |= LYD_DEFAULT;
 }
 
@@ -372,11 +362,9 @@ enum outcome entry_restore(const struct unit *unit, struct lyd_node *tree,
 
 static LY_ERR validate_copy(const struct entry *entry, struct lyd_node **tree)
 {
-    const struct lyd_node *top = *tree;
     if (!entry->unit->list || !child_index_of(entry->node))
         return lyd_validate_module(tree, entry->unit->top->module, LYD_VALIDATE_NO_STATE, NULL);
-    while (top->schema != entry->unit->top)
-        top = top->next;
+    const struct lyd_node *top = schema_next_instance(entry->unit->top, *tree);
     return long_lists_validate(tree, edit_twin(entry->node, top));
 }
 
@@ -402,7 +390,7 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
         *valid = twin;
         return DONE;
     }
-    if (!tree && lyd_dup_single(entry->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
+    if (!tree && !entry_copy_as_stored(entry, &tree, NULL))
         return fail_memory(err);
     if (validate_copy(entry, &tree)) {
         AUTO_FREE char *instance = lyd_path(entry->node, LYD_PATH_STD, NULL, 0);
@@ -444,7 +432,7 @@ enum outcome entry_continue(struct entry **entry, const struct entry *previous, 
     bool behind = previous && previous->number == old->number && previous->last_row > old->last_row;
     if (!behind && !unnumbered)
         return DONE;
-    if (lyd_dup_single(old->tree, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &tree))
+    if (!entry_copy_as_stored(old, &tree, NULL))
         return fail_memory(err);
     enum outcome outcome =
         entry_new_valid(old->unit, tree, unnumbered ? previous : old, &twin, err);

@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "agent/datastore/edit.h"
+#include "agent/datastore/lookup.h"
 #include "base/array.h"
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 
 /* Paths. */
 
@@ -91,34 +93,16 @@ const char *member_row_target(const char *row, size_t *length)
     return end ? quote + 1 : NULL;
 }
 
-static size_t range_of(const struct schema *schema, const struct snapshot *snapshot,
-                       const char *path, size_t *count)
-{
-    const struct unit *unit = schema_unit_find(schema, path);
-    *count = 0;
-    return unit ? snapshot_range(snapshot, unit, count) : 0;
-}
-
 bool member_rows_exist(const struct schema *schema, const struct snapshot *snapshot)
 {
-    size_t values, placements;
-    range_of(schema, snapshot, MEMBER_VALUES, &values);
-    range_of(schema, snapshot, PLACEMENTS, &placements);
-    return values || placements;
+    return lookup_list(schema, snapshot, MEMBER_VALUES).count ||
+           lookup_list(schema, snapshot, PLACEMENTS).count;
 }
 
-/* Return the first index in [low, high) whose entry's key does not sort before 'text'. */
-static size_t lower_bound(const struct snapshot *snapshot, size_t low, size_t high,
-                          const char *text)
+/* Compare a text with the key of an element of an array of entries. */
+static int compare_with_key(const void *text, const void *element)
 {
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (strcmp(snapshot->entries[middle]->key, text) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return strcmp(text, (*(struct entry *const *)element)->key);
 }
 
 enum outcome member_rows_each(const struct schema *schema, const struct snapshot *snapshot,
@@ -132,17 +116,16 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
      * characters that a key may use.
      */
     for (size_t turn = 0; turn < 4 && outcome == DONE; turn++) {
-        size_t count,
-            first = range_of(schema, snapshot, turn < 2 ? MEMBER_VALUES : PLACEMENTS, &count);
-        if (!count)
+        const struct entry_list rows =
+            lookup_list(schema, snapshot, turn < 2 ? MEMBER_VALUES : PLACEMENTS);
+        if (!rows.count)
             continue;
         AUTO_FREE char *begin =
             xformat("[path=%c%s%s", turn % 2 ? '"' : '\'', entry->unit->path, entry->key);
-        for (size_t i = lower_bound(snapshot, first, first + count, begin);
-             i < first + count && outcome == DONE &&
-             !strncmp(snapshot->entries[i]->key, begin, strlen(begin));
-             i++) {
-            const struct entry *row = snapshot->entries[i];
+        size_t i = array_lower_bound(begin, rows.entries, rows.count, sizeof(struct entry *),
+                                     compare_with_key);
+        for (; i < rows.count && outcome == DONE && starts_with(rows.entries[i]->key, begin); i++) {
+            const struct entry *row = rows.entries[i];
             struct entry_place place;
             if (entry_place_of(schema, leaf_value(row->node, "path"), &place) &&
                 place.unit == entry->unit)

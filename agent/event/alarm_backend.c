@@ -23,20 +23,19 @@ static struct alarm_control control_of(const struct backend *backend,
                                        const struct snapshot *snapshot)
 {
     struct alarm_control control = {.history = 32};
-    const struct unit *unit = schema_unit_find(backend->schema, UNIT);
-    const struct entry *entry = unit ? snapshot_find(snapshot, unit, "") : NULL;
-    const char *history = entry ? leaf_value(entry->node, "control/max-alarm-status-changes") : 0;
-    const char *notify = entry ? leaf_value(entry->node, "control/notify-status-changes") : NULL;
+    const struct lyd_node *node =
+        child_node(lookup_container(backend->schema, snapshot, UNIT), "control");
+    const char *history = leaf_value(node, "max-alarm-status-changes");
     if (history) /* 0 is not enough: the last change is the alarm's state */
         control.history = !strcmp(history, "infinite") ? SIZE_MAX : strtoul(history, NULL, 10);
     if (!control.history)
         control.history = 1;
-    if (notify && !strcmp(notify, "raise-and-clear"))
+    if (leaf_is(node, "notify-status-changes", "raise-and-clear"))
         control.notify = ALARM_NOTIFY_RAISE_AND_CLEAR;
-    if (notify && !strcmp(notify, "severity-level")) {
+    if (leaf_is(node, "notify-status-changes", "severity-level")) {
         control.notify = ALARM_NOTIFY_LEVEL;
-        control.level = (enum alarm_severity)alarm_severity_of(
-            leaf_value(entry->node, "control/notify-severity-level"));
+        control.level =
+            (enum alarm_severity)alarm_severity_of(leaf_value(node, "notify-severity-level"));
     }
     return control;
 }
@@ -82,11 +81,6 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
                        &(struct configured){backend->schema, running}, "It was deleted.");
     backend_report_up(backend);
     return DONE;
-}
-
-static void prepare(struct backend *backend, struct backend_step *step)
-{
-    step_done(step, DONE);
 }
 
 static void apply(struct backend *backend, struct backend_step *step)
@@ -164,7 +158,7 @@ const struct backend_ops alarm_backend = {
     .notifications = alarm_notifications,
     .mail_topics = topics,
     .start = start,
-    .prepare = prepare,
+    .prepare = backend_step_nothing,
     .apply = apply,
     .revert = revert,
     .operational = operational,

@@ -100,6 +100,9 @@ int alarm_severity_of(const char *name);
 /** Return the name of an operator state, such as "ack", as a static string. */
 const char *alarm_operator_state_name(enum alarm_operator_state state);
 
+/** Return the operator state with the given name, or ALARM_NONE if there is none. */
+enum alarm_operator_state alarm_operator_state_of(const char *name);
+
 /** Add the nodes alarm-list, alarm-inventory and summary to the container 'alarms'. Any thread. */
 enum outcome alarm_tree_add(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                             int64_t last_changed, struct error *err);
@@ -127,11 +130,8 @@ struct lyd_node *alarm_tree_action(const struct ly_ctx *ctx, const struct alarm 
 
 /* The following functions are defined in alarm_store.c. */
 
-/**
- * Load the stored alarms, and prepare for storing changes. Core thread. @return false if out of
- * memory.
- */
-bool alarm_store_open(struct alarms *alarms);
+/** Load the stored alarms, and prepare for storing changes. Core thread. */
+void alarm_store_open(struct alarms *alarms);
 
 /** Schedule the alarm list to be stored. Any thread. */
 void alarm_store_later(struct alarms *alarms);

@@ -22,14 +22,6 @@ static void answer_count(struct backend_call *call, const char *leaf, size_t cou
 
 /* set-operator-state */
 
-static enum alarm_operator_state state_of(const char *name)
-{
-    for (enum alarm_operator_state state = ALARM_NONE; state < ALARM_CLOSED; state++)
-        if (!strcmp(name, alarm_operator_state_name(state)))
-            return state;
-    return ALARM_CLOSED;
-}
-
 void alarm_set_operator_state(struct backend *backend, struct backend_call *call)
 {
     const struct lyd_node *alarm = lyd_parent(call->request);
@@ -37,7 +29,8 @@ void alarm_set_operator_state(struct backend *backend, struct backend_call *call
                           alarm_type_of(leaf_value(alarm, "alarm-type-id")),
                           leaf_value(alarm, "alarm-type-qualifier")};
     struct alarm_action action = {.time = alarm_time(NULL, clock_now()),
-                                  .state = state_of(leaf_value(call->request, "state")),
+                                  .state =
+                                      alarm_operator_state_of(leaf_value(call->request, "state")),
                                   .who = (char *)call->origin->user,
                                   .text = (char *)leaf_value(call->request, "text")};
     enum outcome outcome = alarms_act(backend->agent->alarms, &id, &action, &call->error);

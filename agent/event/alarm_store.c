@@ -29,16 +29,9 @@ static bool take_over_one(struct alarms *alarms, const struct lyd_node *node)
 /* @return Whether all of them were. */
 static bool take_over(struct alarms *alarms, const struct lyd_node *top)
 {
-    const struct lyd_node *list, *node;
     bool whole = true;
-    LY_LIST_FOR(lyd_child(top), list)
-    {
-        LY_LIST_FOR(lyd_child(list), node)
-        {
-            if (node->schema && node->schema->nodetype == LYS_LIST)
-                whole = take_over_one(alarms, node) && whole;
-        }
-    }
+    CHILDREN(child_node(top, "alarm-list"), "alarm", node)
+        whole = take_over_one(alarms, node) && whole;
     return whole;
 }
 
@@ -103,11 +96,10 @@ void alarm_store_later(struct alarms *alarms)
         agent_post(alarms->agent, note_change, alarms);
 }
 
-bool alarm_store_open(struct alarms *alarms)
+void alarm_store_open(struct alarms *alarms)
 {
     struct agent *agent = alarms->agent;
     alarms->file = state_file_open(&type, &agent->loop, agent->options.state_dir, alarms);
-    return alarms->file;
 }
 
 void alarm_store_close(struct alarms *alarms)

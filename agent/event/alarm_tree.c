@@ -12,6 +12,7 @@
 #include "agent/event/builder.h"
 #include "base/cleanup_tree.h"
 #include "base/clock.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define TYPES "noria-alarms"
@@ -35,10 +36,14 @@ const char *alarm_severity_name(int severity)
 
 int alarm_severity_of(const char *name)
 {
-    for (int i = ALARM_CLEARED; i <= ALARM_CRITICAL; i++)
-        if (name && !strcmp(severities[i], name))
-            return i;
-    return 0;
+    const int severity = string_index(name, severities, COUNT(severities));
+    return severity < 0 ? 0 : severity;
+}
+
+enum alarm_operator_state alarm_operator_state_of(const char *name)
+{
+    const int state = string_index(name, states, COUNT(states));
+    return state < 0 ? ALARM_NONE : (enum alarm_operator_state)state;
 }
 
 const char *alarm_operator_state_name(enum alarm_operator_state state)
@@ -254,14 +259,6 @@ static int64_t time_of(const struct lyd_node *node, const char *name)
     return text && clock_of_text(text, &time) ? time : 0;
 }
 
-static int state_of(const char *name)
-{
-    for (int i = ALARM_NONE; i <= ALARM_CLOSED; i++)
-        if (name && !strcmp(states[i], name))
-            return i;
-    return ALARM_NONE;
-}
-
 /* The file has the latest first, as the module wants it. */
 static bool read_item(struct alarm *alarm, const struct lyd_node *item)
 {
@@ -276,7 +273,7 @@ static bool read_item(struct alarm *alarm, const struct lyd_node *item)
         return true;
     struct alarm_action action = {
         .time = time,
-        .state = (enum alarm_operator_state)state_of(leaf_value(item, "state")),
+        .state = alarm_operator_state_of(leaf_value(item, "state")),
         .who = (char *)leaf_value_or(item, "operator", ""),
         .text = (char *)leaf_value(item, "text"),
     };

@@ -363,26 +363,14 @@ size_t alarms_compress(struct alarms *alarms, bool (*wanted)(const struct alarm 
 
 /* Start and stop. */
 
-static void alarms_free(struct alarms *alarms)
-{
-    alarm_list_clear(&alarms->list);
-    alarm_list_clear(&alarms->renamed);
-    uv_mutex_destroy(&alarms->lock);
-    free(alarms);
-}
-
-enum outcome alarms_start(struct agent *agent, struct error *err)
+void alarms_start(struct agent *agent)
 {
     struct alarms *alarms = xcalloc(1, sizeof(*alarms));
     alarms->agent = agent;
     alarms->control = (struct alarm_control){.history = 32};
     uv_mutex_init(&alarms->lock);
-    if (alarm_store_open(alarms)) {
-        agent->alarms = alarms;
-        return DONE;
-    }
-    alarms_free(alarms);
-    return fail_memory(err);
+    alarm_store_open(alarms);
+    agent->alarms = alarms;
 }
 
 void alarms_stop(struct agent *agent)
@@ -392,5 +380,8 @@ void alarms_stop(struct agent *agent)
         return;
     agent->alarms = NULL;
     alarm_store_close(alarms);
-    alarms_free(alarms);
+    alarm_list_clear(&alarms->list);
+    alarm_list_clear(&alarms->renamed);
+    uv_mutex_destroy(&alarms->lock);
+    free(alarms);
 }

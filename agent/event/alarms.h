@@ -81,7 +81,7 @@ struct alarm **alarms_take(struct alarms *alarms, size_t *count, int64_t *last_c
 void alarms_give_back(struct alarm **taken, size_t count);
 
 /** Start the alarm service with the stored list of alarms, and set agent->alarms. Core thread. */
-enum outcome alarms_start(struct agent *agent, struct error *err);
+void alarms_start(struct agent *agent);
 
 /**
  * Store the list of alarms, and stop the service. Call it after all parts that raise alarms have

@@ -32,13 +32,6 @@ static struct lyd_node *add_edit(struct edits *edits, const char *path, const ch
     return edit;
 }
 
-static const struct lysc_node *top_of(const struct lysc_node *schema)
-{
-    while (schema->parent)
-        schema = schema->parent;
-    return schema;
-}
-
 /* Name a container in place of what is in it; changes come in the order of their containers. */
 static void add_top(struct edits *edits, const struct lysc_node *top)
 {
@@ -108,7 +101,7 @@ static void add_node(struct edits *edits, const struct lyd_node *node,
     if (edits->takes == (strcmp(operation, "delete") ? TAKES_DELETIONS : TAKES_OTHERS))
         return;
     if (edits->count >= NOTICE_EDITS_MAX) {
-        add_top(edits, top_of(node->schema));
+        add_top(edits, schema_child_towards(NULL, node->schema));
         return;
     }
     const struct lyd_node *told = node, *up;
@@ -134,10 +127,8 @@ static const struct lyd_node *given(const struct lyd_node *node)
 static const struct lyd_node *first_child(const struct lyd_node *parent,
                                           const struct lysc_node *schema)
 {
-    const struct lyd_node *child = child_node(parent, schema->name);
-    while (child && child->schema != schema) /* two modules may use one name */
-        child = child->next;
-    return given(child);
+    /* Two modules may use one name. */
+    return given(schema_next_instance(schema, child_node(parent, schema->name)));
 }
 
 static void add_difference(struct edits *edits, const struct lyd_node *before,

@@ -9,6 +9,7 @@
 #include "agent/event/published.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
+#include "base/timer.h"
 
 #define NEVER INT64_MAX
 
@@ -20,7 +21,7 @@ struct left_alarm {
 
 struct conditions {
     struct agent *agent;
-    uv_timer_t timer;
+    uv_timer_t *timer;
     uv_async_t wake; /* asks the core thread to set the timer */
     uv_mutex_t lock; /* protects the fields below, and serialises the changes of alarms */
     struct hash_table published;
@@ -135,18 +136,9 @@ static void find_left(struct conditions *conditions)
     qsort(conditions->left, conditions->left_count, sizeof(*conditions->left), compare_left);
 }
 
-/* Return the index of the first left-over alarm whose resource does not sort before 'path'. */
-static size_t first_left(const struct conditions *conditions, const char *path)
+static int compare_path_with_left(const void *path, const void *left)
 {
-    size_t low = 0, high = conditions->left_count;
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (strcmp(conditions->left[middle].alarm->resource, path) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return strcmp(path, ((const struct left_alarm *)left)->alarm->resource);
 }
 
 static const struct condition_kind *find_kind(const struct condition_table *table, const char *name)
@@ -168,7 +160,9 @@ static void clear_left(struct conditions *conditions, const struct condition_tab
                        const char *path, const struct published *now, const char *over)
 {
     const size_t length = strlen(path);
-    for (size_t i = first_left(conditions, path); i < conditions->left_count; i++) {
+    const size_t first = array_lower_bound(path, conditions->left, conditions->left_count,
+                                           sizeof(*conditions->left), compare_path_with_left);
+    for (size_t i = first; i < conditions->left_count; i++) {
         struct left_alarm *left = &conditions->left[i];
         const struct alarm *alarm = left->alarm;
         if (strncmp(alarm->resource, path, length) != 0)
@@ -199,7 +193,7 @@ static void set_timer(struct conditions *conditions)
     const int64_t next = conditions->next, now = milliseconds_now();
     uv_mutex_unlock(&conditions->lock);
     if (next != NEVER)
-        uv_timer_start(&conditions->timer, on_timer, next > now ? (uint64_t)(next - now) : 0, 0);
+        uv_timer_start(conditions->timer, on_timer, next > now ? (uint64_t)(next - now) : 0, 0);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -362,21 +356,15 @@ enum outcome conditions_start(struct agent *agent, struct error *err)
     }
     find_left(conditions);
     uv_mutex_init(&conditions->lock);
-    uv_timer_init(&agent->loop, &conditions->timer);
-    conditions->timer.data = conditions->wake.data = conditions;
+    conditions->timer = timer_new(&agent->loop, conditions);
+    conditions->wake.data = conditions;
     agent->conditions = conditions;
     return DONE;
 }
 
-static void on_timer_closed(uv_handle_t *timer)
-{
-    free(timer->data);
-}
-
 static void on_wake_closed(uv_handle_t *wake)
 {
-    struct conditions *conditions = wake->data;
-    uv_close((uv_handle_t *)&conditions->timer, on_timer_closed);
+    free(wake->data);
 }
 
 void conditions_stop(struct agent *agent)
@@ -395,6 +383,6 @@ void conditions_stop(struct agent *agent)
         alarm_unref(conditions->left[i].alarm);
     free(conditions->left);
     uv_mutex_destroy(&conditions->lock);
-    uv_timer_stop(&conditions->timer);
+    timer_free(conditions->timer);
     uv_close((uv_handle_t *)&conditions->wake, on_wake_closed);
 }

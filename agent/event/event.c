@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -50,7 +51,7 @@ struct event_subscriber {
     uint64_t first; /* the first event that it is given */
     struct place places[EVENT_QUEUE_MAX];
     size_t at, count, bytes;
-    struct event_subscriber *next;
+    LIST_ENTRY(event_subscriber) link;
 };
 
 struct events {
@@ -66,7 +67,7 @@ struct events {
     struct event *pending, **pending_end;
     size_t pending_bytes;
     uint64_t unlogged;
-    struct event_subscriber *subscribers;
+    LIST_HEAD(, event_subscriber) subscribers;
 };
 
 struct event_replay {
@@ -197,8 +198,7 @@ struct event_subscriber *event_subscribe(struct agent *agent, const char *name, 
     subscriber->wake = wake;
     pthread_mutex_lock(&events->lock);
     subscriber->first = events->last + 1;
-    subscriber->next = events->subscribers;
-    events->subscribers = subscriber;
+    LIST_INSERT_HEAD(&events->subscribers, subscriber, link);
     pthread_mutex_unlock(&events->lock);
     return subscriber;
 }
@@ -209,10 +209,7 @@ void event_unsubscribe(struct event_subscriber *subscriber)
         return;
     struct events *events = subscriber->events;
     pthread_mutex_lock(&events->lock);
-    struct event_subscriber **place = &events->subscribers;
-    while (*place != subscriber)
-        place = &(*place)->next;
-    *place = subscriber->next;
+    LIST_REMOVE(subscriber, link);
     pthread_mutex_unlock(&events->lock);
     for (; subscriber->count; subscriber->count--) {
         event_unref(subscriber->places[subscriber->at].event);
@@ -262,7 +259,7 @@ void event_emit_planned(struct agent *agent, struct lyd_node *notification, bool
     event->time -= event->time % 1000000; /* what an eventTime shows, so that it can be asked for */
     event->number = ++events->last;
     bool first = queue_for_log(events, event);
-    for (struct event_subscriber *s = events->subscribers; s; s = s->next)
+    for (struct event_subscriber *s = LIST_FIRST(&events->subscribers); s; s = LIST_NEXT(s, link))
         deliver(s, event);
     pthread_mutex_unlock(&events->lock);
     if (first)
@@ -430,7 +427,7 @@ void events_stop(struct agent *agent)
         return;
     pthread_mutex_lock(&events->lock);
     events->ending = true;
-    bool used = events->subscribers != NULL;
+    bool used = !LIST_EMPTY(&events->subscribers);
     pthread_cond_signal(&events->come);
     pthread_mutex_unlock(&events->lock);
     if (events->writing)

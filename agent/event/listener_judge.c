@@ -4,6 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/ip_address.h"
+
 enum { NOT_LISTENING, ADDRESS_UNKNOWN };
 
 static const struct condition_kind kinds[] = {
@@ -23,11 +25,7 @@ const struct condition_table listener_conditions = CONDITION_TABLE(kinds);
  */
 static int try_address(const char *text)
 {
-    union {
-        struct sockaddr any;
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-    } address = {0};
+    union socket_address address = {0};
     if (uv_ip4_addr(text, 0, &address.v4) && uv_ip6_addr(text, 0, &address.v6))
         return EINVAL;
     const int trial = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);

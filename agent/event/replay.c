@@ -20,6 +20,8 @@
 #include "base/log.h"
 #include "base/record.h"
 #include "base/state_folder.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 #define PREFIX "events."
 #define CREATED_FILE "created"
@@ -48,8 +50,8 @@ struct replay {
     uint64_t last;
     struct segment segments[2 * SEGMENTS + 2]; /* oldest first */
     size_t segment_count;
-    char *batch; /* what is to be written */
-    size_t batch_size, batch_room, batch_events;
+    struct text batch; /* what is to be written */
+    size_t batch_events;
     uint64_t batch_first;
     int64_t batch_time; /* of its last event */
 };
@@ -110,9 +112,9 @@ static int compare_numbers(const void *a, const void *b)
 static uint64_t segment_number(const char *name)
 {
     char *end;
-    if (strncmp(name, PREFIX, sizeof(PREFIX) - 1) != 0)
+    if (!starts_with(name, PREFIX))
         return 0;
-    uint64_t number = strtoull(name + sizeof(PREFIX) - 1, &end, 10);
+    uint64_t number = strtoull(name + strlen(PREFIX), &end, 10);
     return *end ? 0 : number;
 }
 
@@ -309,6 +311,7 @@ enum outcome replay_open(const char *folder, const struct replay_limits *limits,
 {
     struct replay *replay = xcalloc(1, sizeof(*replay));
     replay->limits = *limits;
+    replay->batch.may_fail = true;
     replay->fd = replay->folder_fd = -1;
     replay->folder = xstrdup(folder);
     enum outcome outcome = load(replay, err);
@@ -329,7 +332,7 @@ void replay_close(struct replay *replay)
         close(replay->fd);
     if (replay->folder_fd >= 0)
         close(replay->folder_fd);
-    free(replay->batch);
+    text_free(&replay->batch);
     free(replay->folder);
     free(replay);
 }
@@ -353,26 +356,21 @@ int64_t replay_aged(const struct replay *replay)
 
 bool replay_append(struct replay *replay, const struct replay_record *record)
 {
-    char start[64];
-    size_t xml = strlen(record->xml);
-    size_t head = (size_t)snprintf(start, sizeof(start), "event %" PRIu64 " %" PRId64 "\n",
-                                   record->number, record->time);
-    size_t size = RECORD_HEADER_SIZE + head + xml;
-    if (replay->batch_size + size > replay->batch_room) {
-        size_t room = (replay->batch_size + size) * 2;
-        char *batch = realloc(replay->batch, room);
-        if (!batch)
-            return false;
-        replay->batch = batch;
-        replay->batch_room = room;
+    static const char header[RECORD_HEADER_SIZE];
+    struct text *batch = &replay->batch;
+    const size_t start = batch->length, payload = start + sizeof(header);
+    text_add(batch, header, sizeof(header));
+    text_printf(batch, "event %" PRIu64 " %" PRId64 "\n", record->number, record->time);
+    text_add_string(batch, record->xml);
+    if (batch->failed) {
+        batch->failed = false;
+        batch->length = start;
+        return false;
     }
-    char *place = replay->batch + replay->batch_size;
-    memcpy(place + RECORD_HEADER_SIZE, start, head);
-    memcpy(place + RECORD_HEADER_SIZE + head, record->xml, xml);
-    record_header((unsigned char *)place, place + RECORD_HEADER_SIZE, head + xml);
+    record_header((unsigned char *)batch->data + start, batch->data + payload,
+                  batch->length - payload);
     if (!replay->batch_events++)
         replay->batch_first = record->number;
-    replay->batch_size += size;
     replay->last = record->number;
     replay->batch_time = record->time;
     return true;
@@ -410,7 +408,7 @@ static bool write_batch(struct replay *replay)
         ((replay->fd < 0 || is_full(replay, &replay->segments[replay->segment_count - 1])) &&
          !start_segment(replay)))
         return false;
-    if (!file_write(replay->fd, replay->batch, replay->batch_size)) {
+    if (!file_write(replay->fd, replay->batch.data, replay->batch.length)) {
         const int reason = errno;
         replay->prepared = false;
         prepare(replay); /* half a record must not be followed by a whole one */
@@ -418,7 +416,7 @@ static bool write_batch(struct replay *replay)
         return false;
     }
     struct segment *last = &replay->segments[replay->segment_count - 1];
-    last->size += replay->batch_size;
+    last->size += replay->batch.length;
     last->events += replay->batch_events;
     last->last_time = replay->batch_time;
     return true;
@@ -429,7 +427,7 @@ enum outcome replay_write(struct replay *replay, struct error *err)
     struct state_write write;
     const bool written = !replay->batch_events || (state_write_begin(&write, "events") &&
                                                    state_write_end(&write, write_batch(replay)));
-    replay->batch_size = replay->batch_events = 0;
+    replay->batch.length = replay->batch_events = 0;
     return written ? DONE : fail_file(err, replay, "extend");
 }
 

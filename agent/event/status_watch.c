@@ -123,7 +123,7 @@ static void on_due(uv_timer_t *timer)
     watch->working = !uv_queue_work(timer->loop, &watch->work, take_sample, on_sampled);
 }
 
-enum outcome status_watch_start(struct agent *agent, struct error *err)
+void status_watch_start(struct agent *agent)
 {
     static const struct state_file_type type = {.name = "status",
                                                 .what = "changes of the status",
@@ -134,10 +134,6 @@ enum outcome status_watch_start(struct agent *agent, struct error *err)
                                                 .read = read_told};
     struct status_watch *watch = xcalloc(1, sizeof(*watch));
     watch->file = state_file_open(&type, &agent->loop, agent->options.state_dir, watch);
-    if (!watch->file) {
-        free(watch);
-        return fail_memory(err);
-    }
     watch->agent = agent;
     /* After a run that ended well, each fault is one that this run has found. */
     watch->started = watch->told == NODE_WELL ? -STARTING_MS : milliseconds_now();
@@ -146,7 +142,6 @@ enum outcome status_watch_start(struct agent *agent, struct error *err)
     uv_timer_init(&agent->loop, &watch->timer);
     uv_timer_start(&watch->timer, on_due, PERIOD_MS, 0);
     agent->status_watch = watch;
-    return DONE;
 }
 
 void status_watch_stop(struct agent *agent)

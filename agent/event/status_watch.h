@@ -9,9 +9,8 @@
 
 /**
  * Begin to watch, and set agent->status_watch. Call it when the backends have started.
- * @return FAILED if out of memory.
  */
-enum outcome status_watch_start(struct agent *agent, struct error *err);
+void status_watch_start(struct agent *agent);
 
 /**
  * Stop watching, if it has begun. Call it before the backends stop. The event loop must run

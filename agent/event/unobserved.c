@@ -124,17 +124,6 @@ static void check_object(struct walk *walk, const struct lyd_node *object)
                       ->resource);
 }
 
-/*
- * Return the child of 'from' that is 'target' or an ancestor of 'target', or NULL if there is none.
- */
-static const struct lysc_node *step_towards(const struct lysc_node *from,
-                                            const struct lysc_node *target)
-{
-    while (target && lysc_data_parent(target) != from)
-        target = lysc_data_parent(target);
-    return target;
-}
-
 static void check_below(struct walk *walk, const struct lyd_node *node)
 {
     bool leads_on = false;
@@ -154,7 +143,8 @@ static void check_below(struct walk *walk, const struct lyd_node *node)
 
 static const struct unit *unit_of(const struct schema *schema, const struct lysc_node *target)
 {
-    const struct lysc_node *top = step_towards(NULL, target), *list = step_towards(top, target);
+    const struct lysc_node *top = schema_child_towards(NULL, target),
+                           *list = schema_child_towards(top, target);
     const struct unit *unit = list ? schema_unit_of_list(schema, list) : NULL;
     return unit ? unit : schema_unit_of_top(schema, top);
 }

@@ -103,7 +103,7 @@ static __attribute__((format(printf, 2, 3))) void add_words(struct summary *summ
 static void add_named(struct summary *summary, const struct finding *finding, const char *detail)
 {
     AUTO_FREE char *name = path_name(finding->resource, false);
-    add_words(summary, "%.160s (%.60s)", name ? name : "", detail);
+    add_words(summary, "%.160s (%.60s)", name, detail);
 }
 
 /*

@@ -48,18 +48,10 @@ static bool gathers(const struct filter *filter)
     return filter->kind == FILTER_XPATH || filter->kind == FILTER_PATH;
 }
 
-static void add_tag(struct text *text, const char *opening, const char *name)
-{
-    text_add_string(text, opening);
-    text_add_string(text, name);
-}
-
 static void close_top(struct output *output)
 {
-    if (output->open) {
-        add_tag(&output->text, "</", output->top->name);
-        text_add_string(&output->text, ">");
-    }
+    if (output->open)
+        text_printf(&output->text, "</%s>", output->top->name);
     output->open = false;
     output->top = NULL;
     filter_set_free(&output->set);
@@ -85,8 +77,7 @@ static void add_instance(struct output *output, const struct lysc_node *list, co
     struct text *text = &output->text;
     size_t name = strlen(list->name) + 1, space = strlen(list->module->ns);
     if (!output->open) {
-        add_tag(text, "<", output->top->name);
-        add_tag(text, declaration, output->top->module->ns);
+        text_printf(text, "<%s%s%s", output->top->name, declaration, output->top->module->ns);
         text_add_string(text, output->view->with_origin ? "\" xmlns:or=\"" ORIGIN_NAMESPACE
                                                           "\" or:origin=\"or:intended\">"
                                                         : "\">");
@@ -175,18 +166,10 @@ static enum outcome copy_entry(const struct output *output, const struct entry *
                                                                       : fail_memory(output->err);
 }
 
-static struct lyd_node *find_gathered(const struct output *output, const struct lysc_node *top)
-{
-    struct lyd_node *found = output->tree;
-    while (found && found->schema != top)
-        found = found->next;
-    return found;
-}
-
 /* Put a piece's private tree into the one tree that is gathered, below its top-level container. */
 static enum outcome gather(struct output *output, struct lyd_node *top, struct lyd_node *node)
 {
-    struct lyd_node *there = find_gathered(output, top->schema);
+    struct lyd_node *there = schema_next_instance(top->schema, output->tree);
     if (there && node != top) {
         lyd_unlink_tree(node);
         lyd_free_tree(top);
@@ -199,8 +182,9 @@ static enum outcome gather(struct output *output, struct lyd_node *top, struct l
 static enum outcome hand_over(struct output *output, struct lyd_node *top)
 {
     struct lyd_node *container = NULL;
-    if (!find_gathered(output, top->schema) && (lyd_dup_single(top, NULL, 0, &container) ||
-                                                gather(output, container, container) != DONE)) {
+    if (!schema_next_instance(top->schema, output->tree) &&
+        (lyd_dup_single(top, NULL, 0, &container) ||
+         gather(output, container, container) != DONE)) {
         lyd_free_tree(top);
         return fail_memory(output->err);
     }

@@ -30,19 +30,12 @@ struct pending {
     atomic_uint refs;
 };
 
-static void free_whole_tree(struct lyd_node *node)
-{
-    while (node && lyd_parent(node))
-        node = (struct lyd_node *)lyd_parent(node);
-    lyd_free_all(node);
-}
-
 static void pending_unref(struct pending *pending)
 {
     if (!pending || atomic_fetch_sub(&pending->refs, 1) != 1)
         return;
-    free_whole_tree(pending->request);
-    free_whole_tree(pending->reply);
+    lyd_free_all(pending->request);
+    lyd_free_all(pending->reply);
     snapshot_unref(pending->running);
     free((char *)pending->origin.user);
     free((char *)pending->origin.host);
@@ -178,7 +171,7 @@ static enum outcome finish(struct rpc *rpc, struct pending *pending, const struc
     if (lyd_child(pending->reply)) {
         struct lyd_node *parents = (struct lyd_node *)lyd_parent(pending->reply);
         lyd_unlink_tree(pending->reply);
-        free_whole_tree(parents);
+        lyd_free_all(parents);
         rpc->output = pending->reply;
         pending->reply = NULL;
     }

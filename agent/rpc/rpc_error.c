@@ -33,13 +33,9 @@ void rpc_add_escaped(struct text *xml, const char *string, size_t limit)
 
 static void add_element(struct text *text, const char *name, const char *value)
 {
-    text_add_string(text, "<");
-    text_add_string(text, name);
-    text_add_string(text, ">");
+    text_printf(text, "<%s>", name);
     rpc_add_escaped(text, value, yang_string_length(value, NAME_MOST) ?: NAME_MOST);
-    text_add_string(text, "</");
-    text_add_string(text, name);
-    text_add_string(text, ">");
+    text_printf(text, "</%s>", name);
 }
 
 /* Paths. */
@@ -87,16 +83,10 @@ static void declare_prefixes(struct text *text, const struct ly_ctx *ctx, const 
         size_t length = strcspn(at, ":/'\"[]=");
         if (!length || at[length] != ':' || is_declared(path, at, length))
             continue;
-        char *name = strndup(at, length);
-        const struct lys_module *module = name ? ly_ctx_get_module_latest(ctx, name) : NULL;
-        if (module) {
-            text_add_string(text, " xmlns:");
-            text_add_string(text, name);
-            text_add_string(text, "=\"");
-            text_add_string(text, module->ns);
-            text_add_string(text, "\"");
-        }
-        free(name);
+        AUTO_FREE char *name = xstrndup(at, length);
+        const struct lys_module *module = ly_ctx_get_module_latest(ctx, name);
+        if (module)
+            text_printf(text, " xmlns:%s=\"%s\"", name, module->ns);
     }
 }
 
@@ -110,19 +100,13 @@ static void add_path(struct text *text, const struct ly_ctx *ctx, const char *na
     size_t length = reported_length(path);
     if (!length)
         return;
-    text_add_string(text, "<");
-    text_add_string(text, name);
-    if (namespace) {
-        text_add_string(text, " xmlns=\"");
-        text_add_string(text, namespace);
-        text_add_string(text, "\"");
-    }
+    text_printf(text, "<%s", name);
+    if (namespace)
+        text_printf(text, " xmlns=\"%s\"", namespace);
     declare_prefixes(text, ctx, path, length);
     text_add_string(text, ">");
     rpc_add_escaped(text, path, length);
-    text_add_string(text, "</");
-    text_add_string(text, name);
-    text_add_string(text, ">");
+    text_printf(text, "</%s>", name);
 }
 
 /*
@@ -184,16 +168,15 @@ static const char *bad_element(const struct error *err, char *room, size_t size)
 /* Add the error-info elements that RFC 6241, appendix A requires for the error's tag. */
 static void add_what_is_bad(struct text *info, const struct error *err)
 {
-    char room[128], session[16];
+    char room[128];
     const char *detail = err->detail ? err->detail : "";
     bool attribute = err->tag == TAG_MISSING_ATTRIBUTE || err->tag == TAG_BAD_ATTRIBUTE ||
                      err->tag == TAG_UNKNOWN_ATTRIBUTE;
     bool namespace = err->tag == TAG_UNKNOWN_NAMESPACE;
     bool element = err->tag == TAG_MISSING_ELEMENT || err->tag == TAG_BAD_ELEMENT ||
                    err->tag == TAG_UNKNOWN_ELEMENT;
-    snprintf(session, sizeof(session), "%u", err->session_id);
     if (err->tag == TAG_LOCK_DENIED)
-        add_element(info, "session-id", session);
+        text_printf(info, "<session-id>%u</session-id>", err->session_id);
     if (attribute)
         add_element(info, "bad-attribute", detail);
     if (attribute || namespace || element)
@@ -272,11 +255,8 @@ void rpc_error_write(const struct ly_ctx *ctx, const struct error *err, bool pro
     text_add_string(text, "</error-message>");
     add_what_is_bad(&info, err);
     add_broken_rule(&info, ctx, err);
-    if (info.length) {
-        text_add_string(text, "<error-info>");
-        text_add(text, info.data, info.length);
-        text_add_string(text, "</error-info>");
-    }
+    if (info.length)
+        text_printf(text, "<error-info>%s</error-info>", info.data);
     text_add_string(text, netconf ? "</rpc-error>" : "</error>");
     text_free(&info);
 }

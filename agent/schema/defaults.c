@@ -5,6 +5,7 @@
 #include "agent/schema/defaults.h"
 
 #include "agent/schema/libyang_fields.h"
+#include "agent/schema/schema.h"
 #include "base/cleanup_tree.h"
 
 /* The only list that has tens of thousands of instances. */
@@ -62,13 +63,13 @@ static bool is_constant(const struct lysc_node *schema)
  * Move the constant default nodes of `instance`, a node that SAMPLE names, to its schema node,
  * where all instances share them. Do the same for the nodes that SAMPLE names below it.
  */
-static bool share_from(struct lyd_node *instance)
+static bool move_defaults_to_schema(struct lyd_node *instance)
 {
     struct lyd_node **shared = (struct lyd_node **)&((struct lysc_node *)instance->schema)->priv;
     struct lyd_node *child, *next;
     LY_LIST_FOR_SAFE(lyd_child(instance), next, child)
     {
-        if (!(child->flags & LYD_DEFAULT) && !share_from(child))
+        if (!(child->flags & LYD_DEFAULT) && !move_defaults_to_schema(child))
             return false;
         if (child->schema->parent != instance->schema || !is_implicit(child->schema) ||
             !is_constant(child->schema))
@@ -100,17 +101,13 @@ static LY_ERR settle_default(struct lysc_node *schema, void *arg, ly_bool *skip)
 
 bool defaults_share(const struct ly_ctx *ctx)
 {
-    const struct lys_module *module;
     AUTO_TREE struct lyd_node *tree = NULL;
-    uint32_t index = 0;
-    while ((module = ly_ctx_get_module_iter(ctx, &index)))
-        if (module->implemented)
-            lysc_module_dfs_full(module, settle_default, NULL);
+    schema_each_node(ctx, settle_default, NULL);
     if (!long_list(ctx))
         return true;
     return !lyd_parse_data_mem(ctx, SAMPLE, LYD_XML, LYD_PARSE_ONLY, 0, &tree) &&
            !lyd_new_implicit_tree(lyd_child(tree), LYD_IMPLICIT_NO_STATE, NULL) &&
-           share_from(lyd_child(tree));
+           move_defaults_to_schema(lyd_child(tree));
 }
 
 static LY_ERR free_shared(struct lysc_node *schema, void *arg, ly_bool *skip)
@@ -126,14 +123,6 @@ void defaults_free(const struct ly_ctx *ctx)
         lysc_tree_dfs_full(list, free_shared, NULL);
 }
 
-/* Return the first node with the given schema among `node` and its following siblings, or NULL. */
-static const struct lyd_node *find(const struct lyd_node *node, const struct lysc_node *schema)
-{
-    while (node && node->schema != schema)
-        node = node->next;
-    return node;
-}
-
 void defaults_leave_out(struct lyd_node *instance)
 {
     const struct lyd_node *shared = defaults_of(instance);
@@ -142,7 +131,7 @@ void defaults_leave_out(struct lyd_node *instance)
     {
         if (!(child->flags & LYD_DEFAULT))
             defaults_leave_out(child);
-        else if (find(shared, child->schema))
+        else if (schema_next_instance(child->schema, shared))
             lyd_free_tree(child);
     }
 }
@@ -157,7 +146,7 @@ bool defaults_put_back(struct lyd_node *instance)
             return false;
     }
     for (; shared; shared = shared->next)
-        if (!find(lyd_child(instance), shared->schema) &&
+        if (!schema_next_instance(shared->schema, lyd_child(instance)) &&
             lyd_dup_single(shared, (struct lyd_node_inner *)instance,
                            LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, NULL))
             return false;

@@ -69,10 +69,8 @@ static void add_units_of(struct schema *schema, const struct lysc_node *top)
 static bool is_ours(const struct lys_module *module)
 {
     static const char *const standard[] = {"ietf-netconf-acm", "ietf-alarms"};
-    for (size_t i = 0; i < COUNT(standard); i++)
-        if (module->implemented && !strcmp(module->name, standard[i]))
-            return true;
-    return module->implemented && !strncmp(module->name, "noria-", 6);
+    return module->implemented && (starts_with(module->name, "noria-") ||
+                                   string_index(module->name, standard, COUNT(standard)) >= 0);
 }
 
 static enum outcome make_units(struct schema *schema, struct error *err)
@@ -216,17 +214,13 @@ static bool is_condition(const struct ly_err_item *item)
     return item->msg && !strncmp(item->msg, "When condition ", 15);
 }
 
-static bool has_app_tag(const struct ly_err_item *item, const char *app_tag)
-{
-    return item->apptag && !strcmp(item->apptag, app_tag);
-}
-
 /* RFC 7950, 15, says what a constraint of the data model answers. */
 static enum error_tag tag_of(const struct ly_err_item *item)
 {
-    if (has_app_tag(item, SCHEMA_TOO_BIG))
+    if (same_string(item->apptag, SCHEMA_TOO_BIG))
         return TAG_TOO_BIG;
-    if (has_app_tag(item, "missing-choice") || has_app_tag(item, "instance-required"))
+    if (same_string(item->apptag, "missing-choice") ||
+        same_string(item->apptag, "instance-required"))
         return TAG_DATA_MISSING;
     if (is_condition(item))
         return TAG_UNKNOWN_ELEMENT; /* 8.3.1 */
@@ -370,7 +364,7 @@ static void explain_rule(const struct ly_err_item *item, const struct lysc_node 
         return;
     if (missing && missing->nodetype == LYS_CHOICE && !err->missing_choice)
         err->missing_choice = strdup(missing->name);
-    if (has_app_tag(item, "data-not-unique") && !err->non_unique)
+    if (same_string(item->apptag, "data-not-unique") && !err->non_unique)
         add_non_unique(item, err);
 }
 

@@ -177,6 +177,33 @@ static inline bool schema_is_within(const struct lysc_node *node, const struct l
     return node;
 }
 
+/** Return the child of `parent` that is `node` or an ancestor of it, or NULL. NULL is the root. */
+static inline const struct lysc_node *schema_child_towards(const struct lysc_node *parent,
+                                                           const struct lysc_node *node)
+{
+    while (node && lysc_data_parent(node) != parent)
+        node = lysc_data_parent(node);
+    return node;
+}
+
+/** Return the first instance of a schema node among `node` and its later siblings, or NULL. */
+static inline struct lyd_node *schema_next_instance(const struct lysc_node *schema,
+                                                    const struct lyd_node *node)
+{
+    while (node && node->schema != schema)
+        node = node->next;
+    return (struct lyd_node *)node;
+}
+
+/** Call a function for each schema node of the implemented modules. */
+static inline void schema_each_node(const struct ly_ctx *ctx, lysc_dfs_clb function, void *arg)
+{
+    uint32_t index = 0;
+    for (const struct lys_module *module; (module = ly_ctx_get_module_iter(ctx, &index));)
+        if (module->implemented)
+            lysc_module_dfs_full(module, function, arg);
+}
+
 /**
  * Convert the first error that libyang has recorded on this thread into `err`, and clear libyang's
  * errors. The message contains no secret value.

@@ -64,9 +64,5 @@ static LY_ERR mend_leaf(struct lysc_node *node, void *data, ly_bool *skip)
 
 void schema_read_decimal(struct ly_ctx *ctx)
 {
-    const struct lys_module *module;
-    uint32_t index = 0;
-    while ((module = ly_ctx_get_module_iter(ctx, &index)))
-        if (module->implemented)
-            lysc_module_dfs_full(module, mend_leaf, NULL);
+    schema_each_node(ctx, mend_leaf, NULL);
 }

@@ -13,6 +13,7 @@
 #include "agent/schema/libyang_fields.h"
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
+#include "base/text.h"
 
 /* libyang's type for XPath, and ours: for expressions, and for paths, which may have variables. */
 static const struct lyplg_type *xpath_type;
@@ -25,16 +26,12 @@ static struct lyplg_type expression_type, path_type;
 static char *restore_variable(const char *text)
 {
     static const char wrong[] = "=USER]", right[] = "=$USER]";
-    char *restored = NULL;
-    size_t size;
-    const char *at = strstr(text, wrong);
-    FILE *stream = at ? open_memstream(&restored, &size) : NULL;
-    if (!stream)
-        return NULL;
-    for (; at; text = at + sizeof(wrong) - 1, at = strstr(text, wrong))
-        fprintf(stream, "%.*s%s", (int)(at - text), text, right);
-    fputs(text, stream);
-    return fclose(stream) ? NULL : restored;
+    struct text restored = {0};
+    for (const char *at; (at = strstr(text, wrong)); text = at + sizeof(wrong) - 1)
+        text_printf(&restored, "%.*s%s", (int)(at - text), text, right);
+    if (restored.length)
+        text_add_string(&restored, text);
+    return restored.data;
 }
 
 /*
@@ -137,11 +134,7 @@ enum outcome schema_mend_xpath(struct ly_ctx *ctx, const struct sample *sample, 
     path_type.store = store_path;
     path_type.print = print_path;
     libyang_set_plugin(((const struct lysc_node_leaf *)path)->type, &path_type);
-    const struct lys_module *module;
-    uint32_t index = 0;
-    while ((module = ly_ctx_get_module_iter(ctx, &index)))
-        if (module->implemented)
-            lysc_module_dfs_full(module, limit_leaf, NULL);
+    schema_each_node(ctx, limit_leaf, NULL);
     return DONE;
 }
 

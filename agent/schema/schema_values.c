@@ -171,15 +171,11 @@ static LY_ERR relieve(struct lysc_node *node, void *sample, ly_bool *skip)
 
 void schema_quicken_values(struct ly_ctx *ctx, const struct sample *sample)
 {
-    const struct lys_module *module;
-    uint32_t index = 0;
     union_type = sample->any->plugin;
     plain_union = *union_type;
     plain_union.print = print_union;
     plain_union.validate = NULL;
     address_union = plain_union;
     address_union.store = store_address;
-    while ((module = ly_ctx_get_module_iter(ctx, &index)))
-        if (module->implemented)
-            lysc_module_dfs_full(module, relieve, (void *)sample);
+    schema_each_node(ctx, relieve, (void *)sample);
 }

@@ -8,6 +8,7 @@
 
 #include "agent/schema/libyang_fields.h"
 #include "agent/schema/schema.h"
+#include "base/string_match.h"
 
 /* Names of a list that are told at most. */
 #define NAMES_MAX 24
@@ -130,20 +131,15 @@ static char *write_length(const struct lysc_type *type)
     return range ? join(range, " ", "characters") : NULL;
 }
 
-static bool begins(const char *message, const char *with)
-{
-    return !strncmp(message, with, strlen(with));
-}
-
 char *schema_allowed(const struct lysc_node *node, const char *message)
 {
     if (!(node->nodetype & LYD_NODE_TERM))
         return NULL;
     const struct lysc_type *type = ((const struct lysc_node_leaf *)node)->type;
-    if (begins(message, "Unsatisfied length"))
+    if (starts_with(message, "Unsatisfied length"))
         return write_length(type);
-    bool value = begins(message, "Unsatisfied range") || begins(message, "Invalid ") ||
-                 begins(message, "Value ");
+    bool value = starts_with(message, "Unsatisfied range") || starts_with(message, "Invalid ") ||
+                 starts_with(message, "Value ");
     return value ? write_type(type) : NULL;
 }
 

@@ -120,8 +120,7 @@ static enum outcome check_leaf(const struct change *change, const struct lyd_nod
                                enum named_kind kind, bool *good, struct error *err)
 {
     const bool split = kind == NAMED_COMMAND || kind == NAMED_HOOK;
-    AUTO_FREE char **words =
-        split ? allocated(command_line_split(lyd_get_value(leaf), NULL)) : NULL;
+    AUTO_FREE char **words = split ? command_line_split(lyd_get_value(leaf), NULL) : NULL;
     const char *file = words ? words[0] : lyd_get_value(leaf);
     /*
      * Do not check a path with a backslash, because keepalived has its own rules for that

@@ -56,12 +56,10 @@ static enum outcome add_company(const struct schema *schema, const struct snapsh
         references_of(schema, company.members[i], add_companion, &company);
     *whole = company.full;
     for (size_t i = 1; i < company.count && !company.full; i++) {
-        struct lyd_node *copy, *top = *tree;
+        struct lyd_node *copy, *top = schema_next_instance(company.members[i]->unit->top, *tree);
         if (lyd_dup_single(company.members[i]->node, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
                            &copy))
             return fail_memory(err);
-        while (top && top->schema != company.members[i]->unit->top)
-            top = top->next;
         if (!top && (lyd_new_inner(NULL, copy->schema->module, company.members[i]->unit->top->name,
                                    0, &top) ||
                      lyd_insert_sibling(*tree, top, tree))) {
@@ -116,9 +114,7 @@ static enum outcome assemble(const struct schema *schema, const struct snapshot 
 static enum outcome cut_out(const struct schema *schema, const struct entry *entry,
                             struct lyd_node *whole, struct lyd_node **tree, struct error *err)
 {
-    struct lyd_node *top = whole, *node, *next;
-    while (top && top->schema != entry->unit->top)
-        top = top->next;
+    struct lyd_node *top = schema_next_instance(entry->unit->top, whole), *node, *next;
     if (!top)
         return fail(err, TAG_OPERATION_FAILED, entry->unit->path, "%s vanished in validation.",
                     entry->unit->path);
@@ -148,8 +144,7 @@ static enum outcome cut_out(const struct schema *schema, const struct entry *ent
 static bool stands(const struct entry *entry, const struct lyd_node *whole)
 {
     struct lyd_node *node;
-    while (whole && whole->schema != entry->unit->top)
-        whole = whole->next;
+    whole = schema_next_instance(entry->unit->top, whole);
     return entry->valid && entry->unit->list && whole &&
            !lyd_find_sibling_first(lyd_child(whole), entry->node, &node) &&
            plain_same(node, entry->node);

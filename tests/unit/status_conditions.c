@@ -55,7 +55,7 @@ static void start_services(void)
 {
     struct error error = {0};
     calls_begin(&agent.calls, &agent.loop);
-    assert_int_equal(alarms_start(&agent, &error), DONE);
+    alarms_start(&agent);
     assert_int_equal(conditions_start(&agent, &error), DONE);
 }
 

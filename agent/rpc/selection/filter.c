@@ -15,6 +15,7 @@
 
 #include "agent/rpc/selection/elements.h"
 #include "base/array.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 static const struct lyd_node_opaq *as_element(const struct lyd_node *node)
@@ -40,10 +41,7 @@ static bool is_of_operation(const char *space)
     static const char *const spaces[] = {"urn:ietf:params:xml:ns:netconf:base:1.0",
                                          "urn:ietf:params:xml:ns:netconf:notification:1.0",
                                          "urn:ietf:params:xml:ns:yang:ietf-netconf-nmda"};
-    for (size_t i = 0; i < COUNT(spaces); i++)
-        if (!strcmp(spaces[i], space))
-            return true;
-    return false;
+    return string_index(space, spaces, COUNT(spaces)) >= 0;
 }
 
 static bool same_name(const struct lyd_node_opaq *element, const struct lysc_node *schema)
@@ -283,38 +281,29 @@ static char *asked_keys(const struct lyd_node_opaq *element, const struct lysc_n
     return text_take(&keys);
 }
 
-/* The first of a unit's keys that does not come before one. */
-static size_t place_of(const struct entry_choice *unit, const char *key)
+/* Compare a key with an element of an array of keys. */
+static int compare_with_key(const void *key, const void *element)
 {
-    size_t low = 0, high = unit->key_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (strcmp(unit->keys[middle], key) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return strcmp(key, *(char *const *)element);
 }
 
 static void want_asked(struct entry_choice *unit, const struct lyd_node_opaq *element,
                        const struct lysc_node *list)
 {
-    char *key = asked_keys(element, list);
-    size_t place = key ? place_of(unit, key) : 0;
+    AUTO_FREE char *key = asked_keys(element, list);
     unit->wanted = true;
-    if (key && place < unit->key_count && !strcmp(unit->keys[place], key)) {
-        free(key);
-        return;
-    }
     if (!key) {
         unit->all = true;
         return;
     }
+    const size_t place =
+        array_lower_bound(key, unit->keys, unit->key_count, sizeof(key), compare_with_key);
+    if (place < unit->key_count && !strcmp(unit->keys[place], key))
+        return;
     array_grow(&unit->keys, unit->key_count, &unit->key_room, sizeof(*unit->keys));
     char **slot = unit->keys + place;
     memmove(slot + 1, slot, (unit->key_count++ - place) * sizeof(*slot));
-    *slot = key;
+    *slot = TAKE(key);
 }
 
 /* The only list instance in a container that an element asks for, or NULL: others, too. */

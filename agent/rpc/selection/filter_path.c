@@ -9,18 +9,6 @@
 #include "agent/rpc/selection/filter.h"
 
 /*
- * Return the child of `parent` that is `node` or an ancestor of `node`. Return NULL if there is
- * none.
- */
-static const struct lysc_node *child_towards(const struct lysc_node *parent,
-                                             const struct lysc_node *node)
-{
-    while (node && lysc_data_parent(node) != parent)
-        node = lysc_data_parent(node);
-    return node;
-}
-
-/*
  * Narrow `choice`, the set of configuration entries to read, to one instance of a list directly
  * below the top-level container.
  */
@@ -39,8 +27,8 @@ static void want_instance(const struct unit *unit, const struct lyd_node *instan
 enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
                               const struct lyd_node *tree, struct filter *filter, struct error *err)
 {
-    const struct lysc_node *top = child_towards(NULL, node);
-    const struct lysc_node *child = top ? child_towards(top, node) : NULL;
+    const struct lysc_node *top = schema_child_towards(NULL, node);
+    const struct lysc_node *child = top ? schema_child_towards(top, node) : NULL;
     const struct lyd_node *instance = child && child->nodetype == LYS_LIST ? lyd_child(tree) : NULL;
     *filter = (struct filter){.schema = schema, .kind = FILTER_PATH};
     filter->units = xcalloc(schema->unit_count, sizeof(*filter->units));

@@ -24,16 +24,20 @@ static size_t name_length(const char *name)
     return length;
 }
 
+/* Return where a name begins after its prefix, if it has one. @param[out] length Of the name. */
+static const char *skip_prefix(const char *name, size_t *length)
+{
+    const size_t prefix = name_length(name);
+    name += name[prefix] == ':' ? prefix + 1 : 0;
+    *length = name_length(name);
+    return name;
+}
+
 /* Read "[key='value']" and append it to keys as entries have it. Returns what follows, or NULL. */
 static const char *read_predicate(const char *at, struct step *step)
 {
-    const char *name = at + 1, *value;
-    size_t length = name_length(name);
-    if (name[length] == ':') {
-        name += length + 1;
-        length = name_length(name);
-    }
-    value = name + length;
+    size_t length;
+    const char *name = skip_prefix(at + 1, &length), *value = name + length;
     if (!length || *value++ != '=' || (*value != '\'' && *value != '"'))
         return NULL;
     const char *end = strchr(value + 1, *value);
@@ -53,12 +57,7 @@ static const char *read_step(const char *at, struct step *step)
 {
     if (*at != '/' || at[1] == '.' || !name_length(at + 1))
         return NULL;
-    step->name = at + 1;
-    step->length = name_length(step->name);
-    if (step->name[step->length] == ':') {
-        step->name += step->length + 1;
-        step->length = name_length(step->name);
-    }
+    step->name = skip_prefix(at + 1, &step->length);
     step->keys = xstrdup("");
     at = step->name + step->length;
     while (at && *at == '[')
@@ -73,14 +72,11 @@ static const struct lysc_node *read_node(const struct ly_ctx *ctx, const struct 
     const struct lys_module *module = parent ? parent->module : NULL;
     if (**at != '/')
         return NULL;
-    const char *name = *at + 1;
-    size_t length = name_length(name);
-    if (name[length] == ':') {
-        char *prefix = strndup(name, length);
-        module = prefix ? ly_ctx_get_module_implemented(ctx, prefix) : NULL;
-        free(prefix);
-        name += length + 1;
-        length = name_length(name);
+    size_t length;
+    const char *start = *at + 1, *name = skip_prefix(start, &length);
+    if (name != start) {
+        AUTO_FREE char *prefix = xstrndup(start, (size_t)(name - start - 1));
+        module = ly_ctx_get_module_implemented(ctx, prefix);
     }
     *at = name + length;
     return module && length ? lys_find_child(parent, module, name, length,

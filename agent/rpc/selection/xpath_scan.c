@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define SPACES " \t\r\n"
 
@@ -11,11 +12,6 @@ struct token {
     enum { NAME, DOTS, VALUE, OPERATOR, SIGN } kind; /* '*' can be a NAME or an OPERATOR. */
     size_t length;
 };
-
-static bool begins(const char *text, const char *word)
-{
-    return !strncmp(text, word, strlen(word));
-}
 
 static bool begins_name(char letter)
 {
@@ -31,7 +27,7 @@ static struct token read_token(const char *at, bool after_operand)
     static const char *const operators[] = {"*", "or", "and", "mod", "div"};
     size_t length = 1;
     for (size_t i = 0; after_operand && i < COUNT(operators); i++)
-        if (begins(at, operators[i]))
+        if (starts_with(at, operators[i]))
             return (struct token){OPERATOR, strlen(operators[i])};
     if (*at == '\'' || *at == '"') {
         const char *end = strchr(at + 1, *at);
@@ -50,7 +46,7 @@ static struct token read_token(const char *at, bool after_operand)
 
 static bool is_word(const char *at, size_t length, const char *word)
 {
-    return length == strlen(word) && begins(at, word);
+    return length == strlen(word) && starts_with(at, word);
 }
 
 /*
@@ -118,7 +114,7 @@ struct xpath_facts xpath_scan(const char *expression, struct text *plain)
         if (!facts.refusal)
             facts.refusal = find_refusal(at, token, next);
         facts.may_give_root |=
-            !depth && (token.kind == DOTS || (calls && !text) || begins(at, "::") ||
+            !depth && (token.kind == DOTS || (calls && !text) || starts_with(at, "::") ||
                        (*at == '/' && (!*next || *next == '|' || *next == ')')));
         if (plain && !depth && steps && (before == '|' || before == '('))
             text_add_string(plain, "/");
