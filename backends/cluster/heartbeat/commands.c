@@ -30,7 +30,7 @@ static const char *const set_names[] = {"none", "local", "foreign", "all"};
 
 struct heartbeat_command {
     struct heartbeat_commands *commands;
-    struct heartbeat_command *next;
+    LIST_ENTRY(heartbeat_command) link;
     /** A copy of the operator's command, with its strings set to NULL. */
     struct cluster_command order;
     unsigned set;            /**< The SET_* of resources to move, or 0 for none. */
@@ -43,10 +43,7 @@ struct heartbeat_command {
 static void finish(struct heartbeat_command *command, enum outcome outcome, bool settled,
                    struct error *err)
 {
-    struct heartbeat_command **at = &command->commands->first;
-    while (*at != command)
-        at = &(*at)->next;
-    *at = command->next;
+    LIST_REMOVE(command, link);
     command->order.done(command->order.arg, outcome, settled, err);
     error_clear(err);
     timer_free(command->due);
@@ -216,8 +213,7 @@ void heartbeat_commands_begin(struct heartbeat_commands *commands,
     }
     command->order = *order;
     command->order.target = command->order.node = NULL;
-    command->next = commands->first;
-    commands->first = command;
+    LIST_INSERT_HEAD(&commands->list, command, link);
     command->due = timer_new(commands->watch->host->loop, command);
     if (is_settled(command))
         finish(command, DONE, true, &err);
@@ -229,18 +225,19 @@ void heartbeat_commands_begin(struct heartbeat_commands *commands,
 
 void heartbeat_commands_follow(struct heartbeat_commands *commands)
 {
-    for (struct heartbeat_command *command = commands->first, *next; command; command = next) {
-        next = command->next;
+    for (struct heartbeat_command *command = LIST_FIRST(&commands->list), *next; command;
+         command = next) {
+        next = LIST_NEXT(command, link);
         follow(command);
     }
 }
 
 void heartbeat_commands_end(struct heartbeat_commands *commands)
 {
-    while (commands->first) {
+    for (struct heartbeat_command *command; (command = LIST_FIRST(&commands->list));) {
         struct error err = {0};
-        program_cancel(commands->first->program);
-        finish(commands->first,
+        program_cancel(command->program);
+        finish(command,
                fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster."),
                false, &err);
     }

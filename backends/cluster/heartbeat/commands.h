@@ -8,12 +8,14 @@
 #ifndef NORIA_CLUSTER_HEARTBEAT_COMMANDS_H
 #define NORIA_CLUSTER_HEARTBEAT_COMMANDS_H
 
+#include <sys/queue.h>
+
 #include "backends/cluster/heartbeat/watch.h"
 
 /** The operators' commands, such as standby or move, that are in progress. */
 struct heartbeat_commands {
     struct heartbeat_watch *watch;
-    struct heartbeat_command *first;
+    LIST_HEAD(, heartbeat_command) list;
 };
 
 /**

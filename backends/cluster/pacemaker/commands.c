@@ -32,7 +32,7 @@
 
 struct pacemaker_command {
     struct pacemaker_commands *commands;
-    struct pacemaker_command *next;
+    LIST_ENTRY(pacemaker_command) link;
     struct cluster_command order; /**< A copy of the operator's command, which owns its strings. */
     /**
      * The sequence number to await from pacemaker_commands_answer(). It is set once the command has
@@ -62,10 +62,7 @@ static const char *const steps[][STEPS][STEP_ARGUMENTS] = {
 /* Remove a command from the list, report its outcome, and free it. */
 static void finish(struct pacemaker_command *command, enum outcome outcome, struct error *err)
 {
-    struct pacemaker_command **at = &command->commands->first;
-    while (*at != command)
-        at = &(*at)->next;
-    *at = command->next;
+    LIST_REMOVE(command, link);
     command->order.done(command->order.arg, outcome, command->settled, err);
     error_clear(err);
     free((char *)command->order.target);
@@ -179,8 +176,7 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
         commands->runner = (struct command_runner){
             .loop = commands->loop, .area = AREA_CLUSTER, .errors_only = true, .explain = explain};
     command->commands = commands;
-    command->next = commands->first;
-    commands->first = command;
+    LIST_INSERT_HEAD(&commands->list, command, link);
     if (cib_takes_order(order))
         cib_live_request(commands->live,
                          &(struct cib_request){CIB_CHANGE, plan, on_patched, command});
@@ -190,9 +186,10 @@ void pacemaker_commands_begin(struct pacemaker_commands *commands,
 
 void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned number)
 {
-    for (struct pacemaker_command *command = commands->first, *next; command; command = next) {
+    for (struct pacemaker_command *command = LIST_FIRST(&commands->list), *next; command;
+         command = next) {
         struct error err = {0};
-        next = command->next;
+        next = LIST_NEXT(command, link);
         if (command->carried_out && command->number <= number)
             finish(command, DONE, &err);
     }
@@ -201,8 +198,9 @@ void pacemaker_commands_answer(struct pacemaker_commands *commands, unsigned num
 void pacemaker_commands_end(struct pacemaker_commands *commands)
 {
     command_runner_end(&commands->runner);
-    for (struct pacemaker_command *command = commands->first, *next; command; command = next) {
-        next = command->next;
+    for (struct pacemaker_command *command = LIST_FIRST(&commands->list), *next; command;
+         command = next) {
+        next = LIST_NEXT(command, link);
         finish_failed(command, "");
     }
 }

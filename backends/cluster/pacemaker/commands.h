@@ -7,6 +7,8 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_COMMANDS_H
 #define NORIA_CLUSTER_PACEMAKER_COMMANDS_H
 
+#include <sys/queue.h>
+
 #include "agent/program/queue.h"
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/live.h"
@@ -16,7 +18,7 @@ struct pacemaker_commands {
     uv_loop_t *loop;
     struct cib_live *live;
     struct command_runner runner; /**< Initialised when the first command arrives. */
-    struct pacemaker_command *first;
+    LIST_HEAD(, pacemaker_command) list;
     /**
      * Called when an operator's command has been carried out.
      * @return A sequence number. The command gets its reply once pacemaker_commands_answer() is

@@ -30,7 +30,7 @@
 
 struct cib_job {
     struct cib_live *live;
-    struct cib_job *next;
+    LIST_ENTRY(cib_job) link;
     struct cib_request request;
     struct program *program; /* The running program, or NULL. */
     struct cib planned;      /* The planned CIB, kept while its patch is pending. */
@@ -45,10 +45,7 @@ static void begin(struct cib_job *job);
 
 static void finish(struct cib_job *job, enum outcome outcome, bool unsure, struct error *err)
 {
-    struct cib_job **at = &job->live->first;
-    while (*at != job)
-        at = &(*at)->next;
-    *at = job->next;
+    LIST_REMOVE(job, link);
     cib_close(&job->planned);
     job->request.done(job->request.arg, outcome, unsure, err);
     error_clear(err);
@@ -224,17 +221,17 @@ void cib_live_request(struct cib_live *live, const struct cib_request *request)
         return;
     }
     struct cib_job *job = xmalloc(sizeof(*job));
-    *job = (struct cib_job){.live = live, .next = live->first, .request = *request};
-    live->first = job;
+    *job = (struct cib_job){.live = live, .request = *request};
+    LIST_INSERT_HEAD(&live->jobs, job, link);
     begin(job);
 }
 
 void cib_live_end(struct cib_live *live)
 {
     live->ended = true;
-    for (struct cib_job *job = live->first, *next; job; job = next) {
+    for (struct cib_job *job = LIST_FIRST(&live->jobs), *next; job; job = next) {
         struct error err = {0};
-        next = job->next;
+        next = LIST_NEXT(job, link);
         fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster.");
         program_cancel(job->program);
         finish(job, FAILED, false, &err);

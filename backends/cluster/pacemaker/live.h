@@ -10,6 +10,7 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_LIVE_H
 #define NORIA_CLUSTER_PACEMAKER_LIVE_H
 
+#include <sys/queue.h>
 #include <uv.h>
 
 #include "backends/cluster/pacemaker/cib_tree.h"
@@ -24,7 +25,7 @@ struct cib_live {
     /** The cluster has changed since the CIB was cached. The caller sets this flag. */
     bool stale;
     bool ended;
-    struct cib_job *first;
+    LIST_HEAD(, cib_job) jobs;
     /**
      * The cached metadata of resource agents. If a request's plan() callback needs metadata that
      * are not cached, they are read and plan() is called again.

@@ -27,7 +27,7 @@
 
 struct preview {
     struct previews *previews;
-    struct preview *next;
+    LIST_ENTRY(preview) link;
     struct program *program; /* The running program, or NULL. */
     const struct cluster_host *host;
     struct cluster_question question;
@@ -50,10 +50,7 @@ static void plan(struct preview *preview);
 
 static void finish(struct preview *preview, enum outcome outcome, struct error *err)
 {
-    struct preview **at = &preview->previews->first;
-    while (*at != preview)
-        at = &(*at)->next;
-    *at = preview->next;
+    LIST_REMOVE(preview, link);
     preview->question.done(preview->question.arg, outcome, preview->forecast.moves,
                            outcome == DONE ? preview->forecast.count : 0, err);
     error_clear(err);
@@ -244,12 +241,9 @@ void cib_preview(struct previews *previews, const struct cluster_host *host,
 {
     struct preview *preview = xmalloc(sizeof(*preview));
     struct error err = {0};
-    *preview = (struct preview){.previews = previews,
-                                .next = previews->first,
-                                .host = host,
-                                .question = *question,
-                                .begun = milliseconds_now()};
-    previews->first = preview;
+    *preview = (struct preview){
+        .previews = previews, .host = host, .question = *question, .begun = milliseconds_now()};
+    LIST_INSERT_HEAD(&previews->list, preview, link);
     const enum outcome outcome = members ? review_nodes(preview, members, &err) : DONE;
     if (outcome == DONE)
         run(preview, (char *[]){"cibadmin", "--query", NULL}, on_queried);
@@ -259,9 +253,9 @@ void cib_preview(struct previews *previews, const struct cluster_host *host,
 
 void cib_previews_end(struct previews *previews)
 {
-    for (struct preview *preview = previews->first, *next; preview; preview = next) {
+    for (struct preview *preview = LIST_FIRST(&previews->list), *next; preview; preview = next) {
         struct error err = {0};
-        next = preview->next;
+        next = LIST_NEXT(preview, link);
         enum outcome outcome =
             fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster.");
         program_cancel(preview->program);

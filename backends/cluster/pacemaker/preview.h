@@ -7,12 +7,14 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_PREVIEW_H
 #define NORIA_CLUSTER_PACEMAKER_PREVIEW_H
 
+#include <sys/queue.h>
+
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/metadata.h"
 
 /** The pending preview requests. To initialise the struct, set 'metadata' and zero the rest. */
 struct previews {
-    struct preview *first;
+    LIST_HEAD(, preview) list;
     struct metadata *metadata; /**< The cache of resource agent metadata. Not owned. */
 };
 
