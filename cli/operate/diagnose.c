@@ -19,14 +19,6 @@
 #include "view/format.h"
 
 /*
- * The suffix of an advised 'sysctl -w' command that makes the setting survive a reboot: sysctl
- * prints the setting, and this appends it to a file in sysctl.d.
- */
-#define KEEP " >>/etc/sysctl.d/director.conf"
-
-#define ANSWER_MS 3000
-
-/*
  * This many connections without any reply indicate a fault rather than chance. The agent uses the
  * same limit.
  */
@@ -213,6 +205,12 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
     }
 }
 
+const char *diagnosis_first_address(const struct diagnosis *diagnosis)
+{
+    const struct lyd_node *member = data_find(diagnosis->server, "member");
+    return data_text(member ? member : diagnosis->server, "address");
+}
+
 bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_node *real,
                            const char *method)
 {
@@ -264,8 +262,9 @@ static void find_inner_interface(const struct lyd_node *server, char found[NODE_
     }
 }
 
-static bool is_tcp(const struct lyd_node *server)
+bool diagnosis_is_tcp(const struct diagnosis *diagnosis)
 {
+    const struct lyd_node *server = diagnosis->server;
     return !data_find(server, "protocol") || data_is(server, "protocol", "tcp");
 }
 
@@ -287,7 +286,7 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "health checks");
     table_cell(diagnosis->table, PLAIN,
                "nothing checks whether %zu real servers have the virtual address, too", unknown);
-    if (!local || !is_tcp(diagnosis->server) || !data_number(diagnosis->server, "port")) {
+    if (!local || !diagnosis_is_tcp(diagnosis) || !data_number(diagnosis->server, "port")) {
         table_cell(diagnosis->table, PLAIN,
                    "add a check with 'via virtual-address': see health.md");
         return;
@@ -297,9 +296,11 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
                  director_of(diagnosis->server));
     find_inner_interface(diagnosis->server, interface);
     if (!strchr(address, ':'))
-        snprintf(settings, sizeof(settings),
-                 "sysctl -w net/ipv4/conf/%s/accept_local=1 net/ipv4/conf/%s/rp_filter=2" KEEP "; ",
-                 interface, interface);
+        snprintf(
+            settings, sizeof(settings),
+            "sysctl -w net/ipv4/conf/%s/accept_local=1 net/ipv4/conf/%s/rp_filter=2" KEEP_SYSCTL
+            "; ",
+            interface, interface);
     table_cell(
         diagnosis->table, PLAIN,
         "%s%snoria set virtual-server %s health check virtual-address via virtual-address tcp; "
@@ -354,134 +355,7 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
     diagnosis_advise_way_back(diagnosis);
 }
 
-/* Checks that inspect this node directly. */
-
-/*
- * Return whether the real server at `address` also has the source address that this node uses to
- * reach it, so that its replies never come back. That source address may belong to another virtual
- * server. Only the errors of the health checks reveal this case, so they are searched too.
- */
-static bool has_source(const struct diagnosis *diagnosis, const char *address,
-                       char source[NODE_ADDRESS_SIZE])
-{
-    char words[NODE_ADDRESS_SIZE + 64];
-    if (!node_route_source(address, source) || !strcmp(source, address))
-        return false;
-    snprintf(words, sizeof(words), "starts from the virtual address %s,", source);
-    DATA_FOR(diagnosis->server, "real-server", real) {
-        if (!data_is(real, "address", address))
-            continue;
-        if (data_is(diagnosis->server, "address", source) &&
-            !diagnosis_forwards_by(diagnosis, real, "nat"))
-            return true;
-        DATA_FOR(real, "health/status/check", check)
-            if (strstr(data_text(check, "last-error"), words))
-                return true;
-    }
-    return false;
-}
-
-/* Connect to the real servers, as clients' packets would. */
-static void check_answers(struct diagnosis *diagnosis)
-{
-    size_t count = 0, most = data_count(diagnosis->server, "real-server");
-    AUTO_FREE struct node_peer *peers = xcalloc(most + 1, sizeof(*peers));
-    DATA_FOR(diagnosis->server, "real-server", real) {
-        if (data_is(real, "enabled", "false"))
-            continue;
-        /* If the real server's port is 0, clients reach it on the virtual server's port. */
-        const struct lyd_node *ported = data_number(real, "port") ? real : diagnosis->server;
-        if (is_tcp(diagnosis->server) && data_number(ported, "port"))
-            peers[count++] = (struct node_peer){.address = data_text(real, "address"),
-                                                .port = data_text(ported, "port")};
-        else if (data_is(real, "health/status/state", "up"))
-            SAY(diagnosis, STATUS_WELL, format_endpoint(real).text, "", "passes its health checks");
-        else if (!data_find(real, "health/status/check"))
-            SAY(diagnosis, STATUS_WARNING, format_endpoint(real).text, "give it a health check",
-                "was not looked at: only a port of TCP can be tried from here");
-    }
-    node_connect(peers, count, ANSWER_MS);
-    for (size_t i = 0; i < count; i++) {
-        char where[128], source[NODE_ADDRESS_SIZE];
-        snprintf(where, sizeof(where), strchr(peers[i].address, ':') ? "[%s]:%s" : "%s:%s",
-                 peers[i].address, peers[i].port);
-        if (!peers[i].error)
-            SAY(diagnosis, STATUS_WELL, where, "", "answers from here, in %u ms", peers[i].took_ms);
-        else if (peers[i].error == ECONNREFUSED)
-            SAY(diagnosis, STATUS_CRITICAL, where, "start the service there, on that port",
-                "refuses connections");
-        else if (has_source(diagnosis, peers[i].address, source))
-            SAY(diagnosis, STATUS_CRITICAL, where,
-                strchr(source, ':') ? "give the node its own address in that subnet"
-                                    : "make that a /32, then give the node its own address there",
-                "cannot answer this node, whose packets start from the virtual address %s", source);
-        else
-            SAY(diagnosis, STATUS_CRITICAL, where,
-                "check that it runs, the route to it, and firewalls",
-                "does not answer from here: %s", strerror(peers[i].error));
-    }
-}
-
-/*
- * Check that IP forwarding is on, as nat needs it. For IPv4, the setting that counts is that of the
- * interface on which a real server's replies arrive.
- */
-static void check_forwarding(struct diagnosis *diagnosis)
-{
-    char interface[NODE_INTERFACE_SIZE], off[NODE_INTERFACE_SIZE] = "";
-    bool nat = false, off4 = false, off6 = false;
-    DATA_FOR(diagnosis->server, "real-server", real) {
-        const char *address = data_text(real, "address");
-        if (!diagnosis_forwards_by(diagnosis, real, "nat") || data_is(real, "enabled", "false") ||
-            node_has_address(address, interface))
-            continue;
-        nat = true;
-        if (strchr(address, ':'))
-            off6 |= node_setting("ipv6/conf/all/forwarding") == 0;
-        else if (!node_route_interface(address, interface))
-            off4 |= node_setting("ipv4/ip_forward") == 0;
-        else if (node_setting("ipv4/conf/%s/forwarding", interface) == 0)
-            off4 = snprintf(off, sizeof(off), "%s", interface) > 0;
-    }
-    if (off4 && node_setting("ipv4/ip_forward") == 0) {
-        SAY(diagnosis, STATUS_CRITICAL, "forwarding", "sysctl -w net.ipv4.ip_forward=1" KEEP,
-            "is off: with nat, no reply reaches a client");
-    } else if (off4) {
-        diagnosis_begin_line(diagnosis, STATUS_CRITICAL, "forwarding");
-        table_cell(diagnosis->table, PLAIN, "is off on %s: with nat, no reply reaches a client",
-                   off);
-        table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/forwarding=1" KEEP, off);
-    }
-    if (off6)
-        SAY(diagnosis, STATUS_CRITICAL, "forwarding",
-            "sysctl -w net.ipv6.conf.all.forwarding=1" KEEP,
-            "of IPv6 is off: with nat, no reply reaches a client");
-    if (nat && !off4 && !off6)
-        SAY(diagnosis, STATUS_WELL, "forwarding", "", "is on, as nat needs it");
-}
-
-/*
- * Warn of a strict rp_filter, which drops a client's packets if the route back to the client uses
- * another interface than they arrived on.
- */
-static void check_settings(struct diagnosis *diagnosis)
-{
-    char leaving[NODE_INTERFACE_SIZE];
-    const char *coming = diagnosis->interface;
-    if (!*coming || !strcmp(coming, "lo") || !node_default_interface(leaving) ||
-        !strcmp(coming, leaving))
-        return;
-    int all = node_setting("ipv4/conf/all/rp_filter");
-    int own = node_setting("ipv4/conf/%s/rp_filter", coming);
-    if ((own > all ? own : all) != 1)
-        return;
-    diagnosis_begin_line(diagnosis, STATUS_WARNING, "rp_filter");
-    table_cell(diagnosis->table, PLAIN,
-               "is strict on %s, and the default route leads through %s: clients from elsewhere "
-               "are dropped",
-               coming, leaving);
-    table_cell(diagnosis->table, PLAIN, "sysctl -w net/ipv4/conf/%s/rp_filter=2" KEEP, coming);
-}
+/* The command. */
 
 /*
  * Read the virtual server's director and the VRRP instances into the diagnosis.
@@ -516,7 +390,7 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
  */
 static bool enter_director(struct diagnosis *diagnosis)
 {
-    const char *director = data_text(diagnosis->server, "director");
+    const char *director = director_of(diagnosis->server);
     if (!session_is_local(diagnosis->session)) {
         diagnosis_begin_line(diagnosis, STATUS_WARNING, "the node");
         table_cell(diagnosis->table, PLAIN,
@@ -526,7 +400,7 @@ static bool enter_director(struct diagnosis *diagnosis)
                    member ? member : "the node itself");
         return false;
     }
-    if (!*director || !strcmp(director, "main"))
+    if (!strcmp(director, "main"))
         return true;
     const int error = diagnosis->director
                           ? node_enter(data_text(diagnosis->director, "network-namespace"))
@@ -588,10 +462,9 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         diagnosis_check_addresses(&diagnosis);
         diagnosis_check_pair(&diagnosis);
         diagnosis_check_source(&diagnosis);
-        check_forwarding(&diagnosis);
-        check_settings(&diagnosis);
+        diagnosis_check_kernel_settings(&diagnosis);
         diagnosis_check_firewall(&diagnosis);
-        check_answers(&diagnosis);
+        diagnosis_check_answers(&diagnosis);
     }
     DATA_FOR(found.server, "real-server", real) {
         check_real(&diagnosis, real);

@@ -20,14 +20,6 @@
 
 #define RUN "; run '"
 
-static void say(struct diagnosis *diagnosis, enum status status, const char *what,
-                const char *found, const char *advice)
-{
-    diagnosis_begin_line(diagnosis, status, what);
-    table_cell(diagnosis->table, PLAIN, "%s", found);
-    table_cell(diagnosis->table, PLAIN, "%s", advice);
-}
-
 static bool is_virtual_address(const struct lyd_node *server, const char *address)
 {
     DATA_FOR(server, "member", member)
@@ -92,8 +84,7 @@ static bool is_host_address(const char *text)
 static void check_frr(struct diagnosis *diagnosis)
 {
     const struct lyd_node *server = diagnosis->server;
-    const char *address =
-        data_text(server, data_find(server, "member") ? "member/address" : "address");
+    const char *address = diagnosis_first_address(diagnosis);
     if (!is_host_address(address))
         return;
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "frr");
@@ -120,20 +111,18 @@ static void check_sessions(struct diagnosis *diagnosis, const struct lyd_node *r
         const bool up = data_is(session, "established", "true");
         const char *name = data_text(session, "name"), *neighbor = data_text(session, "neighbor");
         const bool named = *neighbor && strcmp(name, neighbor) != 0;
-        diagnosis_begin_line(diagnosis, up ? STATUS_WELL : STATUS_WARNING, "session");
-        table_cell(diagnosis->table, PLAIN, "%s%s%s is %s", name, named ? " with " : "",
-                   named ? neighbor : "", data_text(session, "state"));
-        table_cell(diagnosis->table, PLAIN, "%s", up ? "" : look);
+        SAY(diagnosis, up ? STATUS_WELL : STATUS_WARNING, "session", up ? "" : look, "%s%s%s is %s",
+            name, named ? " with " : "", named ? neighbor : "", data_text(session, "state"));
         any |= up;
     }
     if (!any)
-        say(diagnosis, STATUS_CRITICAL, "export",
-            "no session is established, so no router learns the address", look);
+        SAY(diagnosis, STATUS_CRITICAL, "export", look,
+            "no session is established, so no router learns the address");
     else if (!strcmp(exported, "false"))
-        say(diagnosis, STATUS_CRITICAL, "export", "no neighbour gets the route",
-            "compare the daemon's tables and filters with ecmp.md");
+        SAY(diagnosis, STATUS_CRITICAL, "export",
+            "compare the daemon's tables and filters with ecmp.md", "no neighbour gets the route");
     else if (*exported)
-        say(diagnosis, STATUS_WELL, "export", "a neighbour gets the route", "");
+        SAY(diagnosis, STATUS_WELL, "export", "", "a neighbour gets the route");
 }
 
 /*
@@ -166,16 +155,14 @@ static void check_daemon(struct diagnosis *diagnosis, const struct lyd_node *rou
     const char *daemon = data_text(routing, "daemon"), *error = data_text(routing, "error");
     const bool frr = !strcmp(daemon, "zebra") || !strcmp(daemon, "bgpd");
     if (!*daemon && *error)
-        say(diagnosis, STATUS_WARNING, "routing daemon",
-            "neither bird nor frr runs, so the router may not learn the address",
+        SAY(diagnosis, STATUS_WARNING, "routing daemon",
             "start the daemon; if the node has none, install " NORIA_PACKAGE_BIRD
-            " as ecmp.md shows");
+            " as ecmp.md shows",
+            "neither bird nor frr runs, so the router may not learn the address");
     if (!*daemon)
         return;
-    diagnosis_begin_line(diagnosis, STATUS_WELL, "routing daemon");
-    table_cell(diagnosis->table, PLAIN, "%s runs%s%s", frr ? "frr" : daemon,
-               *error ? "; its sessions are unknown: " : "", error);
-    table_cell(diagnosis->table, PLAIN, "%s", "");
+    SAY(diagnosis, STATUS_WELL, "routing daemon", "", "%s runs%s%s", frr ? "frr" : daemon,
+        *error ? "; its sessions are unknown: " : "", error);
     if (!*error)
         check_sessions(diagnosis, routing, frr);
     if (data_find(routing, "router-id"))
@@ -198,7 +185,7 @@ static void check_scheduler(struct diagnosis *diagnosis)
     const bool hashes = !strcmp(data_identity(diagnosis->server, "scheduler"), "mh");
     const bool by_port = strstr(flags, "port");
     if (hashes && strstr(flags, "fallback") && by_port != persistent) {
-        say(diagnosis, STATUS_WELL, "scheduler", "mh chooses alike on all directors", "");
+        SAY(diagnosis, STATUS_WELL, "scheduler", "", "mh chooses alike on all directors");
         return;
     }
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "scheduler");
@@ -221,10 +208,9 @@ static void check_method(struct diagnosis *diagnosis)
 {
     DATA_FOR(diagnosis->server, "real-server", real)
         if (!data_is(real, "enabled", "false") && diagnosis_forwards_by(diagnosis, real, "nat")) {
-            say(diagnosis, STATUS_WARNING, "nat",
+            SAY(diagnosis, STATUS_WARNING, "nat", "use the forwarding method dr or tun",
                 "replies have to return through the director that has the connection, so it cannot "
-                "move",
-                "use the forwarding method dr or tun");
+                "move");
             return;
         }
 }
@@ -260,7 +246,7 @@ static void check_parameters(struct diagnosis *diagnosis, const struct lyd_node 
             (needs[i].protocol && !serves_protocol(diagnosis->server, needs[i].protocol)))
             continue;
         if (!strcmp(value, "true")) {
-            say(diagnosis, STATUS_WELL, needs[i].name, needs[i].with, "");
+            SAY(diagnosis, STATUS_WELL, needs[i].name, "", "%s", needs[i].with);
             continue;
         }
         diagnosis_begin_line(diagnosis, STATUS_WARNING, needs[i].name);
@@ -297,12 +283,10 @@ static void check_own_ports(struct diagnosis *diagnosis)
         !node_has_address(own.address, interface))
         return;
     node_connect(&own, 1, 300);
-    if (own.error)
-        return;
-    diagnosis_begin_line(diagnosis, STATUS_WARNING, "own ports");
-    table_cell(diagnosis->table, PLAIN, "port %s of the director answers on %s, at least from here",
-               own.port, own.address);
-    table_cell(diagnosis->table, PLAIN, "close the director's own ports as ecmp.md shows");
+    if (!own.error)
+        SAY(diagnosis, STATUS_WARNING, "own ports",
+            "close the director's own ports as ecmp.md shows",
+            "port %s of the director answers on %s, at least from here", own.port, own.address);
 }
 
 /*
@@ -384,11 +368,10 @@ static void check_members(struct diagnosis *diagnosis)
     size_t members = 0;
     if (group_each_other(diagnosis->session, compare_member,
                          &(struct comparison){diagnosis, &members}) != STATUS_WELL)
-        say(diagnosis, STATUS_WARNING, "other directors", "could not all be asked", "noria group");
+        SAY(diagnosis, STATUS_WARNING, "other directors", "noria group", "could not all be asked");
     else if (!members)
-        say(diagnosis, STATUS_WELL, "other directors",
-            "need the same real servers and weights; only members of a device group are compared",
-            "");
+        SAY(diagnosis, STATUS_WELL, "other directors", "",
+            "need the same real servers and weights; only members of a device group are compared");
 }
 
 void diagnosis_check_ecmp(struct diagnosis *diagnosis, bool local)

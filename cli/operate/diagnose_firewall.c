@@ -241,14 +241,6 @@ static struct finding follow_from(struct survey *survey, const char *outer)
 
 /* -- Output lines -- */
 
-static void say(struct diagnosis *diagnosis, enum status status, const char *found,
-                const char *advice)
-{
-    diagnosis_begin_line(diagnosis, status, "firewall");
-    table_cell(diagnosis->table, PLAIN, "%s", found);
-    table_cell(diagnosis->table, PLAIN, "%s", advice);
-}
-
 static void advise(const struct survey *survey, const struct finding *finding)
 {
     static const char *const advice[LEGS] = {
@@ -320,7 +312,6 @@ static void check_mark(struct survey *survey, const struct lyd_node *service)
 {
     static const uint32_t hooks[] = {NF_INET_PRE_ROUTING, NF_INET_LOCAL_IN, NF_INET_LOCAL_OUT};
     const uint32_t mark = (uint32_t)data_number(service, "firewall-mark");
-    char found[64];
     if (!mark || has_legacy_table("mangle"))
         return;
     for (size_t i = 0; i < COUNT(hooks); i++) {
@@ -334,9 +325,9 @@ static void check_mark(struct survey *survey, const struct lyd_node *service)
         if (trace.may_get_mark)
             return;
     }
-    snprintf(found, sizeof found, "no rule sets the firewall mark %" PRIu32, mark);
-    say(survey->diagnosis, STATUS_CRITICAL, found,
-        "add that rule to the firewall's own files, so that a reload keeps it");
+    SAY(survey->diagnosis, STATUS_CRITICAL, "firewall",
+        "add that rule to the firewall's own files, so that a reload keeps it",
+        "no rule sets the firewall mark %" PRIu32, mark);
 }
 
 /*
@@ -345,11 +336,9 @@ static void check_mark(struct survey *survey, const struct lyd_node *service)
  */
 static bool is_outer(const struct diagnosis *diagnosis, const char *name, bool *sure)
 {
-    const struct lyd_node *member = data_find(diagnosis->server, "member");
     char found[NODE_INTERFACE_SIZE];
     *sure =
-        node_subnet_interface(data_text(member ? member : diagnosis->server, "address"), found) &&
-        !strcmp(found, name);
+        node_subnet_interface(diagnosis_first_address(diagnosis), found) && !strcmp(found, name);
     return *sure || (node_default_interface(found) && !strcmp(found, name));
 }
 
@@ -397,7 +386,8 @@ static bool check_interfaces(struct survey *survey, const struct ifaddrs *links)
     else if (usual.drop.chain)
         say_drop(survey, &usual, outer);
     else if (survey->chains)
-        say(survey->diagnosis, STATUS_WELL, "lets the packets of a connection pass", "");
+        SAY(survey->diagnosis, STATUS_WELL, "firewall", "",
+            "lets the packets of a connection pass");
     return !best.drop.chain && !usual.drop.chain;
 }
 
@@ -430,11 +420,6 @@ static void say_lost(struct diagnosis *diagnosis, enum status status,
                words.cause, effect);
 }
 
-static const char *first_address(const struct lyd_node *server)
-{
-    return data_text(server, data_find(server, "member") ? "member/address" : "address");
-}
-
 /*
  * Check that ICMP errors reach the virtual address. Conntrack marks an error as related only if it
  * knows the connection; otherwise the error is invalid.
@@ -442,7 +427,7 @@ static const char *first_address(const struct lyd_node *server)
 static void check_icmp(const struct survey *survey)
 {
     struct diagnosis *diagnosis = survey->diagnosis;
-    const char *address = first_address(diagnosis->server);
+    const char *address = diagnosis_first_address(diagnosis);
     const bool is_v6 = strchr(address, ':');
     const struct firewall_packet error = {.is_v6 = is_v6,
                                           .protocol = is_v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP,
@@ -474,7 +459,7 @@ static bool is_checked_by_virtual_address(const struct lyd_node *real)
 static void check_checks(const struct survey *survey)
 {
     struct diagnosis *diagnosis = survey->diagnosis;
-    const char *address = first_address(diagnosis->server);
+    const char *address = diagnosis_first_address(diagnosis);
     const bool udp = data_is(diagnosis->server, "protocol", "udp");
     char own[NODE_ADDRESS_SIZE], inner[NODE_INTERFACE_SIZE];
     size_t count = 0;
@@ -590,14 +575,13 @@ void diagnosis_check_firewall(struct diagnosis *diagnosis)
                             .tracks = node_setting("ipv4/vs/conntrack") > 0,
                             .loose = node_setting("netfilter/nf_conntrack_tcp_loose") != 0};
     struct ifaddrs *links = NULL;
-    char found[128];
     int error = firewall_read(&survey.firewall);
     if (!error && getifaddrs(&links))
         error = errno;
     if (error) {
-        snprintf(found, sizeof found, "was not looked at: %s", strerror(error));
-        say(diagnosis, error == EPERM && !diagnosis->unanswered ? STATUS_WELL : STATUS_WARNING,
-            found, error == EPERM ? "run this command as root" : "try again");
+        SAY(diagnosis, error == EPERM && !diagnosis->unanswered ? STATUS_WELL : STATUS_WARNING,
+            "firewall", error == EPERM ? "run this command as root" : "try again",
+            "was not looked at: %s", strerror(error));
     } else {
         check_mark(&survey, diagnosis->server);
         DATA_FOR(diagnosis->server, "member", member)
@@ -606,8 +590,8 @@ void diagnosis_check_firewall(struct diagnosis *diagnosis)
             check_chains(&survey, links);
     }
     if (has_legacy_table("filter"))
-        say(diagnosis, diagnosis->unanswered ? STATUS_WARNING : STATUS_WELL,
-            "the rules of iptables-legacy were not looked at", "iptables-legacy -nvL");
+        SAY(diagnosis, diagnosis->unanswered ? STATUS_WARNING : STATUS_WELL, "firewall",
+            "iptables-legacy -nvL", "the rules of iptables-legacy were not looked at");
     freeifaddrs(links);
     firewall_clear(&survey.firewall);
 }

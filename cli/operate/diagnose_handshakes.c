@@ -7,6 +7,7 @@
 
 #include "base/cleanup_tree.h"
 #include "cli/operate/diagnosis.h"
+#include "cli/operate/drain_director.h"
 #include "view/data.h"
 
 /* The agent walks the whole connection table for the count. A busier service has its alarm. */
@@ -21,12 +22,11 @@ void diagnosis_count_handshakes(struct diagnosis *diagnosis)
         active += data_number(real, "statistics/active-connections");
     if (!active || active > ACTIVE_MOST)
         return;
-    const char *director = data_text(diagnosis->server, "director");
     snprintf(request, sizeof(request),
              "<show-connections xmlns=\"urn:noria:yang:noria-ipvs\"><director>%s</director>"
              "<virtual-server>%s</virtual-server><state>SYN_RECV</state><limit>1</limit>"
              "</show-connections>",
-             *director ? director : "main", diagnosis->name);
+             director_of(diagnosis->server), diagnosis->name);
     session_call(diagnosis->session, request, &reply, NULL);
     if (data_number(reply, "matched") >= active)
         diagnosis->unfinished = data_number(reply, "matched");

@@ -52,15 +52,11 @@ static bool is_real_server_too(const struct diagnosis *diagnosis)
  */
 static void check_backup_only(struct diagnosis *diagnosis, const struct lyd_node *director)
 {
-    if (!is_real_server_too(diagnosis) ||
-        strcmp(parameter_of(director, "backup-only"), "true") != 0)
-        return;
-    diagnosis_begin_line(diagnosis, STATUS_WARNING, "backup-only");
-    table_cell(diagnosis->table, PLAIN,
-               "resets open connections when the address moves; only firewall marks and members "
-               "of an earlier version need it");
-    table_cell(diagnosis->table, PLAIN,
-               "noria set director main parameters backup-only false; noria commit");
+    if (is_real_server_too(diagnosis) && !strcmp(parameter_of(director, "backup-only"), "true"))
+        SAY(diagnosis, STATUS_WARNING, "backup-only",
+            "noria set director main parameters backup-only false; noria commit",
+            "resets open connections when the address moves; only firewall marks and members "
+            "of an earlier version need it");
 }
 
 /*

@@ -7,18 +7,13 @@
 
 #include "base/text.h"
 #include "cli/operate/diagnosis.h"
+#include "cli/operate/drain_director.h"
 #include "view/data.h"
 
 #define RULES "packet-filter/"
 
 /* The maximum number of allowed clients that a line lists. */
 #define CLIENTS_MOST 3
-
-static const char *director_of(const struct diagnosis *diagnosis)
-{
-    const char *director = data_text(diagnosis->server, "director");
-    return *director ? director : "main";
-}
 
 static void say_missing(struct diagnosis *diagnosis)
 {
@@ -29,7 +24,7 @@ static void say_missing(struct diagnosis *diagnosis)
     if (data_is(diagnosis->server, RULES "oper-status", "differs"))
         table_cell(diagnosis->table, PLAIN,
                    "noria set director %s reconciliation mode repair; noria commit",
-                   director_of(diagnosis));
+                   director_of(diagnosis->server));
     else
         table_cell(diagnosis->table, PLAIN, "remove the cause that 'noria alarms' names");
 }
@@ -86,9 +81,7 @@ void diagnosis_check_rules(struct diagnosis *diagnosis)
         say_missing(diagnosis);
         return;
     }
-    diagnosis_begin_line(diagnosis, STATUS_WELL, "nftables");
-    table_cell(diagnosis->table, PLAIN, "has the rules of the virtual server");
-    table_cell(diagnosis->table, PLAIN, "%s", "");
+    SAY(diagnosis, STATUS_WELL, "nftables", "", "has the rules of the virtual server");
     say_clients(diagnosis);
     say_limit(diagnosis, "connection-rate", RULES "over-rate-packets");
     say_limit(diagnosis, "open-connections", RULES "over-limit-packets");
@@ -107,7 +100,7 @@ void diagnosis_advise_way_back(struct diagnosis *diagnosis)
                    "have its route to the clients lead through this director, or set source-nat "
                    "true; behind a stateful firewall: noria set director %s parameters conntrack "
                    "true; noria commit",
-                   director_of(diagnosis));
+                   director_of(diagnosis->server));
     else if (data_is(diagnosis->server, RULES "oper-status", "active") &&
              data_find(diagnosis->server, "source-nat-address"))
         table_cell(diagnosis->table, PLAIN,

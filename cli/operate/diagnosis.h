@@ -8,6 +8,12 @@
 #include "cli/operate/node.h"
 #include "cli/terminal.h"
 
+/**
+ * The suffix of an advised 'sysctl -w' command that makes the setting survive a reboot: sysctl
+ * prints the setting, and this appends it to a file in sysctl.d.
+ */
+#define KEEP_SYSCTL " >>/etc/sysctl.d/director.conf"
+
 /** The state of diagnosing one virtual server. It owns nothing that it points to. */
 struct diagnosis {
     struct session *session;
@@ -58,6 +64,21 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
         table_cell((DIAGNOSIS)->table, PLAIN, __VA_ARGS__);                                        \
         table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
     } while (0)
+
+/** Return the address of the virtual server or of its first member. A firewall mark has "". */
+const char *diagnosis_first_address(const struct diagnosis *diagnosis);
+
+/** Return whether a virtual server's protocol is TCP, which is the default. */
+bool diagnosis_is_tcp(const struct diagnosis *diagnosis);
+
+/** Add the lines about IP forwarding and rp_filter. Defined in diagnose_node.c. */
+void diagnosis_check_kernel_settings(struct diagnosis *diagnosis);
+
+/**
+ * Connect to the real servers, as clients' packets would, and add a line for each. Defined in
+ * diagnose_node.c.
+ */
+void diagnosis_check_answers(struct diagnosis *diagnosis);
 
 /**
  * Return whether a real server uses this forwarding method, by its own setting or else by the
