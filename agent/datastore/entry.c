@@ -549,9 +549,3 @@ bool leaf_is(const struct lyd_node *node, const char *path, const char *value)
     const char *own = node ? leaf_value(node, path) : NULL;
     return own && !strcmp(own, value);
 }
-
-bool leaf_copy(const struct lyd_node *node, const char *path, char **copy)
-{
-    *copy = xstrdup(leaf_value(node, path));
-    return true;
-}

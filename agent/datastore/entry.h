@@ -216,9 +216,6 @@ static inline const struct lyd_node *next_of_name(const struct lyd_node *node)
     for (const struct lyd_node *CHILD = child_node(PARENT, NAME); CHILD;                           \
          CHILD = next_of_name(CHILD))
 
-/** Copy the result of leaf_value(). The caller frees the copy. @return Always true. */
-bool leaf_copy(const struct lyd_node *node, const char *path, char **copy);
-
 /**
  * Return the key predicates of a list instance, such as "[name='web']", or "" for any other node.
  * The caller frees the string.

@@ -215,7 +215,6 @@ struct judgement {
     size_t object_count, object_room;
     struct judgement_hold *holds;
     size_t hold_count, hold_room;
-    bool failed; /**< Unused. */
 };
 
 /** Pass this as `kind` to judgement_hold() to select all kinds of conditions. */

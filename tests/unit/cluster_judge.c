@@ -65,7 +65,6 @@ static const char *judge(struct cluster_state *state, const char *configuration)
                                         .elects = state && state->quorate != CLUSTER_UNTOLD};
     struct judgement judgement = {.table = &cluster_conditions};
     cluster_judge(&facts, &judgement);
-    assert_false(judgement.failed);
     snprintf(first_text, sizeof(first_text), "%s",
              judgement.count ? judgement.conditions[0].text : "");
     first_is_outage = judgement.count && judgement.conditions[0].outage;

@@ -43,7 +43,6 @@ static struct judgement judge(struct scene scene)
     struct judgement judgement = {.table = &compute_conditions};
     compute_judge(&facts, &judgement);
     compute_state_unref(view.state);
-    assert_false(judgement.failed);
     assert_int_equal(judgement.object_count, 4);
     return judgement;
 }

@@ -17,7 +17,7 @@ static inline bool judgement_is_well(const struct judgement *judgement)
         if (nature != CONDITION_ORDERED)
             return false;
     }
-    return !judgement->failed;
+    return true;
 }
 
 /** The names of a judgement's kinds, without their module, with spaces between. Static. */
