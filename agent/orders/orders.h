@@ -147,7 +147,7 @@ void orders_close(struct orders *orders);
  * @param target The target's name. It is refused unless it is shorter than ORDER_TARGET_SIZE and
  *     free of control characters.
  * @param done Called from the event loop after the write, or at once on refusal. The callback may
- * take ownership of the error, but need not.
+ *     take ownership of the error, but need not.
  */
 void orders_give(struct orders *orders, const char *target, const struct order *order,
                  void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg);

@@ -172,8 +172,8 @@ bool program_run(const struct program_options *options, const atomic_bool *hurry
  *     agent's user.
  * @param group A group to use instead of the user's own, or NULL.
  * @param[out] missing Set to "user" or "group" if that name does not exist, otherwise to NULL.
- * @return NULL if a name does not exist. If the name service has never
- *     answered, the user is reported as missing, and errno is ETIMEDOUT.
+ * @return NULL if a name does not exist. If the name service has never answered, the user is
+ *     reported as missing, and errno is ETIMEDOUT.
  */
 struct program_user *program_user_new(const char *name, const char *group, const char **missing);
 
