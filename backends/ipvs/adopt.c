@@ -234,17 +234,14 @@ static enum outcome find_known(const struct work *work, struct ipvs_table *known
 
 static enum outcome adopt_all(struct work *work, const struct ipvs_table *table)
 {
-    struct ipvs_table known = {0};
-    struct ipvs_index index = {0}, sorted = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table known = {0};
+    CLEANUP(ipvs_index_clear) struct ipvs_index index = {0}, sorted = {0};
     enum outcome outcome = find_known(work, &known);
     ipvs_index_make(&known, &index);
     ipvs_index_make(table, &sorted);
     for (size_t i = 0; i < sorted.count && outcome == DONE && work->complete; i++)
         if (!ipvs_is_way(sorted.services[i]) && !ipvs_index_find(&index, &sorted.services[i]->id))
             outcome = adopt_service(work, sorted.services[i]);
-    ipvs_index_clear(&sorted);
-    ipvs_index_clear(&index);
-    ipvs_table_clear(&known);
     return outcome == DONE && !work->complete ? fail_memory(work->err) : outcome;
 }
 
@@ -274,8 +271,8 @@ enum outcome ipvs_adopt(const struct schema *schema, const struct snapshot *runn
 
 enum outcome ipvs_adopt_own(const struct schema *schema, struct lyd_node **tree, struct error *err)
 {
-    struct ipvs_table table = {0};
-    struct ipvs_settings settings = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table table = {0};
+    CLEANUP(ipvs_settings_clear) struct ipvs_settings settings = {0};
     struct ipvs_socket *sock;
     size_t count;
     *tree = NULL;
@@ -293,7 +290,5 @@ enum outcome ipvs_adopt_own(const struct schema *schema, struct lyd_node **tree,
               : ipvs_adopt(schema, NULL, IPVS_MAIN, &table, tree, &count, err);
     if (outcome == DONE)
         outcome = ipvs_adopt_settings(schema, NULL, IPVS_MAIN, &settings, tree, err);
-    ipvs_settings_clear(&settings);
-    ipvs_table_clear(&table);
     return outcome;
 }

@@ -81,8 +81,8 @@ static enum outcome answer_adopt(struct backend_call *call, size_t count, struct
 static enum outcome adopt(struct ipvs_engine *engine, struct backend_call *call)
 {
     struct error *err = &call->error;
-    struct ipvs_table table = {0};
-    struct ipvs_settings settings = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table table = {0};
+    CLEANUP(ipvs_settings_clear) struct ipvs_settings settings = {0};
     struct lyd_node *tree = NULL;
     const struct schema *schema = engine->backend->schema;
     size_t count = 0;
@@ -98,8 +98,6 @@ static enum outcome adopt(struct ipvs_engine *engine, struct backend_call *call)
     if (outcome == DONE)
         outcome = answer_adopt(call, count, &tree);
     lyd_free_all(tree);
-    ipvs_settings_clear(&settings);
-    ipvs_table_clear(&table);
     return outcome;
 }
 

@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -36,10 +35,8 @@ static bool is_written(const struct vrrp *vrrp, const struct vrrp_text *text)
     char path[PATH_MAX];
     size_t size;
     snprintf(path, sizeof(path), "%s/" VRRP_CONFIGURATION, vrrp->folder);
-    char *data = file_read_at(AT_FDCWD, path, text->length, &size);
-    bool same = data && size == text->length && !memcmp(data, text->text, size);
-    free(data);
-    return same;
+    AUTO_FREE char *data = file_read_at(AT_FDCWD, path, text->length, &size);
+    return data && size == text->length && !memcmp(data, text->text, size);
 }
 
 static void note_groups(struct vrrp *vrrp)

@@ -127,14 +127,12 @@ static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announ
 /* Whether IPVS has all services of a virtual server, each with a real server that takes clients. */
 static bool is_filled(struct ipvs_engine *engine, const struct lyd_node *server)
 {
-    struct ipvs_table held = {0};
-    struct ipvs_ids ids;
+    CLEANUP(ipvs_table_clear) struct ipvs_table held = {0};
+    CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
     bool filled = ipvs_ids_of(server, &ids, NULL) == DONE &&
                   !ipvs_engine_read(engine, ids.list, ids.count, &held) && held.count == ids.count;
     for (size_t i = 0; i < held.count && filled; i++)
         filled = ipvs_service_takes_clients(&held.services[i]);
-    ipvs_table_clear(&held);
-    ipvs_ids_clear(&ids);
     return filled;
 }
 

@@ -119,7 +119,7 @@ static void find_here(const struct agent *agent, const struct ipvs_prefixes *rea
 /* Return 0 or an errno. */
 static int read_addresses(const struct agent *agent, struct addresses *addresses)
 {
-    struct ipvs_prefixes reachable = {0}, here = {0};
+    CLEANUP(ipvs_prefixes_clear) struct ipvs_prefixes reachable = {0}, here = {0};
     bool any = false;
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
         any = any || is_not_master(agent, instance);
@@ -133,8 +133,6 @@ static int read_addresses(const struct agent *agent, struct addresses *addresses
                 if (!has(&here, entry))
                     add_address(&addresses->elsewhere, entry);
     ipvs_prefixes_sort(&addresses->elsewhere);
-    ipvs_prefixes_clear(&reachable);
-    ipvs_prefixes_clear(&here);
     return 0;
 }
 

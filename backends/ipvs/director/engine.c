@@ -288,12 +288,10 @@ int ipvs_engine_read(struct ipvs_engine *engine, struct ipvs_service_id *ids, si
 int ipvs_engine_read_desired(struct ipvs_engine *engine, const struct ipvs_table *desired,
                              struct ipvs_table *held)
 {
-    struct ipvs_service_id *ids = xcalloc(desired->count, sizeof *ids);
+    AUTO_FREE struct ipvs_service_id *ids = xcalloc(desired->count, sizeof *ids);
     for (size_t i = 0; i < desired->count; i++)
         ids[i] = desired->services[i].id;
-    int error = ipvs_engine_read(engine, ids, desired->count, held);
-    free(ids);
-    return error;
+    return ipvs_engine_read(engine, ids, desired->count, held);
 }
 
 /* -- Writing ---------------------------------------------------------------------------------- */

@@ -129,9 +129,9 @@ static void plan_service(struct ipvs_part *part, struct ipvs_service *service,
 
 void ipvs_leaving_plan(struct ipvs_part *part)
 {
-    struct ipvs_index held;
+    CLEANUP(ipvs_index_clear) struct ipvs_index held = {0};
     struct hash_table by_name = {0};
-    struct former *formers = xcalloc(part->before_count, sizeof *formers);
+    AUTO_FREE struct former *formers = xcalloc(part->before_count, sizeof *formers);
     ipvs_index_make(&part->held, &held);
     for (size_t i = 0; i < part->before_count; i++) {
         formers[i].node = part->before[i]->node;
@@ -144,8 +144,6 @@ void ipvs_leaving_plan(struct ipvs_part *part)
     }
     drop_duplicates(&part->leavers);
     hash_table_clear(&by_name);
-    free(formers);
-    ipvs_index_clear(&held);
 }
 
 void ipvs_leaving_order(struct agent *agent, const struct ipvs_leavers *leavers,

@@ -97,19 +97,17 @@ static enum outcome read_held(struct ipvs_part *part, struct error *err)
 /* Note in what the kernel holds which entry it was held for; the rest is someone else's. */
 static void mark_owners(struct ipvs_part *part)
 {
-    struct ipvs_index index;
+    CLEANUP(ipvs_index_clear) struct ipvs_index index = {0};
     ipvs_index_make(&part->held, &index);
     for (size_t i = 0; i < part->before_count; i++) {
-        struct ipvs_ids ids;
+        CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
         ids_before(part, part->before[i], &ids);
         for (size_t j = 0; j < ids.count; j++) {
             struct ipvs_service *service = ipvs_index_find(&index, &ids.list[j]);
             if (service)
                 service->node = part->before[i]->node;
         }
-        ipvs_ids_clear(&ids);
     }
-    ipvs_index_clear(&index);
 }
 
 enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
@@ -166,7 +164,7 @@ static bool is_back(const struct ipvs_operation *operation)
 static size_t take_back_table(struct ipvs_part *part, struct error *err)
 {
     struct ipvs_engine *engine = part->engine;
-    struct ipvs_operations inverse;
+    CLEANUP(ipvs_operations_clear) struct ipvs_operations inverse = {0};
     size_t failed = 0;
     if (!engine->sock && engine->absent)
         return 0; /* it is gone, and all that was done with it */
@@ -176,14 +174,12 @@ static size_t take_back_table(struct ipvs_part *part, struct error *err)
         const struct ipvs_operation *operation = &inverse.list[i];
         if (operation->result == 0 || is_back(operation))
             continue;
-        struct error one = {0};
+        CLEANUP(error_clear) struct error one = {0};
         ipvs_explain(operation, operation->result > 0 ? operation->result : ETIMEDOUT, "", &one);
         log_error(AREA_IPVS, "cannot revert a change: %s", error_message(&one));
         if (failed++ == 0)
             error_move(err, &one);
-        error_clear(&one);
     }
-    ipvs_operations_clear(&inverse);
     return failed;
 }
 
@@ -255,10 +251,8 @@ static void explain_failure(const struct ipvs_operations *operations, int error,
 
 static size_t take_back_quietly(struct ipvs_part *part)
 {
-    struct error err = {0};
-    size_t stuck = take_back_table(part, &err);
-    error_clear(&err);
-    return stuck;
+    CLEANUP(error_clear) struct error err = {0};
+    return take_back_table(part, &err);
 }
 
 /*

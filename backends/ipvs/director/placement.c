@@ -101,14 +101,11 @@ static void add_wishes(const struct lyd_node *node, struct wishes *wishes)
 static enum outcome refuse_difference(const struct wish *one, const struct wish *other,
                                       struct error *err)
 {
-    char *path = ipvs_path(other->node, "/bind-address");
-    enum outcome outcome =
-        refuse(err, TAG_INVALID_VALUE, path,
-               "The virtual server '%s' places the same address on %s with other settings: make "
-               "prefix-length, label, scope and no-prefix-route of the two agree.",
-               leaf_value(one->node, "name"), one->address.interface);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = ipvs_path(other->node, "/bind-address");
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "The virtual server '%s' places the same address on %s with other settings: make "
+                  "prefix-length, label, scope and no-prefix-route of the two agree.",
+                  leaf_value(one->node, "name"), one->address.interface);
 }
 
 /* Sort, and leave each address once; of those that differ the first one holds. */

@@ -50,7 +50,7 @@ static void make_mark(const struct ipvs_engine *engine, char mark[MARK_SIZE])
 static bool read_mark(const char *path, const char *mark, unsigned *presets)
 {
     char text[MARK_SIZE] = "";
-    FILE *file = fopen(path, "re");
+    AUTO_FCLOSE FILE *file = fopen(path, "re");
     bool same = file && fgets(text, sizeof text, file) && strcmp(text, mark) == 0;
     while (same && fgets(text, sizeof text, file)) {
         text[strcspn(text, "\n")] = '\0';
@@ -58,8 +58,6 @@ static bool read_mark(const char *path, const char *mark, unsigned *presets)
             if (strcmp(text, ipvs_parameters[i].name) == 0)
                 *presets |= 1U << i;
     }
-    if (file)
-        fclose(file);
     return same;
 }
 
@@ -125,7 +123,7 @@ static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, si
  */
 static bool set_all(struct ipvs_engine *engine, unsigned *presets)
 {
-    struct ipvs_settings held = {0}, configured = {0};
+    CLEANUP(ipvs_settings_clear) struct ipvs_settings held = {0}, configured = {0};
     const bool known = !ipvs_sysctl_read(engine->path, &held);
     bool complete = known;
     ipvs_tuning_configured(engine, &configured);
@@ -137,8 +135,6 @@ static bool set_all(struct ipvs_engine *engine, unsigned *presets)
         else
             complete = false;
     }
-    ipvs_settings_clear(&held);
-    ipvs_settings_clear(&configured);
     return complete;
 }
 

@@ -1,7 +1,6 @@
 #include "backends/ipvs/director/reconcile.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -142,8 +141,8 @@ static void move(struct ipvs_table *from, struct ipvs_table *to)
 static int read_large(struct ipvs_engine *engine, const struct ipvs_table *desired,
                       struct ipvs_table *held, bool *believed)
 {
-    struct ipvs_table listed = {0}, rest = {0};
-    struct ipvs_service_id *others = xcalloc(desired->count, sizeof *others);
+    CLEANUP(ipvs_table_clear) struct ipvs_table listed = {0}, rest = {0};
+    AUTO_FREE struct ipvs_service_id *others = xcalloc(desired->count, sizeof *others);
     size_t count = 0;
     int error = ipvs_listing_read(engine->path, &listed);
     if (error) {
@@ -157,9 +156,6 @@ static int read_large(struct ipvs_engine *engine, const struct ipvs_table *desir
             move(&rest, held);
         *believed = true;
     }
-    ipvs_table_clear(&rest);
-    ipvs_table_clear(&listed);
-    free(others);
     return error;
 }
 
@@ -186,9 +182,10 @@ static void begin_ledger(struct ipvs_engine *engine, const struct ipvs_table *de
 
 bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
 {
-    struct ipvs_table nothing = {0}, held = {0};
-    struct ipvs_operations operations = {0};
-    struct ipvs_ids ids = {0};
+    const struct ipvs_table nothing = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table held = {0};
+    CLEANUP(ipvs_operations_clear) struct ipvs_operations operations = {0};
+    CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
     int error = ipvs_ids_of(entry->node, &ids, NULL) == DONE
                     ? ipvs_engine_read(engine, ids.list, ids.count, &held)
                     : 0;
@@ -201,9 +198,6 @@ bool ipvs_engine_withdraw(struct ipvs_engine *engine, const struct entry *entry)
         error = ipvs_engine_run(engine, &operations, true) || count_failed(&operations);
         log_errors(&operations);
     }
-    ipvs_operations_clear(&operations);
-    ipvs_table_clear(&held);
-    ipvs_ids_clear(&ids);
     return !error;
 }
 
@@ -225,8 +219,8 @@ static void withdraw_standing_by(struct ipvs_engine *engine)
 
 int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed)
 {
-    struct ipvs_table desired = {0}, held = {0};
-    struct ipvs_operations operations = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table desired = {0}, held = {0};
+    CLEANUP(ipvs_operations_clear) struct ipvs_operations operations = {0};
 
     ipvs_tuning_look(engine);
     ipvs_engine_desire(engine, engine->directors->running, true, &desired);
@@ -256,8 +250,5 @@ int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed)
         ipvs_ways_doubt(engine);
         withdraw_standing_by(engine);
     }
-    ipvs_operations_clear(&operations);
-    ipvs_table_clear(&held);
-    ipvs_table_clear(&desired);
     return error;
 }

@@ -292,14 +292,12 @@ static int run(struct ipvs_engine *engine, struct ipvs_operations *operations)
 /* The pass over those that one director serves. */
 static int pass(struct ipvs_engine *engine, const char *const *names, size_t count)
 {
-    struct ipvs_table desired = {0}, held = {0};
-    struct ipvs_operations operations = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table desired = {0}, held = {0};
+    CLEANUP(ipvs_operations_clear) struct ipvs_operations operations = {0};
     int failed = -1;
     desire(engine, names, count, &desired);
-    if (!desired.count) {
-        ipvs_table_clear(&desired);
+    if (!desired.count)
         return 0;
-    }
     /* Of one that is down all is reconciled when it is up again. */
     const int error = engine->sock ? ipvs_engine_read_desired(engine, &desired, &held) : ENOTCONN;
     if (!error) {
@@ -307,9 +305,6 @@ static int pass(struct ipvs_engine *engine, const char *const *names, size_t cou
         ipvs_plan(&desired, &held, &operations);
         failed = run(engine, &operations);
     }
-    ipvs_operations_clear(&operations);
-    ipvs_table_clear(&desired);
-    ipvs_table_clear(&held);
     if (error && engine->sock)
         ipvs_engine_lost(engine, error);
     return failed;

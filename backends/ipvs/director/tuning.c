@@ -3,7 +3,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
@@ -62,10 +61,8 @@ void ipvs_tuning_look(struct ipvs_engine *engine)
 static enum outcome fail_at(const struct lyd_node *node, const char *below, enum error_tag tag,
                             struct error *err, const char *what, const char *why)
 {
-    char *path = node ? ipvs_path(node, below) : NULL;
-    enum outcome outcome = fail(err, tag, path, "IPVS could not %s: %s.", what, why);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = node ? ipvs_path(node, below) : NULL;
+    return fail(err, tag, path, "IPVS could not %s: %s.", what, why);
 }
 
 static enum outcome fail_parameter(const struct lyd_node *node, size_t parameter, int error,
@@ -259,11 +256,9 @@ enum outcome ipvs_tuning_check(const struct ipvs_tuning *tuning, const struct ip
         const struct ipvs_daemon *target = &tuning->target.daemons[role];
         if (target->on && !ipvs_daemon_same(&tuning->held.daemons[role], target, role) &&
             !ipvs_interface_index(engine->sock->fd, target->interface)) {
-            struct error reason = {0};
+            CLEANUP(error_clear) struct error reason = {0};
             fail_daemon(&tuning->setup, role, target, ENODEV, &reason);
-            refuse(err, reason.tag, reason.path, "%s", error_message(&reason));
-            error_clear(&reason);
-            return REFUSED;
+            return refuse(err, reason.tag, reason.path, "%s", error_message(&reason));
         }
     }
     return DONE;
@@ -274,12 +269,10 @@ enum outcome ipvs_tuning_apply(const struct ipvs_tuning *tuning, struct ipvs_eng
 {
     if (!tuning->planned)
         return DONE;
+    CLEANUP(error_clear) struct error back = {0};
     enum outcome outcome = set(engine, &tuning->held, &tuning->target, &tuning->setup, false, err);
-    if (outcome != DONE) {
-        struct error back = {0};
+    if (outcome != DONE)
         ipvs_tuning_take_back(tuning, engine, &back);
-        error_clear(&back);
-    }
     return outcome;
 }
 
@@ -313,8 +306,8 @@ void ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settin
 
 size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent)
 {
-    struct ipvs_tuning tuning = {0};
-    struct error err = {0};
+    CLEANUP(ipvs_tuning_clear) struct ipvs_tuning tuning = {0};
+    CLEANUP(error_clear) struct error err = {0};
     const struct director_setup none = {0}, setup = setup_of(engine);
     if (!setup.director && !setup.keeper)
         return 0;
@@ -326,8 +319,6 @@ size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent)
         made = set(engine, &tuning.held, &tuning.target, &tuning.setup, true, &err);
     if (made != DONE && !silent)
         log_error(AREA_IPVS, "%s: %s", err.path ? err.path : engine->name, error_message(&err));
-    ipvs_tuning_clear(&tuning);
-    error_clear(&err);
     return (planned != DONE) + (made != DONE);
 }
 
@@ -381,8 +372,8 @@ static void name_differences(const struct ipvs_tuning *tuning, bool repaired,
 void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
                          void (*tell)(void *arg, const char *difference, bool repaired), void *arg)
 {
-    struct ipvs_tuning tuning = {0};
-    struct error err = {0};
+    CLEANUP(ipvs_tuning_clear) struct ipvs_tuning tuning = {0};
+    CLEANUP(error_clear) struct error err = {0};
     const struct director_setup none = {0}, setup = setup_of(engine);
     if (!setup.director && !setup.keeper) {
         ipvs_tuning_look(engine);
@@ -399,8 +390,6 @@ void ipvs_tuning_compare(struct ipvs_engine *engine, bool repair,
         name_differences(&tuning, repaired, tell, arg);
     if (err.outcome != DONE)
         log_warning(AREA_IPVS, "%s: %s", err.path ? err.path : engine->name, error_message(&err));
-    ipvs_tuning_clear(&tuning);
-    error_clear(&err);
 }
 
 /* -- State ------------------------------------------------------------------------------------ */
@@ -489,12 +478,10 @@ int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
 {
     const struct director_setup setup =
         connection_sync_setup(engine->backend->schema, running, engine->name);
-    struct ipvs_settings settings, wanted;
+    CLEANUP(ipvs_settings_clear) struct ipvs_settings settings = {0}, wanted = {0};
     const int error = read_settings(engine, sock, &settings);
-    if (error) {
-        ipvs_settings_clear(&settings);
+    if (error)
         return error;
-    }
     ipvs_settings_desired(&setup, &wanted);
     for (size_t i = 0; i < IPVS_TIMEOUTS; i++) {
         char path[64];
@@ -511,7 +498,5 @@ int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
             add_implied_daemon(&wanted.daemons[role], role, node);
         add_daemon(&settings.daemons[role], role, node);
     }
-    ipvs_settings_clear(&wanted);
-    ipvs_settings_clear(&settings);
     return 0;
 }

@@ -124,11 +124,9 @@ static void read_left(const struct ipvs_directors *directors, const char *name, 
 {
     char path[PATH_MAX], line[PATH_MAX + 128];
     path_of(directors, name, path);
-    FILE *file = fopen(path, "re");
+    AUTO_FCLOSE FILE *file = fopen(path, "re");
     while (file && fgets(line, sizeof line, file))
         read_line(line, lefts);
-    if (file)
-        fclose(file);
 }
 
 static void delete_file(const struct ipvs_directors *directors, const char *name,
@@ -142,13 +140,11 @@ static void delete_file(const struct ipvs_directors *directors, const char *name
 static void each_file(const struct ipvs_directors *directors, struct lefts *lefts,
                       void (*visit)(const struct ipvs_directors *, const char *, struct lefts *))
 {
-    DIR *folder = opendir(directors->backend->agent->options.run_dir);
+    AUTO_CLOSEDIR DIR *folder = opendir(directors->backend->agent->options.run_dir);
     const struct dirent *file;
     while (folder && (file = readdir(folder)))
         if (starts_with(file->d_name, PREFIX))
             visit(directors, file->d_name, lefts);
-    if (folder)
-        closedir(folder);
 }
 
 static int order_lefts(const void *a, const void *b)
@@ -214,8 +210,8 @@ static void desire_in(const struct ipvs_directors *directors, const char *path,
 static void remove_in(const struct ipvs_directors *directors, const struct left *lefts,
                       size_t count)
 {
-    struct ipvs_table desired = {0};
-    struct ipvs_index index = {0};
+    CLEANUP(ipvs_table_clear) struct ipvs_table desired = {0};
+    CLEANUP(ipvs_index_clear) struct ipvs_index index = {0};
     struct removal removal = {.ids = xcalloc(count, sizeof(*removal.ids))};
     desire_in(directors, lefts->path, &desired);
     ipvs_index_make(&desired, &index);
@@ -227,8 +223,6 @@ static void remove_in(const struct ipvs_directors *directors, const struct left 
         log_error(AREA_IPVS, "services of a commit which was never stored may be left in %s: %s",
                   lefts->path ? lefts->path : "the agent's own network namespace",
                   strerrordesc_np(error));
-    ipvs_index_clear(&index);
-    ipvs_table_clear(&desired);
     free(removal.ids);
 }
 

@@ -77,7 +77,7 @@ bool filter_send(int handle, struct filter_batch *batch, char reason[FILTER_REAS
 bool filter_read_conntrack(const char *path, bool *on, char reason[FILTER_REASON_SIZE])
 {
     char value = '0';
-    int fd = -1;
+    AUTO_CLOSE int fd = -1;
     int error = privilege_open_sysctls(path, &(struct privilege_sysctl){.name = CONNTRACK}, 1, &fd)
                     ? errno
                     : 0;
@@ -90,8 +90,6 @@ bool filter_read_conntrack(const char *path, bool *on, char reason[FILTER_REASON
         snprintf(reason, FILTER_REASON_SIZE,
                  "the kernel has no net.ipv4.vs.conntrack: it needs the module ip_vs, built with "
                  "CONFIG_IP_VS_NFCT");
-    if (fd >= 0)
-        close(fd);
     *on = value != '0';
     return !error && fd >= 0;
 }

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "backends/ipvs/filter/nftnl.h"
 #include "base/array.h"
@@ -221,7 +220,7 @@ const char *filter_subject(const struct filter_batch *batch, uint32_t number,
 static int ask(const char *path, struct filter_batch *batch)
 {
     int error = batch->failed ? ENOMEM : 0;
-    const int file = error ? -1 : privilege_read_filter(path, batch->data, batch->size);
+    AUTO_CLOSE const int file = error ? -1 : privilege_read_filter(path, batch->data, batch->size);
     if (!error && file < 0)
         error = errno;
     filter_batch_clear(batch);
@@ -229,8 +228,6 @@ static int ask(const char *path, struct filter_batch *batch)
         error = errno;
         *batch = (struct filter_batch){0};
     }
-    if (file >= 0)
-        close(file);
     return error;
 }
 

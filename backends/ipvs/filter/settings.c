@@ -146,11 +146,9 @@ unsigned filter_tracked_features(const struct filter_settings *settings,
 static enum outcome refuse_leaf(const struct lyd_node *node, const char *leaf, const char *words,
                                 const char *reason, struct error *err)
 {
-    char *path = ipvs_path(node, leaf);
-    refuse(err, TAG_INVALID_VALUE, path, "The setting %s of the virtual server '%s' %s.", words,
-           leaf_value(node, "name"), reason);
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = ipvs_path(node, leaf);
+    return refuse(err, TAG_INVALID_VALUE, path, "The setting %s of the virtual server '%s' %s.",
+                  words, leaf_value(node, "name"), reason);
 }
 
 enum outcome filter_refuse(const struct filter_settings *settings, unsigned features,

@@ -89,11 +89,9 @@ static const char *run_folder(const struct ipvs_filter *filter)
  */
 static void read_boot(struct ipvs_filter *filter)
 {
-    const int file = open(BOOT, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE const int file = open(BOOT, O_RDONLY | O_CLOEXEC);
     if (file < 0 || read(file, filter->boot, sizeof filter->boot - 1) <= 0)
         snprintf(filter->boot, sizeof filter->boot, "unknown");
-    if (file >= 0)
-        close(file);
 }
 
 void filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *running)
@@ -119,15 +117,9 @@ void filter_tables_recall(struct ipvs_filter *filter, const struct snapshot *run
 
 static bool write_notes(const struct ipvs_filter *filter, const char *notes)
 {
-    const int folder = open(run_folder(filter), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    const bool written =
-        folder >= 0 && (*notes ? file_replace(folder, NOTES, NOTES ".new", notes, strlen(notes))
-                               : file_remove(folder, NOTES));
-    const int error = errno;
-    if (folder >= 0)
-        close(folder);
-    errno = error;
-    return written;
+    AUTO_CLOSE const int folder = open(run_folder(filter), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return folder >= 0 && (*notes ? file_replace(folder, NOTES, NOTES ".new", notes, strlen(notes))
+                                  : file_remove(folder, NOTES));
 }
 
 void filter_tables_note(struct ipvs_filter *filter)

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/string_match.h"
 #include "privilege/privilege.h"
 
@@ -154,17 +155,10 @@ static int read_text(int fd, char **text)
 
 int ipvs_listing_read(const char *path, struct ipvs_table *listed)
 {
-    char *text = NULL;
-    int fd = privilege_open_table(path, PRIVILEGE_IP_VS);
-    int error = fd < 0 ? errno : 0;
-    if (!error)
-        error = read_text(fd, &text);
-    if (!error)
-        error = ipvs_listing_parse(text, listed);
-    free(text);
-    if (fd >= 0)
-        close(fd);
-    return error;
+    AUTO_FREE char *text = NULL;
+    AUTO_CLOSE const int fd = privilege_open_table(path, PRIVILEGE_IP_VS);
+    const int error = fd < 0 ? errno : read_text(fd, &text);
+    return error ? error : ipvs_listing_parse(text, listed);
 }
 
 /* -- Comparing -------------------------------------------------------------------------------- */

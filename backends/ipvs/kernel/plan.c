@@ -74,8 +74,8 @@ static void plan_service(const struct ipvs_service *service, const struct ipvs_s
 void ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
                struct ipvs_operations *operations)
 {
-    struct ipvs_index wanted = {0}, present = {0};
-    struct ipvs_operations deletions = {0};
+    CLEANUP(ipvs_index_clear) struct ipvs_index wanted = {0}, present = {0};
+    CLEANUP(ipvs_operations_clear) struct ipvs_operations deletions = {0};
     *operations = (struct ipvs_operations){0};
     ipvs_index_make(desired, &wanted);
     ipvs_index_make(held, &present);
@@ -94,9 +94,6 @@ void ipvs_plan(const struct ipvs_table *desired, struct ipvs_table *held,
     }
     for (size_t i = deletions.count; i-- > 0;)
         add_operation(operations, deletions.list[i]);
-    ipvs_operations_clear(&deletions);
-    ipvs_index_clear(&wanted);
-    ipvs_index_clear(&present);
 }
 
 bool ipvs_operations_cut(const struct ipvs_operations *operations, bool go_on)

@@ -97,26 +97,22 @@ static enum outcome check_family(const struct work *work, const struct lyd_node 
     uint16_t wanted = work->service->id.family;
     if (destination->id.family == wanted || destination->method == IP_VS_CONN_F_TUNNEL)
         return DONE;
-    char *path = ipvs_path(real, "/forwarding-method");
-    enum outcome outcome = refuse(
-        work->err, TAG_INVALID_VALUE, path,
-        "%s cannot reach an %s real server from an %s virtual server: give it the "
-        "forwarding method tun, or an %s address.",
-        method, family_name(destination->id.family), family_name(wanted), family_name(wanted));
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = ipvs_path(real, "/forwarding-method");
+    return refuse(work->err, TAG_INVALID_VALUE, path,
+                  "%s cannot reach an %s real server from an %s virtual server: give it the "
+                  "forwarding method tun, or an %s address.",
+                  method, family_name(destination->id.family), family_name(wanted),
+                  family_name(wanted));
 }
 
 static enum outcome check_tunnel(const struct work *work, const struct tunnel *tunnel)
 {
     if (tunnel->type != IP_VS_CONN_F_TUNNEL_TYPE_GUE || tunnel->port)
         return DONE;
-    char *path = ipvs_path(tunnel->node, "/tunnel/port");
-    enum outcome outcome = refuse(work->err, TAG_INVALID_VALUE, path,
-                                  "A gue tunnel needs a UDP port: set the tunnel's port, or "
-                                  "another type.");
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = ipvs_path(tunnel->node, "/tunnel/port");
+    return refuse(work->err, TAG_INVALID_VALUE, path,
+                  "A gue tunnel needs a UDP port: set the tunnel's port, or "
+                  "another type.");
 }
 
 static enum outcome add_destination(const struct work *work, const struct lyd_node *real)
@@ -124,11 +120,9 @@ static enum outcome add_destination(const struct work *work, const struct lyd_no
     struct ipvs_destination *destination = ipvs_service_add(work->service);
     destination->node = real;
     if (!ipvs_desired_destination_id(real, &work->service->id, &destination->id)) {
-        char *path = ipvs_path(real, "/address");
-        enum outcome outcome = refuse(work->err, TAG_INVALID_VALUE, path,
-                                      "This is no IPv4 or IPv6 address: give one.");
-        free(path);
-        return outcome;
+        AUTO_FREE char *path = ipvs_path(real, "/address");
+        return refuse(work->err, TAG_INVALID_VALUE, path,
+                      "This is no IPv4 or IPv6 address: give one.");
     }
     const char *method = leaf_value_or(real, "forwarding-method", work->method);
     destination->method = method_number(method);
@@ -161,27 +155,25 @@ static enum outcome check_twins(const struct work *work)
     const struct ipvs_service *service = work->service;
     if (service->count < 2)
         return DONE;
-    const struct ipvs_destination **sorted = xcalloc(service->count, sizeof *sorted);
+    AUTO_FREE const struct ipvs_destination **sorted = xcalloc(service->count, sizeof *sorted);
     for (size_t i = 0; i < service->count; i++)
         sorted[i] = &service->destinations[i];
     qsort(sorted, service->count, sizeof *sorted, order_destinations);
 
-    enum outcome outcome = DONE;
-    for (size_t i = 1; i < service->count && outcome == DONE; i++) {
+    for (size_t i = 1; i < service->count; i++) {
         const struct ipvs_destination *one = sorted[i - 1], *other = sorted[i];
         if (ipvs_destination_compare(&one->id, &other->id) != 0)
             continue;
-        char text[IPVS_TEXT_SIZE], *path = ipvs_path(other->node, "");
-        outcome =
-            refuse(work->err, TAG_INVALID_VALUE, path,
-                   "The real servers with the ports %s and %s are both %s to the kernel, as "
-                   "port 0 stands for the virtual server's: remove one of them.",
-                   leaf_value_or(one->node, "port", "0"), leaf_value_or(other->node, "port", "0"),
-                   ipvs_destination_text(&other->id, text));
-        free(path);
+        char text[IPVS_TEXT_SIZE];
+        AUTO_FREE char *path = ipvs_path(other->node, "");
+        return refuse(work->err, TAG_INVALID_VALUE, path,
+                      "The real servers with the ports %s and %s are both %s to the kernel, as "
+                      "port 0 stands for the virtual server's: remove one of them.",
+                      leaf_value_or(one->node, "port", "0"),
+                      leaf_value_or(other->node, "port", "0"),
+                      ipvs_destination_text(&other->id, text));
     }
-    free(sorted);
-    return outcome;
+    return DONE;
 }
 
 /* Copy the name of a kernel module's algorithm, whose room the kernel limits. */
@@ -197,13 +189,11 @@ static enum outcome read_name(const struct work *work, const char *leaf, char *n
     }
     char below[64];
     snprintf(below, sizeof below, "/%s", leaf);
-    char *path = ipvs_path(work->node, below);
-    enum outcome outcome = refuse(work->err, TAG_INVALID_VALUE, path,
-                                  "The kernel knows no name as long as '%s' (%zu characters at "
-                                  "most): choose another.",
-                                  value, size - 1);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = ipvs_path(work->node, below);
+    return refuse(work->err, TAG_INVALID_VALUE, path,
+                  "The kernel knows no name as long as '%s' (%zu characters at "
+                  "most): choose another.",
+                  value, size - 1);
 }
 
 /* A leaf of type bits is the names of its set bits with single spaces between them. */

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "backends/ipvs/model/desired.h"
@@ -141,10 +140,8 @@ enum outcome ipvs_explain(const struct ipvs_operation *operation, int error, con
     if (!why)
         why = explain_any(error);
     const struct lyd_node *node = node_of(operation);
-    char *path = node ? ipvs_path(node, below) : NULL;
-    enum outcome outcome =
-        fail(err, tag, path, "IPVS could not %s (%s): %s.%s", ipvs_operation_text(operation, text),
-             strerrorname_np(error) ? strerrorname_np(error) : "?", why, more);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = node ? ipvs_path(node, below) : NULL;
+    return fail(err, tag, path, "IPVS could not %s (%s): %s.%s",
+                ipvs_operation_text(operation, text),
+                strerrorname_np(error) ? strerrorname_np(error) : "?", why, more);
 }

@@ -30,10 +30,8 @@ void ipvs_ids_clear(struct ipvs_ids *ids)
 static enum outcome refuse_at(const struct lyd_node *node, const char *below, struct error *err,
                               const char *message)
 {
-    char *path = ipvs_path(node, below);
-    enum outcome outcome = refuse(err, TAG_INVALID_VALUE, path, "%s", message);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = ipvs_path(node, below);
+    return refuse(err, TAG_INVALID_VALUE, path, "%s", message);
 }
 
 /* -- Addresses as numbers --------------------------------------------------------------------- */
@@ -114,21 +112,18 @@ static int order_ids(const void *a, const void *b)
 static enum outcome check_twice(const struct lyd_node *node, const struct ipvs_ids *ids,
                                 struct error *err)
 {
-    struct ipvs_service_id *sorted = xmemdup(ids->list, ids->count * sizeof *sorted);
-    enum outcome outcome = DONE;
+    AUTO_FREE struct ipvs_service_id *sorted = xmemdup(ids->list, ids->count * sizeof *sorted);
     qsort(sorted, ids->count, sizeof *sorted, order_ids);
-    for (size_t i = 1; i < ids->count && outcome == DONE; i++) {
+    for (size_t i = 1; i < ids->count; i++) {
         char text[IPVS_TEXT_SIZE];
         if (ipvs_service_compare(&sorted[i - 1], &sorted[i]) != 0)
             continue;
-        char *path = ipvs_path(node, "");
-        outcome = refuse(err, TAG_INVALID_VALUE, path,
-                         "Two members of the group name %s: leave it to one of them.",
-                         ipvs_service_text(&sorted[i], text));
-        free(path);
+        AUTO_FREE char *path = ipvs_path(node, "");
+        return refuse(err, TAG_INVALID_VALUE, path,
+                      "Two members of the group name %s: leave it to one of them.",
+                      ipvs_service_text(&sorted[i], text));
     }
-    free(sorted);
-    return outcome;
+    return DONE;
 }
 
 enum outcome ipvs_ids_of(const struct lyd_node *node, struct ipvs_ids *ids, struct error *err)

@@ -133,12 +133,10 @@ static enum outcome refuse_parameter(const struct lyd_node *node,
     snprintf(below, sizeof below, "/parameters/%s", parameter->name);
     if (parameter->module)
         snprintf(advice, sizeof advice, "load its module ('modprobe %s')", parameter->module);
-    char *path = node ? ipvs_path(node, below) : NULL;
-    enum outcome outcome =
-        refuse(err, TAG_OPERATION_NOT_SUPPORTED, path,
-               "The kernel's IPVS has no parameter %s: remove it, or %s.", parameter->name, advice);
-    free(path);
-    return outcome;
+    AUTO_FREE char *path = node ? ipvs_path(node, below) : NULL;
+    return refuse(err, TAG_OPERATION_NOT_SUPPORTED, path,
+                  "The kernel's IPVS has no parameter %s: remove it, or %s.", parameter->name,
+                  advice);
 }
 
 static enum outcome lay_parameters(const struct ipvs_settings *held,
@@ -182,7 +180,7 @@ enum outcome ipvs_settings_target(const struct ipvs_settings *held,
                                   const struct director_setup *after, enum ipvs_follow follow,
                                   struct ipvs_settings *target, struct error *err)
 {
-    struct ipvs_settings old = {0}, wanted = {0};
+    CLEANUP(ipvs_settings_clear) struct ipvs_settings old = {0}, wanted = {0};
     *target = (struct ipvs_settings){0};
     ipvs_settings_desired(before, &old);
     ipvs_settings_desired(after, &wanted);
@@ -197,8 +195,6 @@ enum outcome ipvs_settings_target(const struct ipvs_settings *held,
                                 : old.daemons[role].on  ? (struct ipvs_daemon){0}
                                                         : held->daemons[role];
     follow_role(held, &wanted, follow, target);
-    ipvs_settings_clear(&old);
-    ipvs_settings_clear(&wanted);
     return outcome;
 }
 

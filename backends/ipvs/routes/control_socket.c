@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -40,7 +39,7 @@ static bool find_socket(pid_t process, const char *ending, struct sockaddr_un *a
     char line[256];
     bool found = false;
     snprintf(line, sizeof line, "/proc/%d/net/unix", (int)process);
-    FILE *list = fopen(line, "re");
+    AUTO_FCLOSE FILE *list = fopen(line, "re");
     while (list && !found && fgets(line, sizeof line, list)) {
         line[strcspn(line, "\n")] = '\0';
         const char *blank = strstr(line, " /");
@@ -49,8 +48,6 @@ static bool find_socket(pid_t process, const char *ending, struct sockaddr_un *a
         if (found)
             memcpy(address->sun_path, blank + 1, length + 1);
     }
-    if (list)
-        fclose(list);
     return found;
 }
 
@@ -60,13 +57,11 @@ static bool find_bird(pid_t process, struct sockaddr_un *address)
     char path[32];
     size_t size = 0;
     snprintf(path, sizeof path, "/proc/%d/cmdline", (int)process);
-    char *words = file_read_at(AT_FDCWD, path, 65536, &size);
+    AUTO_FREE char *words = file_read_at(AT_FDCWD, path, 65536, &size);
     for (size_t at = 0; words && at + 3 < size; at += strlen(words + at) + 1)
         if (!strncmp(words + at, "-s", 2))
             ending = words + at + (words[at + 2] ? 2 : 3);
-    const bool found = *ending && find_socket(process, ending, address);
-    free(words);
-    return found;
+    return *ending && find_socket(process, ending, address);
 }
 
 /* Return whether frr runs a protocol other than BGP, which may carry the routes instead of bgpd. */

@@ -166,24 +166,19 @@ static bool add_peers(struct ipvs_exports *exports, json_t *family)
 
 bool ipvs_parse_frr_sessions(char *reply, struct ipvs_exports *exports)
 {
-    json_t *json = json_loads(reply, 0, NULL);
-    const bool usable = json_is_object(json) &&
-                        add_peers(exports, json_object_get(json, "ipv4Unicast")) &&
-                        add_peers(exports, json_object_get(json, "ipv6Unicast"));
-    json_decref(json);
-    return usable;
+    json_auto_t *json = json_loads(reply, 0, NULL);
+    return json_is_object(json) && add_peers(exports, json_object_get(json, "ipv4Unicast")) &&
+           add_peers(exports, json_object_get(json, "ipv6Unicast"));
 }
 
 bool ipvs_parse_frr_routes(char *reply, struct ipvs_exports *exports)
 {
-    json_t *json = json_loads(reply, 0, NULL), *route;
-    json_t *routes = json_object_get(json, "advertisedRoutes");
-    bool usable = json_is_object(json);
+    json_auto_t *json = json_loads(reply, 0, NULL);
+    json_t *routes = json_object_get(json, "advertisedRoutes"), *route;
     const char *prefix;
     json_object_foreach(routes, prefix, route)
     {
         add_prefix(exports, prefix);
     }
-    json_decref(json);
-    return usable;
+    return json_is_object(json);
 }

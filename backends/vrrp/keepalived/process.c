@@ -18,6 +18,7 @@
 #include "backends/vrrp/keepalived/version.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
+#include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/process.h"
 
@@ -44,10 +45,8 @@
 
 static size_t read_file(const char *path, char *text, size_t room)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    AUTO_CLOSE const int fd = open(path, O_RDONLY | O_CLOEXEC);
     ssize_t length = fd >= 0 ? read(fd, text, room - 1) : -1;
-    if (fd >= 0)
-        close(fd);
     text[length > 0 ? length : 0] = '\0';
     return length > 0 ? (size_t)length : 0;
 }
@@ -87,7 +86,7 @@ static bool is_first(const struct vrrp_process *process, pid_t pid)
 /* The first process of ours, or a keepalived in this network namespace that is not ours; or 0. */
 static pid_t find(const struct vrrp_process *process, bool wanted)
 {
-    DIR *proc = opendir("/proc");
+    AUTO_CLOSEDIR DIR *proc = opendir("/proc");
     struct dirent *file;
     pid_t found = 0;
     while (proc && !found && (file = readdir(proc))) {
@@ -98,8 +97,6 @@ static pid_t find(const struct vrrp_process *process, bool wanted)
                   : privilege_shares_namespace(pid, PRIVILEGE_NETWORK) > 0))
             found = pid;
     }
-    if (proc)
-        closedir(proc);
     return found;
 }
 

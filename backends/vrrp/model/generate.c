@@ -228,12 +228,11 @@ static enum outcome refuse_second(const struct generation *generation, const str
     const struct lyd_node *first = vrrp_group_of(&generation->members, member);
     if (first == group)
         return DONE;
-    char *path = lyd_path(group, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_INVALID_VALUE, path,
-           "The instance %s is in the group %s already: an instance is in one group at most.",
-           member, leaf_value(first, "name"));
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(group, LYD_PATH_STD, NULL, 0);
+    return refuse(
+        err, TAG_INVALID_VALUE, path,
+        "The instance %s is in the group %s already: an instance is in one group at most.", member,
+        leaf_value(first, "name"));
 }
 
 static enum outcome write_group(struct generation *generation, const struct lyd_node *group,

@@ -108,8 +108,8 @@ static void write_command(const struct generation *generation, const char *comma
     size_t quote = strspn(command, "\"'"), name = quote + strcspn(command + quote, " ");
     while (name > quote && command[name - 1] != '/')
         name--;
-    char *named = xstrndup(command + quote, name - quote);
-    char *folder = path_answers(named) ? realpath(named, NULL) : NULL;
+    AUTO_FREE char *named = xstrndup(command + quote, name - quote);
+    AUTO_FREE char *folder = path_answers(named) ? realpath(named, NULL) : NULL;
     if (folder && strcmp(folder, "/") != 0) { /* else it is for keepalived to say what is wrong */
         char begin[] = {quote ? *command : '\0', '\0'};
         write_escaped(generation, begin);
@@ -118,8 +118,6 @@ static void write_command(const struct generation *generation, const char *comma
         command += name;
     }
     write_escaped(generation, command);
-    free(named);
-    free(folder);
 }
 
 /* The rest of the agent's own container, or NULL. */

@@ -1,6 +1,5 @@
 #include "backends/vrrp/model/id_space.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -58,13 +57,12 @@ static enum outcome check_instance(const struct schema *schema, const struct sna
         if (other->node == one || !vrrp_share_id(one, other->node) ||
             !vrrp_hear_each_other(top, one, other->node))
             continue;
-        char *path = lyd_path(one, LYD_PATH_STD, NULL, 0);
-        refuse(err, TAG_INVALID_VALUE, path,
-               "The instance %s has this virtual-router-id, too, and gets the same advertisements: "
-               "choose another ID, other unicast peers or another multicast-destination.",
-               leaf_value(other->node, "name"));
-        free(path);
-        return REFUSED;
+        AUTO_FREE char *path = lyd_path(one, LYD_PATH_STD, NULL, 0);
+        return refuse(
+            err, TAG_INVALID_VALUE, path,
+            "The instance %s has this virtual-router-id, too, and gets the same advertisements: "
+            "choose another ID, other unicast peers or another multicast-destination.",
+            leaf_value(other->node, "name"));
     }
     return DONE;
 }

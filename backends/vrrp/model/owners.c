@@ -64,13 +64,12 @@ static enum outcome refuse_second(const struct owned *first, const struct owned 
                                   struct error *err)
 {
     const char *name = leaf_value(lyd_parent(first->node), "name");
-    char *path = lyd_path(second->node, LYD_PATH_STD, NULL, 0);
-    refuse(err, TAG_INVALID_VALUE, path,
-           "The address %s is one of %s%s already: an address has one owner, unless "
-           "both entries have 'shared true'.",
-           first->address, name ? "the instance " : "the static addresses", name ? name : "");
-    free(path);
-    return REFUSED;
+    AUTO_FREE char *path = lyd_path(second->node, LYD_PATH_STD, NULL, 0);
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "The address %s is one of %s%s already: an address has one owner, unless "
+                  "both entries have 'shared true'.",
+                  first->address, name ? "the instance " : "the static addresses",
+                  name ? name : "");
 }
 
 enum outcome vrrp_owners_check(const struct schema *schema, const struct snapshot *snapshot,

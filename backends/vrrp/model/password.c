@@ -1,6 +1,5 @@
 #include "backends/vrrp/model/password.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define PASSWORD "authentication/password"
@@ -31,13 +30,11 @@ enum outcome vrrp_passwords_check(const struct change_set *changes, struct error
         const char *password = password_of(change->after), *former = password_of(change->before);
         if (!password || !has_parameter(password) || (former && !strcmp(former, password)))
             continue;
-        char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
-        refuse(
+        AUTO_FREE char *path = lyd_path(change->after->node, LYD_PATH_STD, NULL, 0);
+        return refuse(
             err, TAG_INVALID_VALUE, path,
             "keepalived replaces its parameters, such as $_PWD, in a password, also with braces: "
             "choose a password without '$_' and '${_'.");
-        free(path);
-        return REFUSED;
     }
     return DONE;
 }
