@@ -129,7 +129,7 @@ static void note_zero(struct ipvs_engine *engine, struct ipvs_service_id *ids, s
     int error =
         ids ? ipvs_engine_read(engine, ids, count, &held) : ipvs_read_table(engine->sock, &held);
     for (size_t i = 0; i < held.count; i++)
-        ipvs_since_set_all(engine->since, &held.services[i]);
+        ipvs_start_times_set_all(engine->since, &held.services[i]);
     ipvs_table_clear(&held);
     ipvs_cache_expire(engine->cache);
     if (error)

@@ -60,7 +60,7 @@ static void add_statistics(const struct reading *reading, struct lyd_node *node,
                            const struct ipvs_statistics *statistics)
 {
     const struct ipvs_seen seen = {statistics, reading->begun, reading->group};
-    int64_t since = ipvs_since_get(reading->engine->since, service, destination, &seen);
+    int64_t since = ipvs_start_times_get(reading->engine->since, service, destination, &seen);
     for (size_t i = 0; i < COUNT(statistics_leaves); i++) {
         const struct statistics_leaf *leaf = &statistics_leaves[i];
         uint64_t value;

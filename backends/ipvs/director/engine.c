@@ -32,7 +32,7 @@ struct ipvs_engine *ipvs_engine_new(struct ipvs_directors *directors, const char
     engine->path = path;
     engine->name = xstrdup(name);
     engine->ledger = ipvs_ledger_new();
-    engine->since = ipvs_since_new();
+    engine->since = ipvs_start_times_new();
     engine->pool = ipvs_pool_new(path);
     engine->cache = ipvs_cache_new(engine->pool);
     engine->placement = ipvs_placement_new(engine);
@@ -54,7 +54,7 @@ void ipvs_engine_unref(struct ipvs_engine *engine)
     if (!engine || atomic_fetch_sub(&engine->refs, 1) != 1)
         return;
     ipvs_ledger_free(engine->ledger);
-    ipvs_since_free(engine->since);
+    ipvs_start_times_free(engine->since);
     ipvs_cache_free(engine->cache);
     ipvs_pool_free(engine->pool);
     ipvs_placement_free(engine->placement);
@@ -297,21 +297,21 @@ int ipvs_engine_read_desired(struct ipvs_engine *engine, const struct ipvs_table
 /* -- Writing ---------------------------------------------------------------------------------- */
 
 /* Note what a done operation means for the counters. */
-static void note_since(struct ipvs_since *since, const struct ipvs_operation *operation)
+static void note_since(struct ipvs_start_times *since, const struct ipvs_operation *operation)
 {
     const struct ipvs_service *old = operation->old_service;
     const struct ipvs_destination_id *destination =
         ipvs_on_destination(operation) ? ipvs_destination_of(operation) : NULL;
 
     if (operation->verb == IPVS_ADD && !destination)
-        ipvs_since_set_all(since, operation->service);
+        ipvs_start_times_set_all(since, operation->service);
     else if (operation->verb == IPVS_ADD && old)
-        ipvs_since_set(since, operation->id, destination);
+        ipvs_start_times_set(since, operation->id, destination);
     if (operation->verb != IPVS_DELETE)
         return;
-    ipvs_since_drop(since, operation->id, destination);
+    ipvs_start_times_drop(since, operation->id, destination);
     for (size_t i = 0; !destination && i < old->count; i++)
-        ipvs_since_drop(since, operation->id, &old->destinations[i].id);
+        ipvs_start_times_drop(since, operation->id, &old->destinations[i].id);
 }
 
 /* The socket failed under way: nobody knows what was done. */

@@ -58,9 +58,9 @@ struct ipvs_engine {
     /** The indexes of the interfaces that the synchronisation daemons run on, or 0 if unknown. */
     int daemon_interfaces[IPVS_ROLES];
     struct ipvs_ledger *ledger; /**< A record of what the agent has put into the table. Owned. */
-    struct ipvs_since *since;   /**< When the kernel's counters started. Owned. Any thread. */
-    struct ipvs_pool *pool;     /**< The sockets for readers. Owned. Any thread. */
-    struct ipvs_cache *cache;   /**< The last reading of the table; any thread. Owned. */
+    struct ipvs_start_times *since;   /**< When the kernel's counters started. Owned. Any thread. */
+    struct ipvs_pool *pool;           /**< The sockets for readers. Owned. Any thread. */
+    struct ipvs_cache *cache;         /**< The last reading of the table; any thread. Owned. */
     struct ipvs_placement *placement; /**< Maintains the virtual addresses. Owned. */
     struct ipvs_announcer *announcer; /**< Maintains the routes. Only directors have it. Owned. */
     /**

@@ -216,7 +216,7 @@ static void note_taken(const struct ipvs_part *part)
             log_notice(AREA_IPVS,
                        "%s was in the kernel's table already: virtual server %s takes it over",
                        ipvs_service_text(&service->id, text), leaf_value(service->node, "name"));
-        ipvs_since_set_all(part->engine->since, service);
+        ipvs_start_times_set_all(part->engine->since, service);
     }
     ipvs_index_clear(&held);
 }
@@ -231,7 +231,7 @@ static void note_groups(const struct ipvs_part *part)
         if (!ipvs_group_member(lyd_child(service->node)) ||
             (i && part->desired.services[i - 1].node == service->node))
             continue;
-        ipvs_since_set_all(part->engine->since, service);
+        ipvs_start_times_set_all(part->engine->since, service);
     }
 }
 

@@ -15,10 +15,10 @@ struct row {
     int64_t time;
     uint64_t counts[2]; /* What was seen last, in sum; [1]: of a group. */
     uint64_t looked[2]; /* When, by uv_hrtime(). */
-    uint64_t set;       /* When ipvs_since_set() was called, by uv_hrtime(). */
+    uint64_t set;       /* When ipvs_start_times_set() was called, by uv_hrtime(). */
 };
 
-struct ipvs_since {
+struct ipvs_start_times {
     uv_mutex_t lock;
     struct hash_table rows;
     int64_t start;
@@ -45,15 +45,15 @@ static struct row key_of(const struct ipvs_service_id *service,
     return key;
 }
 
-struct ipvs_since *ipvs_since_new(void)
+struct ipvs_start_times *ipvs_start_times_new(void)
 {
-    struct ipvs_since *since = xcalloc(1, sizeof *since);
+    struct ipvs_start_times *since = xcalloc(1, sizeof *since);
     uv_mutex_init(&since->lock);
     since->start = clock_now();
     return since;
 }
 
-void ipvs_since_free(struct ipvs_since *since)
+void ipvs_start_times_free(struct ipvs_start_times *since)
 {
     if (!since)
         return;
@@ -66,13 +66,13 @@ void ipvs_since_free(struct ipvs_since *since)
     free(since);
 }
 
-static struct row *find_row(const struct ipvs_since *since, const struct row *key)
+static struct row *find_row(const struct ipvs_start_times *since, const struct row *key)
 {
     return hash_table_find(&since->rows, key->link.hash, is_row, key);
 }
 
 /* Return the row of a key. A missing row is made with the time of its service. The lock is held. */
-static struct row *row_of(struct ipvs_since *since, const struct row *key)
+static struct row *row_of(struct ipvs_start_times *since, const struct row *key)
 {
     struct row *row = find_row(since, key);
     if (row)
@@ -87,8 +87,8 @@ static struct row *row_of(struct ipvs_since *since, const struct row *key)
     return row;
 }
 
-void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,
-                    const struct ipvs_destination_id *destination)
+void ipvs_start_times_set(struct ipvs_start_times *since, const struct ipvs_service_id *service,
+                          const struct ipvs_destination_id *destination)
 {
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);
@@ -99,8 +99,8 @@ void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *serv
     uv_mutex_unlock(&since->lock);
 }
 
-void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *service,
-                     const struct ipvs_destination_id *destination)
+void ipvs_start_times_drop(struct ipvs_start_times *since, const struct ipvs_service_id *service,
+                           const struct ipvs_destination_id *destination)
 {
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);
@@ -111,11 +111,11 @@ void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *ser
     free(row);
 }
 
-void ipvs_since_set_all(struct ipvs_since *since, const struct ipvs_service *service)
+void ipvs_start_times_set_all(struct ipvs_start_times *since, const struct ipvs_service *service)
 {
-    ipvs_since_set(since, &service->id, NULL);
+    ipvs_start_times_set(since, &service->id, NULL);
     for (size_t i = 0; i < service->count; i++)
-        ipvs_since_drop(since, &service->id, &service->destinations[i].id);
+        ipvs_start_times_drop(since, &service->id, &service->destinations[i].id);
 }
 
 /* A reading that was begun before the last one was looked at may be older than that. */
@@ -132,8 +132,9 @@ static void compare(struct row *row, const struct ipvs_seen *seen)
     row->looked[seen->group] = uv_hrtime();
 }
 
-int64_t ipvs_since_get(struct ipvs_since *since, const struct ipvs_service_id *service,
-                       const struct ipvs_destination_id *destination, const struct ipvs_seen *seen)
+int64_t ipvs_start_times_get(struct ipvs_start_times *since, const struct ipvs_service_id *service,
+                             const struct ipvs_destination_id *destination,
+                             const struct ipvs_seen *seen)
 {
     struct row key = key_of(service, destination);
     uv_mutex_lock(&since->lock);

@@ -11,31 +11,31 @@
 #include "backends/ipvs/kernel/service.h"
 
 /** The start times of one director's counters. */
-struct ipvs_since;
+struct ipvs_start_times;
 
 /**
  * Create an empty record of counter start times. A service without a recorded start has the time of
  * this call. A destination without one has the time of its service.
- * @return To be freed with ipvs_since_free().
+ * @return To be freed with ipvs_start_times_free().
  */
-struct ipvs_since *ipvs_since_new(void);
+struct ipvs_start_times *ipvs_start_times_new(void);
 
 /** Free the record, which may be NULL. */
-void ipvs_since_free(struct ipvs_since *since);
+void ipvs_start_times_free(struct ipvs_start_times *since);
 
 /**
  * Record that counters start now.
  * @param destination NULL for the service itself.
  */
-void ipvs_since_set(struct ipvs_since *since, const struct ipvs_service_id *service,
-                    const struct ipvs_destination_id *destination);
+void ipvs_start_times_set(struct ipvs_start_times *since, const struct ipvs_service_id *service,
+                          const struct ipvs_destination_id *destination);
 
 /** Record that the counters of a service and of all its destinations start now. */
-void ipvs_since_set_all(struct ipvs_since *since, const struct ipvs_service *service);
+void ipvs_start_times_set_all(struct ipvs_start_times *since, const struct ipvs_service *service);
 
 /** Forget a start time. `destination` is NULL for the service itself. */
-void ipvs_since_drop(struct ipvs_since *since, const struct ipvs_service_id *service,
-                     const struct ipvs_destination_id *destination);
+void ipvs_start_times_drop(struct ipvs_start_times *since, const struct ipvs_service_id *service,
+                           const struct ipvs_destination_id *destination);
 
 /** The counter values that the caller has read from the kernel. They are used to detect a reset. */
 struct ipvs_seen {
@@ -49,7 +49,8 @@ struct ipvs_seen {
  * Return when the counters started, in nanoseconds since 1970 UTC.
  * @param destination NULL for the service itself.
  */
-int64_t ipvs_since_get(struct ipvs_since *since, const struct ipvs_service_id *service,
-                       const struct ipvs_destination_id *destination, const struct ipvs_seen *seen);
+int64_t ipvs_start_times_get(struct ipvs_start_times *since, const struct ipvs_service_id *service,
+                             const struct ipvs_destination_id *destination,
+                             const struct ipvs_seen *seen);
 
 #endif
