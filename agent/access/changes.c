@@ -1,7 +1,6 @@
 /*
  * Changes of a configuration held against rules, node by node.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 
 #include <crypt.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/agent.h"

@@ -2,7 +2,6 @@
  * The paths of rules: node-instance-identifiers (RFC 8341, 3.3), in which keys may be left out.
  */
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/rules.h"

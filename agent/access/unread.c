@@ -1,7 +1,6 @@
 /*
  * Keeps what a user cannot read through that user's replacement of the configuration.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/access.h"

@@ -3,7 +3,6 @@
  */
 #include "agent/datastore/entry.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -242,8 +241,10 @@ static char *add_rows(struct entry *entry, const struct entry *previous,
     return path;
 }
 
-/* Mark an entry without rows valid. Rows that are gone lose their number for good; new ones get the
- * next. */
+/*
+ * Mark an entry without rows as valid, and number its rows. Rows that are gone lose their number
+ * for good; new ones get the next.
+ */
 static void make_valid(struct entry *entry, const struct entry *previous)
 {
     size_t size = 0;

@@ -1,6 +1,5 @@
 #include "agent/datastore/member_rows.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -7,7 +7,6 @@
 #define entry hsearch_entry
 #include <search.h>
 #undef entry
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

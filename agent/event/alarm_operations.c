@@ -4,7 +4,6 @@
 #include "agent/event/alarm_operations.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /*
  * What a commit changed, as the edits of a netconf-config-change (RFC 6470).
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/core/state.h"

@@ -2,7 +2,6 @@
 
 #include <libyang/libyang.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

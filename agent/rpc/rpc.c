@@ -1,6 +1,5 @@
 #include "agent/rpc/rpc.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,8 +1,6 @@
 /*
  * Writes errors as XML (RFC 6241, 4.3 and appendix B; RFC 7950, 15; RFC 8040, 7.1).
  */
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/rpc/rpc.h"

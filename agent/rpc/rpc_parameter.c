@@ -2,8 +2,6 @@
  * What every operation does with its request: read its parameters, and refuse it.
  */
 #include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/rpc/rpc.h"

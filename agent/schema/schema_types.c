@@ -6,7 +6,6 @@
  * $USER. libyang 2.1 wants all keys or none and no variables. So its values are kept as those of
  * the type that it is derived from, XPath, and whoever uses them says what is wrong with them.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,5 @@
 #include "agent/transaction/conflicts.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

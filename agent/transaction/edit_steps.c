@@ -1,6 +1,5 @@
 #include "agent/transaction/edit_steps.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/edit.h"

@@ -1,7 +1,6 @@
 #include "agent/transaction/named_files.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -3,7 +3,6 @@
  * without this node's per-member overrides. It then checks the constraints between configuration
  * entries, and gives each backend the changes that concern it.
  */
-#include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
 

@@ -5,8 +5,6 @@
  */
 #include "agent/transaction/internal.h"
 
-#include <stdlib.h>
-
 #include "agent/transaction/storage_watch.h"
 #include "base/state_folder.h"
 

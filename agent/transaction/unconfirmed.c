@@ -1,7 +1,6 @@
 #include "agent/transaction/unconfirmed.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/core/backend.h"
 #include "agent/core/state.h"

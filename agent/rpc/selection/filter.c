@@ -9,7 +9,6 @@
 #include "agent/rpc/selection/filter.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
  * XPath filters (RFC 6241, 8.9).
  */
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
