@@ -43,8 +43,7 @@ bool ipvs_handshakes_count(FILE *list, const struct ipvs_table *held,
 {
     struct ipvs_connection connection;
     struct ipvs_index index;
-    if (!ipvs_index_make(held, &index))
-        return false;
+    ipvs_index_make(held, &index);
     for (size_t read = 0; read < IPVS_HANDSHAKES_MOST && ipvs_connections_next(list, &connection);
          read++) {
         if (strcmp(connection.protocol, "tcp") != 0 || !connection.client.port)
