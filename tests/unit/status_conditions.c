@@ -131,7 +131,6 @@ static bool is_active(int kind, const char *resource)
 
 static void expect_verdict(const char *status, unsigned reasons, const char *summary)
 {
-    struct error error = {0};
     struct lyd_node *node_status = NULL;
     assert_int_equal(lyd_new_path(NULL, schema->ctx, VERDICT_TOP, NULL, 0, &node_status), 0);
     verdict_add_state(&agent, running, node_status, NULL);
