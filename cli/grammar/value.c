@@ -18,6 +18,9 @@
 #include "cli/grammar/place.h"
 #include "cli/grammar/quantity.h"
 
+/* The description of a text type about which nothing more is known. */
+static const char any_text[] = "text";
+
 static const struct lysc_type *real_type(const struct lysc_type *type)
 {
     return type->basetype == LY_TYPE_LEAFREF ? ((const struct lysc_type_leafref *)type)->realtype
@@ -166,7 +169,7 @@ static void describe_text(FILE *out, const struct lysc_node *node, const struct 
     else if (type->basetype == LY_TYPE_INST || value_type_is(type, "xpath"))
         fputs("a path to data", out);
     else if (!patterns || patterns[0]->inverted || !pattern_describe(out, patterns[0]->expr))
-        fputs("text", out);
+        fputs(any_text, out);
 }
 
 static void describe_bits(FILE *out, const struct lysc_type_bits *type)
@@ -297,9 +300,9 @@ static void write_rule(FILE *out, const struct lysc_node *node, const char *word
         strstr(message, "Unsatisfied length") ? schema_allowed(node, message) : NULL;
     AUTO_FREE char *may_be = value_describe(node);
     if (length) {
-        const bool any = !strcmp(may_be, "text");
+        const bool any = !strcmp(may_be, any_text);
         fprintf(out, ": it can be %s%s%s.", any ? "" : may_be, any ? "" : ", of ", length);
-    } else if (pattern && (pattern->inverted || !strcmp(may_be, "text"))) {
+    } else if (pattern && (pattern->inverted || !strcmp(may_be, any_text))) {
         fputs(pattern->inverted ? ": that text is not allowed. " : ". ", out);
         write_unfolded(out, node->dsc ? node->dsc : "");
     } else if (value_units(node) &&
