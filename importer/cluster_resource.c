@@ -1,7 +1,6 @@
 /*
  * Helpers for importing the resources of a cluster.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
  */
 #include <libyang/libyang.h>
 #include <stdint.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"

@@ -4,8 +4,6 @@
 #include "cli/configure/complete.h"
 
 #include <ctype.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"

@@ -2,7 +2,6 @@
  * The commands history and rollback, and the comparison with an old revision.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"

@@ -2,7 +2,6 @@
  * The command load, which turns a file of configuration lines, JSON or XML into an edit of the
  * candidate.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"

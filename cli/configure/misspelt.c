@@ -1,6 +1,5 @@
 #include "cli/configure/misspelt.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"

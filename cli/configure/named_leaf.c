@@ -3,7 +3,6 @@
  */
 #include "cli/configure/named_leaf.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli/grammar/place.h"

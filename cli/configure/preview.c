@@ -2,7 +2,6 @@
 
 #include <net/if.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/cleanup_tree.h"

@@ -4,7 +4,6 @@
  * (agent/transaction/renames.h).
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"

@@ -3,7 +3,6 @@
  * candidate, or has a private candidate.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli/configure/configure.h"

@@ -2,7 +2,6 @@
  * The commands config and compare, which print the configuration and its differences as lines.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"

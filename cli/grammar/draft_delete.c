@@ -1,7 +1,6 @@
 /*
  * Parse lines of words that delete configuration.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli/grammar/draft.h"

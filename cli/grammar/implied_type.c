@@ -3,8 +3,6 @@
  */
 #include "cli/grammar/implied_type.h"
 
-#include <stdlib.h>
-
 #include "cli/grammar/place.h"
 
 /* A type that the user has not given has this address in `priv`. */

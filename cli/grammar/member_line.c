@@ -1,7 +1,6 @@
 #include "cli/grammar/member_line.h"
 
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define MODULE "noria-group-sync"

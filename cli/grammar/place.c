@@ -3,7 +3,6 @@
  */
 #include "cli/grammar/place.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"

@@ -1,8 +1,6 @@
 #include "cli/grammar/rename.h"
 
 #include <fnmatch.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"

@@ -1,6 +1,5 @@
 #include "cli/grammar/renamed.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/schema/identities.h"

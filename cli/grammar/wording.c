@@ -4,7 +4,6 @@
 #include "cli/grammar/wording.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"

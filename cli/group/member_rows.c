@@ -4,7 +4,6 @@
  */
 #include <stddef.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"
@@ -139,14 +138,12 @@ void group_warn_of_forwarding(struct session *session, const char *command, cons
             command, there, there);
 }
 
-/*
- * Return the path of a filter's innermost node. The caller frees it. Return NULL if out of memory.
- */
+/* Return the path of a filter's innermost node, which the caller frees, or NULL without a node. */
 static char *innermost_path(const struct lyd_node *node)
 {
     while (lyd_child_no_keys(node))
         node = lyd_child_no_keys(node);
-    return lyd_path(node, LYD_PATH_STD, NULL, 0);
+    return node ? allocated(lyd_path(node, LYD_PATH_STD, NULL, 0)) : NULL;
 }
 
 /* Return whether the rest of a path, such as "/weight" or "/module:group[.='a']", names a leaf. */

@@ -1,7 +1,6 @@
 /*
  * The command 'noria alarms', which shows the active alarms.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"
@@ -31,7 +30,7 @@ static void add_alarm(struct table *table, const struct lyd_node *alarm, int sev
     AUTO_FREE char *resource = path_name(data_text(alarm, "resource"), false);
     table_cell(table, severity ? WARNING : BAD, "%s", data_text(alarm, "perceived-severity"));
     table_cell(table, PLAIN, "%s", format_age(data_text(alarm, "last-raised")).text);
-    table_cell(table, STRONG, "%s", resource ? resource : "");
+    table_cell(table, STRONG, "%s", resource);
     table_cell(table, PLAIN, "%s", data_identity(alarm, "alarm-type-id"));
     table_cell(table, PLAIN, "%s", data_text(alarm, "alarm-text"));
 }

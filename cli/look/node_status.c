@@ -3,7 +3,6 @@
  * faults and notices.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/path_name.h"
@@ -150,7 +149,7 @@ static void show_list(const struct view_status *node_status, const struct look_c
                    notes                              ? condition->nature
                    : condition->tone == TONE_CRITICAL ? "critical"
                                                       : "warning");
-        table_cell(table, STRONG, "%s", name ? name : "");
+        table_cell(table, STRONG, "%s", name);
         table_cell(table, PLAIN, "%s", notes ? condition->state : condition->kind);
         table_cell(table, PLAIN, "%s", condition->text);
     }

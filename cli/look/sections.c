@@ -17,13 +17,12 @@ static void add_cell(struct table *table, const struct view_row *row,
                      const struct view_column *column)
 {
     AUTO_FREE char *text = view_cell(row, column);
-    const char *shown = text ? text : "";
     table_cell(table,
                column->ink == INK_NAME     ? STRONG
                : column->ink == INK_STATE  ? look_colour_of(row->standing.tone)
-               : column->ink == INK_STATUS ? look_colour_of(view_tone(shown))
+               : column->ink == INK_STATUS ? look_colour_of(view_tone(text))
                                            : PLAIN,
-               "%s", shown);
+               "%s", text);
 }
 
 void show_rows(const struct view_column *columns, const struct view_row *rows, size_t count)
@@ -51,7 +50,7 @@ static void show_table(const struct view_section *section, const struct view_tab
         show_rows(table->columns, rows->list, count);
     for (size_t i = 0; table->line && i < count; i++) {
         AUTO_FREE char *line = view_text(&rows->list[i], table->line);
-        terminal_print(look_colour_of(rows->list[i].standing.tone), "%s\n", line ? line : "");
+        terminal_print(look_colour_of(rows->list[i].standing.tone), "%s\n", line);
     }
     if (count < rows->count)
         terminal_print(FAINT, "and %zu more%s%s%s\n", rows->count - count, table->more,

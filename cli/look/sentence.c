@@ -3,7 +3,6 @@
  */
 #include "cli/look/sentence.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "agent/schema/libyang_fields.h"

@@ -143,7 +143,7 @@ static void write_headline(FILE *out, const struct node_state *state, enum tone 
     fputs(view_headline(&state->node_status, tone), out);
     if (!state->node_status.node && state->node_status.count) {
         AUTO_FREE char *resource = path_name(state->node_status.conditions->resource, false);
-        fprintf(out, ": %s (%s)", resource ? resource : "", state->node_status.conditions->kind);
+        fprintf(out, ": %s (%s)", resource, state->node_status.conditions->kind);
     }
     if (alarms)
         fprintf(out, ", %zu %s", alarms, alarms == 1 ? "alarm" : "alarms");

@@ -1,8 +1,6 @@
 /*
  * noria call: invoke any RPC or action of the YANG modules, using only the schema.
  */
-#include <stdlib.h>
-#include <string.h>
 
 #include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"

@@ -3,9 +3,6 @@
  */
 #include "cli/operate/operate.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
 #include "cli/terminal.h"
 #include "view/data.h"
 #include "view/format.h"

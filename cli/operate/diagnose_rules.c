@@ -3,7 +3,6 @@
  * nftables rules.
  */
 #include <inttypes.h>
-#include <string.h>
 
 #include "base/text.h"
 #include "cli/operate/diagnosis.h"

@@ -3,7 +3,6 @@
  * like pacemaker's fencing levels. Each method names fence devices, together with their parameters
  * for that node.
  */
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 

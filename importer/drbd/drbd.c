@@ -3,9 +3,6 @@
  */
 #include "importer/drbd/drbd.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "base/string_match.h"
 
 /* The kinds of statement in a resource, or in the "common" section that resources inherit from. */

@@ -7,7 +7,6 @@
  * out.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/array.h"
 #include "importer/drbd/drbd.h"

@@ -4,7 +4,6 @@
 #include "importer/drbd/drbd_token.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/string_match.h"

@@ -2,7 +2,6 @@
  * Import ha.cf(5) and the haresources file next to it. The result is either the same Heartbeat
  * cluster, or a corosync and pacemaker cluster.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -2,7 +2,6 @@
  * Correct keepalived's health checks, and report where their results can differ in Noria.
  */
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "importer/check.h"

@@ -1,7 +1,6 @@
 /*
  * keepalived's settings of all: what they become, and what to do instead.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "importer/keepalived/keepalived.h"

@@ -1,7 +1,6 @@
 /*
  * keepalived's e-mail: who gets it, how it is sent, and about what.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/string_match.h"

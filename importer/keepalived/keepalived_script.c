@@ -1,7 +1,6 @@
 /*
  * keepalived's scripts of virtual servers and real servers.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/string_match.h"

@@ -1,7 +1,6 @@
 /*
  * keepalived's virtual_server and virtual_server_group.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

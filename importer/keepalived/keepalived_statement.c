@@ -1,7 +1,6 @@
 /*
  * Statements of keepalived.conf(5), and tables of keywords that say what becomes of them.
  */
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
