@@ -76,7 +76,7 @@ static enum outcome append(struct journal *journal, const struct snapshot *befor
 {
     CLEANUP(change_set_free) struct change_set changes = {0};
     size_t kept = 0;
-    change_set_make(before, after, &changes, NULL);
+    change_set_make(before, after, &changes);
     for (size_t i = 0; i < changes.count; i++)
         if (changes.changes[i].unit->config)
             changes.changes[kept++] = changes.changes[i];

@@ -241,8 +241,8 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
         return outcome;
     judge_state_folder(agent);
     crashes_start(agent);
-    readiness_start(agent, NULL);
-    steering_start(agent, NULL);
+    readiness_start(agent);
+    steering_start(agent);
     outcome = backends_start(agent, err);
     if (outcome == DONE)
         rollback_alarms_start(agent);

@@ -5,17 +5,16 @@
 /* Elements that the first room is for. */
 #define FIRST_ROOM 4
 
-bool array_grow(void *array, size_t count, size_t *room, size_t size)
+void array_grow(void *array, size_t count, size_t *room, size_t size)
 {
     void *elements;
     if (count < *room)
-        return true;
+        return;
     *room = *room ? *room * 2 : FIRST_ROOM;
     /* By memcpy(), since a pointer to a T * is no pointer to a void *. */
     memcpy(&elements, array, sizeof(elements));
     elements = xreallocarray(elements, *room, size);
     memcpy(array, &elements, sizeof(elements));
-    return true;
 }
 
 size_t array_lower_bound(const void *key, const void *array, size_t count, size_t size,

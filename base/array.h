@@ -21,7 +21,7 @@
  * @param[in,out] room The capacity, in elements.
  * @param size The size of an element, in bytes.
  */
-bool array_grow(void *array, size_t count, size_t *room, size_t size);
+void array_grow(void *array, size_t count, size_t *room, size_t size);
 
 /**
  * Append an element, which is the last argument, with array_grow(). The other arguments are the

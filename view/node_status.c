@@ -113,7 +113,7 @@ bool view_status_is_cut(const struct lyd_node *node)
     return data_find(node, "number-of-notes") && lacks_entries(node);
 }
 
-bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
+void view_status_read(struct view_status *node_status, const struct lyd_node *node,
                       const struct lyd_node *conditions, const struct lyd_node *alarms)
 {
     *node_status = (struct view_status){.node = data_find(node, "status") ? node : NULL};
@@ -132,7 +132,6 @@ bool view_status_read(struct view_status *node_status, const struct lyd_node *no
     for (size_t i = 0; i < node_status->count; i++)
         node_status->by_path[i] = &node_status->conditions[i];
     qsort(node_status->by_path, node_status->count, sizeof(struct view_condition *), compare_paths);
-    return true;
 }
 
 void view_status_free(struct view_status *node_status)

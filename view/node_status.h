@@ -85,9 +85,8 @@ struct view_standing {
  *     be truncated.
  * @param alarms /ietf-alarms:alarms. Its active alarms serve as the conditions if `node` has no
  *     status.
- * @return Always true.
  */
-bool view_status_read(struct view_status *node_status, const struct lyd_node *node,
+void view_status_read(struct view_status *node_status, const struct lyd_node *node,
                       const struct lyd_node *conditions, const struct lyd_node *alarms);
 
 /** Free what a view_status owns, and leave it empty. */

@@ -155,7 +155,7 @@ enum outcome access_check_changes(struct access *access, const struct snapshot *
     if (access->all)
         return DONE;
     enum outcome outcome = DONE;
-    change_set_make(before, after, &changes, NULL);
+    change_set_make(before, after, &changes);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++)
         outcome = check_change(access, &changes.changes[i], err);
     change_set_free(&changes);
@@ -169,7 +169,7 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
     struct change_set changes = {0};
     enum outcome outcome = DONE;
     if (!access->all)
-        change_set_make(before, after, &changes, NULL);
+        change_set_make(before, after, &changes);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
         const struct change *change = &changes.changes[i];
         const struct entry *row = change->after ? change->after : change->before;

@@ -149,7 +149,7 @@ enum outcome access_keep_unread(struct access *access, const struct schema *sche
     if (access->all)
         return DONE;
     enum outcome outcome = DONE;
-    change_set_make(before, *after, &changes, NULL);
+    change_set_make(before, *after, &changes);
     AUTO_FREE struct entry **kept = xcalloc(changes.count, sizeof(*kept));
     for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
         const struct change *change = &changes.changes[i];

@@ -185,7 +185,7 @@ enum outcome restore_check_group(const struct restore *restore, struct error *er
     if (replica_has_company(agent))
         outcome = transaction_validate(agent->schema, running, restore->snapshot, &valid, err);
     if (valid)
-        change_set_make(running, valid, &changes, NULL);
+        change_set_make(running, valid, &changes);
     if (differ_in_shared(transactions_view(agent->transactions)->sharing, &changes))
         outcome =
             refuse(err, TAG_OPERATION_FAILED, NULL,

@@ -55,9 +55,8 @@ void metric_set_histogram(double *row, const struct histogram *histogram, double
     row[2 + METRIC_BUCKETS] = histogram->sum;
 }
 
-enum outcome metric_table_read(struct backend *backend, const struct metric_source *source,
-                               const struct snapshot *running, struct metric_table *table,
-                               struct error *err)
+void metric_table_read(struct backend *backend, const struct metric_source *source,
+                       const struct snapshot *running, struct metric_table *table)
 {
     *table = (struct metric_table){.since = table->since, .source = source};
     while (source->metrics[table->width].name)
@@ -68,7 +67,6 @@ enum outcome metric_table_read(struct backend *backend, const struct metric_sour
                     error_message(&cause));
         table->partial = true;
     }
-    return DONE;
 }
 
 void metric_table_free(struct metric_table *table)

@@ -188,11 +188,9 @@ double *metric_table_add(struct metric_table *table, const char *const *labels);
  * that the other values are still shown.
  * @param[in,out] table Must be empty except for its field `since`. Free it with
  *     metric_table_free().
- * @return Always DONE.
  */
-enum outcome metric_table_read(struct backend *backend, const struct metric_source *source,
-                               const struct snapshot *running, struct metric_table *table,
-                               struct error *err);
+void metric_table_read(struct backend *backend, const struct metric_source *source,
+                       const struct snapshot *running, struct metric_table *table);
 
 /** Free what a table owns, and empty it. */
 void metric_table_free(struct metric_table *table);

@@ -292,7 +292,7 @@ enum outcome member_rows_settle(const struct schema *schema, const struct snapsh
     if (!member_rows_exist(schema, *target))
         return DONE;
     enum outcome outcome = DONE;
-    change_set_make(base, *target, &changes, NULL);
+    change_set_make(base, *target, &changes);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++) {
         const struct change *change = &changes.changes[i];
         orphans.entry = change->after;

@@ -109,7 +109,7 @@ bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *o
 {
     struct change_set set;
     bool differ = false;
-    change_set_make(one, other, &set, NULL);
+    change_set_make(one, other, &set);
     for (size_t i = 0; !differ && i < set.count; i++) {
         const struct change *change = &set.changes[i];
         differ = !change->before || !change->after ||
@@ -453,7 +453,7 @@ enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot 
         *merged = snapshot_ref(ours);
         return DONE;
     }
-    change_set_make(base, ours, &changes, NULL);
+    change_set_make(base, ours, &changes);
     struct edits edits = {.puts = xcalloc(changes.count, sizeof(struct entry *)),
                           .dels = xcalloc(changes.count, sizeof(struct entry *))};
     const enum outcome outcome = merge_changes(&changes, theirs, conflict, &edits, err);

@@ -327,8 +327,8 @@ static size_t shared_run(const struct place *a, const struct place *b)
                : 0;
 }
 
-enum outcome change_set_make(const struct snapshot *before, const struct snapshot *after,
-                             struct change_set *set, struct error *err)
+void change_set_make(const struct snapshot *before, const struct snapshot *after,
+                     struct change_set *set)
 {
     size_t room = 0, shared;
     struct place b = begin(before), a = begin(after);
@@ -347,7 +347,6 @@ enum outcome change_set_make(const struct snapshot *before, const struct snapsho
         advance(&b, order <= 0);
         advance(&a, order >= 0);
     }
-    return DONE;
 }
 
 void change_set_free(struct change_set *set)

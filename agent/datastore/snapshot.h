@@ -179,10 +179,10 @@ struct snapshot *snapshot_with(const struct snapshot *base, struct entry *const 
 
 /**
  * Find the entries that differ between two snapshots, by comparing pointers. Free the result with
- * change_set_free(). @return Always DONE.
+ * change_set_free().
  */
-enum outcome change_set_make(const struct snapshot *before, const struct snapshot *after,
-                             struct change_set *set, struct error *err);
+void change_set_make(const struct snapshot *before, const struct snapshot *after,
+                     struct change_set *set);
 
 /** Free what a change set owns, and empty it. */
 void change_set_free(struct change_set *set);

@@ -150,14 +150,13 @@ const char *verdict_status_name(enum node_status status)
     return status_names[status];
 }
 
-bool verdict_read(struct agent *agent, struct verdict *verdict)
+void verdict_read(struct agent *agent, struct verdict *verdict)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     struct findings *findings = findings_collect(agent, running);
     verdict->status = findings_status(findings);
     memcpy(verdict->summary, write_summary(findings).line, sizeof(verdict->summary));
     findings_free(findings);
-    return true;
 }
 
 /* The YANG lists of conditions and alarms. */

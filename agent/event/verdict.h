@@ -29,8 +29,8 @@ struct verdict {
     char summary[VERDICT_SUMMARY_SIZE];
 };
 
-/** Find the node's status now. @return Always true. */
-bool verdict_read(struct agent *agent, struct verdict *verdict);
+/** Find the node's status now. */
+void verdict_read(struct agent *agent, struct verdict *verdict);
 
 /** Return the name that a status has in the YANG module, as a static string. */
 const char *verdict_status_name(enum node_status status);

@@ -62,8 +62,7 @@ static json_t *judge_node(struct agent *agent)
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const size_t servers = lookup_list(agent->schema, running, GROUP_SERVERS).count;
     struct verdict verdict;
-    if (!verdict_read(agent, &verdict))
-        return NULL;
+    verdict_read(agent, &verdict);
     return json_pack("{ss ss sI sI so*}", "verdict", verdict_status_name(verdict.status), "summary",
                      verdict.summary, "alarms", count_alarms(agent), "virtual-servers",
                      (json_int_t)servers, GROUP_ADDRESSES,

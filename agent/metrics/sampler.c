@@ -93,7 +93,7 @@ static enum outcome sample_source(struct backend *backend, const struct metric_s
     CLEANUP(metric_table_free)
     struct metric_table table = {.since = sample->moment, .source = source};
     if (sample->whole || !source->costly)
-        metric_table_read(backend, source, sampling->running, &table, NULL);
+        metric_table_read(backend, source, sampling->running, &table);
     const struct sampled_source sampled = {
         .source = source,
         .names = resource_names_of(&table, before ? before->sources[sample->count].names : NULL),

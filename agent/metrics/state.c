@@ -78,7 +78,7 @@ static enum outcome add_source(struct backend *backend, const struct metric_sour
                   is_wanted(reading, name_of(source, &source->metrics[table.width], name));
     }
     if (wanted && (!source->costly || reading->choice->named))
-        metric_table_read(backend, source, reading->request->running, &table, NULL);
+        metric_table_read(backend, source, reading->request->running, &table);
     for (size_t i = 0; wanted && i < table.width; i++)
         add_metric(reading, &table, i);
     return DONE;

@@ -65,15 +65,13 @@ void orders_give_call(struct orders *orders, const char *target, const struct or
     orders_give(orders, target, order, answer, call);
 }
 
-enum outcome order_add_state(const struct order *order, const char *kind, struct lyd_node *node,
-                             struct error *err)
+void order_add_state(const struct order *order, const char *kind, struct lyd_node *node)
 {
     if (order->kind == ORDER_NONE)
-        return DONE;
+        return;
     state_put(node, "order/kind", kind);
     state_put(node, "order/owner", *order->owner ? order->owner : NULL);
     state_put(node, "order/reason", *order->reason ? order->reason : NULL);
     state_put_time(node, "order/since", order->since);
     state_put_time(node, "order/until", term_end(order->since, order->until));
-    return DONE;
 }

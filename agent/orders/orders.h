@@ -221,9 +221,7 @@ enum outcome order_of_call(struct backend_call *call, unsigned kind, struct orde
  * the same YANG module. Its leaves are kind, owner, reason, since and until. Nothing is added for
  * ORDER_NONE. Any thread.
  * @param kind The name of the order's kind in the YANG model.
- * @return Always DONE.
  */
-enum outcome order_add_state(const struct order *order, const char *kind, struct lyd_node *node,
-                             struct error *err);
+void order_add_state(const struct order *order, const char *kind, struct lyd_node *node);
 
 #endif

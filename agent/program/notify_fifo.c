@@ -135,9 +135,8 @@ static struct notify_fifos *new_fifos(const struct backend *backend,
     return fifos;
 }
 
-enum outcome notify_fifos_open(const struct backend *backend, const struct notify_fifo_list *list,
-                               const struct snapshot *running, struct notify_fifos **fifos,
-                               struct error *err)
+void notify_fifos_open(const struct backend *backend, const struct notify_fifo_list *list,
+                       const struct snapshot *running, struct notify_fifos **fifos)
 {
     struct notify_fifos *made = *fifos = new_fifos(backend, list, running);
     for (size_t i = 0; i < made->count; i++)
@@ -145,7 +144,6 @@ enum outcome notify_fifos_open(const struct backend *backend, const struct notif
             log_warning(made->area, "cannot open the FIFO %s: %s",
                         leaf_value(made->list[i].entry->node, "path"), strerror(errno));
     start_readers(made);
-    return DONE;
 }
 
 enum outcome notify_fifos_plan(const struct backend *backend, const struct notify_fifo_list *list,

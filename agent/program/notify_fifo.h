@@ -24,11 +24,9 @@ struct notify_fifo_list {
  * At the agent's start, open the FIFOs and start their readers. A FIFO that cannot be opened now is
  * tried again with each line.
  * @param[out] fifos To be freed with notify_fifos_free().
- * @return Always DONE.
  */
-enum outcome notify_fifos_open(const struct backend *backend, const struct notify_fifo_list *list,
-                               const struct snapshot *running, struct notify_fifos **fifos,
-                               struct error *err);
+void notify_fifos_open(const struct backend *backend, const struct notify_fifo_list *list,
+                       const struct snapshot *running, struct notify_fifos **fifos);
 
 /**
  * Open the FIFOs that the changes lead to. Their readers do not start yet.

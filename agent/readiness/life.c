@@ -18,7 +18,7 @@ static void open_timer(struct services *services, uv_timer_t *timer)
     services->holders++;
 }
 
-enum outcome readiness_start(struct agent *agent, struct error *err)
+void readiness_start(struct agent *agent)
 {
     struct services *services = xcalloc(1, sizeof(*services));
     agent->services = services;
@@ -36,7 +36,6 @@ enum outcome readiness_start(struct agent *agent, struct error *err)
     services->renames = (struct rename_follower){.told = services_renamed, .arg = services};
     renames_follow(agent->transactions, &services->renames);
     services_duty_open(services);
-    return DONE;
 }
 
 void services_release(struct services *services)

@@ -11,9 +11,8 @@ extern const struct backend_ops readiness_backend;
 
 /**
  * Load the stored maintenance state, and set agent->services. Call it before the backends start.
- * @return Always DONE.
  */
-enum outcome readiness_start(struct agent *agent, struct error *err);
+void readiness_start(struct agent *agent);
 
 /**
  * Wait for a running readiness assessment to finish, and start no more. Call it before the backends

@@ -58,7 +58,7 @@ bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
                        const struct snapshot *other)
 {
     CLEANUP(change_set_free) struct change_set changes = {0};
-    change_set_make(own, other, &changes, NULL);
+    change_set_make(own, other, &changes);
     for (size_t i = 0; i < changes.count; i++)
         if (!is_addition(schema, &changes, &changes.changes[i]))
             return false;

@@ -70,7 +70,7 @@ enum outcome replica_check_values(struct replica *replica,
                                   const struct transaction_request *request, struct error *err)
 {
     CLEANUP(change_set_free) struct change_set changes = {0};
-    change_set_make(request->base, request->target, &changes, NULL);
+    change_set_make(request->base, request->target, &changes);
     return check_values(replica, request, &changes, err);
 }
 
@@ -149,7 +149,7 @@ enum outcome replica_check_members(struct replica *replica,
     CLEANUP(change_set_free) struct change_set changes = {0};
     const bool guarded = request->rollback == ROLLBACK_NONE;
     enum outcome outcome = DONE;
-    change_set_make(request->base, request->target, &changes, NULL);
+    change_set_make(request->base, request->target, &changes);
     for (size_t i = 0; guarded && i < changes.count && outcome == DONE; i++) {
         outcome = check_nodes(replica, &changes, &changes.changes[i], err);
         if (outcome == DONE)

@@ -450,7 +450,7 @@ static size_t find_old_values(struct comparison *comparison, const struct snapsh
 static void compare(struct comparison *comparison)
 {
     CLEANUP(change_set_free) struct change_set changes = {0};
-    change_set_make(comparison->own, comparison->group, &changes, NULL);
+    change_set_make(comparison->own, comparison->group, &changes);
     for (size_t i = 0; i < changes.count && !comparison->failed; i++)
         compare_change(comparison, &changes.changes[i]);
 }

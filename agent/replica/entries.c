@@ -32,7 +32,7 @@ bool shared_changes_find(const struct effective_view *view, const struct snapsho
     CLEANUP(change_set_free) struct change_set set = {0};
     *changes = (struct shared_changes){0};
     bool failed = false;
-    change_set_make(before, after, &set, NULL);
+    change_set_make(before, after, &set);
     for (size_t i = 0; i < set.count && !failed; i++) {
         const struct change *change = &set.changes[i];
         const struct sharing_rule *rule = view->sharing->rules[change->unit->rank];

@@ -160,7 +160,7 @@ static void submit(struct membership_run *run, enum outcome outcome, struct erro
     if (outcome == DONE && run->deltas.failed)
         outcome = fail_memory(err);
     if (outcome == DONE)
-        confirmed_govern(&run->part, &run->request, NULL);
+        confirmed_govern(&run->part, &run->request);
     /* a dry run checks the engines too, since they may refuse */
     run->request.only_check = run->step && run->step->dry_run;
     if (outcome == DONE)

@@ -214,7 +214,7 @@ static void set_job_up(struct run *run)
     if (!late && run->reader.bad)
         fail(&run->error, TAG_OPERATION_FAILED, NULL, "The commit cannot be read.");
     else
-        confirmed_govern(&run->part, &run->job_request, &run->error);
+        confirmed_govern(&run->part, &run->job_request);
 }
 
 static void begin_job(struct run *run)

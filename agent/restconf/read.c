@@ -410,7 +410,7 @@ static void make_filter(const struct display *display, struct filter *filter)
 {
     const struct target *target = &display->request->target;
     struct rpc *rpc = &display->request->rpc;
-    filter_read_path(rpc->agent->schema, target->schema, target->tree, filter, &rpc->error);
+    filter_read_path(rpc->agent->schema, target->schema, target->tree, filter);
     if (!display->fields && !target->schema)
         return;
     if (display->fields)

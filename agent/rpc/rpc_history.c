@@ -99,7 +99,7 @@ enum outcome rpc_compare_revision(struct rpc *rpc)
     enum outcome outcome = fetch(rpc, &snapshot);
     if (outcome != DONE)
         return outcome;
-    change_set_make(snapshot, running, &changes, NULL);
+    change_set_make(snapshot, running, &changes);
     if (lyd_dup_single(rpc->request, NULL, 0, &rpc->output))
         return fail_memory(&rpc->error);
     outcome = print_side(rpc, &changes, false, "revision");

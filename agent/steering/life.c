@@ -62,7 +62,7 @@ static const struct state_file_type verdicts = {
     .read = read_verdicts,
 };
 
-enum outcome steering_start(struct agent *agent, struct error *err)
+void steering_start(struct agent *agent)
 {
     struct steering *steering = xcalloc(1, sizeof(*steering));
     uv_mutex_init(&steering->lock);
@@ -91,7 +91,6 @@ enum outcome steering_start(struct agent *agent, struct error *err)
     if (steering->table.records.count)
         log_info(AREA_STEERING, "restored check results and orders of %zu real servers",
                  steering->table.records.count);
-    return DONE;
 }
 
 void steering_stop(struct agent *agent)

@@ -84,10 +84,9 @@ static void check_servers(struct steering *steering, const struct entry *before,
 void steering_maintain(struct steering *steering, const struct change_set *changes)
 {
     struct change_set joined;
-    if (renames_join(changes, &joined, NULL) == DONE)
-        changes = &joined;
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct change *change = &changes->changes[i];
+    renames_join(changes, &joined);
+    for (size_t i = 0; i < joined.count; i++) {
+        const struct change *change = &joined.changes[i];
         if (change->after && !strcmp(change->unit->path, UNIT))
             check_servers(steering, change->before, change->after);
     }

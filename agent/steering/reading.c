@@ -59,7 +59,7 @@ bool steering_quorum_lost(struct agent *agent, const char *virtual_server)
     return lost;
 }
 
-bool steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
+void steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
                      size_t *count)
 {
     struct steering *steering = agent->steering;
@@ -67,7 +67,7 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
     *rows = NULL;
     *count = 0;
     if (!steering)
-        return true;
+        return;
     uv_mutex_lock(&steering->lock);
     const struct steering_service *service =
         steering_table_service(&steering->table, virtual_server);
@@ -81,7 +81,6 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
         ARRAY_APPEND(*rows, *count, room, row);
     }
     uv_mutex_unlock(&steering->lock);
-    return true;
 }
 
 static bool has_order(const struct steering_service *service, enum steering_order_kind kind)
@@ -92,14 +91,14 @@ static bool has_order(const struct steering_service *service, enum steering_orde
     return record;
 }
 
-bool steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
+void steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
                       size_t *count)
 {
     struct steering *steering = agent->steering;
     *names = NULL;
     *count = 0;
     if (!steering)
-        return true;
+        return;
     uv_mutex_lock(&steering->lock);
     const struct steering_table *table = &steering->table;
     const struct steering_service *at = NULL;
@@ -108,7 +107,6 @@ bool steering_ordered(struct agent *agent, enum steering_order_kind kind, char *
         if (has_order(at, kind))
             (*names)[(*count)++] = xstrdup(at->name);
     uv_mutex_unlock(&steering->lock);
-    return true;
 }
 
 void steering_names_free(char **names, size_t count)

@@ -344,7 +344,7 @@ void serving_add_state(struct steering *steering, struct lyd_node *server)
 {
     struct order order;
     orders_read(steering->serving->orders, leaf_value(server, "name"), &order);
-    order_add_state(&order, kinds[order.kind].name, server, NULL);
+    order_add_state(&order, kinds[order.kind].name, server);
 }
 
 /* Registering the backends' callbacks. */

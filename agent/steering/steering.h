@@ -167,9 +167,8 @@ struct steering_sum steering_sum(const struct steering_server *server);
  */
 const char *steering_order_name(enum steering_order_kind kind);
 
-/** Load the stored check results and operators' orders, and set agent->steering. The outcome is
- * always DONE. Core thread. */
-enum outcome steering_start(struct agent *agent, struct error *err);
+/** Load the stored check results and operators' orders, and set agent->steering. Core thread. */
+void steering_start(struct agent *agent);
 
 /**
  * Store pending changes, and free agent->steering. Call it after all subscribers (struct
@@ -205,9 +204,8 @@ struct steering_row {
  * List those real servers of a virtual server that are under an order, such as an operator's drain.
  * The list includes real servers that are no longer configured but still draining. Any thread.
  * @param[out] rows An array that the caller frees, or NULL if the list is empty.
- * @return Always true.
  */
-bool steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
+void steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
                      size_t *count);
 
 /**
@@ -215,9 +213,8 @@ bool steering_orders(struct agent *agent, const char *virtual_server, struct ste
  * drain) of the given kind. Any thread.
  * @param kind STEERING_ORDER_NONE matches every kind.
  * @param[out] names Free them with steering_names_free().
- * @return Always true.
  */
-bool steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
+void steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
                       size_t *count);
 
 /** Free a list of names. `names` may be NULL. */

@@ -500,15 +500,13 @@ void confirmed_add_state(struct confirmed *confirmed, struct lyd_node *agent)
     unconfirmed_add(&confirmed->shown, agent);
 }
 
-enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_request *request,
-                              struct error *err)
+void confirmed_govern(struct confirmed_part *part, struct transaction_request *request)
 {
     const struct commit_terms *terms = part->terms;
     request->hooks = &hooks;
     request->hook = part;
     if (terms && terms->confirmed && !part->persist)
         part->persist = xstrdup(terms->persist);
-    return DONE;
 }
 
 void confirmed_part_clear(struct confirmed_part *part)

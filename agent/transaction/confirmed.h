@@ -76,10 +76,8 @@ void confirmed_free(struct confirmed *confirmed);
  * thread.
  * @param part The caller fills in the fields up to `locks`. The struct must live as long as the
  *     request. Release it with confirmed_part_clear().
- * @return Always DONE.
  */
-enum outcome confirmed_govern(struct confirmed_part *part, struct transaction_request *request,
-                              struct error *err);
+void confirmed_govern(struct confirmed_part *part, struct transaction_request *request);
 
 /** Free what a struct confirmed_part owns. */
 void confirmed_part_clear(struct confirmed_part *part);

@@ -48,12 +48,12 @@ static enum outcome follow(struct member_check *check, const struct effective_vi
     CLEANUP(change_set_free) struct change_set changes = {0};
     CLEANUP(change_set_free) struct change_set effects = {0};
     AUTO_SNAPSHOT struct snapshot *effective = NULL;
-    change_set_make(check->running, running, &changes, NULL);
+    change_set_make(check->running, running, &changes);
     enum outcome outcome =
         effective_follow(view, &changes, check->effective, !check->has_rows, &effective, err);
     if (outcome != DONE)
         return outcome;
-    change_set_make(check->effective, effective, &effects, NULL);
+    change_set_make(check->effective, effective, &effects);
     outcome = indexes_change(&check->indexes, view->schema, &effects, err);
     if (outcome != DONE)
         return outcome;

@@ -91,7 +91,7 @@ static void free_private(struct private_candidate *own)
     free(own);
 }
 
-bool private_candidate_open(struct agent *agent, uint32_t session, const char *user)
+void private_candidate_open(struct agent *agent, uint32_t session, const char *user)
 {
     struct private_candidate *own = xmalloc(sizeof(*own));
     *own = (struct private_candidate){.session = session,
@@ -102,7 +102,6 @@ bool private_candidate_open(struct agent *agent, uint32_t session, const char *u
     own->next = all->first;
     all->first = own;
     uv_mutex_unlock(&all->lock);
-    return true;
 }
 
 void private_candidate_close(struct agent *agent, uint32_t session)
@@ -234,7 +233,7 @@ static enum outcome measure(const struct snapshot *base, const struct snapshot *
                             uint64_t *size, struct error *err)
 {
     CLEANUP(change_set_free) struct change_set changes = {0};
-    change_set_make(base, edited, &changes, NULL);
+    change_set_make(base, edited, &changes);
     *size = 0;
     for (size_t i = 0; i < changes.count; i++) {
         const char *text = changes.changes[i].after ? entry_text(changes.changes[i].after) : "";

@@ -23,10 +23,8 @@ struct private_candidates *private_candidates_new(void);
 /** Free the set of private candidates, after all sessions have ended. `all` may be NULL. */
 void private_candidates_free(struct private_candidates *all);
 
-/**
- * Give a session a private candidate, until private_candidate_close(). It always returns true.
- */
-bool private_candidate_open(struct agent *agent, uint32_t session, const char *user);
+/** Give a session a private candidate, until private_candidate_close(). */
+void private_candidate_open(struct agent *agent, uint32_t session, const char *user);
 
 /** Drop a session's private candidate with its edits, if it has one. */
 void private_candidate_close(struct agent *agent, uint32_t session);

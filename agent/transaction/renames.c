@@ -144,8 +144,7 @@ static size_t join_unit(struct change_set *joined, size_t first)
     return count;
 }
 
-enum outcome renames_join(const struct change_set *changes, struct change_set *joined,
-                          struct error *err)
+void renames_join(const struct change_set *changes, struct change_set *joined)
 {
     *joined = (struct change_set){.before = changes->before, .after = changes->after};
     joined->changes = xmemdup(changes->changes, changes->count * sizeof(*joined->changes));
@@ -157,7 +156,6 @@ enum outcome renames_join(const struct change_set *changes, struct change_set *j
         if (joined->changes[i].before || joined->changes[i].after)
             joined->changes[kept++] = joined->changes[i];
     joined->count = kept;
-    return DONE;
 }
 
 /* Subscribers to renames. */

@@ -19,10 +19,8 @@ struct transactions;
  * Copy a change set, replacing the deletion and the creation of each rename by a single change.
  * Pure function. Any thread.
  * @param[out] joined The copy. Free it with change_set_free().
- * @return Always DONE.
  */
-enum outcome renames_join(const struct change_set *changes, struct change_set *joined,
-                          struct error *err);
+void renames_join(const struct change_set *changes, struct change_set *joined);
 
 /** Return whether a change from renames_join() is a rename. */
 bool change_is_rename(const struct change *change);

@@ -67,7 +67,7 @@ static bool begin_transaction(struct waiter *waiter, const struct origin *origin
     waiter->request.finished = finished;
     waiter->request.arg = waiter;
     if (part)
-        confirmed_govern(part, &waiter->request, NULL);
+        confirmed_govern(part, &waiter->request);
     if (!agent_post(waiter->agent, submit, waiter)) {
         waiter->outcome = fail(waiter->error, TAG_RESOURCE_DENIED, NULL,
                                "The agent is stopping: try again later.");

@@ -40,7 +40,7 @@ enum outcome indexes_build(struct entry_indexes *indexes, const struct schema *s
     CLEANUP(change_set_free) struct change_set all = {0};
     enum outcome outcome = snapshot_new_empty(schema, &nothing, err);
     if (outcome == DONE) {
-        change_set_make(nothing, snapshot, &all, NULL);
+        change_set_make(nothing, snapshot, &all);
         outcome = indexes_change(indexes, schema, &all, err);
     }
     indexes->built = outcome == DONE;
@@ -193,7 +193,7 @@ static enum outcome find_effects(struct transaction *transaction, struct error *
         effective_follow(&view, &transaction->changes, transaction->replaced,
                          membership != MEMBERSHIP_STAYS, &transaction->effective, err);
     if (outcome == DONE)
-        change_set_make(transaction->replaced, transaction->effective, &transaction->effects, NULL);
+        change_set_make(transaction->replaced, transaction->effective, &transaction->effects);
     return outcome;
 }
 
@@ -203,7 +203,7 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
     transaction->after = snapshot_own(request->target);
     transaction->after->revision = request->base->revision + 1;
     transaction->after->committed = clock_now();
-    change_set_make(request->base, transaction->after, &transaction->changes, NULL);
+    change_set_make(request->base, transaction->after, &transaction->changes);
     transaction->changes.note = (struct commit_note){.user = request->user,
                                                      .protocol = request->protocol,
                                                      .host = request->host,
@@ -220,7 +220,7 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
     if (outcome != DONE)
         return outcome;
     share_out(transaction);
-    renames_join(&transaction->effects, &transaction->joined, NULL);
+    renames_join(&transaction->effects, &transaction->joined);
     return DONE;
 }
 

@@ -176,7 +176,7 @@ static void publish(struct transaction *transaction)
                             .session = transaction->request->session,
                             .host = transaction->request->host};
     struct change_set joined;
-    renames_join(&transaction->changes, &joined, NULL);
+    renames_join(&transaction->changes, &joined);
     joined.note = transaction->changes.note;
     if (transaction->changes.count)
         event_config_change(agent, &origin, "running", &joined);

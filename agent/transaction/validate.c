@@ -445,7 +445,7 @@ enum outcome transaction_validate(const struct schema *schema, const struct snap
 {
     struct change_set changes;
     struct verdict verdict = {0};
-    change_set_make(base, target, &changes, NULL);
+    change_set_make(base, target, &changes);
     make_room(&verdict, changes.count);
     const enum outcome outcome = validate_changes(schema, base, &changes, &verdict, err);
     if (outcome == DONE)

@@ -116,7 +116,7 @@ static void tell_startup(struct agent *agent, const struct origin *origin,
 {
     struct change_set changes = {0};
     if (before)
-        change_set_make(before, after, &changes, NULL);
+        change_set_make(before, after, &changes);
     leave_differences(&changes);
     if (!before || changes.count)
         event_config_change(agent, origin, "startup", &changes);

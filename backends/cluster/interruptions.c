@@ -243,7 +243,7 @@ enum outcome cluster_interruptions_add(struct backend_call *call, const struct c
     if (!survey.member_count)
         snprintf(survey.members[survey.member_count++].name, GROUP_NAME_SIZE, "%s",
                  transactions_view(agent->transactions)->member);
-    renames_join(changes, &survey.joined, NULL);
+    renames_join(changes, &survey.joined);
     bool done = true;
     EACH_ENTRY(agent->schema, changes->before, CLUSTER_VOLUME, entry)
         done = done && survey_entry(&survey, entry, add_volume) == DONE;

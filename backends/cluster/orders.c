@@ -356,8 +356,7 @@ void cluster_order_add(struct cluster *cluster, bool resource, const char *name,
                 newest = order;
         }
     }
-    order_add_state(&newest, (resource ? resource_kinds : node_kinds)[newest.kind].name, node,
-                    NULL);
+    order_add_state(&newest, (resource ? resource_kinds : node_kinds)[newest.kind].name, node);
 }
 
 /* Carrying out the YANG actions. */

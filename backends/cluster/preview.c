@@ -220,7 +220,7 @@ static enum outcome compare(struct asked *asked, struct error *err)
         outcome = transaction_validate(agent->schema, validation->base, candidate,
                                        &validation->target, err);
     if (outcome == DONE) {
-        change_set_make(validation->base, validation->target, &all, NULL);
+        change_set_make(validation->base, validation->target, &all);
         outcome = find_changes(asked, &all, err);
     }
     if (outcome == DONE)

@@ -225,7 +225,7 @@ enum outcome cluster_changes_begin(const struct schema *schema, const struct sna
     if (outcome == DONE)
         outcome = cluster_wanted(schema, after, &changes->after, err);
     if (outcome == DONE)
-        change_set_make(changes->before, changes->after, set, NULL);
+        change_set_make(changes->before, changes->after, set);
     for (size_t i = 0; outcome == DONE && i < set->count; i++)
         if (is_change(&set->changes[i]))
             set->changes[count++] = set->changes[i];

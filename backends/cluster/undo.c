@@ -59,7 +59,7 @@ static void find_changes(struct cluster *cluster)
     struct cluster_undo *undo = &cluster->undo;
     undo->after = agent_running(cluster->backend->agent);
     undo->before = cluster_unconfirmed_on(&undo->left, undo->after);
-    change_set_make(undo->before, undo->after, &undo->changes, NULL);
+    change_set_make(undo->before, undo->after, &undo->changes);
 }
 
 static void forget_left(struct cluster *cluster)

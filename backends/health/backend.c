@@ -91,7 +91,7 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
         return fail_memory(err);
     engine->running = snapshot_ref(running);
     engine->availability_file = availability_file_open(engine);
-    notify_fifos_open(backend, &health_fifo_list, running, &engine->fifos, err);
+    notify_fifos_open(backend, &health_fifo_list, running, &engine->fifos);
     health_set_marks(backend, lookup_container(backend->schema, running, MARKS));
     EACH_ENTRY(backend->schema, running, UNIT, entry) {
         struct health_service *service = NULL;

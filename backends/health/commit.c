@@ -85,7 +85,7 @@ void health_prepare(struct backend *backend, struct backend_step *step)
     struct change_set joined;
     const struct change_set *changes = &joined;
     enum outcome outcome = DONE;
-    renames_join(step->changes, &joined, NULL);
+    renames_join(step->changes, &joined);
     struct plan *plan = xcalloc(1, sizeof(*plan) + changes->count * sizeof(*plan->exchanges));
     for (size_t i = 0; i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))

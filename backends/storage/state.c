@@ -121,7 +121,7 @@ static void add_group(struct reading *reading, struct lyd_node *node)
     storage_runtime_read(reading->storage, group->name, &runtime);
     put_text(node, "fault", runtime.fault);
     if (runtime.order.kind)
-        order_add_state(&runtime.order, "stop", node, NULL);
+        order_add_state(&runtime.order, "stop", node);
     if (there) {
         put_text(node, "uuid", there->uuid);
         state_put_number(node, "size", there->size / MEBIBYTE);

@@ -185,7 +185,7 @@ static void add_resource(struct lyd_node *node, const struct volume *volume,
         add_services(node, runtime);
     }
     if (runtime && runtime->order.kind)
-        order_add_state(&runtime->order, volume_order_name(runtime->order.kind), node, NULL);
+        order_add_state(&runtime->order, volume_order_name(runtime->order.kind), node);
     add_peers(node, volume, resource, configured);
     if (!resource)
         return;

@@ -142,7 +142,7 @@ static enum outcome vrrp_start(struct backend *backend, const struct snapshot *r
     if (outcome != DONE) /* the agent does not start: what is on its loop is left to its end */
         return outcome;
     vrrp_guard_open(vrrp);
-    notify_fifos_open(backend, &vrrp_fifo_list, running, &vrrp->copies, NULL);
+    notify_fifos_open(backend, &vrrp_fifo_list, running, &vrrp->copies);
     vrrp->process.folder = vrrp->folder;
     vrrp_process_open(&vrrp->process);
     vrrp_account_open(vrrp);

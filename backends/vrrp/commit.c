@@ -227,7 +227,7 @@ static void rename_item(struct vrrp *vrrp, const struct entry *from, const struc
 static void rename_items(struct vrrp *vrrp, const struct change_set *changes, bool back)
 {
     struct change_set joined;
-    renames_join(changes, &joined, NULL);
+    renames_join(changes, &joined);
     for (size_t i = 0; i < joined.count; i++) {
         const struct change *change = &joined.changes[i];
         if (change_is_rename(change) && strcmp(change->unit->path, RENAMES_SERVER) != 0)

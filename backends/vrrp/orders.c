@@ -208,7 +208,7 @@ void vrrp_orders_open(struct vrrp *vrrp)
 
 void vrrp_order_add(const struct order *order, struct lyd_node *node)
 {
-    order_add_state(order, kinds[order->kind].name, node, NULL);
+    order_add_state(order, kinds[order->kind].name, node);
     if (order->kind == VRRP_ORDER_PRIORITY)
         state_put_number(node, "order/priority", (uint64_t)order->value);
 }

@@ -92,7 +92,7 @@ static void pacemakers_schema_says_what_is_wrong(void **unused)
                                        "<provider>x</provider><type>y</type></resource></cluster>");
     struct change_set changes;
     struct error error = {0};
-    assert_int_equal(change_set_make(before, after, &changes, &error), DONE);
+    change_set_make(before, after, &changes);
     assert_int_equal(cib_check(&changes, &error), REFUSED);
     assert_string_equal(error.path, "/noria-cluster:cluster/resource[name='web']");
     error_clear(&error);

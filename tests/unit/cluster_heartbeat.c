@@ -34,7 +34,7 @@ static void commit(const char *stored, const char *added, const char *reason)
     struct snapshot *before = snapshot_of(NULL, stored), *after = snapshot_of(before, added);
     struct change_set changes;
     struct error err = {0};
-    assert_int_equal(change_set_make(before, after, &changes, &err), DONE);
+    change_set_make(before, after, &changes);
     enum outcome outcome = heartbeat_check_settings(schema, &changes, &err);
     if (reason ? outcome != REFUSED || !err.path || !strstr(err.message, reason) : outcome != DONE)
         fail_msg("%s: %s", added, outcome == DONE ? "accepted" : err.message);

@@ -52,7 +52,7 @@ static const char *go_to(struct snapshot *after, const xmlDoc *base)
     struct change_set changes;
     struct error error = {0};
     struct cib cib;
-    assert_int_equal(change_set_make(running, after, &changes, &error), DONE);
+    change_set_make(running, after, &changes);
     cib_open(&cib, live);
     const struct cib_change change = {
         .schema = schema, .changes = &changes, .base = base, .exact = true};

@@ -218,7 +218,7 @@ static void only_values_change_without_a_base(void **unused)
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         struct snapshot *after = edited(running, cases[i].edit);
         struct change_set changes;
-        assert_int_equal(change_set_make(running, after, &changes, NULL), DONE);
+        change_set_make(running, after, &changes);
         assert_int_equal(cib_needs_base(&changes), cases[i].needs);
         change_set_free(&changes);
         snapshot_unref(after);

@@ -33,7 +33,7 @@ static int store(void **unused)
     after = given_snapshot(
         before, CLUSTER("<name nc:operation='delete'>shop</name>" RESOURCE("a", "Other") RESOURCE(
                     "c", "C") "<resource nc:operation='delete'><name>b</name></resource>"));
-    assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
+    change_set_make(before, after, &changes);
     assert_true(cluster_unconfirmed_add(&tried, &changes, "first"));
     assert_true(cluster_unconfirmed_add(&tried, &changes, "second"));
     assert_int_equal(cluster_unconfirmed_store(&tried, &none, folder, false, NULL), DONE);

@@ -46,7 +46,7 @@ static void check(struct cluster_volumes_change change, const char *from, const 
     struct snapshot *before = snapshot_of(from), *after = snapshot_of(to);
     struct change_set changes;
     struct error err = {0};
-    assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
+    change_set_make(before, after, &changes);
     change.schema = schema;
     change.changes = &changes;
     change.before = before;
@@ -115,7 +115,7 @@ static void only_a_service_that_stops_is_an_interruption(void **unused)
         struct snapshot *after = snapshot_of(cases[i].xml);
         struct change_set changes;
         size_t found = 0;
-        assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
+        change_set_make(before, after, &changes);
         for (size_t j = 0; j < changes.count; j++)
             found += cluster_volumes_find_interrupted(schema, after, &changes.changes[j]) != NULL;
         assert_int_equal(found, cases[i].interrupts);

@@ -53,7 +53,7 @@ static void test_two_cancel_while_the_rollback_begins_again(void **state)
     int first = -1, second = -1;
     struct confirmed_cancel one = {agent.confirmed, 1, NULL, answered, &first};
     struct confirmed_cancel other = {agent.confirmed, 1, NULL, answered, &second};
-    assert_int_equal(confirmed_govern(&part, &commit, NULL), DONE);
+    confirmed_govern(&part, &commit);
     finish(&commit, DONE, false);
     confirmed_cancel(&one);
     finish(submitted, FAILED, true); /* running was another one when its turn came */

@@ -182,7 +182,7 @@ static void an_edit_shares_what_it_does_not_touch(void **state)
                                  EDIT_MERGE, &edited, &error),
                      DONE);
     struct change_set changes;
-    assert_int_equal(change_set_make(base, edited, &changes, &error), DONE);
+    change_set_make(base, edited, &changes);
     assert_int_equal(changes.count, 1);
     assert_string_equal(changes.changes[0].after->key, "[name='b']");
     change_set_free(&changes);
@@ -193,7 +193,7 @@ static void an_edit_shares_what_it_does_not_touch(void **state)
                                  SERVERS SERVER(WEB "<scheduler nc:operation=\"remove\"/>") END,
                                  EDIT_MERGE, &edited, &error),
                      DONE);
-    assert_int_equal(change_set_make(base, edited, &changes, &error), DONE);
+    change_set_make(base, edited, &changes);
     assert_int_equal(changes.count, 0);
     change_set_free(&changes);
     snapshot_unref(edited);

@@ -150,14 +150,13 @@ static void own_events(void **state)
 /* Edits as "operation target", one a line; for a commit from one configuration to another. */
 static void expect_edits(const struct snapshot *before, const char *xml, const char *expected)
 {
-    struct error error = {0};
     struct change_set changes = {0};
     struct snapshot *after = given_snapshot(before, xml);
     struct event *event = NULL;
     uint64_t lost;
     char text[4096] = "";
     const struct lyd_node *node;
-    assert_int_equal(change_set_make(before, after, &changes, &error), DONE);
+    change_set_make(before, after, &changes);
     event_config_change(&agent, NULL, "running", &changes);
     assert_true(event_take(subscriber, &event, &lost));
     assert_non_null(strstr(event->xml, "<changed-by><server/></changed-by>"));

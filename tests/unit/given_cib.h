@@ -104,7 +104,7 @@ static inline bool plan(const struct snapshot *after, const xmlDoc *base)
     struct change_set changes;
     struct error error = {0};
     struct cib cib;
-    assert_int_equal(change_set_make(running, after, &changes, &error), DONE);
+    change_set_make(running, after, &changes);
     cib_open(&cib, live);
     const struct cib_change change = {schema, &changes, base, !base, base, 1000, true};
     enum outcome outcome = cib_check(&changes, &error);

@@ -81,7 +81,7 @@ static void make_notice(const struct snapshot *before, const struct snapshot *af
 {
     struct change_set changes;
     struct lyd_node *notice = NULL;
-    assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
+    change_set_make(before, after, &changes);
     assert_false(lyd_new_path(
         NULL, schema->ctx, "/ietf-netconf-notifications:netconf-config-change", NULL, 0, &notice));
     notice_add_edits(notice, &changes);

@@ -51,7 +51,7 @@ static struct snapshot *commit(struct journal *journal, struct snapshot *base, c
     struct change_set changes;
     struct snapshot *next = given_snapshot(base, xml);
     next->revision = base->revision + 1;
-    assert_int_equal(change_set_make(base, next, &changes, &error), DONE);
+    change_set_make(base, next, &changes);
     journal_number(journal, &changes);
     const struct change_set *const group[] = {&changes};
     assert_int_equal(journal_append(journal, group, 1, &error), DONE);
@@ -247,8 +247,8 @@ static void a_group_is_there_or_not_as_a_whole(void **state)
     two = given_snapshot(one, SERVERS SERVER("a", "2") SERVER("b", "3") END);
     one->revision = 1;
     two->revision = 2;
-    assert_int_equal(change_set_make(first, one, &changes[0], &error), DONE);
-    assert_int_equal(change_set_make(one, two, &changes[1], &error), DONE);
+    change_set_make(first, one, &changes[0]);
+    change_set_make(one, two, &changes[1]);
     journal_number(journal, &changes[0]);
     journal_number(journal, &changes[1]);
     const struct change_set *const group[] = {&changes[0], &changes[1]};

@@ -282,7 +282,7 @@ static bool check_merge(struct snapshot *sides[SIDES])
             clash |= check_node(models, line, conflict.entry);
     assert_true(conflict.entry || !clash);
     struct change_set between;
-    assert_int_equal(change_set_make(sides[OURS], sides[THEIRS], &between, NULL), DONE);
+    change_set_make(sides[OURS], sides[THEIRS], &between);
     for (size_t i = 0; i < between.count; i++)
         check_judged(sides[BASE], &between.changes[i]);
     change_set_free(&between);

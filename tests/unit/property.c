@@ -236,7 +236,7 @@ static enum outcome agents_verdict(const struct snapshot *edited, struct snapsho
     enum outcome outcome = transaction_validate(schema, running, edited, valid, err);
     if (outcome != DONE)
         return outcome;
-    assert_int_equal(change_set_make(running, *valid, &changes, err), DONE);
+    change_set_make(running, *valid, &changes);
     outcome = unique_apply(&unique_values, &changes, err);
     if (outcome == DONE) {
         outcome = references_apply(&references, schema, &changes, err);

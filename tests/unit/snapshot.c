@@ -41,7 +41,7 @@ static void assert_changes(const struct snapshot *before, const struct snapshot 
                            size_t expected)
 {
     struct change_set changes;
-    assert_int_equal(change_set_make(before, after, &changes, NULL), DONE);
+    change_set_make(before, after, &changes);
     assert_int_equal(changes.count, expected);
     change_set_free(&changes);
 }

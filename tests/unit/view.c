@@ -51,9 +51,8 @@ static struct given given(const char *xml)
     assert_int_equal(
         lyd_parse_data_mem(ctx, whole, LYD_XML, LYD_PARSE_OPAQ | LYD_PARSE_ONLY, 0, &made.tree), 0);
     free(whole);
-    assert_true(view_status_read(&made.node_status, data_find(made.tree, "verdict"),
-                                 data_find(made.tree, "conditions"),
-                                 data_find(made.tree, "alarms")));
+    view_status_read(&made.node_status, data_find(made.tree, "verdict"),
+                     data_find(made.tree, "conditions"), data_find(made.tree, "alarms"));
     return made;
 }
 

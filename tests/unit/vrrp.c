@@ -218,9 +218,8 @@ static void sliced(const char *before, const char *after, char *names)
 {
     struct vrrp_slice slice;
     struct change_set changes = {0};
-    struct error error = {0};
     struct snapshot *first = given_snapshot(NULL, before), *second = given_snapshot(first, after);
-    assert_int_equal(change_set_make(first, second, &changes, &error), DONE);
+    change_set_make(first, second, &changes);
     *names = '\0';
     if (!vrrp_slice_of(schema, &changes, &slice))
         strcpy(names, "all");

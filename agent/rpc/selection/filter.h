@@ -63,11 +63,9 @@ enum outcome filter_read_xpath(const struct schema *schema, const char *expressi
  * @param node The schema node. NULL selects all data.
  * @param tree The data nodes of the path from the top down: the node's ancestors, and perhaps the
  *     node itself. May be NULL.
- * @return Always DONE.
  */
-enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
-                              const struct lyd_node *tree, struct filter *filter,
-                              struct error *err);
+void filter_read_path(const struct schema *schema, const struct lysc_node *node,
+                      const struct lyd_node *tree, struct filter *filter);
 
 /**
  * Note that a path filter needs a node with its subtree. Call it for each such node, and then

@@ -21,8 +21,8 @@ static void want_instance(const struct unit *unit, const struct lyd_node *instan
     }
 }
 
-enum outcome filter_read_path(const struct schema *schema, const struct lysc_node *node,
-                              const struct lyd_node *tree, struct filter *filter, struct error *err)
+void filter_read_path(const struct schema *schema, const struct lysc_node *node,
+                      const struct lyd_node *tree, struct filter *filter)
 {
     const struct lysc_node *top = schema_child_towards(NULL, node);
     const struct lysc_node *child = top ? schema_child_towards(top, node) : NULL;
@@ -39,7 +39,6 @@ enum outcome filter_read_path(const struct schema *schema, const struct lysc_nod
         if (instance)
             want_instance(unit, instance, choice);
     }
-    return DONE;
 }
 
 void filter_want_part(struct filter *filter, const struct lysc_node *node)

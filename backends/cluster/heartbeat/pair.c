@@ -26,7 +26,7 @@ static const char *find_peer(const struct cluster_state *state)
 static bool changes_only_key(const struct heartbeat_pair_change *change)
 {
     CLEANUP(change_set_free) struct change_set all = {0};
-    change_set_make(change->changes->before, change->changes->after, &all, NULL);
+    change_set_make(change->changes->before, change->changes->after, &all);
     return all.count == 1 &&
            !heartbeat_text_differs(change->former[HEARTBEAT_HA_CF], change->files->ha_cf) &&
            !heartbeat_text_differs(change->former[HEARTBEAT_HARESOURCES],

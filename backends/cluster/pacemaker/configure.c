@@ -82,7 +82,7 @@ static void keep_past(struct configuration *configuration)
 static bool is_same_for_cib(const struct snapshot *one, const struct snapshot *other)
 {
     CLEANUP(change_set_free) struct change_set changes = {0};
-    change_set_make(one, other, &changes, NULL);
+    change_set_make(one, other, &changes);
     for (size_t i = 0; i < changes.count; i++) {
         const struct change *change = &changes.changes[i];
         if (cib_has(change->unit) &&

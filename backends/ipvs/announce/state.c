@@ -114,7 +114,7 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
     struct lyd_node *node = add_container(director, "announce");
     const struct ipvs_silence_wait progress =
         ipvs_director_drain_progress(engine->directors, engine->name);
-    order_add_state(&order, "drain", node, NULL);
+    order_add_state(&order, "drain", node);
     state_put_flag(node, "order/silent", progress.silent);
     state_put_number(node, "order/packets", progress.packets);
     return node ? DONE : fail_memory(err);
