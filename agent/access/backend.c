@@ -161,7 +161,7 @@ static enum outcome access_operational(struct backend *backend, const struct sta
     struct access_control *control = backend->data;
     for (size_t i = 0; i < request->count; i++)
         for (size_t c = 0; c < DENIED_COUNT; c++)
-            state_put_number(request->nodes[i], leaves[c], atomic_load(&control->denied[c]));
+            state_add_number(request->nodes[i], leaves[c], atomic_load(&control->denied[c]));
     return DONE;
 }
 

@@ -384,22 +384,4 @@ const struct backend_ops *backend_known(size_t number);
  */
 extern const struct backend_ops *const backend_stand_ins[];
 
-/**
- * Add a state leaf below a node. The leaf must belong to the node's module. A value that is invalid
- * for the leaf is logged and left out. Any thread, but only on nodes that the thread owns.
- * @param name The leaf's name, or a path to it through existing or new containers, such as
- *     "statistics/connections".
- * @return FAILED only if out of memory.
- */
-enum outcome state_add(struct lyd_node *node, const char *name, const char *value,
-                       struct error *err);
-
-/** Like state_add(), for a leaf of an integer type. */
-enum outcome state_add_number(struct lyd_node *node, const char *name, uint64_t value,
-                              struct error *err);
-
-/** Like state_add(), for a time given in nanoseconds since 1970 UTC. */
-enum outcome state_add_time(struct lyd_node *node, const char *name, int64_t nanoseconds,
-                            struct error *err);
-
 #endif

@@ -49,11 +49,11 @@ static void pick_entries(const struct agent *agent, const struct operational_wal
 
 static void add_backend_status(struct lyd_node *container, struct backend *backend)
 {
-    struct lyd_node *node = state_put_row(container, "backend", backend->ops->name, NULL);
+    struct lyd_node *node = state_add_row(container, "backend", backend->ops->name, NULL);
     uv_mutex_lock(&backend->lock);
-    state_put(node, "oper-status", backend->up ? "up" : "down");
-    state_put(node, "reason", backend->last_change ? backend->reason : "It is starting.");
-    state_put_time(node, "last-change", backend->last_change);
+    state_add(node, "oper-status", backend->up ? "up" : "down");
+    state_add(node, "reason", backend->last_change ? backend->reason : "It is starting.");
+    state_add_time(node, "last-change", backend->last_change);
     uv_mutex_unlock(&backend->lock);
 }
 
@@ -61,9 +61,9 @@ static void add_journal_state(const struct agent *agent, struct lyd_node *node)
 {
     struct journal_sizes sizes;
     journal_sizes(agent->journal, &sizes);
-    state_put_number(node, "journal/size", sizes.journal);
-    state_put_number(node, "journal/running-size", sizes.running);
-    state_put(node, "journal/lost-file", journal_loss(agent->journal));
+    state_add_number(node, "journal/size", sizes.journal);
+    state_add_number(node, "journal/running-size", sizes.running);
+    state_add(node, "journal/lost-file", journal_loss(agent->journal));
 }
 
 /* How long the lists are that have an entry for each instance. */
@@ -75,7 +75,7 @@ static void add_list_lengths(const struct agent *agent, const struct snapshot *r
         size_t count;
         snapshot_range(running, unit, &count);
         if (unit->list && count)
-            state_put_number(state_put_row(container, "configured-list", unit->path, NULL),
+            state_add_number(state_add_row(container, "configured-list", unit->path, NULL),
                              "entries", count);
     }
 }
@@ -87,12 +87,12 @@ static enum outcome add_agent_state(struct agent *agent, const struct snapshot *
     char digest[DIGEST_TEXT_SIZE];
     if (snapshot_digest(running, digest, err) != DONE)
         return FAILED;
-    state_put(node, "version", NORIA_VERSION);
-    state_put_time(node, "start-time", agent->started);
-    state_put_flag(node, "has-verdict", true);
-    state_put_number(node, "revision", running->revision);
-    state_put_time(node, "last-commit-time", running->committed);
-    state_put(node, "configuration-hash", digest);
+    state_add(node, "version", NORIA_VERSION);
+    state_add_time(node, "start-time", agent->started);
+    state_add_flag(node, "has-verdict", true);
+    state_add_number(node, "revision", running->revision);
+    state_add_time(node, "last-commit-time", running->committed);
+    state_add(node, "configuration-hash", digest);
     add_journal_state(agent, node);
     add_list_lengths(agent, running, node);
     for (size_t i = 0; i < agent->backend_count; i++)

@@ -52,7 +52,7 @@ static bool was_added(LY_ERR result, const struct lyd_node *parent, const char *
     return !result;
 }
 
-struct lyd_node *state_put_container(struct lyd_node *parent, const char *name)
+struct lyd_node *state_add_container(struct lyd_node *parent, const char *name)
 {
     struct lyd_node *container = NULL;
     if (!parent)
@@ -61,7 +61,7 @@ struct lyd_node *state_put_container(struct lyd_node *parent, const char *name)
     return was_added(result, parent, name, NULL) ? container : NULL;
 }
 
-struct lyd_node *state_put_row(struct lyd_node *parent, const char *list, const char *key,
+struct lyd_node *state_add_row(struct lyd_node *parent, const char *list, const char *key,
                                const char *second)
 {
     struct lyd_node *row = NULL;
@@ -80,7 +80,7 @@ static struct lyd_node *container_of(struct lyd_node *parent, const char *name, 
             !child->schema->name[length])
             return child;
     snprintf(whole, sizeof(whole), "%.*s", (int)length, name);
-    return state_put_container(parent, whole);
+    return state_add_container(parent, whole);
 }
 
 static void add_leaf(struct lyd_node *parent, const char *name, const char *value,
@@ -96,18 +96,18 @@ static void add_leaf(struct lyd_node *parent, const char *name, const char *valu
     was_added(result, parent, name, value);
 }
 
-void state_put(struct lyd_node *parent, const char *name, const char *value)
+void state_add(struct lyd_node *parent, const char *name, const char *value)
 {
     if (value)
         add_leaf(parent, name, value, false);
 }
 
-void state_put_flag(struct lyd_node *parent, const char *name, bool value)
+void state_add_flag(struct lyd_node *parent, const char *name, bool value)
 {
-    state_put(parent, name, value ? "true" : "false");
+    state_add(parent, name, value ? "true" : "false");
 }
 
-void state_put_number(struct lyd_node *parent, const char *name, uint64_t value)
+void state_add_number(struct lyd_node *parent, const char *name, uint64_t value)
 {
     /* A large read makes 100,000s of these: no printf() here, and none in libyang after it. */
     char text[24], *at = text + sizeof(text);
@@ -118,9 +118,9 @@ void state_put_number(struct lyd_node *parent, const char *name, uint64_t value)
     add_leaf(parent, name, at, true);
 }
 
-void state_put_time(struct lyd_node *parent, const char *name, int64_t nanoseconds)
+void state_add_time(struct lyd_node *parent, const char *name, int64_t nanoseconds)
 {
     char text[CLOCK_TEXT_SIZE];
     if (nanoseconds)
-        state_put(parent, name, clock_text(clock_restated(nanoseconds), text));
+        state_add(parent, name, clock_text(clock_restated(nanoseconds), text));
 }

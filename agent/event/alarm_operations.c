@@ -15,7 +15,7 @@
 
 static void answer_count(struct backend_call *call, const char *leaf, size_t count)
 {
-    state_put_number(call->reply, leaf, count);
+    state_add_number(call->reply, leaf, count);
     call_done(call, DONE);
 }
 

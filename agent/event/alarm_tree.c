@@ -67,7 +67,7 @@ const char *alarm_type_of(const char *name)
 static void add_time(struct lyd_node *node, const char *name, int64_t time)
 {
     char text[CLOCK_TEXT_SIZE];
-    state_put(node, name, clock_text(time, text));
+    state_add(node, name, clock_text(time, text));
 }
 
 /* The leaf that noria-alarms adds to ietf-alarms. */
@@ -82,16 +82,16 @@ static void add_own_number(struct lyd_node *node, uint32_t number)
 /* Add the leaves of a status change, except for its time. */
 static void add_change(struct lyd_node *node, const struct alarm_change *change)
 {
-    state_put(node, "perceived-severity", severities[change->severity]);
-    state_put(node, "alarm-text", change->text);
+    state_add(node, "perceived-severity", severities[change->severity]);
+    state_add(node, "alarm-text", change->text);
 }
 
 /* Add the leaves of an operator's action, except for its time. */
 static void add_action(struct lyd_node *node, const struct alarm_action *action)
 {
-    state_put(node, "operator", action->who);
-    state_put(node, "state", states[action->state]);
-    state_put(node, "text", action->text);
+    state_add(node, "operator", action->who);
+    state_add(node, "state", states[action->state]);
+    state_add(node, "text", action->text);
 }
 
 static void add_history(struct lyd_node *node, const struct alarm *alarm)
@@ -99,11 +99,11 @@ static void add_history(struct lyd_node *node, const struct alarm *alarm)
     char time[CLOCK_TEXT_SIZE];
     for (size_t i = alarm->change_count; i-- > 0;) {
         clock_text(alarm->changes[i].time, time);
-        add_change(state_put_row(node, "status-change", time, NULL), &alarm->changes[i]);
+        add_change(state_add_row(node, "status-change", time, NULL), &alarm->changes[i]);
     }
     for (size_t i = alarm->action_count; i-- > 0;) {
         clock_text(alarm->actions[i].time, time);
-        add_action(state_put_row(node, "operator-state-change", time, NULL), &alarm->actions[i]);
+        add_action(state_add_row(node, "operator-state-change", time, NULL), &alarm->actions[i]);
     }
 }
 
@@ -122,7 +122,7 @@ static void add_impact(struct lyd_node *node, const struct alarm *alarm)
 {
     const char *name = alarm->impact.names, *end = name + alarm->impact.length;
     for (; name < end; name += strlen(name) + 1)
-        state_put(node, "impacted-resource", name);
+        state_add(node, "impacted-resource", name);
 }
 
 static bool add_alarm(struct lyd_node *list, const struct alarm *alarm)
@@ -134,11 +134,11 @@ static bool add_alarm(struct lyd_node *list, const struct alarm *alarm)
     add_impact(node, alarm);
     add_own_number(node, alarm->number);
     add_time(node, "time-created", alarm->created);
-    state_put_flag(node, "is-cleared", alarm->cleared);
+    state_add_flag(node, "is-cleared", alarm->cleared);
     add_time(node, "last-raised", alarm->raised);
     add_time(node, "last-changed", last->time);
-    state_put(node, "perceived-severity", severities[alarm->severity]);
-    state_put(node, "alarm-text", last->text);
+    state_add(node, "perceived-severity", severities[alarm->severity]);
+    state_add(node, "alarm-text", last->text);
     add_history(node, alarm);
     return true;
 }
@@ -146,8 +146,8 @@ static bool add_alarm(struct lyd_node *list, const struct alarm *alarm)
 enum outcome alarm_tree_add_list(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                                  int64_t last_changed, struct error *err)
 {
-    struct lyd_node *list = state_put_container(top, "alarm-list");
-    state_put_number(list, "number-of-alarms", count);
+    struct lyd_node *list = state_add_container(top, "alarm-list");
+    state_add_number(list, "number-of-alarms", count);
     if (last_changed)
         add_time(list, "last-changed", last_changed);
     for (size_t i = 0; i < count; i++)
@@ -165,9 +165,9 @@ static void add_types(struct lyd_node *inventory, const struct lysc_ident *ident
     if (identity->derived)
         return;
     AUTO_FREE char *name = xformat("%s:%s", identity->module->name, identity->name);
-    struct lyd_node *row = state_put_row(inventory, "alarm-type", name, "");
-    state_put_flag(row, "will-clear", true);
-    state_put(row, "description", identity->dsc ? identity->dsc : "");
+    struct lyd_node *row = state_add_row(inventory, "alarm-type", name, "");
+    state_add_flag(row, "will-clear", true);
+    state_add(row, "description", identity->dsc ? identity->dsc : "");
 }
 
 /* The inventory: the identities of all modules, whose descriptions say what is to be done. */
@@ -193,13 +193,13 @@ static void add_tally(struct lyd_node *row, const struct tally *tally)
 {
     uint64_t active = tally->alarms[0][0] + tally->alarms[0][1];
     uint64_t cleared = tally->alarms[1][0] + tally->alarms[1][1];
-    state_put_number(row, "total", active + cleared);
-    state_put_number(row, "not-cleared", active);
-    state_put_number(row, "cleared", cleared);
-    state_put_number(row, "cleared-not-closed", tally->alarms[1][0]);
-    state_put_number(row, "cleared-closed", tally->alarms[1][1]);
-    state_put_number(row, "not-cleared-closed", tally->alarms[0][1]);
-    state_put_number(row, "not-cleared-not-closed", tally->alarms[0][0]);
+    state_add_number(row, "total", active + cleared);
+    state_add_number(row, "not-cleared", active);
+    state_add_number(row, "cleared", cleared);
+    state_add_number(row, "cleared-not-closed", tally->alarms[1][0]);
+    state_add_number(row, "cleared-closed", tally->alarms[1][1]);
+    state_add_number(row, "not-cleared-closed", tally->alarms[0][1]);
+    state_add_number(row, "not-cleared-not-closed", tally->alarms[0][0]);
 }
 
 static void add_summary(struct lyd_node *summary, struct alarm *const *alarms, size_t count)
@@ -208,15 +208,15 @@ static void add_summary(struct lyd_node *summary, struct alarm *const *alarms, s
     for (size_t i = 0; i < count; i++)
         tallies[alarms[i]->severity].alarms[alarms[i]->cleared][is_closed(alarms[i])]++;
     for (int severity = ALARM_CRITICAL; severity >= ALARM_INDETERMINATE; severity--)
-        add_tally(state_put_row(summary, "alarm-summary", severities[severity], NULL),
+        add_tally(state_add_row(summary, "alarm-summary", severities[severity], NULL),
                   &tallies[severity]);
 }
 
 enum outcome alarm_tree_add(struct lyd_node *top, struct alarm *const *alarms, size_t count,
                             int64_t last_changed, struct error *err)
 {
-    add_inventory(state_put_container(top, "alarm-inventory"));
-    add_summary(state_put_container(top, "summary"), alarms, count);
+    add_inventory(state_add_container(top, "alarm-inventory"));
+    add_summary(state_add_container(top, "summary"), alarms, count);
     return alarm_tree_add_list(top, alarms, count, last_changed, err);
 }
 
@@ -242,8 +242,8 @@ struct lyd_node *alarm_tree_action(const struct ly_ctx *ctx, const struct alarm 
     AUTO_TREE struct lyd_node *top = NULL;
     if (lyd_new_path(NULL, ctx, "/ietf-alarms:alarms", NULL, 0, &top))
         return NULL;
-    struct lyd_node *row = new_alarm(state_put_container(top, "alarm-list"), alarm);
-    struct lyd_node *notification = state_put_container(row, "operator-action");
+    struct lyd_node *row = new_alarm(state_add_container(top, "alarm-list"), alarm);
+    struct lyd_node *notification = state_add_container(row, "operator-action");
     add_time(notification, "time", action->time);
     add_action(notification, action);
     return notification ? TAKE(top) : NULL;

@@ -24,7 +24,7 @@ struct edits {
 
 static struct lyd_node *add_edit(struct edits *edits, const char *path, const char *operation)
 {
-    struct lyd_node *edit = state_put_row(edits->notification, "edit", NULL, NULL);
+    struct lyd_node *edit = state_add_row(edits->notification, "edit", NULL, NULL);
     notice_add(edit, "target", path);
     notice_add(edit, "operation", operation);
     edits->count++;

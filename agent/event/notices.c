@@ -38,7 +38,7 @@ void event_config_change(struct agent *agent, const struct origin *origin, const
         notice_new(agent, "ietf-netconf-notifications", "netconf-config-change");
     if (!notice)
         return;
-    struct lyd_node *by = state_put_container(notice, "changed-by");
+    struct lyd_node *by = state_add_container(notice, "changed-by");
     if (origin)
         add_origin(by, origin);
     else
@@ -57,7 +57,7 @@ void event_capability_change(struct agent *agent, const struct capability_change
         notice_new(agent, "ietf-netconf-notifications", "netconf-capability-change");
     if (!notice)
         return;
-    struct lyd_node *by = state_put_container(notice, "changed-by");
+    struct lyd_node *by = state_add_container(notice, "changed-by");
     notice_add(by, "server", "");
     for (size_t i = 0; i < count; i++)
         notice_add(notice, changes[i].kind, changes[i].capability);

@@ -171,15 +171,15 @@ static void add_rows(struct lyd_node *top, const char *list, const struct findin
         snprintf(rank, sizeof(rank), "%zu", i + 1);
         snprintf(text, sizeof(text), "%s", finding->text);
         alarm_text_clean(text);
-        struct lyd_node *row = state_put_row(top, list, rank, NULL);
-        state_put(row, "status", status_names[finding->status]);
-        state_put(row, "area", findings->areas[finding->area].name);
-        state_put(row, "resource", finding->resource);
-        state_put(row, "kind", finding->kind);
-        state_put(row, "text", text);
-        state_put_flag(row, "is-alarm", finding->alarm);
-        state_put(row, "nature", nature_names[finding->nature]);
-        state_put(row, "state", finding->state);
+        struct lyd_node *row = state_add_row(top, list, rank, NULL);
+        state_add(row, "status", status_names[finding->status]);
+        state_add(row, "area", findings->areas[finding->area].name);
+        state_add(row, "resource", finding->resource);
+        state_add(row, "kind", finding->kind);
+        state_add(row, "text", text);
+        state_add_flag(row, "is-alarm", finding->alarm);
+        state_add(row, "nature", nature_names[finding->nature]);
+        state_add(row, "state", finding->state);
     }
 }
 
@@ -191,14 +191,14 @@ static size_t listed(size_t count)
 static void add_status(struct lyd_node *top, const struct findings *findings)
 {
     const size_t notes = findings->count - findings->reason_count;
-    state_put(top, "status", status_names[findings_status(findings)]);
-    state_put(top, "summary", write_summary(findings).line);
-    state_put_number(top, "number-of-reasons", findings->reason_count);
-    state_put_number(top, "number-of-notes", notes);
+    state_add(top, "status", status_names[findings_status(findings)]);
+    state_add(top, "summary", write_summary(findings).line);
+    state_add_number(top, "number-of-reasons", findings->reason_count);
+    state_add_number(top, "number-of-notes", notes);
     for (size_t i = 0; i < findings->area_count; i++) {
         const struct finding_area *area = &findings->areas[i];
         if (area->status != NODE_WELL)
-            state_put(state_put_row(top, "area", area->name, NULL), "status",
+            state_add(state_add_row(top, "area", area->name, NULL), "status",
                       status_names[area->status]);
     }
     add_rows(top, "reason", findings, 0, listed(findings->reason_count));
@@ -212,7 +212,7 @@ void verdict_add_state(struct agent *agent, const struct snapshot *running,
     if (node_status)
         add_status(node_status, findings);
     if (conditions) {
-        state_put_number(conditions, "number-of-conditions", findings->count);
+        state_add_number(conditions, "number-of-conditions", findings->count);
         add_rows(conditions, "condition", findings, 0, findings->count);
     }
     findings_free(findings);

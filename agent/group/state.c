@@ -18,10 +18,10 @@ static void add_links(struct lyd_node *row, const struct group *group,
     for (size_t link = 0; member && link < roster->links; link++) {
         char number[24];
         snprintf(number, sizeof(number), "%zu", link);
-        struct lyd_node *node = state_put_row(row, "link", number, NULL);
-        state_put(node, "address", member->addresses[link]);
+        struct lyd_node *node = state_add_row(row, "link", number, NULL);
+        state_add(node, "address", member->addresses[link]);
         if (peer->id != group->membership.self)
-            state_put_flag(node, "up",
+            state_add_flag(node, "up",
                            peer->links >> link & 1 || (peer->present && roster->links == 1));
     }
 }
@@ -32,7 +32,7 @@ static void add_roles(struct lyd_node *row, const char *leaf_list, json_t *roles
     json_t *value;
     json_object_foreach(roles, name, value)
     {
-        state_put(row, leaf_list, name);
+        state_add(row, leaf_list, name);
     }
 }
 
@@ -47,15 +47,15 @@ static void add_summary(struct lyd_node *row, const struct group_peer *peer)
     if (!peer->present)
         return;
     if (!summary && clock_restated(peer->heard) > clock_restated(peer->since))
-        state_put(row, "summary", "Its agent has stopped answering.");
+        state_add(row, "summary", "Its agent has stopped answering.");
     for (size_t i = 0; i < COUNT(leaves); i++) {
         const json_t *value = json_object_get(summary, leaves[i]);
         if (json_is_integer(value))
-            state_put_number(row, leaves[i], (uint64_t)json_integer_value(value));
+            state_add_number(row, leaves[i], (uint64_t)json_integer_value(value));
         else
-            state_put(row, leaves[i], json_string_value(value));
+            state_add(row, leaves[i], json_string_value(value));
     }
-    state_put_time(row, "last-heard", peer->heard);
+    state_add_time(row, "last-heard", peer->heard);
     add_roles(row, "master-of", group_roles(peer, GROUP_MASTER));
     add_roles(row, "primary-of", group_roles(peer, GROUP_PRIMARY));
 }
@@ -63,16 +63,16 @@ static void add_summary(struct lyd_node *row, const struct group_peer *peer)
 static void add_member(struct lyd_node *status, const struct group *group,
                        const struct group_peer *peer)
 {
-    struct lyd_node *row = state_put_row(status, "member", peer->name, NULL);
-    state_put_number(row, "id", peer->id);
-    state_put_flag(row, "local", peer->id == group->membership.self);
-    state_put(row, "state",
+    struct lyd_node *row = state_add_row(status, "member", peer->name, NULL);
+    state_add_number(row, "id", peer->id);
+    state_add_flag(row, "local", peer->id == group->membership.self);
+    state_add(row, "state",
               !peer->present      ? "away"
               : *peer->sync_state ? peer->sync_state
                                   : "present");
     if (peer->present && *peer->sync_reason)
-        state_put(row, "reason", peer->sync_reason);
-    state_put_time(row, "since", peer->since);
+        state_add(row, "reason", peer->sync_reason);
+    state_add_time(row, "since", peer->since);
     add_links(row, group, peer);
     add_summary(row, peer);
 }
@@ -86,16 +86,16 @@ static int by_name(const void *a, const void *b)
 static void add_status(struct lyd_node *top, const struct group *group)
 {
     const struct membership *membership = &group->membership;
-    struct lyd_node *status = state_put_container(top, "status");
+    struct lyd_node *status = state_add_container(top, "status");
     struct utsname node = {0};
     uname(&node);
-    state_put(status, "node-name", node.nodename);
-    state_put(status, "ring-fault", *group->fault ? group->fault : NULL);
+    state_add(status, "node-name", node.nodename);
+    state_add(status, "ring-fault", *group->fault ? group->fault : NULL);
     if (!membership->self)
         return;
-    state_put_number(status, "port", membership->port);
-    state_put_flag(status, "ring-up", group->up);
-    state_put_flag(status, "key-change-pending",
+    state_add_number(status, "port", membership->port);
+    state_add_flag(status, "ring-up", group->up);
+    state_add_flag(status, "key-change-pending",
                    *membership->spare.text ||
                        membership->key.removals < membership->roster.removals);
     const struct group_peer *peers[GROUP_MEMBERS_MAX + 1];

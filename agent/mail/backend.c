@@ -38,12 +38,12 @@ static void add_figures(struct mailer *mailer, struct lyd_node *node)
 {
     struct mailer_figures figures;
     mailer_read(mailer, &figures);
-    state_put_number(node, "waiting", figures.waiting);
-    state_put_number(node, "sent", figures.sent);
-    state_put_number(node, "failed", figures.failed);
-    state_put_time(node, "last-sent", figures.last_sent);
+    state_add_number(node, "waiting", figures.waiting);
+    state_add_number(node, "sent", figures.sent);
+    state_add_number(node, "failed", figures.failed);
+    state_add_time(node, "last-sent", figures.last_sent);
     if (*figures.last_error)
-        state_put(node, "last-error", figures.last_error);
+        state_add(node, "last-error", figures.last_error);
 }
 
 static enum outcome mail_operational(struct backend *backend, const struct state_request *request,

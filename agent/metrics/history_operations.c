@@ -127,12 +127,12 @@ static void add_values(struct lyd_node *reply, char *answer, const struct asked 
     int64_t start = strtoll(answer, &answer, 10), step = strtoll(answer, &answer, 10);
     size_t count = strtoull(answer, &answer, 10);
     char text[CLOCK_TEXT_SIZE], *rest, *word = strtok_r(answer, "\t ", &rest);
-    state_put_number(reply, "resolution", (uint64_t)step);
-    state_put(reply, "unit", asked->metric->unit);
+    state_add_number(reply, "resolution", (uint64_t)step);
+    state_add(reply, "unit", asked->metric->unit);
     for (size_t i = 0; i < count && word; i++) {
         clock_text((start + (int64_t)(i + 1) * step) * SECOND, text);
         if (*word != 'U')
-            state_put(state_put_row(reply, "value", text, NULL), "number", word);
+            state_add(state_add_row(reply, "value", text, NULL), "number", word);
         word = strtok_r(NULL, " ", &rest);
     }
 }

@@ -47,7 +47,7 @@ static void add_values(const struct metric_table *table, size_t column, struct l
         if (isnan(value))
             continue;
         snprintf(text, sizeof(text), "%.*f", metric_is_whole(value) ? 0 : 6, value);
-        state_put(state_put_row(node, "sample", text_string(&resource), NULL), "number", text);
+        state_add(state_add_row(node, "sample", text_string(&resource), NULL), "number", text);
     }
 }
 
@@ -59,10 +59,10 @@ static void add_metric(const struct reading *reading, const struct metric_table 
     char name[NAME_SIZE];
     if (!metric_is_common(source, metric) || !is_wanted(reading, name_of(source, metric, name)))
         return;
-    struct lyd_node *node = state_put_row(reading->node, "metric", name, NULL);
-    state_put(node, "kind", metric->kind == METRIC_COUNTER ? "counter" : "gauge");
-    state_put(node, "unit", metric->unit);
-    state_put(node, "description", metric->description);
+    struct lyd_node *node = state_add_row(reading->node, "metric", name, NULL);
+    state_add(node, "kind", metric->kind == METRIC_COUNTER ? "counter" : "gauge");
+    state_add(node, "unit", metric->unit);
+    state_add(node, "description", metric->description);
     add_values(table, column, node);
 }
 

@@ -160,7 +160,7 @@ static enum outcome settings_state(struct backend *backend, const struct state_r
     for (size_t i = 0; i < request->count; i++) {
         if (request->entries[i]->unit->list)
             continue;
-        struct lyd_node *state = state_put_container(request->nodes[i], "state");
+        struct lyd_node *state = state_add_container(request->nodes[i], "state");
         hostkeys_state(settings->hostkeys, state);
         if (backend->agent->netconf)
             monitoring_limits(backend->agent->netconf, state);

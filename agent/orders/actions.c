@@ -69,9 +69,9 @@ void order_add_state(const struct order *order, const char *kind, struct lyd_nod
 {
     if (order->kind == ORDER_NONE)
         return;
-    state_put(node, "order/kind", kind);
-    state_put(node, "order/owner", *order->owner ? order->owner : NULL);
-    state_put(node, "order/reason", *order->reason ? order->reason : NULL);
-    state_put_time(node, "order/since", order->since);
-    state_put_time(node, "order/until", term_end(order->since, order->until));
+    state_add(node, "order/kind", kind);
+    state_add(node, "order/owner", *order->owner ? order->owner : NULL);
+    state_add(node, "order/reason", *order->reason ? order->reason : NULL);
+    state_add_time(node, "order/since", order->since);
+    state_add_time(node, "order/until", term_end(order->since, order->until));
 }

@@ -41,14 +41,14 @@ static void add_remaining(struct lyd_node *maintenance, const json_t *report)
             snprintf(more, sizeof(more), " and %zu more", json_object_size(served) - 1);
         snprintf(text, sizeof(text), "%s %.128s%s", service_nouns[kind],
                  json_object_iter_key(json_object_iter(served)), more);
-        state_put(maintenance, "remaining", text);
+        state_add(maintenance, "remaining", text);
     }
     json_t *what,
         *all = duty == DUTY_MAINTENANCE ? json_object_get(report, REPORT_REMAINING) : NULL;
     const char *engine;
     json_object_foreach(all, engine, what)
     {
-        state_put(maintenance, "remaining", json_string_value(what));
+        state_add(maintenance, "remaining", json_string_value(what));
     }
 }
 
@@ -57,14 +57,14 @@ static void add_duty(struct lyd_node *node, const json_t *report)
     static const char *const names[] = {"in-service", "handed-over", "maintenance"};
     if (!node || !report)
         return;
-    state_put(node, "duty", names[report_duty(report)]);
+    state_add(node, "duty", names[report_duty(report)]);
     if (report_duty(report) == DUTY_IN_SERVICE)
         return;
-    struct lyd_node *maintenance = state_put_container(node, "maintenance");
+    struct lyd_node *maintenance = state_add_container(node, "maintenance");
     const char *reason = json_string_value(json_object_get(report, "reason"));
-    state_put(maintenance, "owner", json_string_value(json_object_get(report, "owner")));
-    state_put(maintenance, "reason", reason && *reason ? reason : NULL);
-    state_put_time(maintenance, "since", json_integer_value(json_object_get(report, "since")));
+    state_add(maintenance, "owner", json_string_value(json_object_get(report, "owner")));
+    state_add(maintenance, "reason", reason && *reason ? reason : NULL);
+    state_add_time(maintenance, "since", json_integer_value(json_object_get(report, "since")));
     add_remaining(maintenance, report);
 }
 
@@ -107,8 +107,8 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
         listing->omitted++;
         return;
     }
-    struct lyd_node *service = state_put_row(listing->status, "service", service_keys[kind], name);
-    state_put(service, "state", overall);
+    struct lyd_node *service = state_add_row(listing->status, "service", service_keys[kind], name);
+    state_add(service, "state", overall);
     /* sorted by name, so that all members show the same order */
     struct reports sorted = *listing->reports;
     qsort(sorted.members, sorted.count, sizeof(*sorted.members), compare_names);
@@ -117,11 +117,11 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
         const struct service_state state = report_state(member->report, kind, name);
         if (member->report && state.readiness == READINESS_UNKNOWN)
             continue;
-        struct lyd_node *row = state_put_row(service, "member", member->name, NULL);
+        struct lyd_node *row = state_add_row(service, "member", member->name, NULL);
         if (member->report)
-            state_put_flag(row, "serves", state.serves);
-        state_put(row, "readiness", names[state.readiness]);
-        state_put(row, "reason", *state.reason ? state.reason : NULL);
+            state_add_flag(row, "serves", state.serves);
+        state_add(row, "readiness", names[state.readiness]);
+        state_add(row, "reason", *state.reason ? state.reason : NULL);
     }
 }
 
@@ -143,7 +143,7 @@ static void add_status(struct listing *listing)
         reports_each_service(reports, kind, add_service, listing);
     }
     if (listing->omitted)
-        state_put_number(listing->status, "services-omitted", listing->omitted);
+        state_add_number(listing->status, "services-omitted", listing->omitted);
 }
 
 /*
@@ -155,7 +155,7 @@ static void add_last_duties(struct listing *listing, struct group *group)
     CHILDREN(listing->status, "member", member)
         if (!child_node(member, "duty") &&
             group_duty_of(group, leaf_value(member, "name")) == GROUP_IN_MAINTENANCE)
-            state_put((struct lyd_node *)member, "duty", "maintenance");
+            state_add((struct lyd_node *)member, "duty", "maintenance");
 }
 
 enum outcome services_operational(struct backend *backend, const struct state_request *request,

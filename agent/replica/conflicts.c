@@ -33,7 +33,7 @@ static void add_path(struct lyd_node *parent, const char *name, const char *path
 {
     AUTO_FREE char *copy = xstrndup(path, length);
     secret_keys_remove(copy);
-    state_put(parent, name, copy);
+    state_add(parent, name, copy);
 }
 
 /*
@@ -50,7 +50,7 @@ static struct lyd_node *add_setting(const char *const *members, struct lyd_node 
     size_t length = 0;
     const char *target = member_row_target(setting->path, &length);
     snprintf(number, sizeof(number), "%zu", place + 1);
-    struct lyd_node *node = state_put_row(parent, list, number, NULL);
+    struct lyd_node *node = state_add_row(parent, list, number, NULL);
     add_path(node, target ? "row" : "path", setting->path, strlen(setting->path));
     if (target)
         add_path(node, "path", target, length);
@@ -60,9 +60,9 @@ static struct lyd_node *add_setting(const char *const *members, struct lyd_node 
      */
     const size_t first = strcmp(members[SIDE_OURS], members[SIDE_THEIRS]) > 0;
     for (size_t i = 0; i < 2; i++) {
-        struct lyd_node *side = state_put_row(node, "side", members[i ^ first], NULL);
-        state_put(side, "value", setting->values[i ^ first]);
-        state_put(side, "changed-by", notes ? notes[i ^ first] : NULL);
+        struct lyd_node *side = state_add_row(node, "side", members[i ^ first], NULL);
+        state_add(side, "value", setting->values[i ^ first]);
+        state_add(side, "changed-by", notes ? notes[i ^ first] : NULL);
     }
     return node;
 }
@@ -76,17 +76,17 @@ static void add_conflicts(const char *const *members, const struct conflicts *co
         struct lyd_node *node =
             add_setting(members, status, "conflict", i, settings->list, conflict->notes);
         add_path(node, "entry", conflict->name, strlen(conflict->name));
-        state_put(node, "advised", members[conflict->advised]);
+        state_add(node, "advised", members[conflict->advised]);
         for (size_t s = 0; conflicts->detailed && s < settings->count; s++)
             add_setting(members, node, "setting", s, &settings->list[s], NULL);
     }
     for (size_t i = 0; i < conflicts->merged.count; i++) {
         const struct shown_setting *setting = &conflicts->merged.list[i];
-        state_put(add_setting(members, status, "merged-setting", i, setting, NULL), "taken-from",
+        state_add(add_setting(members, status, "merged-setting", i, setting, NULL), "taken-from",
                   members[setting->taken]);
     }
     if (conflicts->detailed)
-        state_put_number(status, "merged-settings", conflicts->merged_total);
+        state_add_number(status, "merged-settings", conflicts->merged_total);
 }
 
 enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *status,
@@ -95,9 +95,9 @@ enum outcome replica_conflicts_add(const struct text *written, struct lyd_node *
     CLEANUP(wire_close) struct wire_reader reader = wire_open(written->data, written->length);
     CLEANUP(conflicts_clear) struct conflicts conflicts = {0};
     const char *members[SIDE_BOTH + 1] = {0}; /* SIDE_BOTH has no name */
-    state_put_number(status, "conflicts", wire_number(&reader));
-    state_put_number(status, "edition", wire_number(&reader));
-    state_put(status, "invalid-merge", wire_string(&reader));
+    state_add_number(status, "conflicts", wire_number(&reader));
+    state_add_number(status, "edition", wire_number(&reader));
+    state_add(status, "invalid-merge", wire_string(&reader));
     members[SIDE_OURS] = wire_word(&reader);
     members[SIDE_THEIRS] = wire_word(&reader);
     conflicts_read(&reader, &conflicts);

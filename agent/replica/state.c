@@ -130,7 +130,7 @@ static void add_names(struct lyd_node *status, const char *leaf, const char *nam
 {
     for (size_t length; (length = strcspn(names, " ")); names += length + (names[length] == ' ')) {
         AUTO_FREE char *name = xstrndup(names, length);
-        state_put(status, leaf, name);
+        state_add(status, leaf, name);
     }
 }
 
@@ -143,7 +143,7 @@ static enum outcome add_status(struct shown_state *shown, struct lyd_node *top, 
     CLEANUP(text_free) struct text conflicts = {.may_fail = true};
     uv_mutex_lock(&shown->lock);
     if (shown->grouped)
-        state_put_flag(top, "status/writable", shown->writable);
+        state_add_flag(top, "status/writable", shown->writable);
     struct lyd_node *status = shown->grouped ? (struct lyd_node *)child_node(top, "status") : NULL;
     add_names(status, "committed-on", shown->holders);
     add_names(status, "not-committed-on", shown->lacking);

@@ -60,7 +60,7 @@ struct lyd_node *api_state_new(const struct ly_ctx *own)
     struct lyd_node *state = NULL;
     lyd_new_path(NULL, own, "/ietf-restconf-monitoring:restconf-state", NULL, 0, &state);
     for (size_t i = 0; i < COUNT(capabilities); i++)
-        state_put(state, "capabilities/capability", capabilities[i]);
+        state_add(state, "capabilities/capability", capabilities[i]);
     return state;
 }
 
@@ -68,9 +68,9 @@ struct lyd_node *api_state_new(const struct ly_ctx *own)
 static void add_module(struct lyd_node *parent, const struct lys_module *module)
 {
     const bool is_set = parent->schema->nodetype == LYS_LIST;
-    struct lyd_node *node = state_put_row(parent, "module", module->name, module->revision);
-    state_put(node, "namespace", module->ns);
-    state_put(node, is_set ? "revision" : "conformance-type",
+    struct lyd_node *node = state_add_row(parent, "module", module->name, module->revision);
+    state_add(node, "namespace", module->ns);
+    state_add(node, is_set ? "revision" : "conformance-type",
               is_set ? module->revision : "implement");
 }
 
@@ -110,9 +110,9 @@ static enum outcome read_in_root(struct request *request, const char *path)
         return FAILED;
     if (lyd_dup_single(bare, NULL, 0, &root))
         return fail_memory(&request->rpc.error);
-    state_put_container(root, "data");
-    state_put_container(root, "operations");
-    state_put(root, "yang-library-version", library->revision);
+    state_add_container(root, "data");
+    state_add_container(root, "operations");
+    state_add(root, "yang-library-version", library->revision);
     return request_read_tree(request, root);
 }
 

@@ -336,11 +336,11 @@ static enum outcome read_state(struct backend *backend, const struct state_reque
     for (size_t i = 0; i < request->count; i++) {
         const struct entry *entry = request->entries[i];
         if (entry->unit->list) {
-            state_put_time(request->nodes[i], "revoked",
+            state_add_time(request->nodes[i], "revoked",
                            token_revoked(backend->agent, entry->node));
         } else if (facts.end) {
-            state_put(request->nodes[i], "state/fingerprint", facts.fingerprint);
-            state_put_time(request->nodes[i], "state/expires", facts.end);
+            state_add(request->nodes[i], "state/fingerprint", facts.fingerprint);
+            state_add_time(request->nodes[i], "state/expires", facts.end);
         }
     }
     return DONE;

@@ -121,8 +121,8 @@ static enum outcome create(struct agent *agent, struct backend_call *call)
     if (lifetime)
         strftime(expires, sizeof(expires), "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&end, &parts));
     const bool hashed = make_hash(token, hash);
-    state_put(call->reply, "token", token);
-    state_put(call->reply, "expires", lifetime ? expires : NULL);
+    state_add(call->reply, "token", token);
+    state_add(call->reply, "expires", lifetime ? expires : NULL);
     explicit_bzero(secret, sizeof(secret));
     explicit_bzero(token, sizeof(token));
     return hashed ? commit_entry(agent, call, hash, expires) : fail_memory(&call->error);
@@ -159,7 +159,7 @@ static void tell_of_entry(struct lyd_node *reply, const struct error *refusal)
     char text[1024];
     snprintf(text, sizeof(text), "The token is void, but its entry cannot be deleted now. %s",
              error_message(refusal));
-    state_put(reply, "entry-stays", text);
+    state_add(reply, "entry-stays", text);
 }
 
 /* Name the members that are away. */
@@ -169,7 +169,7 @@ static void tell_of_members(const struct agent *agent, struct lyd_node *reply)
     const size_t count = agent->group ? group_members(agent->group, members) : 0;
     for (size_t i = 0; i < count; i++)
         if (!members[i].present)
-            state_put(reply, "lacking-member", members[i].name);
+            state_add(reply, "lacking-member", members[i].name);
 }
 
 void token_revoke(struct backend *backend, struct backend_call *call)

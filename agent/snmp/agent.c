@@ -218,7 +218,7 @@ static void put_hex(struct lyd_node *parent, const char *name, const unsigned ch
     for (size_t i = 0; i < length; i++)
         snprintf(text + 3 * i, 4, "%02x:", octets[i]);
     text[3 * length - 1] = '\0';
-    state_put(parent, name, text);
+    state_add(parent, name, text);
     explicit_bzero(text, sizeof(text));
 }
 

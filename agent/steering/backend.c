@@ -25,10 +25,10 @@ static void add_drain_state(struct lyd_node *parent, const struct steering_serve
 {
     char text[CLOCK_TEXT_SIZE];
     const int64_t until = term_end(server->order.since, server->order.until);
-    state_put_time(parent, "since", server->order.since);
-    state_put(parent, "until", until ? clock_text(until, text) : NULL);
+    state_add_time(parent, "since", server->order.since);
+    state_add(parent, "until", until ? clock_text(until, text) : NULL);
     if (server->order.kind == STEERING_ORDER_LEAVE && server->connections >= 0)
-        state_put_number(parent, "connections-left", (uint64_t)server->connections);
+        state_add_number(parent, "connections-left", (uint64_t)server->connections);
 }
 
 /* Return how far a real server's drain has come on all members. The caller holds the lock. */
@@ -48,9 +48,9 @@ static void add_progress(struct steering *steering, const struct steering_key *k
     const struct drain_progress progress = find_progress(steering, key);
     progress_add_members(steering, &progress, parent);
     uv_mutex_unlock(&steering->lock);
-    state_put_flag(parent, "drained", progress.drained);
+    state_add_flag(parent, "drained", progress.drained);
     if (progress.connections >= 0)
-        state_put_number(parent, "connections-left", (uint64_t)progress.connections);
+        state_add_number(parent, "connections-left", (uint64_t)progress.connections);
 }
 
 /* Fill a real server's container "order". */
@@ -58,15 +58,15 @@ static void add_order(struct steering *steering, const struct steering_key *key,
                       const struct steering_server *server, struct lyd_node *node)
 {
     const struct steering_order *order = &server->order;
-    state_put(node, "kind", steering_order_name(order->kind));
+    state_add(node, "kind", steering_order_name(order->kind));
     if (order->kind == STEERING_ORDER_WEIGHT)
-        state_put_number(node, "weight", (uint64_t)order->weight);
-    state_put(node, "owner", *order->owner ? order->owner : NULL);
-    state_put(node, "reason", *order->reason ? order->reason : NULL);
-    state_put_flag(node, "configured", order->configured);
+        state_add_number(node, "weight", (uint64_t)order->weight);
+    state_add(node, "owner", *order->owner ? order->owner : NULL);
+    state_add(node, "reason", *order->reason ? order->reason : NULL);
+    state_add_flag(node, "configured", order->configured);
     if (order->kind == STEERING_ORDER_DRAIN) {
         add_progress(steering, key, node);
-        state_put_flag(node, "waits-for-persistence", order->ties);
+        state_add_flag(node, "waits-for-persistence", order->ties);
     }
     add_drain_state(node, server);
 }

@@ -268,16 +268,16 @@ static void add_host(const struct steering *steering, const struct host *host,
                      struct lyd_node *node)
 {
     const struct progress progress = look_at_group(steering, host);
-    struct lyd_node *entry = state_put_row(node, "host", host->address, NULL);
-    state_put_flag(entry, "drained", progress.sum.drained);
+    struct lyd_node *entry = state_add_row(node, "host", host->address, NULL);
+    state_add_flag(entry, "drained", progress.sum.drained);
     progress_add_members(steering, &progress.sum, entry);
-    state_put(entry, "owner", *host->order.owner ? host->order.owner : NULL);
-    state_put(entry, "reason", *host->order.reason ? host->order.reason : NULL);
-    state_put_number(entry, "real-servers", progress.all);
-    state_put_number(entry, "drained-real-servers", progress.drained);
-    state_put_time(entry, "since", host->order.since);
-    state_put_time(entry, "until", term_end(host->order.since, host->order.until));
-    state_put_number(entry, "connections-left", (uint64_t)progress.sum.connections);
+    state_add(entry, "owner", *host->order.owner ? host->order.owner : NULL);
+    state_add(entry, "reason", *host->order.reason ? host->order.reason : NULL);
+    state_add_number(entry, "real-servers", progress.all);
+    state_add_number(entry, "drained-real-servers", progress.drained);
+    state_add_time(entry, "since", host->order.since);
+    state_add_time(entry, "until", term_end(host->order.since, host->order.until));
+    state_add_number(entry, "connections-left", (uint64_t)progress.sum.connections);
 }
 
 void hosts_read(struct steering *steering, struct lyd_node *node)

@@ -47,7 +47,7 @@ static void end_one(struct giving *giving)
     if (giving->outcome == DONE && giving->given)
         tell(giving);
     if (giving->outcome == DONE && giving->all)
-        state_put_number(giving->call->reply, "real-servers", giving->given);
+        state_add_number(giving->call->reply, "real-servers", giving->given);
     const struct order order = steering_general_order(&giving->order);
     if (giving->outcome == DONE)
         shared_orders_give(giving->call->backend->agent->steering, giving->call, ORDER_ON_REAL,

@@ -207,9 +207,9 @@ void progress_add_members(const struct steering *steering, const struct drain_pr
                           struct lyd_node *parent)
 {
     if (progress->draining_here)
-        state_put(parent, "draining-member", steering->progress.self);
+        state_add(parent, "draining-member", steering->progress.self);
     for (size_t i = 0; i < steering->progress.peer_count; i++)
         if ((progress->draining | progress->unheard) >> i & 1)
-            state_put(parent, progress->unheard >> i & 1 ? "unheard-member" : "draining-member",
+            state_add(parent, progress->unheard >> i & 1 ? "unheard-member" : "draining-member",
                       steering->progress.peers[i].member.name);
 }

@@ -306,7 +306,7 @@ static bool try_to_answer(struct sharing *sharing)
             return false;
     for (size_t i = 0; i < count; i++)
         if (!is_holder(sharing, members[i].id))
-            state_put(sharing->call->reply, "lacking-member", members[i].name);
+            state_add(sharing->call->reply, "lacking-member", members[i].name);
     replies_add(sharing->shared->steering, sharing->call);
     return true;
 }
@@ -365,7 +365,7 @@ void shared_orders_give(struct steering *steering, struct backend_call *call,
     struct shared_orders *shared = steering->shared;
     const char *why =
         orders_why_unstored(scope == ORDER_ON_HOST ? steering->hosts.orders : steering->orders);
-    state_put(call->reply, "not-stored", why);
+    state_add(call->reply, "not-stored", why);
     if (!shared || !shared->member || !steering->agent->group || !size) {
         replies_add(steering, call);
         return;

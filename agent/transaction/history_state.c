@@ -22,13 +22,13 @@ static void add_revision(struct lyd_node *history, const struct revision *revisi
 {
     char number[24];
     snprintf(number, sizeof(number), "%" PRIu64, revision->number);
-    struct lyd_node *node = state_put_row(history, "revision", number, NULL);
+    struct lyd_node *node = state_add_row(history, "revision", number, NULL);
     char time[CLOCK_TEXT_SIZE]; /* Show the time as stored, even if the clock has been set since. */
-    state_put(node, "committed", clock_text(revision->committed, time));
-    state_put(node, "user", *revision->user ? revision->user : NULL);
-    state_put(node, "protocol", *revision->protocol ? revision->protocol : NULL);
-    state_put(node, "host", *revision->host ? revision->host : NULL);
-    state_put(node, "comment", *revision->comment ? revision->comment : NULL);
+    state_add(node, "committed", clock_text(revision->committed, time));
+    state_add(node, "user", *revision->user ? revision->user : NULL);
+    state_add(node, "protocol", *revision->protocol ? revision->protocol : NULL);
+    state_add(node, "host", *revision->host ? revision->host : NULL);
+    state_add(node, "comment", *revision->comment ? revision->comment : NULL);
 }
 
 static void add_history(const struct backend *backend, const struct state_request *request,
@@ -48,7 +48,7 @@ static void add_notes(const struct backend *backend, struct lyd_node *top)
 {
     AUTO_FREE char *notes = transactions_notes(backend->agent->transactions);
     for (char *line, *rest = notes; (line = strsep(&rest, "\n"));)
-        state_put(top, "note", *line ? line : NULL);
+        state_add(top, "note", *line ? line : NULL);
 }
 
 static enum outcome history_operational(struct backend *backend,

@@ -56,10 +56,10 @@ void unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent)
      */
     int64_t expires = clock_in((int64_t)(unconfirmed->end - uv_hrtime()));
     if (unconfirmed->pending)
-        state_put_time(agent, "unconfirmed-commit/expires", expires);
-    state_put(agent, "unconfirmed-commit/user", unconfirmed->user);
-    state_put(agent, "unconfirmed-commit/host", unconfirmed->host);
+        state_add_time(agent, "unconfirmed-commit/expires", expires);
+    state_add(agent, "unconfirmed-commit/user", unconfirmed->user);
+    state_add(agent, "unconfirmed-commit/host", unconfirmed->host);
     if (unconfirmed->pending && unconfirmed->session)
-        state_put_number(agent, "unconfirmed-commit/session-id", unconfirmed->session);
+        state_add_number(agent, "unconfirmed-commit/session-id", unconfirmed->session);
     uv_mutex_unlock(&unconfirmed->lock);
 }

@@ -366,8 +366,8 @@ static void answer(struct action *action, bool settled)
     struct lyd_node *reply = action->call->reply;
     struct cluster_result result;
     cluster_order_result(action->cluster->state, &action->command, settled, &result);
-    state_put_flag(reply, "settled", settled);
-    state_put(reply, "outcome", *result.outcome ? result.outcome : NULL);
+    state_add_flag(reply, "settled", settled);
+    state_add(reply, "outcome", *result.outcome ? result.outcome : NULL);
     const char *others =
         !*action->warning && action->order.marks & FOUND_SO
             ? "Somebody else has ordered that of the node before: it stays so until that order has "
@@ -376,9 +376,9 @@ static void answer(struct action *action, bool settled)
     char warning[sizeof(action->warning) + sizeof(result.warning)];
     snprintf(warning, sizeof(warning), "%s%s%s", others, *others && *result.warning ? " " : "",
              result.warning);
-    state_put(reply, "warning", *warning ? warning : NULL);
+    state_add(reply, "warning", *warning ? warning : NULL);
     if (action->verb->command == CLUSTER_CLEANUP)
-        state_put_flag(reply, "failed-again", result.failed);
+        state_add_flag(reply, "failed-again", result.failed);
 }
 
 /*

@@ -74,11 +74,11 @@ static void put_move(struct rows *rows, const struct cluster_move *move)
 {
     char number[24];
     snprintf(number, sizeof(number), "%zu", ++rows->count);
-    struct lyd_node *row = state_put_row(rows->call->reply, "action", number, NULL);
-    state_put(row, "resource", move->resource);
-    state_put(row, "action", move->action);
-    state_put(row, move->resource ? "from" : "node", move->from);
-    state_put(row, "to", move->to);
+    struct lyd_node *row = state_add_row(rows->call->reply, "action", number, NULL);
+    state_add(row, "resource", move->resource);
+    state_add(row, "action", move->action);
+    state_add(row, move->resource ? "from" : "node", move->from);
+    state_add(row, "to", move->to);
     rows->interrupted = rows->interrupted || interrupts(rows->call->backend->data, move);
 }
 
@@ -115,9 +115,9 @@ static void put_moves(const struct asked *asked, const struct cluster_move *move
     for (size_t i = 0; i < asked->restarts.count; i++)
         put_restart(&rows, &asked->restarts.list[i]);
     if (rows.interrupted && leaf_is(call->request, "for-commit", "true"))
-        state_put(call->reply, "interrupts", "true");
+        state_add(call->reply, "interrupts", "true");
     if (!rows.count && !rows.interrupted)
-        state_put(call->reply, "outcome", "No resource would start, stop or move.");
+        state_add(call->reply, "outcome", "No resource would start, stop or move.");
 }
 
 static void on_missing_agent(void *arg, const char *resource, const char *agent)
@@ -148,7 +148,7 @@ static void on_answer(void *arg, enum outcome outcome, const struct cluster_move
     if (outcome == DONE)
         put_moves(asked, moves, count);
     else if (unknown)
-        state_put(call->reply, "unknown", error_message(err));
+        state_add(call->reply, "unknown", error_message(err));
     else
         error_move(&call->error, err);
     error_clear(err);
@@ -249,7 +249,7 @@ static void find_joining(struct asked *asked)
         if ((!node || node->member != CLUSTER_YES) && replica_reaches(backend->agent, name))
             *next++ = name;
         else if (!node)
-            state_put(asked->call->reply, "fenced-unless-started", name);
+            state_add(asked->call->reply, "fenced-unless-started", name);
     }
 }
 
@@ -323,14 +323,14 @@ static void ask(void *arg)
     struct error err = {0};
     if (is_answered(asked)) {
         if (asked->for_commit && takes_down(asked))
-            state_put(call->reply, "interrupts", "true");
+            state_add(call->reply, "interrupts", "true");
         if (!asked->for_commit && starts_cluster(asked))
-            state_put(
+            state_add(
                 call->reply, "outcome",
                 "This commit starts the cluster. Only a running cluster can tell where resources "
                 "would run.");
         if (!asked->for_commit && is_without_cluster(asked) && !takes_down(asked))
-            state_put(call->reply, "outcome",
+            state_add(call->reply, "outcome",
                       "No cluster runs here, and no volume would be taken down.");
         asked_free(asked);
         call_done(call, DONE);

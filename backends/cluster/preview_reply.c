@@ -20,7 +20,7 @@ void cluster_reply_add(struct backend_call *call, const char *list, const char *
     for (const struct lyd_node *child = lyd_child(call->reply); child; child = child->next)
         if (!strcmp(LYD_NAME(child), list) && !strcmp(lyd_get_value(child), text))
             return;
-    state_put(call->reply, list, text);
+    state_add(call->reply, list, text);
 }
 
 void cluster_reply_warn_of_agent(struct backend_call *call, const char *resource, const char *agent)

@@ -242,7 +242,7 @@ static void add_values(struct lyd_node *reply, const char *leaf, char *lines)
 {
     for (const char *line; (line = strsep(&lines, "\n"));)
         if (*line)
-            state_put(reply, leaf, line);
+            state_add(reply, leaf, line);
 }
 
 /*
@@ -270,8 +270,8 @@ static void on_previewed(void *arg, struct compute_result *result)
                                                           : "reconfigure";
     error_move(&call->error, &result->error);
     if (result->outcome == DONE) {
-        state_put(call->reply, "controller", action);
-        state_put(call->reply, "kept", *result->kept ? result->kept : NULL);
+        state_add(call->reply, "controller", action);
+        state_add(call->reply, "kept", *result->kept ? result->kept : NULL);
         if (result->differs) {
             add_values(call->reply, "stays", result->stays);
             add_values(call->reply, "lost", result->lost);

@@ -100,7 +100,7 @@ static void on_listed(void *arg, const struct program_result *result)
     struct backend_call *call = asking->call;
     enum outcome outcome = outcome_of(call, "squeue", result);
     if (outcome == DONE)
-        state_put_flag(call->reply, "more", asking->more);
+        state_add_flag(call->reply, "more", asking->more);
     end(asking, outcome);
 }
 

@@ -23,56 +23,56 @@ static void add_latency(struct lyd_node *node, const struct latency *latency)
 {
     if (!latency)
         return;
-    state_put_number(node, "latency", latency->last);
-    state_put_number(node, "average-latency", latency->average);
-    state_put_number(node, "minimum-latency", latency->least);
-    state_put_number(node, "maximum-latency", latency->most);
-    state_put_number(node, "median-latency", latency_percentile(latency, 50));
-    state_put_number(node, "p99-latency", latency_percentile(latency, 99));
+    state_add_number(node, "latency", latency->last);
+    state_add_number(node, "average-latency", latency->average);
+    state_add_number(node, "minimum-latency", latency->least);
+    state_add_number(node, "maximum-latency", latency->most);
+    state_add_number(node, "median-latency", latency_percentile(latency, 50));
+    state_add_number(node, "p99-latency", latency_percentile(latency, 99));
 }
 
 static void add_check(struct lyd_node *status, const struct health_check *check)
 {
     const struct probe_status *probe = probe_status(check->subscriber.probe);
-    struct lyd_node *node = state_put_row(status, "check", check->name, NULL);
+    struct lyd_node *node = state_add_row(status, "check", check->name, NULL);
     if (check->number)
-        state_put_number(node, "number", check->number);
-    state_put(node, "state", health_state_name(check->verdict.state));
+        state_add_number(node, "number", check->number);
+    state_add(node, "state", health_state_name(check->verdict.state));
     if (check->by_way)
-        state_put(node, "via", "virtual-address");
-    state_put_time(node, "last-run", probe->last_run);
+        state_add(node, "via", "virtual-address");
+    state_add_time(node, "last-run", probe->last_run);
     add_latency(node, probe->latency);
-    state_put(node, "last-error", probe->error);
-    state_put_time(node, "since", check->since);
-    state_put_time(node, "discontinuity-time", probe->counting_since);
-    state_put_number(node, "runs", probe->runs);
-    state_put_number(node, "failures", probe->failures);
+    state_add(node, "last-error", probe->error);
+    state_add_time(node, "since", check->since);
+    state_add_time(node, "discontinuity-time", probe->counting_since);
+    state_add_number(node, "runs", probe->runs);
+    state_add_number(node, "failures", probe->failures);
 }
 
 static void add_change(struct lyd_node *status, const struct health_change *change)
 {
-    struct lyd_node *node = state_put_row(status, "change", NULL, NULL);
-    state_put_time(node, "time", change->time);
-    state_put(node, "state", health_state_name(change->health));
-    state_put(node, "cause", health_cause_name(change->cause));
-    state_put(node, "check", change->check);
-    state_put(node, "error", change->error);
+    struct lyd_node *node = state_add_row(status, "change", NULL, NULL);
+    state_add_time(node, "time", change->time);
+    state_add(node, "state", health_state_name(change->health));
+    state_add(node, "cause", health_cause_name(change->cause));
+    state_add(node, "check", change->check);
+    state_add(node, "error", change->error);
     if (change->latency)
-        state_put_number(node, "latency", change->latency);
+        state_add_number(node, "latency", change->latency);
 }
 
 static struct lyd_node *status_of(struct lyd_node *node)
 {
-    return state_put_container(health_of(node), "status");
+    return state_add_container(health_of(node), "status");
 }
 
 static void add_server(struct lyd_node *real, const struct health_server *server)
 {
     struct lyd_node *status = status_of(real);
-    state_put(status, "state", health_state_name(server->health));
-    state_put_time(status, "since", server->since);
+    state_add(status, "state", health_state_name(server->health));
+    state_add_time(status, "since", server->since);
     if (server->flap)
-        state_put_flag(status, "flapping", server->flap->flapping);
+        state_add_flag(status, "flapping", server->flap->flapping);
     for (size_t i = 0; i < server->check_count; i++)
         add_check(status, &server->checks[i]);
     for (size_t i = 0; server->history && server->history[i].time; i++)
@@ -82,17 +82,17 @@ static void add_server(struct lyd_node *real, const struct health_server *server
 static void add_service(struct lyd_node *virtual, const struct health_service *service)
 {
     struct lyd_node *status = status_of(virtual);
-    state_put(status, "quorum-state", service->lost ? "lost" : "met");
-    state_put_time(status, "since", service->lost_since);
+    state_add(status, "quorum-state", service->lost ? "lost" : "met");
+    state_add_time(status, "since", service->lost_since);
     if (service->ha_suspend)
-        state_put_flag(status, "suspended", service->suspended);
-    state_put_number(status, "servers-up", service->server_count - service->down);
-    state_put_number(status, "servers-down", service->down);
+        state_add_flag(status, "suspended", service->suspended);
+    state_add_number(status, "servers-up", service->server_count - service->down);
+    state_add_number(status, "servers-down", service->down);
     size_t unchecked = 0;
     for (size_t i = 0; i < service->server_count; i++)
         unchecked += service->servers[i].health == STEERING_UNCHECKED;
-    state_put_number(status, "servers-unchecked", unchecked);
-    state_put_number(status, "weight-up", service->weight_up);
+    state_add_number(status, "servers-unchecked", unchecked);
+    state_add_number(status, "weight-up", service->weight_up);
     CHILDREN(virtual, "real-server", child) {
         const struct health_server *server = service_find_server(
             service, leaf_value(child, "address"), (uint16_t)leaf_number(child, "port"));
@@ -118,13 +118,13 @@ static uint64_t lateness_p99(const struct health_figures *figures)
 
 static void add_engine(struct lyd_node *node, const struct health_figures *figures)
 {
-    state_put_number(node, "checks", figures->probes);
-    state_put_number(node, "running", figures->running);
-    state_put_number(node, "runs", figures->runs);
-    state_put_number(node, "failures", figures->failures);
-    state_put_number(node, "unable", figures->unable);
-    state_put_number(node, "lateness-p99", lateness_p99(figures));
-    state_put_number(node, "lateness-max", figures->late_max);
+    state_add_number(node, "checks", figures->probes);
+    state_add_number(node, "running", figures->running);
+    state_add_number(node, "runs", figures->runs);
+    state_add_number(node, "failures", figures->failures);
+    state_add_number(node, "unable", figures->unable);
+    state_add_number(node, "lateness-p99", lateness_p99(figures));
+    state_add_number(node, "lateness-max", figures->late_max);
 }
 
 /* Numbers of the checks that a virtual server or a real server has of its own. */
@@ -133,7 +133,7 @@ static void number_checks(const struct entry *entry, const struct lyd_node *node
     CHILDREN(child_node(node, "health"), "check", check) {
         uint32_t number = entry_row_number(entry, check);
         if (number)
-            state_put_number((struct lyd_node *)check, "number", number);
+            state_add_number((struct lyd_node *)check, "number", number);
     }
 }
 

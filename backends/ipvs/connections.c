@@ -108,23 +108,23 @@ static void put_end(struct lyd_node *node, const char *which, const struct ipvs_
     char name[32], text[INET6_ADDRSTRLEN] = "?";
     inet_ntop(end->family, end->address, text, sizeof text);
     snprintf(name, sizeof name, "%s-address", which);
-    state_put(node, name, text);
+    state_add(node, name, text);
     snprintf(name, sizeof name, "%s-port", which);
-    state_put_number(node, name, end->port);
+    state_add_number(node, name, end->port);
 }
 
 static void put_connection(struct lyd_node *reply, const struct ipvs_connection *connection)
 {
-    struct lyd_node *node = state_put_row(reply, "connection", NULL, NULL);
-    state_put(node, "protocol", connection->protocol);
+    struct lyd_node *node = state_add_row(reply, "connection", NULL, NULL);
+    state_add(node, "protocol", connection->protocol);
     put_end(node, "client", &connection->client);
     put_end(node, "virtual", &connection->virtual);
     put_end(node, "real", &connection->real);
-    state_put(node, "state", connection->state);
-    state_put_number(node, "expires", connection->expires);
+    state_add(node, "state", connection->state);
+    state_add_number(node, "expires", connection->expires);
     if (connection->engine[0]) {
-        state_put(node, "persistence-engine", connection->engine);
-        state_put(node, "persistence-data", connection->data);
+        state_add(node, "persistence-engine", connection->engine);
+        state_add(node, "persistence-data", connection->data);
     }
 }
 
@@ -138,7 +138,7 @@ static enum outcome list(FILE *table, const struct wanted *wanted, struct backen
         return fail(&call->error, TAG_OPERATION_FAILED, NULL,
                     "The kernel's connection table could not be read to its end: %s.",
                     strerror(errno));
-    state_put_number(call->reply, "matched", matched);
+    state_add_number(call->reply, "matched", matched);
     return DONE;
 }
 

@@ -38,8 +38,8 @@ static void add_info(struct ipvs_engine *engine, const struct ipvs_info *info,
     char version[16];
     snprintf(version, sizeof version, "%u.%u.%u", info->version >> 16 & 0xff,
              info->version >> 8 & 0xff, info->version & 0xff);
-    state_put(node, "kernel-version", version);
-    state_put_number(node, "connection-table-size", ipvs_connection_table_size(engine));
+    state_add(node, "kernel-version", version);
+    state_add_number(node, "connection-table-size", ipvs_connection_table_size(engine));
 }
 
 /* A kernel that cannot be read now shows less; the core thread finds out why. */
@@ -58,20 +58,20 @@ static void add_drift(struct ipvs_engine *engine, struct lyd_node *node)
     uv_mutex_lock(&engine->lock);
     struct ipvs_drift_counts counts = engine->drift_counts;
     uv_mutex_unlock(&engine->lock);
-    state_put_time(node, "reconciliation/last-comparison", counts.last);
-    state_put_number(node, "reconciliation/comparisons", counts.comparisons);
-    state_put_number(node, "reconciliation/differences", counts.differences);
-    state_put_number(node, "reconciliation/drifts", counts.drifts);
-    state_put_number(node, "reconciliation/repairs", counts.repairs);
+    state_add_time(node, "reconciliation/last-comparison", counts.last);
+    state_add_number(node, "reconciliation/comparisons", counts.comparisons);
+    state_add_number(node, "reconciliation/differences", counts.differences);
+    state_add_number(node, "reconciliation/drifts", counts.drifts);
+    state_add_number(node, "reconciliation/repairs", counts.repairs);
 }
 
 static enum outcome fill(struct ipvs_engine *engine, const struct snapshot *running,
                          struct lyd_node *node, struct error *err)
 {
     struct ipvs_status status = status_of(engine);
-    state_put(node, "oper-status", status.up ? "up" : "down");
-    state_put(node, "reason", status.reason);
-    state_put_time(node, "last-change", status.last_change);
+    state_add(node, "oper-status", status.up ? "up" : "down");
+    state_add(node, "reason", status.reason);
+    state_add_time(node, "last-change", status.last_change);
     add_drift(engine, node);
     if (status.up) {
         add_info(engine, &status.info, node);
@@ -90,7 +90,7 @@ static bool has_main(const struct backend *backend, const struct snapshot *runni
 static enum outcome add_main(struct ipvs_engine *engine, const struct snapshot *running,
                              struct lyd_node *container, struct error *err)
 {
-    struct lyd_node *node = state_put_row(container, "director", IPVS_MAIN, NULL);
+    struct lyd_node *node = state_add_row(container, "director", IPVS_MAIN, NULL);
     return node ? fill(engine, running, node, err) : DONE;
 }
 

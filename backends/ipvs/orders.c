@@ -71,7 +71,7 @@ static enum outcome read_held(struct ipvs_engine *engine, struct ipvs_table *tab
 
 static enum outcome answer_adopt(struct backend_call *call, size_t count, struct lyd_node **tree)
 {
-    state_put_number(call->reply, "virtual-servers", count);
+    state_add_number(call->reply, "virtual-servers", count);
     if (*tree && libyang_add_any(call->reply, "configuration", *tree, LYD_ANYDATA_DATATREE))
         return fail_memory(&call->error);
     *tree = NULL;

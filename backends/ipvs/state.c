@@ -65,20 +65,20 @@ static void add_statistics(const struct reading *reading, struct lyd_node *node,
         const struct statistics_leaf *leaf = &statistics_leaves[i];
         uint64_t value;
         memcpy(&value, (const char *)statistics + leaf->offset, sizeof value);
-        state_put_number(node, leaf->path, value);
+        state_add_number(node, leaf->path, value);
     }
-    state_put_time(node, "statistics/discontinuity-time", since);
+    state_add_time(node, "statistics/discontinuity-time", since);
 }
 
 static void add_destination(const struct reading *reading, struct lyd_node *real,
                             const struct ipvs_service *service,
                             const struct ipvs_destination *destination)
 {
-    state_put_number(real, "effective-weight", destination->weight);
-    state_put(real, "effective-forwarding-method", ipvs_method_name(destination->method));
-    state_put_number(real, "statistics/active-connections", destination->active);
-    state_put_number(real, "statistics/inactive-connections", destination->inactive);
-    state_put_number(real, "statistics/persistent-connections", destination->persistent);
+    state_add_number(real, "effective-weight", destination->weight);
+    state_add(real, "effective-forwarding-method", ipvs_method_name(destination->method));
+    state_add_number(real, "statistics/active-connections", destination->active);
+    state_add_number(real, "statistics/inactive-connections", destination->inactive);
+    state_add_number(real, "statistics/persistent-connections", destination->persistent);
     add_statistics(reading, real, &service->id, &destination->id, &destination->statistics);
 }
 
@@ -118,8 +118,8 @@ static void fill_real(const struct reading *reading, const struct entry *entry,
     enabled = enabled && ipvs_desired_enabled(real);
     const char *status = enabled ? status_of(reading, entry, real, destination) : "disabled";
     if (number)
-        state_put_number(real, "number", number);
-    state_put(real, "oper-status", status);
+        state_add_number(real, "number", number);
+    state_add(real, "oper-status", status);
     if (enabled && destination && !reading->request->choices[entry->unit->rank].shallow)
         add_destination(reading, real, service, destination);
 }
@@ -131,7 +131,7 @@ static void fill_sorry(struct lyd_node *sorry, bool lost, const struct ipvs_serv
     const struct ipvs_destination *held = NULL;
     if (service && ipvs_desired_destination_id(sorry, &service->id, &id))
         held = ipvs_service_find(service, &id);
-    state_put_flag(sorry, "in-use", lost && held && held->weight);
+    state_add_flag(sorry, "in-use", lost && held && held->weight);
 }
 
 /* Add the state of each member of a group. */
@@ -142,7 +142,7 @@ static void fill_members(const struct reading *reading, struct lyd_node *node)
         struct lyd_node *own = (struct lyd_node *)member;
         struct ipvs_group_sum sum;
         ipvs_group_sum_member(member, reading->index, &sum);
-        state_put_number(own, "services", sum.present);
+        state_add_number(own, "services", sum.present);
         if (sum.present)
             add_statistics(reading, own, &sum.service.id, NULL, &sum.service.statistics);
         ipvs_group_sum_clear(&sum);
@@ -204,12 +204,12 @@ static void fill_service(const struct reading *reading, const struct entry *entr
                          : ipvs_service_takes_clients(service) ? "active"
                                                                : "no-real-server";
     if (entry->number)
-        state_put_number(node, "number", entry->number);
-    state_put(node, "oper-status", status);
+        state_add_number(node, "number", entry->number);
+    state_add(node, "oper-status", status);
     if (service)
         add_statistics(reading, node, &service->id, NULL, &service->statistics);
     if (ipvs_places(entry))
-        state_put(node, "bind-address/oper-status", placed_name(reading, entry, enabled));
+        state_add(node, "bind-address/oper-status", placed_name(reading, entry, enabled));
     ipvs_announce_server_state(reading->engine, node, status);
     bool lost = steering_quorum_lost(reading->agent, leaf_value(entry->node, "name"));
     struct lyd_node *child;

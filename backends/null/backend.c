@@ -201,7 +201,7 @@ static enum outcome null_operational(struct backend *backend, const struct state
         while (item && strcmp(item->key, request->entries[i]->key) != 0)
             item = item->next;
         if (item)
-            state_put(request->nodes[i], "held", item->value);
+            state_add(request->nodes[i], "held", item->value);
     }
     uv_mutex_unlock(&null->lock);
     return DONE;

@@ -26,7 +26,7 @@ static void put_held(struct null_backend *null, struct backend_call *call)
     uv_mutex_lock(&null->lock);
     for (const struct held *item = null->items; key && item; item = item->next)
         if (!strcmp(item->key, key))
-            state_put(call->reply, "held", item->value);
+            state_add(call->reply, "held", item->value);
     uv_mutex_unlock(&null->lock);
 }
 
@@ -38,7 +38,7 @@ static enum outcome perform(struct backend_call *call)
     if (!strcmp(outcome, "fail"))
         return fail(&call->error, TAG_OPERATION_FAILED, NULL, "The null backend was told to fail.");
     if (!leaf_flag(call->request, "spoil"))
-        state_put(call->reply, "said", leaf_value(call->request, "say"));
+        state_add(call->reply, "said", leaf_value(call->request, "say"));
     put_held(call->backend->data, call);
     return DONE;
 }
@@ -83,9 +83,9 @@ static void run_list_held(struct backend *backend, struct backend_call *call)
     struct null_backend *null = backend->data;
     uv_mutex_lock(&null->lock);
     for (const struct held *item = null->items; item; item = item->next) {
-        struct lyd_node *node = state_put_row(call->reply, "item", NULL, NULL);
-        state_put(node, "name", item->key);
-        state_put(node, "value", item->value);
+        struct lyd_node *node = state_add_row(call->reply, "item", NULL, NULL);
+        state_add(node, "name", item->key);
+        state_add(node, "value", item->value);
     }
     uv_mutex_unlock(&null->lock);
     call_done(call, DONE);

@@ -60,8 +60,8 @@ void null_sum(struct backend *backend, struct backend_call *call)
     bool lost = steering_quorum_lost(backend->agent, key.virtual_server);
     char weight[16];
     snprintf(weight, sizeof(weight), "%d", (int)sum.weight);
-    state_put_flag(call->reply, "present", sum.present);
-    state_put(call->reply, "weight", weight);
-    state_put_flag(call->reply, "quorum-lost", lost);
+    state_add_flag(call->reply, "present", sum.present);
+    state_add(call->reply, "weight", weight);
+    state_add_flag(call->reply, "quorum-lost", lost);
     call_done(call, DONE);
 }

@@ -19,7 +19,7 @@ struct reading {
 /* Add a leaf, unless its text is NULL or empty. */
 static void put_text(struct lyd_node *node, const char *leaf, const char *text)
 {
-    state_put(node, leaf, text && *text ? text : NULL);
+    state_add(node, leaf, text && *text ? text : NULL);
 }
 
 /* File systems. */
@@ -41,8 +41,8 @@ static void add_usage(struct reading *reading, struct lyd_node *node,
 
     if (!storage_usage_read(reading->storage, mount->point, &usage) || !usage.capacity)
         return;
-    state_put_number(node, "capacity", usage.capacity / MEBIBYTE);
-    state_put_number(node, "used", usage.used / MEBIBYTE);
+    state_add_number(node, "capacity", usage.capacity / MEBIBYTE);
+    state_add_number(node, "used", usage.used / MEBIBYTE);
 }
 
 static void add_file_system(struct reading *reading, struct lyd_node *node,
@@ -52,13 +52,13 @@ static void add_file_system(struct reading *reading, struct lyd_node *node,
     struct kernel_gfs2 gfs2 = {0};
     struct kernel_members members;
     bool is_gfs2 = volume->type == STORAGE_GFS2 && kernel_gfs2_read(mount, &gfs2);
-    state_put(node, "condition", condition_of(reading->storage, mount, &gfs2));
+    state_add(node, "condition", condition_of(reading->storage, mount, &gfs2));
     if (mount)
         add_usage(reading, node, mount);
     if (is_gfs2 && gfs2.journal >= 0)
-        state_put_number(node, "journal", (uint64_t)gfs2.journal);
+        state_add_number(node, "journal", (uint64_t)gfs2.journal);
     if (*volume->lock_table && kernel_members_read(volume->lock_table, &members))
-        state_put_number(node, "mounters", members.count);
+        state_add_number(node, "mounters", members.count);
 }
 
 /* Volumes. */
@@ -102,12 +102,12 @@ static void add_volume(struct reading *reading, struct lyd_node *node,
         return;
     storage_device_path(group, volume, path);
     put_text(node, "uuid", there->uuid);
-    state_put_number(node, "present-size", there->size / MEBIBYTE);
-    state_put_flag(node, "active", device);
-    state_put(node, "device", device ? path : NULL);
+    state_add_number(node, "present-size", there->size / MEBIBYTE);
+    state_add_flag(node, "active", device);
+    state_add(node, "device", device ? path : NULL);
     if (!group->shared)
         return;
-    state_put(node, "lock", lock_of(reading, volume, there, device));
+    state_add(node, "lock", lock_of(reading, volume, there, device));
     put_text(node, "exclusive-holder", still_holds(group, there) ? there->holder : NULL);
 }
 
@@ -124,10 +124,10 @@ static void add_group(struct reading *reading, struct lyd_node *node)
         order_add_state(&runtime.order, "stop", node);
     if (there) {
         put_text(node, "uuid", there->uuid);
-        state_put_number(node, "size", there->size / MEBIBYTE);
-        state_put_number(node, "free", there->free / MEBIBYTE);
-        state_put_number(node, "missing-disks", there->missing);
-        state_put_time(node, "last-seen", reading->report->read);
+        state_add_number(node, "size", there->size / MEBIBYTE);
+        state_add_number(node, "free", there->free / MEBIBYTE);
+        state_add_number(node, "missing-disks", there->missing);
+        state_add_time(node, "last-seen", reading->report->read);
     }
     size_t next = 0;
     CHILDREN(node, "logical-volume", child)
@@ -146,18 +146,18 @@ static void add_lockspace(struct reading *reading, struct lyd_node *node, const 
     struct storage *storage = reading->storage;
     struct storage_wait wait = {.since = 0};
     struct kernel_members members;
-    struct lyd_node *space = state_put_row(node, "lockspace", name, NULL);
+    struct lyd_node *space = state_add_row(node, "lockspace", name, NULL);
     if (!kernel_members_read(name, &members))
         return;
     for (size_t i = 0; i < members.count; i++)
-        state_put_number(space, "member", members.nodes[i]);
+        state_add_number(space, "member", members.nodes[i]);
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; i < storage->wait_count; i++)
         if (!strcmp(storage->waits[i].lockspace, name))
             wait = storage->waits[i];
     uv_mutex_unlock(&storage->lock);
     put_text(space, "waiting", wait.since ? wait.what : NULL);
-    state_put_time(space, "waiting-since", wait.since);
+    state_add_time(space, "waiting-since", wait.since);
 }
 
 static void add_lock_manager(struct reading *reading, struct lyd_node *top,
@@ -169,12 +169,12 @@ static void add_lock_manager(struct reading *reading, struct lyd_node *top,
     bool sanlock = storage_has_sanlock(schema, running);
     char cluster[64], *names = kernel_lockspaces();
     if (!node)
-        node = state_put_container(top, "lock-manager");
+        node = state_add_container(top, "lock-manager");
     kernel_cluster_name(cluster);
     put_text(node, "cluster-name", cluster);
-    state_put(node, "dlm-controld", daemon_word(needed, storage_runs_dlm()));
-    state_put(node, "sanlock", daemon_word(sanlock, storage_runs_sanlock()));
-    state_put(node, "lvmlockd", daemon_word(needed || sanlock, storage_runs_lvmlockd()));
+    state_add(node, "dlm-controld", daemon_word(needed, storage_runs_dlm()));
+    state_add(node, "sanlock", daemon_word(sanlock, storage_runs_sanlock()));
+    state_add(node, "lvmlockd", daemon_word(needed || sanlock, storage_runs_lvmlockd()));
     for (const char *name = names; *name; name += strlen(name) + 1)
         add_lockspace(reading, node, name);
     free(names);

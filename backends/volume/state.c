@@ -19,14 +19,14 @@ static void add_reasons(struct lyd_node *node, const char *leaf, unsigned reason
                                         "peer", "dependency", "other"};
     for (size_t i = 0; i < COUNT(names); i++)
         if (reasons & 1U << i)
-            state_put(node, leaf, names[i]);
+            state_add(node, leaf, names[i]);
 }
 
 /* Add a statistic, unless DRBD has given no number for it. */
 static void add_figure(struct lyd_node *node, const char *leaf, uint64_t value, bool unknown)
 {
     if (!unknown)
-        state_put_number(node, leaf, value);
+        state_add_number(node, leaf, value);
 }
 
 /* Peers. */
@@ -38,19 +38,19 @@ static void add_progress(struct lyd_node *node, const struct drbd_peer_device *d
     if (done < 0)
         return;
     snprintf(text, sizeof(text), "%.2f", done > 100 ? 100 : done);
-    state_put(node, "done", text);
+    state_add(node, "done", text);
     if (!device->rate)
         return;
-    state_put_number(node, "rate", device->rate);
+    state_add_number(node, "rate", device->rate);
     if (device->out_of_sync / device->rate <= UINT32_MAX)
-        state_put_number(node, "time-left", device->out_of_sync / device->rate);
+        state_add_number(node, "time-left", device->out_of_sync / device->rate);
 }
 
 static void add_peer_device(struct lyd_node *node, const struct drbd_peer_device *device)
 {
-    state_put(node, "replication-state", drbd_known(device->replication));
-    state_put(node, "disk-state", drbd_known(device->disk));
-    state_put(node, "client", drbd_known(device->client));
+    state_add(node, "replication-state", drbd_known(device->replication));
+    state_add(node, "disk-state", drbd_known(device->disk));
+    state_add(node, "client", drbd_known(device->client));
     add_reasons(node, "resync-suspended", device->suspended);
     add_progress(node, device);
     add_figure(node, "out-of-sync", device->out_of_sync, device->unknown & DRBD_OUT_OF_SYNC);
@@ -71,16 +71,16 @@ static void add_peers(struct lyd_node *node, const struct volume *volume,
         const char *name = leaf_value(child, "name");
         if (!strcmp(name, volume->node))
             continue;
-        struct lyd_node *peer = state_put_row(node, "peer", name, NULL);
+        struct lyd_node *peer = state_add_row(node, "peer", name, NULL);
         if (!resource)
             continue;
         const struct drbd_connection *connection =
             volume_connection_to(resource, configured, volume->node, name);
-        state_put(peer, "connection-state",
+        state_add(peer, "connection-state",
                   connection ? drbd_known(connection->state) : "StandAlone");
-        state_put(peer, "role", connection ? connection->role : "Unknown");
-        state_put(peer, "congested", connection ? drbd_known(connection->congested) : NULL);
-        state_put_time(peer, "last-change", connection ? connection->changed : 0);
+        state_add(peer, "role", connection ? connection->role : "Unknown");
+        state_add(peer, "congested", connection ? drbd_known(connection->congested) : NULL);
+        state_add_time(peer, "last-change", connection ? connection->changed : 0);
     }
 }
 
@@ -95,7 +95,7 @@ static void add_volume_peers(struct lyd_node *node, const struct volume *volume,
         const struct drbd_peer_device *device = drbd_peer_device_find(connection, number);
         if (!device)
             continue;
-        struct lyd_node *peer = state_put_row(
+        struct lyd_node *peer = state_add_row(
             node, "peer", volume_peer_name(configured, volume->node, connection->name), NULL);
         add_peer_device(peer, device);
     }
@@ -108,11 +108,11 @@ static void add_verification(struct lyd_node *node, const struct volume_runtime 
         const struct volume_verification *check = &runtime->verifications[i];
         if (check->volume != number)
             continue;
-        state_put_time(node, "last-verification/started", check->started);
-        state_put_time(node, "last-verification/ended", check->ended);
-        state_put(node, "last-verification/result", volume_result_name(check->result));
+        state_add_time(node, "last-verification/started", check->started);
+        state_add_time(node, "last-verification/ended", check->ended);
+        state_add(node, "last-verification/result", volume_result_name(check->result));
         if (check->ended)
-            state_put_number(node, "last-verification/differences", check->differences);
+            state_add_number(node, "last-verification/differences", check->differences);
     }
 }
 
@@ -120,10 +120,10 @@ static void add_device(struct lyd_node *node, const struct drbd_device *device)
 {
     char path[32];
     snprintf(path, sizeof(path), "/dev/drbd%u", device->minor);
-    state_put(node, "device", device->minor == DRBD_NO_MINOR ? NULL : path);
-    state_put(node, "disk-state", drbd_known(device->disk));
-    state_put(node, "client", drbd_known(device->client));
-    state_put(node, "quorum", drbd_known(device->quorum));
+    state_add(node, "device", device->minor == DRBD_NO_MINOR ? NULL : path);
+    state_add(node, "disk-state", drbd_known(device->disk));
+    state_add(node, "client", drbd_known(device->client));
+    state_add(node, "quorum", drbd_known(device->quorum));
     add_figure(node, "size", device->size, device->unknown & DRBD_SIZE);
     add_figure(node, "statistics/read", device->read, device->unknown & DRBD_READ);
     add_figure(node, "statistics/written", device->written, device->unknown & DRBD_WRITTEN);
@@ -133,8 +133,8 @@ static void add_device(struct lyd_node *node, const struct drbd_device *device)
                device->unknown & DRBD_UPPER_PENDING);
     add_figure(node, "statistics/lower-pending", device->lower_pending,
                device->unknown & DRBD_LOWER_PENDING);
-    state_put(node, "statistics/al-suspended", drbd_known(device->al_suspended));
-    state_put(node, "statistics/blocked", drbd_known(device->blocked));
+    state_add(node, "statistics/al-suspended", drbd_known(device->al_suspended));
+    state_add(node, "statistics/blocked", drbd_known(device->blocked));
 }
 
 static void add_volumes(struct lyd_node *node, const struct volume *volume,
@@ -151,7 +151,7 @@ static void add_volumes(struct lyd_node *node, const struct volume *volume,
             add_device(child, device);
         add_verification(child, runtime, number);
         if (device && device->minor != DRBD_NO_MINOR && child_node(child, "file-system"))
-            state_put_flag(child, "file-system/mounted",
+            state_add_flag(child, "file-system/mounted",
                            volume_is_mounted(mounts, device->minor, NULL));
         add_volume_peers(child, volume, resource, configured, number);
     }
@@ -168,7 +168,7 @@ static void add_services(struct lyd_node *node, const struct volume_runtime *run
             service.state = SERVICE_STOPPED;
         else if (service.state == SERVICE_RUNNING && runtime->on_trial)
             service.state = SERVICE_STARTING;
-        state_put((struct lyd_node *)child, "state", ledger_state_name(service.state));
+        state_add((struct lyd_node *)child, "state", ledger_state_name(service.state));
     }
 }
 
@@ -178,10 +178,10 @@ static void add_resource(struct lyd_node *node, const struct volume *volume,
     const char *name = leaf_value(configured, "name");
     const struct drbd_resource *resource = drbd_resource_find(&volume->table, name);
     const struct volume_runtime *runtime = volume_runtime_find(volume, name);
-    state_put(node, "role", resource ? resource->role : NULL);
+    state_add(node, "role", resource ? resource->role : NULL);
     if (runtime) {
-        state_put(node, "fault", runtime->fault);
-        state_put(node, "outage", *runtime->outage ? runtime->outage : NULL);
+        state_add(node, "fault", runtime->fault);
+        state_add(node, "outage", *runtime->outage ? runtime->outage : NULL);
         add_services(node, runtime);
     }
     if (runtime && runtime->order.kind)
@@ -190,24 +190,24 @@ static void add_resource(struct lyd_node *node, const struct volume *volume,
     if (!resource)
         return;
     add_reasons(node, "suspended", resource->suspended);
-    state_put(node, "write-ordering", drbd_known(resource->write_ordering));
-    state_put(node, "may-promote", drbd_known(resource->may_promote));
+    state_add(node, "write-ordering", drbd_known(resource->write_ordering));
+    state_add(node, "may-promote", drbd_known(resource->may_promote));
     if (resource->promotion_score >= 0)
-        state_put_number(node, "promotion-score", (uint64_t)resource->promotion_score);
+        state_add_number(node, "promotion-score", (uint64_t)resource->promotion_score);
     if (runtime && runtime->scored && volume_is_clustered(configured))
-        state_put_number(node, "cluster-score", runtime->score);
-    state_put(node, "force-io-failures", drbd_known(resource->force_io_failures));
-    state_put_flag(node, "split-brain", runtime && runtime->split_brain);
-    state_put_time(node, "last-change", resource->changed);
+        state_add_number(node, "cluster-score", runtime->score);
+    state_add(node, "force-io-failures", drbd_known(resource->force_io_failures));
+    state_add_flag(node, "split-brain", runtime && runtime->split_brain);
+    state_add_time(node, "last-change", resource->changed);
     add_volumes(node, volume, resource, runtime, configured);
 }
 
 static void add_versions(struct lyd_node *node, const struct volume *volume)
 {
     if (*volume->module)
-        state_put(node, "drbd/module-version", volume->module);
+        state_add(node, "drbd/module-version", volume->module);
     if (*volume->utilities)
-        state_put(node, "drbd/utilities-version", volume->utilities);
+        state_add(node, "drbd/utilities-version", volume->utilities);
 }
 
 enum outcome volume_operational(struct backend *backend, const struct state_request *request,

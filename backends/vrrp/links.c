@@ -27,7 +27,7 @@ static void add_index(const struct ifaddrs *links, struct lyd_node *node, const 
 {
     const struct sockaddr_ll *link = find_link(links, name);
     if (link)
-        state_put_number(node, "if-index", (uint64_t)link->sll_ifindex);
+        state_add_number(node, "if-index", (uint64_t)link->sll_ifindex);
 }
 
 /* keepalived chooses the name of an interface with a MAC of its own: "vrrp.5", "vrrp6.5", ... */
@@ -64,7 +64,7 @@ static void add_hardware(const struct ifaddrs *links, struct lyd_node *node)
     for (size_t i = 0; i < link->sll_halen; i++)
         snprintf(text + 3 * i, 4, "%02x:", link->sll_addr[i]);
     text[3 * link->sll_halen - 1] = '\0';
-    state_put(node, "phys-address", text);
+    state_add(node, "phys-address", text);
 }
 
 /* The text of an address that can be a source of advertisements; of IPv6 those are of the link. */
@@ -129,5 +129,5 @@ void vrrp_links_add(const struct ifaddrs *links, struct lyd_node *node)
         return;
     add_index(links, node, leaf_value(node, "interface"));
     add_hardware(links, node);
-    state_put(node, "primary-address", find_primary(links, node, text));
+    state_add(node, "primary-address", find_primary(links, node, text));
 }

@@ -96,25 +96,25 @@ bool vrrp_object_works(const struct vrrp_object *object)
 static void add_result(struct lyd_node *node, const struct vrrp_object *object)
 {
     static const char *const names[] = {"not-run", "not-run", "failed", "succeeded"};
-    state_put(node, "result", names[object->number]);
+    state_add(node, "result", names[object->number]);
 }
 
 static void add_value(struct lyd_node *node, const struct vrrp_object *object)
 {
     char text[16];
     snprintf(text, sizeof(text), "%d", object->number);
-    state_put(node, "value", text);
+    state_add(node, "value", text);
 }
 
 static void add_running(struct lyd_node *node, const struct vrrp_object *object)
 {
-    state_put_number(node, "running", (uint64_t)object->number);
-    state_put_flag(node, "quorum-met", object->met);
+    state_add_number(node, "running", (uint64_t)object->number);
+    state_add_flag(node, "quorum-met", object->met);
 }
 
 static void add_up(struct lyd_node *node, const struct vrrp_object *object)
 {
-    state_put_flag(node, "up", object->number);
+    state_add_flag(node, "up", object->number);
 }
 
 void vrrp_objects_add(const struct vrrp_states *states, const struct entry *entry,

@@ -210,7 +210,7 @@ void vrrp_order_add(const struct order *order, struct lyd_node *node)
 {
     order_add_state(order, kinds[order->kind].name, node);
     if (order->kind == VRRP_ORDER_PRIORITY)
-        state_put_number(node, "order/priority", (uint64_t)order->value);
+        state_add_number(node, "order/priority", (uint64_t)order->value);
 }
 
 /* The actions. */

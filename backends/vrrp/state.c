@@ -35,7 +35,7 @@ static void add_counters(struct lyd_node *node, const struct vrrp_counters *coun
         {"statistics/priority-zero-sent", counters->priority_zero_sent},
     };
     for (size_t i = 0; i < COUNT(leaves); i++)
-        state_put_number(node, leaves[i].leaf, leaves[i].value);
+        state_add_number(node, leaves[i].leaf, leaves[i].value);
 }
 
 /* Whether a text is an address of the instance's family that a router can have. */
@@ -50,24 +50,24 @@ static bool is_router(const char *text, bool ipv6)
 static void add_role(struct lyd_node *node, const struct vrrp_states *states,
                      const struct vrrp_item *item)
 {
-    state_put_flag(node, "addresses-placed", item->placed);
+    state_add_flag(node, "addresses-placed", item->placed);
     if (item->wanted)
-        state_put(node, "wanted-state", vrrp_state_name(item->wanted));
+        state_add(node, "wanted-state", vrrp_state_name(item->wanted));
     if (item->state != VRRP_MASTER || item->reason)
-        state_put(node, "new-master-reason", vrrp_reason_name(item->reason));
+        state_add(node, "new-master-reason", vrrp_reason_name(item->reason));
     const char *own = leaf_value(node, "primary-address");
     const bool ipv6 = leaf_is(node, "address-family", "ipv6");
     const char *master = item->state == VRRP_MASTER   ? own
                          : item->state == VRRP_BACKUP ? item->master
                                                       : NULL;
     if (master && is_router(master, ipv6))
-        state_put(node, "master-address", master);
+        state_add(node, "master-address", master);
     if (*item->member_of)
-        state_put(node, "member-of", item->member_of);
-    state_put_time(node, "up-since", item->up_since);
+        state_add(node, "member-of", item->member_of);
+    state_add_time(node, "up-since", item->up_since);
     const char *address = leaf_value_or(node, "multicast-destination", states->groups[ipv6]);
     if (*address && !child_node(node, "unicast-peer"))
-        state_put(node, "group-address", address);
+        state_add(node, "group-address", address);
 }
 
 static void add_instance(struct lyd_node *node, const struct vrrp_states *states,
@@ -75,14 +75,14 @@ static void add_instance(struct lyd_node *node, const struct vrrp_states *states
 {
     add_role(node, states, item);
     if (item->priority >= 0 && item->state != VRRP_INITIALIZE)
-        state_put_number(node, "effective-priority", (uint64_t)item->priority);
-    state_put_number(node, "master-transitions", item->to_master);
+        state_add_number(node, "effective-priority", (uint64_t)item->priority);
+    state_add_number(node, "master-transitions", item->to_master);
     if (item->counted) {
-        state_put_time(node, "statistics/discontinuity-time", states->running_since);
+        state_add_time(node, "statistics/discontinuity-time", states->running_since);
         add_counters(node, &item->counters);
     }
     if (item->order.kind == VRRP_ORDER_FAIL_OVER && *item->successor)
-        state_put(node, "order/successor", item->successor);
+        state_add(node, "order/successor", item->successor);
     vrrp_order_add(&item->order, node);
 }
 
@@ -101,8 +101,8 @@ static void add_item(struct vrrp_states *states, const struct ifaddrs *links, bo
         corrected.placed = false;
         item = &corrected;
     }
-    state_put(node, "state", vrrp_state_name(item->state));
-    state_put_time(node, "last-change", item->last_change);
+    state_add(node, "state", vrrp_state_name(item->state));
+    state_add_time(node, "last-change", item->last_change);
     vrrp_links_add(links, node);
     if (!group)
         add_instance(node, states, item);
@@ -120,11 +120,11 @@ void vrrp_states_add(struct vrrp_states *states, const struct state_request *req
         bool group = !strcmp(entry->unit->path, VRRP_GROUP);
         bool instance = !strcmp(entry->unit->path, VRRP_INSTANCE);
         if (!strcmp(entry->unit->path, VRRP_TOP)) {
-            state_put_number(node, "restarts", states->restarts);
-            state_put_time(node, "running-since", states->running_since);
+            state_add_number(node, "restarts", states->restarts);
+            state_add_time(node, "running-since", states->running_since);
         }
         if (instance)
-            state_put_number(node, "number", entry->number);
+            state_add_number(node, "number", entry->number);
         if (instance || group)
             add_item(states, links, group, node);
         else

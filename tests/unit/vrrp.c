@@ -4,6 +4,7 @@
 #include "tests/unit/given.h"
 
 #include "agent/core/backend.h"
+#include "agent/core/state.h"
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/notice.h"
 #include "backends/vrrp/keepalived/record.h"
@@ -449,16 +450,15 @@ static void a_master_is_one_that_was_heard(void **state)
 /* One value that does not fit must not keep all others from a reader. */
 static void what_does_not_fit_is_left_out(void **state)
 {
-    struct error error = {0};
     struct lyd_node *tree = NULL, *node = NULL;
     assert_int_equal(
         lyd_new_path2(NULL, schema->ctx, VRRP_INSTANCE "[name='a']", NULL, 0, 0, 0, &tree, &node),
         LY_SUCCESS);
-    assert_int_equal(state_add(node, "master-address", "(none)", &error), DONE);
-    assert_int_equal(state_add_number(node, "effective-priority", 999, &error), DONE);
+    state_add(node, "master-address", "(none)");
+    state_add_number(node, "effective-priority", 999);
     assert_null(leaf_value(node, "master-address"));
     assert_null(leaf_value(node, "effective-priority"));
-    assert_int_equal(state_add(node, "master-address", "10.0.0.2", &error), DONE);
+    state_add(node, "master-address", "10.0.0.2");
     assert_string_equal(leaf_value(node, "master-address"), "10.0.0.2");
     lyd_free_all(tree);
 }

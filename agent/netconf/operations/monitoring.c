@@ -32,15 +32,15 @@ void session_count(struct session *session, enum counter counter)
 static void add_counts(struct lyd_node *parent, const uint32_t *counts)
 {
     for (size_t i = 0; i < COUNTERS; i++)
-        state_put_number(parent, counters[i], counts[i]);
+        state_add_number(parent, counters[i], counts[i]);
 }
 
 static bool add_capabilities(struct rpc *rpc, struct lyd_node *state)
 {
-    struct lyd_node *node = state_put_container(state, "capabilities");
+    struct lyd_node *node = state_add_container(state, "capabilities");
     AUTO_FREE char **all = libnetconf2_capabilities(rpc->agent->schema->ctx);
     for (size_t i = 0; all && all[i]; i++) {
-        state_put(node, "capability", all[i]);
+        state_add(node, "capability", all[i]);
         free(all[i]);
     }
     return all != NULL;
@@ -57,7 +57,7 @@ static void add_editors(struct rpc *rpc, struct lyd_node *datastore)
     for (size_t i = 0; i < count; i++) {
         struct lyd_node *node;
         if (!lyd_new_list(datastore, module, "editor", 0, &node, editors[i].user))
-            state_put_time(node, "last-edit", editors[i].last);
+            state_add_time(node, "last-edit", editors[i].last);
         free(editors[i].user);
     }
     free(editors);
@@ -66,7 +66,7 @@ static void add_editors(struct rpc *rpc, struct lyd_node *datastore)
 static void add_datastore(struct rpc *rpc, struct lyd_node *parent, enum datastore datastore,
                           const char *name)
 {
-    struct lyd_node *node = state_put_row(parent, "datastore", name, NULL);
+    struct lyd_node *node = state_add_row(parent, "datastore", name, NULL);
     uint32_t holder;
     int64_t since;
     if (node && datastore == DATASTORE_CANDIDATE)
@@ -74,13 +74,13 @@ static void add_datastore(struct rpc *rpc, struct lyd_node *parent, enum datasto
     if (!locks_holder(locks_of(rpc->agent, datastore, rpc->origin.session), datastore, &holder,
                       &since))
         return;
-    state_put_number(node, "locks/global-lock/locked-by-session", holder);
-    state_put_time(node, "locks/global-lock/locked-time", since);
+    state_add_number(node, "locks/global-lock/locked-by-session", holder);
+    state_add_time(node, "locks/global-lock/locked-time", since);
 }
 
 static void add_datastores(struct rpc *rpc, struct lyd_node *state)
 {
-    struct lyd_node *node = state_put_container(state, "datastores");
+    struct lyd_node *node = state_add_container(state, "datastores");
     add_datastore(rpc, node, DATASTORE_RUNNING, "running");
     add_datastore(rpc, node, DATASTORE_CANDIDATE, "candidate");
     add_datastore(rpc, node, DATASTORE_STARTUP, "startup");
@@ -97,14 +97,14 @@ static void add_schema(struct lyd_node *schemas, const char *name, const char *r
         if (lyd_new_list(schemas, NULL, "schema", 0, &node, name, revision ? revision : "",
                          formats[i]))
             continue;
-        state_put(node, "namespace", namespace);
-        state_put(node, "location", "NETCONF");
+        state_add(node, "namespace", namespace);
+        state_add(node, "location", "NETCONF");
     }
 }
 
 static void add_schemas(struct rpc *rpc, struct lyd_node *state)
 {
-    struct lyd_node *node = state_put_container(state, "schemas");
+    struct lyd_node *node = state_add_container(state, "schemas");
     const struct lys_module *module;
     uint32_t index = 0;
     while (node && (module = ly_ctx_get_module_iter(rpc->agent->schema->ctx, &index))) {
@@ -122,29 +122,29 @@ static void add_session(struct lyd_node *sessions, const struct session *session
 {
     char id[16];
     snprintf(id, sizeof(id), "%" PRIu32, session->id);
-    struct lyd_node *node = state_put_row(sessions, "session", id, NULL);
-    state_put(node, "transport",
+    struct lyd_node *node = state_add_row(sessions, "session", id, NULL);
+    state_add(node, "transport",
               session->host ? "ietf-netconf-monitoring:netconf-ssh" : "noria-agent:netconf-unix");
-    state_put(node, "username", session->user);
+    state_add(node, "username", session->user);
     /* A name of the client that the model has no form for is not worth a line in the log. */
     if (node && session->host && lyd_new_term(node, NULL, "source-host", session->host, 0, NULL))
         ly_err_clean((struct ly_ctx *)LYD_CTX(node), NULL);
-    state_put_time(node, "login-time", session->login);
+    state_add_time(node, "login-time", session->login);
     add_counts(node, session->counts);
 }
 
 static void add_sessions(struct netconf_server *server, struct lyd_node *state)
 {
-    struct lyd_node *sessions = state_put_container(state, "sessions");
-    struct lyd_node *node = state_put_container(state, "statistics");
+    struct lyd_node *sessions = state_add_container(state, "sessions");
+    struct lyd_node *node = state_add_container(state, "statistics");
     pthread_mutex_lock(&server->lock);
     for (struct session *session = server->sessions; session; session = session->next)
         if (session->id)
             add_session(sessions, session);
-    state_put_time(node, "netconf-start-time", server->started);
-    state_put_number(node, "in-bad-hellos", server->bad_hellos);
-    state_put_number(node, "in-sessions", server->session_count);
-    state_put_number(node, "dropped-sessions", server->dropped_sessions);
+    state_add_time(node, "netconf-start-time", server->started);
+    state_add_number(node, "in-bad-hellos", server->bad_hellos);
+    state_add_number(node, "in-sessions", server->session_count);
+    state_add_number(node, "dropped-sessions", server->dropped_sessions);
     add_counts(node, server->counts);
     pthread_mutex_unlock(&server->lock);
 }
@@ -153,7 +153,7 @@ static void add_sessions(struct netconf_server *server, struct lyd_node *state)
 static void add_usage(struct netconf_server *server, uint32_t private_candidates,
                       struct lyd_node *state)
 {
-    struct lyd_node *usage = state_put_container(state, "usage");
+    struct lyd_node *usage = state_add_container(state, "usage");
     uint32_t sessions = 0;
     pthread_mutex_lock(&server->lock);
     for (const struct session *s = server->sessions; s; s = s->next) {
@@ -166,12 +166,12 @@ static void add_usage(struct netconf_server *server, uint32_t private_candidates
             continue; /* the user has been counted */
         for (; other; other = other->next)
             own += !other->local && !strcmp(other->user, s->user);
-        state_put_number(state_put_row(usage, "user", s->user, NULL), "sessions", own);
+        state_add_number(state_add_row(usage, "user", s->user, NULL), "sessions", own);
     }
-    state_put_number(usage, "connections", server->connection_count);
-    state_put_number(usage, "logins", server->login_count);
-    state_put_number(usage, "sessions", sessions);
-    state_put_number(usage, "private-candidates", private_candidates);
+    state_add_number(usage, "connections", server->connection_count);
+    state_add_number(usage, "logins", server->login_count);
+    state_add_number(usage, "sessions", sessions);
+    state_add_number(usage, "private-candidates", private_candidates);
     pthread_mutex_unlock(&server->lock);
 }
 
@@ -186,12 +186,12 @@ void monitoring_limits(struct netconf_server *server, struct lyd_node *state)
     };
     const struct private_usage usage = private_candidates_usage(server->agent);
     add_usage(server, usage.count, state);
-    struct lyd_node *met = state_put_container(state, "limits-met");
-    state_put_number(met, "max-private-candidates", usage.too_many);
-    state_put_number(met, "max-private-candidates-per-user", usage.too_many_of_user);
-    state_put_number(met, "max-private-candidate-size", usage.too_big);
+    struct lyd_node *met = state_add_container(state, "limits-met");
+    state_add_number(met, "max-private-candidates", usage.too_many);
+    state_add_number(met, "max-private-candidates-per-user", usage.too_many_of_user);
+    state_add_number(met, "max-private-candidate-size", usage.too_big);
     for (size_t i = 0; i < LIMITS; i++)
-        state_put_number(met, names[i], atomic_load(&server->hits[i]));
+        state_add_number(met, names[i], atomic_load(&server->hits[i]));
 }
 
 enum outcome monitoring_read(struct rpc *rpc, struct lyd_node **tree)

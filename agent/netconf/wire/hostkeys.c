@@ -252,9 +252,9 @@ static void free_call(struct hostkey_call *call)
 
 static void describe(struct lyd_node *parent, const struct hostkey *key)
 {
-    state_put(parent, "algorithm", hostkey_algorithm_names[key->algorithm]);
-    state_put(parent, "public-key", key->line);
-    state_put(parent, "fingerprint", key->fingerprint);
+    state_add(parent, "algorithm", hostkey_algorithm_names[key->algorithm]);
+    state_add(parent, "public-key", key->line);
+    state_add(parent, "fingerprint", key->fingerprint);
 }
 
 static void made_anew(uv_work_t *work, int status)
@@ -335,10 +335,10 @@ static void add_state(struct lyd_node *state, const struct hostkey_set *set)
         const struct hostkey *key = &set->all[i];
         if (lookup_child(state, "host-key", key->name))
             continue;
-        struct lyd_node *node = state_put_row(state, "host-key", key->name, NULL);
+        struct lyd_node *node = state_add_row(state, "host-key", key->name, NULL);
         if (key->key)
             describe(node, key);
-        state_put(node, "reason", key->reason);
+        state_add(node, "reason", key->reason);
     }
 }
 

@@ -57,13 +57,13 @@ void ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *ser
     if ((lacking || !strcmp(kernel, "active")) &&
         ipvs_announcer_seen(engine->announcer, name, !lacking))
         status = IPVS_OFFER_SERVICE_ABSENT;
-    state_put(node, "oper-status", ipvs_offer_status_name(status));
+    state_add(node, "oper-status", ipvs_offer_status_name(status));
     if (status != IPVS_OFFER_OFFERED)
-        state_put(node, "reason", ipvs_announce_explain(engine, status, &cause, text));
+        state_add(node, "reason", ipvs_announce_explain(engine, status, &cause, text));
     if (status != IPVS_OFFER_DIRECTOR_DOWN)
-        state_put_number(node, "routes", routes);
+        state_add_number(node, "routes", routes);
     if (cause.export != IPVS_EXPORT_UNKNOWN)
-        state_put_flag(node, "exported", cause.export == IPVS_EXPORT_YES);
+        state_add_flag(node, "exported", cause.export == IPVS_EXPORT_YES);
 }
 
 static const char *explain_silence(int error)
@@ -87,15 +87,15 @@ static enum outcome add_routing(const struct ipvs_routing *routing, struct lyd_n
                                 struct error *err)
 {
     struct lyd_node *node = add_container(director, "routing");
-    state_put(node, "daemon", routing->error == ESRCH ? NULL : routing->name);
-    state_put(node, "error", routing->error ? explain_silence(routing->error) : NULL);
-    state_put(node, "router-id", *routing->exports.router_id ? routing->exports.router_id : NULL);
+    state_add(node, "daemon", routing->error == ESRCH ? NULL : routing->name);
+    state_add(node, "error", routing->error ? explain_silence(routing->error) : NULL);
+    state_add(node, "router-id", *routing->exports.router_id ? routing->exports.router_id : NULL);
     for (size_t i = 0; i < routing->exports.count; i++) {
         const struct ipvs_session *session = &routing->exports.sessions[i];
-        struct lyd_node *row = state_put_row(node, "session", session->name, NULL);
-        state_put(row, "neighbor", *session->neighbor ? session->neighbor : NULL);
-        state_put(row, "state", session->state);
-        state_put_flag(row, "established", session->established);
+        struct lyd_node *row = state_add_row(node, "session", session->name, NULL);
+        state_add(row, "neighbor", *session->neighbor ? session->neighbor : NULL);
+        state_add(row, "state", session->state);
+        state_add_flag(row, "established", session->established);
     }
     return node ? DONE : fail_memory(err);
 }
@@ -115,8 +115,8 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
     const struct ipvs_silence_wait progress =
         ipvs_director_drain_progress(engine->directors, engine->name);
     order_add_state(&order, "drain", node);
-    state_put_flag(node, "order/silent", progress.silent);
-    state_put_number(node, "order/packets", progress.packets);
+    state_add_flag(node, "order/silent", progress.silent);
+    state_add_number(node, "order/packets", progress.packets);
     return node ? DONE : fail_memory(err);
 }
 

@@ -411,7 +411,7 @@ static void add_parameters(const struct ipvs_settings *settings, struct lyd_node
             value = strcmp(value, "0") == 0 ? "false" : "true";
         /* Another program may have set what no leaf takes; that is not shown. */
         if (leaf && !lyd_value_validate(NULL, leaf, value, strlen(value), NULL, NULL, NULL))
-            state_put(node, path, value);
+            state_add(node, path, value);
     }
 }
 
@@ -436,10 +436,10 @@ static void add_sources(struct ipvs_engine *engine, const struct ipvs_settings *
         if (!settings->parameters[i])
             continue;
         const char *source = source_of(engine, wanted, i, settings->parameters[i]);
-        struct lyd_node *row = state_put_row(node, "parameter-source", one->name, NULL);
-        state_put(row, "source", source);
+        struct lyd_node *row = state_add_row(node, "parameter-source", one->name, NULL);
+        state_add(row, "source", source);
         if (strcmp(source, "agent") == 0)
-            state_put(row, "reason", one->without);
+            state_add(row, "reason", one->without);
     }
 }
 
@@ -454,12 +454,12 @@ static void add_implied_daemon(const struct ipvs_daemon *daemon, enum ipvs_role 
     char path[96], group[INET6_ADDRSTRLEN] = "";
     inet_ntop(daemon->family, daemon->group, group, sizeof group);
     snprintf(path, sizeof path, "sync-daemon/%s/interface", ipvs_role_names[role]);
-    state_put(node, path, daemon->interface);
+    state_add(node, path, daemon->interface);
     snprintf(path, sizeof path, "sync-daemon/%s/multicast-group", ipvs_role_names[role]);
-    state_put(node, path, group);
+    state_add(node, path, group);
     for (size_t i = 0; i < COUNT(numbers); i++) {
         snprintf(path, sizeof path, "sync-daemon/%s/%s", ipvs_role_names[role], numbers[i].leaf);
-        state_put_number(node, path, numbers[i].number);
+        state_add_number(node, path, numbers[i].number);
     }
 }
 
@@ -467,10 +467,10 @@ static void add_daemon(const struct ipvs_daemon *daemon, enum ipvs_role role, st
 {
     char path[96];
     snprintf(path, sizeof path, "sync-daemon/%s/running", ipvs_role_names[role]);
-    state_put_flag(node, path, daemon->on);
+    state_add_flag(node, path, daemon->on);
     snprintf(path, sizeof path, "sync-daemon/%s/effective-max-length", ipvs_role_names[role]);
     if (daemon->on && daemon->max_length)
-        state_put_number(node, path, daemon->max_length);
+        state_add_number(node, path, daemon->max_length);
 }
 
 int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
@@ -487,7 +487,7 @@ int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
         char path[64];
         snprintf(path, sizeof path, "effective-timeouts/%s", ipvs_timeout_names[i]);
         if (settings.timeouts[i])
-            state_put_number(node, path, settings.timeouts[i]);
+            state_add_number(node, path, settings.timeouts[i]);
     }
     add_parameters(&settings, node);
     add_sources(engine, &settings, &wanted, node);

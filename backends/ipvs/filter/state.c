@@ -182,14 +182,14 @@ static void add_state(struct lyd_node *node, const struct view *view)
     const char *status = view->status == TABLE_ACTIVE    ? "active"
                          : view->status == TABLE_DIFFERS ? "differs"
                                                          : "missing";
-    state_put(node, STATE "oper-status", status);
+    state_add(node, STATE "oper-status", status);
     if (view->mark)
-        state_put_number(node, STATE "firewall-mark", view->mark);
+        state_add_number(node, STATE "firewall-mark", view->mark);
     if (view->counted)
-        state_put_time(node, STATE "discontinuity-time", view->since);
+        state_add_time(node, STATE "discontinuity-time", view->since);
     for (size_t i = 0; i < FILTER_COUNTED; i++)
         if (view->counted & FILTER_BIT(i))
-            state_put_number(node, leaves[i], view->counters[i]);
+            state_add_number(node, leaves[i], view->counters[i]);
 }
 
 void ipvs_filter_state(struct backend *backend, const struct state_request *request)

@@ -61,7 +61,7 @@ void vrrp_sync_add(struct agent *agent, const struct state_request *request)
     for (size_t i = 0; i < request->count; i++) {
         struct lyd_node *node = request->nodes[i];
         if (!strcmp(request->entries[i]->unit->path, VRRP_INSTANCE))
-            state_put(node, "sync-interface",
+            state_add(node, "sync-interface",
                       vrrp_sync_interface(agent->schema, running, leaf_value(node, "name")));
     }
     snapshot_unref(running);
