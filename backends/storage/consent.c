@@ -65,6 +65,7 @@ bool storage_is_held(const char *group, const char *volume, char text[512])
     if (stat(device, &status) || !S_ISBLK(status.st_mode) ||
         !disk_find_holder(status.st_rdev, user))
         return false;
+    /* `user` has the kernel's name of the holder, such as drbd0, however it is worded. */
     snprintf(text, 512, "%.100s/%.100s is in use: %s.%s", group, volume, user,
              strstr(user, "drbd") ? " It is the disk of a replicated volume: call down of that "
                                     "resource first, or give it another disk."

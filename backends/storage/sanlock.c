@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/string_match.h"
+
 /* sanlock's DEFAULT_WATCHDOG_FIRE_TIMEOUT, in seconds. */
 #define WATCHDOG 60
 
@@ -41,7 +43,7 @@ bool sanlock_is_unwatched(const char *status)
 static bool has_value(const char *text, const char *key, const char *value)
 {
     const char *line = strstr(text, key);
-    return line && !strncmp(line + strlen(key), value, strlen(value));
+    return line && starts_with(line + strlen(key), value);
 }
 
 /*

@@ -171,7 +171,7 @@ static const char *find_owner(const struct volume *volume, const struct snapshot
             if (entry->node == resource || !child_node(place, "file-system"))
                 continue;
             mount_point_resolve(leaf_value(place, "file-system/mount-point"), point);
-            if (!strncmp(folder, point, strlen(point)) && folder[strlen(point)] == '/')
+            if (starts_with(folder, point) && folder[strlen(point)] == '/')
                 return leaf_value(entry->node, "name");
         }
     }

@@ -563,7 +563,8 @@ void volume_use_of(const struct volume *volume, const struct volume_runtime *run
                    const struct lyd_node *node, struct use *use);
 
 /**
- * Change the role of a resource. The caller must hold the resource's turn (its lock, see turn.h).
+ * Change the role of a resource, which must have runtime state. The caller must hold the resource's
+ * turn (its lock, see turn.h), which keeps that state from being dropped.
  */
 void volume_move(struct volume *volume, const char *name, enum volume_move kind,
                  const struct volume_callback *callback);

@@ -196,7 +196,7 @@ static int close_socket(netsnmp_transport *transport)
 /* Return the name by which Net-SNMP's log messages refer to the peer. */
 static char *describe(netsnmp_transport *transport, const void *opaque, int length)
 {
-    return strdup(is_stream(transport) ? "a manager by TCP" : "a manager by UDP");
+    return xstrdup(is_stream(transport) ? "a manager by TCP" : "a manager by UDP");
 }
 
 /*

@@ -14,11 +14,10 @@
 
 void tool_add_lvm(struct command *tool, const char *command, const struct storage_group *group)
 {
-    struct text devices = {0};
+    CLEANUP(text_free) struct text devices = {0};
     for (size_t i = 0; i < group->disk_count; i++)
         text_printf(&devices, "%s%s", i ? "," : "", group->disks[i].device);
     command_add(tool, command, "--devices", text_string(&devices));
-    text_free(&devices);
     if (group->shared) {
         command_add(tool, "--config");
         command_format(tool, "global/use_lvmlockd=1 local/host_id=%u", group->host_id);

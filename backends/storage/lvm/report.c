@@ -118,7 +118,7 @@ static bool read_group(struct lvm_group *group, const json_t *report)
 struct lvm_report *lvm_report_read(const char *text, int64_t now)
 {
     json_t *root = json_loads(text, 0, NULL), *reports = json_object_get(root, "report");
-    struct lvm_report *report = json_is_array(reports) ? calloc(1, sizeof(*report)) : NULL;
+    struct lvm_report *report = json_is_array(reports) ? xcalloc(1, sizeof(*report)) : NULL;
     if (report) {
         atomic_init(&report->refs, 1);
         report->read = now;

@@ -30,7 +30,7 @@ static bool run(const struct ledger_service *service, const char *verb, const ch
     tool->outside = tool->configured = true;
     tool->user = service->user;
     tool->status = -1;
-    snprintf(tool->text, sizeof(tool->text), "The agent has no memory.");
+    snprintf(tool->text, sizeof(tool->text), "The command is empty.");
     return *words && volume_tool_run(tool, (const char *const *)words);
 }
 
