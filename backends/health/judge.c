@@ -134,7 +134,8 @@ static void judge_engine(const struct health_observation *observation, struct ju
     const char *lack = observation->lack;
     if (!lack)
         return;
-    const bool descriptors = strstr(lack, "descriptors") || strstr(lack, "open files");
+    /* "open files" is the C library's text for EMFILE and ENFILE, which libpq also passes on. */
+    const bool descriptors = !strcmp(lack, HEALTH_LACK_CROWDED) || strstr(lack, "open files");
     judgement_add(judgement, HEALTH_KIND_DEGRADED, health_resource(observation, resource),
                   "Checks cannot be run, so failed servers stay in use: %s.%s", lack,
                   descriptors ? " Raise LimitNOFILE of noriad.service." : "");

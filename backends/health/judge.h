@@ -28,6 +28,9 @@ enum health_topic {
     HEALTH_TOPIC_RESULTS,
 };
 
+/** The `lack` of an observation if checks have to wait for their turn. */
+#define HEALTH_LACK_CROWDED "more checks are due than descriptors allow at once"
+
 /** What is known of a real server. */
 struct health_real_observation {
     enum steering_health health;

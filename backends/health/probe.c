@@ -9,6 +9,7 @@
 
 #include "backends/health/drops.h"
 #include "backends/health/io/tls_files.h"
+#include "backends/health/judge.h"
 #include "backends/health/probe_internal.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
@@ -385,7 +386,7 @@ static void on_timer(struct health_timer *timer)
     if (probe->turn == PROBE_FREE &&
         (!STAILQ_EMPTY(&engine->queue.waiting) ||
          engine->figures.running + engine->queue.admitted >= engine->running_max)) {
-        health_engine_lacks(engine, "more checks are due than descriptors allow at once");
+        health_engine_lacks(engine, HEALTH_LACK_CROWDED);
         wait_turn(probe);
         admit(engine);
         return;
