@@ -13,6 +13,7 @@
 
 #include "agent/netconf/noria-ssh/client.h"
 #include "agent/netconf/wire/ssh_questions.h"
+#include "base/alloc.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
 
@@ -220,11 +221,11 @@ ssh_channel channel_open(ssh_session ssh, void *arg)
     struct client *client = arg;
     if (!client->logged_in || client->channel_count == CHANNELS_MAX)
         return NULL;
-    struct channel *channel = calloc(1, sizeof(*channel));
-    if (!channel || !(channel->channel = ssh_channel_new(ssh))) {
-        free(channel);
+    ssh_channel opened = ssh_channel_new(ssh);
+    if (!opened)
         return NULL;
-    }
+    struct channel *channel = xcalloc(1, sizeof(*channel));
+    channel->channel = opened;
     channel->client = client;
     channel->session = -1;
     channel->deadline = client_deadline(client);

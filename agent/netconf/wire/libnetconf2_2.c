@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/netconf/wire/libnetconf2.h"
+#include "base/alloc.h"
 
 bool libnetconf2_start(struct ly_ctx *ctx)
 {
@@ -27,17 +28,11 @@ char **libnetconf2_capabilities(struct ly_ctx *ctx)
     size_t count = 0;
     while (all && all[count])
         count++;
-    char **copies = all ? calloc(count + 1, sizeof(*copies)) : NULL;
-    bool good = copies != NULL;
+    char **copies = all ? xcalloc(count + 1, sizeof(*copies)) : NULL;
     for (size_t i = 0; i < count; i++) {
-        good = good && (copies[i] = strdup(all[i]));
+        copies[i] = xstrdup(all[i]);
         lydict_remove(ctx, all[i]);
     }
     free(all);
-    if (good || !copies)
-        return copies;
-    for (size_t i = 0; copies[i]; i++)
-        free(copies[i]);
-    free(copies);
-    return NULL;
+    return copies;
 }
