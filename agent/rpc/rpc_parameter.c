@@ -2,6 +2,7 @@
  * What every operation does with its request: read its parameters, and refuse it.
  */
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "agent/rpc/rpc.h"
@@ -27,11 +28,13 @@ const char *rpc_value(const struct rpc *rpc, const char *name, const char *fallb
 enum outcome rpc_refuse(struct rpc *rpc, enum error_tag tag, const char *element,
                         const char *format, ...)
 {
+    AUTO_FREE char *message = NULL; /* It may quote a value that is as long as the request. */
     va_list args;
     va_start(args, format);
-    AUTO_FREE char *message = xvformat(format, args);
+    if (vasprintf(&message, format, args) < 0)
+        message = NULL;
     va_end(args);
-    refuse(&rpc->error, tag, NULL, "%s", message);
+    refuse(&rpc->error, tag, NULL, "%s", message ? message : "");
     if (element && !rpc->error.element)
         rpc->error.element = strdup(element);
     rpc->protocol = true;

@@ -200,7 +200,7 @@ LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum l
                                struct lyd_node **tree, struct lyd_node **operation)
 {
     const char *end = xml + strlen(xml), *content = find_content(xml, end, type);
-    struct text split = {0};
+    struct text split = {.may_fail = true};
     struct ly_in *in = NULL;
     size_t added = content ? split_content(xml, content, end, &split) : 0;
     LY_ERR result = split.failed ? LY_EMEM : ly_in_new_memory(added ? split.data : xml, &in);
