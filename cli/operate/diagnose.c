@@ -11,9 +11,11 @@
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/operate.h"
+#include "view/agent_phrases.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -313,12 +315,13 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
  */
 static bool is_named_silent(const struct diagnosis *diagnosis, const struct lyd_node *real)
 {
-    char name[2 * sizeof(struct format) + sizeof(" of ")];
+    char name[2 * sizeof(struct format) + sizeof(PHRASE_SILENT_SERVER)];
     const size_t length =
-        (size_t)snprintf(name, sizeof(name), " %s of %s", format_endpoint(real).text,
+        (size_t)snprintf(name, sizeof(name), " " PHRASE_SILENT_SERVER, format_endpoint(real).text,
                          format_service(diagnosis->server).text);
     for (const char *at = diagnosis->silence; (at = strstr(at, name)); at++)
-        if (at[length] == ';' || at[length] == '.')
+        if (starts_with(at + length, PHRASE_SILENT_NEXT) ||
+            starts_with(at + length, PHRASE_SILENT_END))
             return true;
     return false;
 }

@@ -14,10 +14,9 @@
 #include "cli/operate/node.h"
 #include "cli/operate/operate.h"
 #include "distribution.h"
+#include "view/agent_phrases.h"
 #include "view/data.h"
 #include "view/format.h"
-
-#define RUN "; run '"
 
 static bool is_virtual_address(const struct lyd_node *server, const char *address)
 {
@@ -48,17 +47,19 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
                                   : STATUS_CRITICAL,
                          "announce");
     /*
-     * Take the advised command from the agent's reason text, where it follows "; run". Only the
-     * agent knows which address of a firewall-mark service is missing, and in which namespace.
+     * Take the advised command from the agent's reason text. Only the agent knows which address of
+     * a firewall-mark service is missing, and in which namespace.
      */
     const char *reason = data_text(announce, "reason");
-    const char *advice = strcmp(status, "address-absent") ? NULL : strstr(reason, RUN);
+    const char *advice =
+        strcmp(status, "address-absent") ? NULL : strstr(reason, PHRASE_COMMAND_BEGIN);
+    const char *command = advice ? advice + strlen(PHRASE_COMMAND_BEGIN) : NULL;
     table_cell(diagnosis->table, PLAIN, "%s in table %s%s%.*s",
                offered ? "is offered" : "is not offered", table, offered ? "" : ": ",
                advice ? (int)(advice - reason) : (int)strlen(reason), reason);
-    if (advice)
-        table_cell(diagnosis->table, PLAIN, "%.*s", (int)strcspn(advice + strlen(RUN), "'"),
-                   advice + strlen(RUN));
+    if (command)
+        table_cell(diagnosis->table, PLAIN, "%.*s", (int)strcspn(command, PHRASE_COMMAND_END),
+                   command);
     else
         table_cell(diagnosis->table, PLAIN, "%s%s", drained ? "noria resume --director " : "",
                    drained ? director_of(diagnosis->server) : "");

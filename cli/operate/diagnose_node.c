@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cli/operate/diagnosis.h"
+#include "view/agent_phrases.h"
 #include "view/data.h"
 #include "view/format.h"
 
@@ -19,10 +20,10 @@
 static bool has_source(const struct diagnosis *diagnosis, const char *address,
                        char source[NODE_ADDRESS_SIZE])
 {
-    char words[NODE_ADDRESS_SIZE + 64];
+    char words[NODE_ADDRESS_SIZE + sizeof(PHRASE_SHARED_SOURCE)];
     if (!node_route_source(address, source) || !strcmp(source, address))
         return false;
-    snprintf(words, sizeof(words), "starts from the virtual address %s,", source);
+    snprintf(words, sizeof(words), PHRASE_SHARED_SOURCE, source);
     DATA_FOR(diagnosis->server, "real-server", real) {
         if (!data_is(real, "address", address))
             continue;
