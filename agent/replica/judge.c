@@ -29,7 +29,7 @@ bool replica_is_writable(const struct replica_observation *seen)
 
 bool replica_is_store_fault(const char *message)
 {
-    /* Take the words from the message's own format, so that they follow a rewording. */
+    /* Take the words from the message's own format, which other releases send too. */
     return memmem(message, strlen(message), JOURNAL_NOT_STORED, strcspn(JOURNAL_NOT_STORED, "%"));
 }
 
@@ -55,7 +55,7 @@ static void judge_conflicts(const struct open_conflicts *open, struct judgement 
 static void judge_held(const struct replica_observation *seen, struct judgement *judgement)
 {
     const char *reason = seen->held_reason;
-    const bool lacks = seen->ahead && !strstr(reason, "'noria group accept'");
+    const bool lacks = seen->ahead && !strstr(reason, GATE_ACCEPT_COMMAND);
     char advice[400] = "";
     if (!strcmp(reason, PROTOCOL_SILENT))
         snprintf(advice, sizeof(advice), " Run 'systemctl restart noriad' there.");

@@ -16,6 +16,13 @@
 struct transaction;
 
 /**
+ * The advice in the refusal of a late change that would destroy data. A member reports only the
+ * refusal's text to the others, which search it for these words. Members of other releases depend
+ * on them, so never change them.
+ */
+#define GATE_ACCEPT_COMMAND "'noria group accept'"
+
+/**
  * Whether a transaction makes the node join or leave a device group. Either changes which part of
  * the configuration applies on this node.
  */

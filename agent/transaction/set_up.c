@@ -170,11 +170,11 @@ static enum outcome refuse_late_loss(const struct transaction *transaction, stru
         if (!rule->destroys || (change->after && !rule->destroys(change)))
             continue;
         refuse(err, TAG_OPERATION_FAILED, NULL,
-               "The group has %s %s %s, whose data this member may have changed since. 'noria "
-               "group accept' on this member agrees to that.",
+               "The group has %s %s %s, whose data this member may have changed since. %s on this "
+               "member agrees to that.",
                change->after ? "overwritten or destroyed data of" : "removed",
                LYD_NAME(entry->node),
-               entry->unit->list ? lyd_get_value(lyd_child(entry->node)) : "");
+               entry->unit->list ? lyd_get_value(lyd_child(entry->node)) : "", GATE_ACCEPT_COMMAND);
         error_set_app_tag(err, STEP_NEEDS_CONSENT);
         return REFUSED;
     }
