@@ -166,7 +166,7 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
      */
     if (cause != ORDER_STORED)
         each_real(steering->agent, steering->agent->running, address, renew, steering);
-    workplaces_notify(steering);
+    workplaces_announce_drain_change(steering);
     progress_soon(steering);
     return true;
 }

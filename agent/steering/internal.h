@@ -233,7 +233,7 @@ bool workplaces_busy(const struct steering *steering, const char *address);
  * Notify the backends that give work to hosts, such as batch jobs, that a host's drain has been
  * ordered or has ended.
  */
-void workplaces_notify(const struct steering *steering);
+void workplaces_announce_drain_change(const struct steering *steering);
 
 /* The following functions are in hosts.c. */
 

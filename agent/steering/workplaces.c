@@ -22,7 +22,7 @@ bool workplaces_busy(const struct steering *steering, const char *address)
     return false;
 }
 
-void workplaces_notify(const struct steering *steering)
+void workplaces_announce_drain_change(const struct steering *steering)
 {
     for (const struct steering_workplace *at = steering->workplaces; at; at = at->next)
         at->ordered(at->arg);
