@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/ip_address.h"
 #include "base/string_match.h"
 
 #define NAME "noria"
@@ -39,11 +40,12 @@ void group_token_write(const struct group_token *token, char text[GROUP_TOKEN_SI
     struct packed packed = {.port = {token->port >> 8, token->port & 0xff},
                             .algorithm = token->algorithm};
     const unsigned char *octets = (const unsigned char *)&packed;
-    const bool ipv6 = strchr(token->address, ':');
-    const size_t size = ipv6 ? sizeof(packed) : SIZE_IPV4;
+    const size_t size = strchr(token->address, ':') ? sizeof(packed) : SIZE_IPV4;
+    struct ip_address address;
+    ip_parse(token->address, &address);
     memcpy(packed.fingerprint, token->fingerprint, sizeof(packed.fingerprint));
     memcpy(packed.secret, token->secret, sizeof(packed.secret));
-    inet_pton(ipv6 ? AF_INET6 : AF_INET, token->address, packed.address);
+    memcpy(packed.address, address.octets, sizeof(packed.address));
     const uint32_t sum = sum_of(&packed, size);
     memcpy(packed.sum, &sum, sizeof(sum));
     char *at = stpcpy(text, PREFIX);
@@ -90,8 +92,7 @@ enum group_token_fault group_token_read(const char *text, struct group_token *to
                                   .algorithm = packed.algorithm};
     memcpy(token->fingerprint, packed.fingerprint, sizeof(packed.fingerprint));
     memcpy(token->secret, packed.secret, sizeof(packed.secret));
-    inet_ntop(size == SIZE_IPV4 ? AF_INET : AF_INET6, packed.address, token->address,
-              sizeof(token->address));
+    ip_text(ip_of_octets(size == SIZE_IPV4 ? AF_INET : AF_INET6, packed.address), token->address);
     return TOKEN_GOOD;
 }
 

@@ -6,7 +6,6 @@
  * proxy ARP nor a new network card causes such a reply. The other members detect all other twins
  * (probes.c).
  */
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
 #include <limits.h>
@@ -17,6 +16,7 @@
 #include "base/address_link.h"
 #include "base/checked_text.h"
 #include "base/file.h"
+#include "base/ip_address.h"
 #include "base/milliseconds.h"
 #include "base/state_folder.h"
 #include "privilege/privilege.h"
@@ -33,8 +33,7 @@
 
 struct inquiry {
     char interface[IF_NAMESIZE];
-    int family;
-    uint8_t octets[sizeof(struct in6_addr)];
+    struct ip_address address;
     uint64_t own, noted; /* The current and the recorded MAC address; 0 if there is none. */
     /*
      * True if an interface of this node has the recorded MAC address. A reply from that address
@@ -72,8 +71,7 @@ static void find_interface(struct inquiry *inquiry, const char *address)
 {
     struct ifaddrs *all;
     char text[GROUP_ADDRESS_SIZE];
-    inquiry->family = strchr(address, ':') ? AF_INET6 : AF_INET;
-    if (inet_pton(inquiry->family, address, inquiry->octets) != 1 || getifaddrs(&all))
+    if (!ip_parse(address, &inquiry->address) || getifaddrs(&all))
         return;
     for (const struct ifaddrs *entry = all; entry && !*inquiry->interface; entry = entry->ifa_next)
         if (entry->ifa_addr && !uv_ip_name(entry->ifa_addr, text, sizeof(text)) &&
@@ -92,10 +90,8 @@ static void find_interface(struct inquiry *inquiry, const char *address)
 static void on_heard(void *arg, struct link_address address, uint64_t mac)
 {
     struct inquiry *inquiry = arg;
-    const size_t size =
-        address.family == AF_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
-    if (mac == inquiry->noted && address.family == inquiry->family &&
-        !memcmp(address.octets, inquiry->octets, size))
+    if (mac == inquiry->noted &&
+        ip_equal(ip_of_octets(address.family, address.octets), inquiry->address))
         inquiry->answered = true;
 }
 
@@ -113,7 +109,8 @@ static bool ask(struct group_twin *twin, struct inquiry *inquiry)
     if (inquiry->answered || milliseconds_now() - twin->asking_ms >= ASKING_MS)
         return false;
     neighbours_probe(&twin->neighbours,
-                     (struct link_address){inquiry->interface, inquiry->family, inquiry->octets});
+                     (struct link_address){inquiry->interface, inquiry->address.family,
+                                           inquiry->address.octets});
     return true;
 }
 

@@ -1,6 +1,5 @@
 #include "agent/readiness/assess.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +10,7 @@
 #include "agent/node/vrrp_addresses.h"
 #include "agent/readiness/gateways.h"
 #include "agent/readiness/judge.h"
+#include "base/ip_address.h"
 #include "base/string_match.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -264,13 +264,12 @@ static struct obstacles find_server_obstacles(const struct assessment *assessmen
  */
 static bool is_in_range(const char *address, const char *first, const char *last)
 {
-    const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
-    unsigned char own[16] = {0}, low[16] = {0}, high[16] = {0};
+    struct ip_address own, low, high;
     if (!last)
         return !strcmp(address, first);
-    return inet_pton(family, address, own) == 1 && inet_pton(family, first, low) == 1 &&
-           inet_pton(family, last, high) == 1 && memcmp(low, own, sizeof(own)) <= 0 &&
-           memcmp(own, high, sizeof(own)) <= 0;
+    return ip_parse(address, &own) && ip_parse(first, &low) && ip_parse(last, &high) &&
+           low.family == own.family && high.family == own.family &&
+           memcmp(&low, &own, sizeof(own)) <= 0 && memcmp(&own, &high, sizeof(own)) <= 0;
 }
 
 /*
