@@ -6,7 +6,8 @@
  * piece arrives. A node that joins meanwhile has missed some pieces. In that case all nodes drop
  * their partial messages, and the sender, which also receives its own pieces, starts again.
  *
- * This code does no I/O. It is for one thread.
+ * This code does no I/O. It is for one thread. It does not use base/alloc.h, because noria-group
+ * must stop its corosync before it ends.
  */
 #ifndef NORIA_GROUP_PIECES_H
 #define NORIA_GROUP_PIECES_H

@@ -327,7 +327,7 @@ enum outcome replica_differences_list(const struct effective_view *view, const s
 
 /**
  * Return whether the configuration `other` has all that `own` has, unchanged, and adds nothing that
- * a person must approve. Return false if out of memory.
+ * a person must approve.
  */
 bool replica_only_adds(const struct schema *schema, const struct snapshot *own,
                        const struct snapshot *other);

@@ -92,7 +92,8 @@ void steering_record_read(const struct steering_record *record, struct steering_
 
 /**
  * Set the order, such as an operator's drain, in a real server's record. The kind
- * STEERING_ORDER_NONE removes the order.  */
+ * STEERING_ORDER_NONE removes the order.
+ */
 void steering_record_order(struct steering_record *record, const struct steering_order *order);
 
 /** Return whether a record holds no information, so that it can be removed. */
