@@ -17,12 +17,11 @@ static enum outcome refuse_depth(struct error *err)
 }
 
 /*
- * Append an element with `room` extra bytes to a list of siblings.
+ * Append a new element, which is all zero, to a list of siblings. Return the element.
  * @param[in,out] end Points to the list's last `next` pointer.
  */
-static struct element *add_element(struct element ***end, size_t room)
+static struct element *add_element(struct element ***end, struct element *element)
 {
-    struct element *element = xcalloc(1, sizeof(*element) + room);
     element->text = "";
     **end = element;
     *end = &element->next;
@@ -67,7 +66,11 @@ static enum outcome add_member(const char *key, json_t *value, bool in_array, st
                                struct error *err)
 {
     const size_t size = strlen(key) + 1;
-    struct element *element = add_element(end, size + NUMBER_SIZE);
+    /* A client chooses the length of the name. */
+    struct element *element = calloc(1, sizeof(*element) + size + NUMBER_SIZE);
+    if (!element)
+        return fail_memory(err);
+    add_element(end, element);
     char *colon = strchr(memcpy(element->room, key, size), ':');
     element->name = colon ? colon + 1 : element->room;
     element->space = colon ? element->room : NULL;
@@ -145,7 +148,7 @@ static enum outcome add_siblings(const struct lyd_node *node, struct element **f
             return refuse(err, TAG_UNKNOWN_ATTRIBUTE, NULL,
                           "RESTCONF takes no attributes: leave \"%s\" out, or send a YANG Patch.",
                           xml->attr->name.name);
-        struct element *element = add_element(&first, 0);
+        struct element *element = add_element(&first, xcalloc(1, sizeof(*element)));
         element->name = xml->name.name;
         element->space = xml->name.module_ns ? xml->name.module_ns : "";
         element->text = xml->value ? xml->value : "";
