@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/offload.h"
+#include "base/string_match.h"
 
 /*
  * Whether a host name has a real domain. "localhost.localdomain" does not count, since it is only a
@@ -15,8 +16,7 @@
 static bool has_domain(const char *name)
 {
     const char *dot = strchr(name, '.');
-    return dot && dot[1] && strncmp(name, "localhost.", strlen("localhost.")) != 0 &&
-           strlen(name) < NODE_NAME_SIZE;
+    return dot && dot[1] && !starts_with(name, "localhost.") && strlen(name) < NODE_NAME_SIZE;
 }
 
 /* Replace a host name with its canonical name if that has a domain. Runs on a helper thread. */

@@ -29,7 +29,7 @@ void text_add(struct text *text, const char *bytes, size_t length);
 /** Append a string. */
 void text_add_string(struct text *text, const char *string);
 
-/** Append text that is formatted as by printf(3). */
+/** Append text that is formatted as by printf(3). No argument may point into the buffer. */
 void text_printf(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /** Like text_printf(), with a va_list. */

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/string_match.h"
 #include "base/xml_scan.h"
 #include "base/yang_string.h"
 
@@ -70,7 +71,7 @@ static enum outcome convert(const char *octets, size_t size, const char *encodin
 static void drop_beginning(char *xml, size_t *length)
 {
     // NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): who failed has not returned DONE
-    size_t drop = strncmp(xml, MARK, strlen(MARK)) ? 0 : strlen(MARK);
+    size_t drop = starts_with(xml, MARK) ? strlen(MARK) : 0;
     memmove(xml, xml + drop, *length - drop + 1);
     *length = xml_strip(xml, *length - drop);
 }

@@ -231,16 +231,10 @@ int operation_signal_daemon(pid_t pid, int number)
      * The pidfd ensures that the signal cannot reach another process that reuses the PID after the
      * check.
      */
-    int fd = pid > 1 ? pidfd_of(pid) : -1;
+    AUTO_CLOSE const int fd = pid > 1 ? pidfd_of(pid) : -1;
     if (fd < 0 && pid > 1 && errno != ENOSYS)
         return -1;
-    int result =
-        known && pid > 1 && is_daemon(pid)
-            ? fd < 0 ? kill(pid, number) : (int)syscall(SYS_pidfd_send_signal, fd, number, NULL, 0)
-            : privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
-    int error = errno;
-    if (fd >= 0)
-        close(fd);
-    errno = error;
-    return result;
+    if (!known || pid <= 1 || !is_daemon(pid))
+        return privilege_refuse(EPERM, "send signal %d to process %d", number, (int)pid);
+    return fd < 0 ? kill(pid, number) : (int)syscall(SYS_pidfd_send_signal, fd, number, NULL, 0);
 }

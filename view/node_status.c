@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 #include "view/data.h"
 
 /* Paths. */
@@ -23,7 +24,7 @@ char *view_path(const char *resource)
             const char *end = resource + strcspn(resource, "/[");
             const char *colon = memchr(resource, ':', (size_t)(end - resource));
             const char *name = colon ? colon + 1 : resource;
-            if (end - name != strlen("status") || strncmp(name, "status", strlen("status")) != 0)
+            if (end - name != strlen("status") || !starts_with(name, "status"))
                 to = add_step(to, name, (size_t)(end - name));
             resource = end;
         } else if (mark == '\'' || mark == '"') {
@@ -37,7 +38,7 @@ char *view_path(const char *resource)
 
 bool view_path_is_within(const char *path, const char *above)
 {
-    return !strncmp(path, above, strlen(above));
+    return starts_with(path, above);
 }
 
 /* Reading the status. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "view/data.h"
 #include "view/format.h"
@@ -192,7 +193,7 @@ static void walk_node(const struct walk *walk, const struct lyd_node *node, cons
                       const char *above)
 {
     const char *name = LYD_NAME(node);
-    if (strcspn(steps, "/[") != strlen(name) || strncmp(steps, name, strlen(name)) != 0)
+    if (strcspn(steps, "/[") != strlen(name) || !starts_with(steps, name))
         return;
     CLEANUP(text_free) struct text path = {0};
     text_add_string(&path, above);
