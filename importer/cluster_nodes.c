@@ -84,11 +84,12 @@ static bool has_id(const struct cluster_nodes *nodes, size_t count, unsigned lon
 /* Give an ID to a node that has none, without changing the IDs of the other nodes. */
 static void give_id(struct import *import, struct cluster_nodes *nodes, struct cluster_node *node)
 {
-    struct in_addr address;
+    union socket_address address;
     unsigned long id = 1;
-    if (nodes->id_mask && node->addresses[0] &&
-        inet_pton(AF_INET, node->addresses[0], &address) == 1) {
-        node->id = xformat("%lu", (unsigned long)(ntohl(address.s_addr) & nodes->id_mask));
+    if (nodes->id_mask && socket_address_parse(node->addresses[0], 0, &address) &&
+        address.any.sa_family == AF_INET) {
+        node->id =
+            xformat("%lu", (unsigned long)(ntohl(address.v4.sin_addr.s_addr) & nodes->id_mask));
         return;
     }
     while (has_id(nodes, nodes->count, id))

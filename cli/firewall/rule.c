@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/ip_address.h"
 
 #define SIZE NFT_DATA_VALUE_MAXLEN /* The size of all registers together. */
 
@@ -143,9 +144,9 @@ static void store_number(struct evaluation *run, uint16_t type, bool known, uint
 
 static void set_address(struct bits *header, size_t at, bool is_v6, const char *text)
 {
-    struct in6_addr address;
-    if (text && inet_pton(is_v6 ? AF_INET6 : AF_INET, text, &address) == 1)
-        set_bits(header, at, &address, is_v6 ? sizeof address : sizeof(struct in_addr));
+    struct ip_address address;
+    if (ip_parse(text, &address) && address.family == (is_v6 ? AF_INET6 : AF_INET))
+        set_bits(header, at, address.octets, address.length / 8);
 }
 
 static void set_port(struct bits *header, size_t at, uint16_t port)

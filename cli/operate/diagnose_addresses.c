@@ -2,11 +2,11 @@
  * noria diagnose: check where a virtual server's addresses are, and what assigns them to an
  * interface.
  */
-#include <arpa/inet.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/ip_address.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/gateway.h"
 #include "view/data.h"
@@ -122,18 +122,17 @@ static void check_source_address(struct diagnosis *diagnosis, const char *addres
  */
 static void check_source_addresses(struct diagnosis *diagnosis)
 {
-    const char *first = data_text(diagnosis->server, "source-nat-address");
-    const int family = strchr(first, ':') ? AF_INET6 : AF_INET;
-    const size_t end = family == AF_INET6 ? 15 : 3;
-    uint8_t address[16], last[16];
-    char text[NODE_ADDRESS_SIZE];
-    if (inet_pton(family, first, address) != 1)
+    struct ip_address address, last;
+    char text[INET6_ADDRSTRLEN];
+    if (!ip_parse(data_text(diagnosis->server, "source-nat-address"), &address))
         return;
-    if (inet_pton(family, data_text(diagnosis->server, "source-nat-last-address"), last) != 1)
-        last[end] = address[end];
-    for (unsigned octet = address[end]; octet <= last[end]; octet++) {
-        address[end] = (uint8_t)octet;
-        check_source_address(diagnosis, inet_ntop(family, address, text, sizeof(text)));
+    ip_parse(data_text(diagnosis->server, "source-nat-last-address"), &last);
+    if (last.family != address.family)
+        last = address;
+    const size_t end = address.length / 8 - 1;
+    for (unsigned octet = address.octets[end]; octet <= last.octets[end]; octet++) {
+        address.octets[end] = (uint8_t)octet;
+        check_source_address(diagnosis, ip_text(address, text));
     }
 }
 

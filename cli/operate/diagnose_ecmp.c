@@ -2,12 +2,12 @@
  * noria diagnose: check what directors behind an ECMP router need, and print the set-up commands
  * for real servers that use direct routing. ecmp.md gives the same advice.
  */
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/ip_address.h"
 #include "cli/group/group.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
@@ -69,13 +69,12 @@ static void check_route(struct diagnosis *diagnosis, const struct lyd_node *anno
 static bool is_host_address(const char *text)
 {
     struct ifaddrs *all;
-    struct in_addr address;
+    struct ip_address address;
     bool found = false;
-    if (inet_pton(AF_INET, text, &address) != 1 || getifaddrs(&all))
+    if (!ip_parse(text, &address) || address.family != AF_INET || getifaddrs(&all))
         return false;
     for (const struct ifaddrs *one = all; one; one = one->ifa_next)
-        found |= one->ifa_addr && one->ifa_addr->sa_family == AF_INET &&
-                 ((struct sockaddr_in *)one->ifa_addr)->sin_addr.s_addr == address.s_addr &&
+        found |= ip_equal(ip_of_socket(one->ifa_addr), address) &&
                  ((struct sockaddr_in *)one->ifa_netmask)->sin_addr.s_addr == INADDR_NONE;
     freeifaddrs(all);
     return found;

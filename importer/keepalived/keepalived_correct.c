@@ -187,14 +187,16 @@ static void correct_flag(struct import *import, struct statement *statement)
  */
 static bool lacks_multicast(const char *keyword, const char *address)
 {
-    struct in_addr narrow;
-    struct in6_addr wide;
+    union socket_address group;
     const bool own = !strcmp(keyword, "mcast_dst_ip");
     if (!own && !strstr(keyword, "mcast_group"))
         return false;
-    if (inet_pton(AF_INET6, address, &wide) == 1)
-        return own ? !IN6_IS_ADDR_MC_LINKLOCAL(&wide) : !IN6_IS_ADDR_MULTICAST(&wide);
-    return inet_pton(AF_INET, address, &narrow) != 1 || !IN_MULTICAST(ntohl(narrow.s_addr));
+    if (!socket_address_parse(address, 0, &group))
+        return true;
+    if (group.any.sa_family == AF_INET)
+        return !IN_MULTICAST(ntohl(group.v4.sin_addr.s_addr));
+    return own ? !IN6_IS_ADDR_MC_LINKLOCAL(&group.v6.sin6_addr)
+               : !IN6_IS_ADDR_MULTICAST(&group.v6.sin6_addr);
 }
 
 /* Correct an IP address. Like keepalived, ignore a trailing "/mask" or "-end" of a range. */

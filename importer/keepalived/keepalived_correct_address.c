@@ -2,11 +2,11 @@
  * Correct the addresses of keepalived's VRRP instances: their virtual MACs, and addresses that are
  * configured twice.
  */
-#include <arpa/inet.h>
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
 #include "importer/keepalived/keepalived_correct.h"
 
 static bool has_addresses(const struct statement *block)
@@ -82,12 +82,12 @@ static char *key_of(const struct statement *line, const char *interface)
 {
     char *address = xstrndup(line->words[0], strcspn(line->words[0], "/"));
     char text[INET6_ADDRSTRLEN];
-    struct in6_addr bytes;
-    if (inet_pton(AF_INET6, address, &bytes) != 1)
+    union socket_address parsed;
+    if (!socket_address_parse(address, 0, &parsed) || parsed.any.sa_family != AF_INET6)
         return address;
     free(address);
-    inet_ntop(AF_INET6, &bytes, text, sizeof(text));
-    return xformat("%s %s", text, IN6_IS_ADDR_LINKLOCAL(&bytes) ? device_of(line, interface) : "");
+    return xformat("%s %s", ip_text(ip_of_socket(&parsed.any), text),
+                   IN6_IS_ADDR_LINKLOCAL(&parsed.v6.sin6_addr) ? device_of(line, interface) : "");
 }
 
 /* An address, and the first line that has it. */

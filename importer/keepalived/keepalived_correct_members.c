@@ -1,10 +1,10 @@
 /*
  * Correct the members of a keepalived virtual_server_group.
  */
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
 #include "importer/keepalived/keepalived_correct.h"
 #include "importer/service.h"
 
@@ -29,11 +29,12 @@ static const char *fault_of_range(const char *text, const char *first)
         return strtoul(more + 1, NULL, ipv6 ? 16 : 10) <= strtoul(begin, NULL, ipv6 ? 16 : 10)
                    ? "the range ends before it begins"
                    : NULL;
-    struct in6_addr from = {0}, to = {0};
-    if (inet_pton(ipv6 ? AF_INET6 : AF_INET, first, &from) != 1 ||
-        inet_pton(ipv6 ? AF_INET6 : AF_INET, more + 1, &to) != 1)
+    struct ip_address from, to;
+    if (!ip_parse(first, &from) || !ip_parse(more + 1, &to) || from.family != to.family)
         return "the end of the range is no address of this family";
-    return memcmp(&from, &to, sizeof(from)) > 0 ? "the range ends before it begins" : NULL;
+    return memcmp(from.octets, to.octets, sizeof(from.octets)) > 0
+               ? "the range ends before it begins"
+               : NULL;
 }
 
 static const char *fault_of_mark(const struct statement *line)

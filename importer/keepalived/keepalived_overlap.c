@@ -2,11 +2,11 @@
  * Services that several virtual servers, or several members of a group, name. keepalived makes one
  * service with the real servers of all. In Noria a service has one virtual server: the first.
  */
-#include <arpa/inet.h>
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip_address.h"
 #include "importer/keepalived/keepalived.h"
 
 enum { OCTETS = 16 };
@@ -42,9 +42,12 @@ static bool read_span(const struct lyd_node *node, struct span *span)
     span->number = number ? strtoul(number, NULL, 10) : 0;
     if (mark || !address || !number || !span->protocol)
         return mark;
-    if (inet_pton(span->family, address, span->first) != 1 ||
-        inet_pton(span->family, last ? last : address, span->last) != 1)
+    struct ip_address from, to;
+    if (!ip_parse(address, &from) || !ip_parse(last ? last : address, &to) ||
+        from.family != to.family)
         return false;
+    memcpy(span->first, from.octets, OCTETS);
+    memcpy(span->last, to.octets, OCTETS);
     for (size_t bit = length ? strtoul(length, NULL, 10) : SIZE_MAX; bit < size_of(span) * 8;
          bit++) {
         span->first[bit / 8] &= (uint8_t)~(0x80 >> bit % 8);
@@ -71,10 +74,10 @@ static int compare_spans(const void *a, const void *b)
 static void report(struct import *import, const struct span *span, const struct span *rival)
 {
     char first[INET6_ADDRSTRLEN], last[INET6_ADDRSTRLEN];
-    inet_ntop(span->family, (memcmp(span->first, rival->first, OCTETS) > 0 ? span : rival)->first,
-              first, sizeof(first));
-    inet_ntop(span->family, (memcmp(span->last, rival->last, OCTETS) < 0 ? span : rival)->last,
-              last, sizeof(last));
+    const uint8_t *from = (memcmp(span->first, rival->first, OCTETS) > 0 ? span : rival)->first;
+    const uint8_t *to = (memcmp(span->last, rival->last, OCTETS) < 0 ? span : rival)->last;
+    ip_text(ip_of_octets(span->family, from), first);
+    ip_text(ip_of_octets(span->family, to), last);
     const bool range = strcmp(first, last) != 0;
     import_left(import, import_place(span->server),
                 "virtual_server: %s%s%s %lu is left out here, since %s has it; keepalived gives it "
@@ -98,8 +101,8 @@ static void add_rest(struct import *import, struct lyd_node *member, struct span
             break;
     }
     char first[INET6_ADDRSTRLEN], last[INET6_ADDRSTRLEN];
-    inet_ntop(span.family, span.first, first, sizeof(first));
-    inet_ntop(span.family, span.last, last, sizeof(last));
+    ip_text(ip_of_octets(span.family, span.first), first);
+    ip_text(ip_of_octets(span.family, span.last), last);
     const struct place place = import_place(member);
     AUTO_FREE char *text = xformat("rest-%s-%s-%lu", first, last, span.number),
                    *name = import_name(text);
