@@ -2,8 +2,6 @@
  * Import pacemaker's CIB, as 'cibadmin --query' prints it. The agent's own reader, cib_read(),
  * decides which parts of the CIB are configuration.
  */
-#include <string.h>
-
 #include "backends/cluster/pacemaker/cib_read.h"
 #include "importer/cluster.h"
 #include "importer/xml.h"
@@ -47,11 +45,10 @@ static bool add_leaf(void *arg, const xmlNode *element, struct lyd_node *parent,
                   : import_leaf(file->import, place, parent, name, value);
 }
 
-static void leave_out(void *arg, const xmlNode *element, const char *text)
+static void leave_out(void *arg, const xmlNode *element, const char *text, bool harmless)
 {
     const struct xml_file *file = arg;
-    /* pacemaker, too, ignores a value that another set overrides. */
-    if (strstr(text, ": it has no effect, as "))
+    if (harmless)
         import_same(file->import, xml_place(file, element), "%s", text);
     else
         import_left(file->import, xml_place(file, element), "%s", text);

@@ -21,7 +21,7 @@ static void on_done(void *arg, const struct program_result *result)
                                   XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
 }
 
-static void leave_out(void *arg, const xmlNode *element, const char *text)
+static void leave_out(void *arg, const xmlNode *element, const char *text, bool harmless)
 {
     log_warning(AREA_CLUSTER, "not adopted: %s", text);
 }

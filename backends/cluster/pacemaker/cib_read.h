@@ -37,8 +37,11 @@ struct cib_sink {
      */
     bool (*leaf)(void *arg, const xmlNode *element, struct lyd_node *parent, const char *name,
                  const char *value, bool secret);
-    /** Report that a part of the CIB is left out. The text never contains a secret. */
-    void (*left)(void *arg, const xmlNode *element, const char *text);
+    /**
+     * Report that a part of the CIB is left out. The text never contains a secret.
+     * @param harmless pacemaker ignores that part too, so the cluster behaves the same without it.
+     */
+    void (*left)(void *arg, const xmlNode *element, const char *text, bool harmless);
 };
 
 /**

@@ -120,8 +120,9 @@ static void read_pairs(struct cib_reader *reader, const xmlNode *set, struct cib
         if (holds == pair)
             take_pair(reader, pair, target);
         else if (value && holds && !is_own(pair, name) && strcmp(value, cib_pair_value(holds)) != 0)
-            cib_leave(reader, pair, "it has no effect, as the %.64s of %.128s takes precedence",
-                      name, xml_value_or(holds->parent, "id", "another set"));
+            cib_report(reader, pair, true,
+                       "it has no effect, as the %.64s of %.128s takes precedence", name,
+                       xml_value_or(holds->parent, "id", "another set"));
     }
 }
 

@@ -43,7 +43,8 @@ const xmlNode *cib_follow(const xmlNode *element)
     return cib_mark(found);
 }
 
-void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *format, ...)
+void cib_report(struct cib_reader *reader, const xmlNode *element, bool harmless,
+                const char *format, ...)
 {
     const char *id = xml_value_or(element, "id", xml_value(element, "id-ref"));
     char text[512];
@@ -54,7 +55,7 @@ void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *fo
     vsnprintf(text + length, sizeof(text) - (size_t)length, format, arguments);
     va_end(arguments);
     reader->left++;
-    reader->sink->left(reader->sink->arg, element, text);
+    reader->sink->left(reader->sink->arg, element, text, harmless);
 }
 
 /* The reports give only names, because values may be secrets. */

@@ -41,9 +41,15 @@ const xmlNode *cib_follow(const xmlNode *element);
 /** Report the parts of an element that have not been read, and mark them as read. */
 void cib_sweep(struct cib_reader *reader, const xmlNode *element);
 
-/** Report that an element, or a part of it, is left out. */
-void cib_leave(struct cib_reader *reader, const xmlNode *element, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+/**
+ * Report that an element, or a part of it, is left out.
+ * @param harmless pacemaker ignores that part too.
+ */
+void cib_report(struct cib_reader *reader, const xmlNode *element, bool harmless,
+                const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/** Like cib_report(), for a part that may have an effect in the cluster. */
+#define cib_leave(READER, ELEMENT, ...) cib_report(READER, ELEMENT, false, __VA_ARGS__)
 
 /**
  * Create a list entry or a container for a CIB element.
