@@ -213,9 +213,7 @@ static enum outcome compare(struct asked *asked, struct error *err)
     asked->restores = rollback != ROLLBACK_NONE;
     validation->rollback = rollback;
     validation->base = snapshot_ref(agent->configured);
-    enum outcome outcome =
-        candidate ? member_rows_settle(agent->schema, validation->base, &candidate, err)
-                  : fail_memory(err);
+    enum outcome outcome = member_rows_settle(agent->schema, validation->base, &candidate, err);
     if (outcome == DONE)
         outcome = transaction_validate(agent->schema, validation->base, candidate,
                                        &validation->target, err);

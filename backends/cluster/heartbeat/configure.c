@@ -28,7 +28,7 @@
 #include "distribution.h"
 
 /* The actions of Heartbeat's ResourceManager that stop and start a group. */
-#define GIVE "givegroup"
+#define GIVE_GROUP "givegroup"
 #define TAKE_GROUP "takegroup"
 
 /*
@@ -373,9 +373,10 @@ static void add_groups(struct configuration *configuration, bool takes)
     for (size_t i = 0; i < groups->count; i++)
         if (is_changed(configuration, &groups->groups[i], takes) &&
             heartbeat_holds(configuration->watch, groups->groups[i].node))
-            command_queue_add(
-                configuration->queues[takes ? START_GROUPS : STOP_GROUPS], groups->groups[i].key,
-                ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE_GROUP : GIVE, groups->groups[i].key));
+            command_queue_add(configuration->queues[takes ? START_GROUPS : STOP_GROUPS],
+                              groups->groups[i].key,
+                              ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE_GROUP : GIVE_GROUP,
+                                        groups->groups[i].key));
 }
 
 /*

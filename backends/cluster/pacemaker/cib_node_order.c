@@ -50,7 +50,5 @@ void cib_node_order(struct cib *cib, const struct cluster_command *order)
         return;
     snprintf(set_id, sizeof(set_id), "nodes-%s", xml_value_or(sets.owner, "id", ""));
     snprintf(id, sizeof(id), MARK "%lld.%s.%s", end, name, xml_value_or(sets.owner, "id", ""));
-    pair = cib_pairs_set(cib, sets, set_id, name, TIMED);
-    if (pair)
-        cib_set_new_id(cib, pair, id);
+    cib_set_new_id(cib, cib_pairs_set(cib, sets, set_id, name, TIMED), id);
 }

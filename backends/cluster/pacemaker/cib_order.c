@@ -193,8 +193,7 @@ static xmlNode *add_named(struct cib *cib, xmlNode *parent, const char *kind, co
     char whole[CIB_ID_SIZE + 16];
     xmlNode *element = cib_add(cib, parent, kind);
     snprintf(whole, sizeof(whole), "%s%s", id, suffix);
-    if (element)
-        cib_set_new_id(cib, element, whole);
+    cib_set_new_id(cib, element, whole);
     return element;
 }
 

@@ -90,7 +90,7 @@ static const char *name_of_recipient(const xmlNode *element)
     char prefix[CIB_ID_SIZE];
     const char *id = xml_value_or(element, "id", "");
     snprintf(prefix, sizeof(prefix), "%s-recipient-", xml_value_or(element->parent, "id", ""));
-    return strncmp(id, prefix, strlen(prefix)) ? id : id + strlen(prefix);
+    return starts_with(id, prefix) ? id + strlen(prefix) : id;
 }
 
 static struct lyd_node *begin(struct cib_reader *reader, const xmlNode *element,

@@ -96,8 +96,7 @@ static void stop(struct cib *cib, xmlNode *resource, const char *mark, long long
     const char *role =
         cib_stop_is_order(pair) ? cib_stop_hidden(pair) : known_role(cib_pair_value(pair));
     pair = cib_pairs_set(cib, options_of(resource), NULL, CIB_TARGET_ROLE, "Stopped");
-    if (pair)
-        set_mark(cib, pair, mark, role, end);
+    set_mark(cib, pair, mark, role, end);
 }
 
 static void restore(struct cib *cib, xmlNode *resource, xmlNode *pair)

@@ -106,16 +106,16 @@ char *corosync_conf_make(const struct schema *schema, const struct snapshot *sna
                          const char *key_file)
 {
     const struct lyd_node *top = corosync_conf_top(schema, snapshot);
-    struct text text = {0}, *out = &text;
+    struct text out = {0};
     if (!top)
         return NULL;
-    text_add_string(out, COROSYNC_CONF_MARK ": the next commit writes it anew.\n");
-    put_totem(out, top, key_file);
-    text_add_string(out, "nodelist {\n");
+    text_add_string(&out, COROSYNC_CONF_MARK ": the next commit writes it anew.\n");
+    put_totem(&out, top, key_file);
+    text_add_string(&out, "nodelist {\n");
     EACH_ENTRY(schema, snapshot, CLUSTER_TOP "/node", entry)
-        put_node(out, entry->node);
-    text_add_string(out, "}\n");
-    put_quorum(out, top);
-    text_add_string(out, "logging {\n  to_syslog: yes\n}\n");
-    return text_take(&text);
+        put_node(&out, entry->node);
+    text_add_string(&out, "}\n");
+    put_quorum(&out, top);
+    text_add_string(&out, "logging {\n  to_syslog: yes\n}\n");
+    return text_take(&out);
 }

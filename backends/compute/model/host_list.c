@@ -3,12 +3,12 @@
  */
 #include "backends/compute/model/host_list.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
+#include "base/ip_address.h"
 
 /* The buffer size for one name, and the maximum number of digits of a number in a range. */
 #define NAME_SIZE 256
@@ -142,10 +142,10 @@ void host_names_unique(struct host_names *names)
 
 void host_address_normalize(char *address)
 {
-    struct in6_addr number;
+    struct ip_address parsed;
     char text[INET6_ADDRSTRLEN];
-    if (strchr(address, ':') && inet_pton(AF_INET6, address, &number) == 1 &&
-        inet_ntop(AF_INET6, &number, text, sizeof(text)) && strlen(text) <= strlen(address))
+    if (strchr(address, ':') && ip_parse(address, &parsed) &&
+        strlen(ip_text(parsed, text)) <= strlen(address))
         memcpy(address, text, strlen(text) + 1);
 }
 

@@ -7,8 +7,6 @@
  * help an attacker to guess them.
  */
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
-#include "base/array.h"
-#include "base/milliseconds.h"
 
 #include <dirent.h>
 #include <hb_api.h>
@@ -20,6 +18,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+
+#include "base/array.h"
+#include "base/milliseconds.h"
+#include "base/string_match.h"
+#include "base/text.h"
 
 #define FOLDER "/etc/ha.d/"
 #define SCRIPTS FOLDER "resource.d"
@@ -68,17 +71,17 @@ static bool matters(int file, const char *line)
                                       "watchdog", "ping",  "log",   "debug",  "#"};
     line += strspn(line, " \t");
     for (size_t i = 0; i < COUNT(own); i++)
-        if (!strncmp(line, own[i], strlen(own[i])) && (file == HA_CF || *own[i] == '#'))
+        if (starts_with(line, own[i]) && (file == HA_CF || *own[i] == '#'))
             return false;
     return *line;
 }
 
-static void put_file(int file, const char *path, FILE *stream)
+static void put_file(int file, const char *path, struct text *out)
 {
     char *text = read_file(path), *rest = text;
     for (char *line; text && (line = strsep(&rest, "\n"));)
         if (matters(file, line))
-            fprintf(stream, "%s\n", line);
+            text_printf(out, "%s\n", line);
     free(text);
 }
 
@@ -87,7 +90,7 @@ static int is_visible(const struct dirent *entry)
     return *entry->d_name != '.';
 }
 
-static void put_scripts(FILE *stream)
+static void put_scripts(struct text *out)
 {
     struct dirent **entries;
     int count = scandir(SCRIPTS, &entries, is_visible, alphasort);
@@ -95,8 +98,8 @@ static void put_scripts(FILE *stream)
         char path[sizeof(SCRIPTS) + sizeof(entries[i]->d_name)];
         snprintf(path, sizeof(path), SCRIPTS "/%s", entries[i]->d_name);
         char *text = read_file(path), *second = text ? strchr(text, '\n') : NULL;
-        if (second && !strncmp(second + 1, MARK, strlen(MARK)))
-            fprintf(stream, "%s\n%s\n", entries[i]->d_name, text);
+        if (second && starts_with(second + 1, MARK))
+            text_printf(out, "%s\n%s\n", entries[i]->d_name, text);
         free(text);
         free(entries[i]);
     }
@@ -110,24 +113,22 @@ static void put_scripts(FILE *stream)
  */
 static void make_sum(int file, const char *key, char sum[SUM_SIZE])
 {
-    char *text = NULL, path[64];
+    CLEANUP(text_free) struct text text = {.may_fail = true};
+    char path[64];
     unsigned char octets[EVP_MAX_MD_SIZE];
-    size_t size, length = 0;
-    FILE *stream = open_memstream(&text, &size);
+    size_t length = 0;
     *sum = '\0';
-    if (!stream)
-        return;
     snprintf(path, sizeof(path), FOLDER "%s", names[file]);
     if (file == RESOURCE_D)
-        put_scripts(stream);
+        put_scripts(&text);
     else
-        put_file(file, path, stream);
+        put_file(file, path, &text);
     /* Avoid HMAC(), because libplumb defines another function of that name. */
-    if (!fclose(stream) && EVP_Q_mac(NULL, "HMAC", NULL, "SHA256", NULL, key, strlen(key),
-                                     (unsigned char *)text, size, octets, sizeof(octets), &length))
+    if (!text.failed && EVP_Q_mac(NULL, "HMAC", NULL, "SHA256", NULL, key, strlen(key),
+                                  (const unsigned char *)text_string(&text), text.length, octets,
+                                  sizeof(octets), &length))
         for (size_t i = 0; i < length; i++)
             sprintf(sum + 2 * i, "%02x", octets[i]);
-    free(text);
 }
 
 static void make_sums(char sums[FILES][SUM_SIZE])

@@ -26,6 +26,7 @@
 #include <string.h>
 
 #include "backends/cluster/heartbeat/noria-heartbeat/files.h"
+#include "base/text.h"
 
 /* The poll interval while Heartbeat sends nothing, and the shorter one while resources move. */
 #define ASK_MS 10000
@@ -73,19 +74,20 @@ static void take_message(ll_cluster_t *heartbeat)
         ha_msg_del(message);
 }
 
-static void put_links(ll_cluster_t *heartbeat, const char *node, FILE *stream)
+static void put_links(ll_cluster_t *heartbeat, const char *node, struct text *report)
 {
     const char *link;
     if (heartbeat->llc_ops->init_ifwalk(heartbeat, node) != HA_OK)
         return;
     while ((link = heartbeat->llc_ops->nextif(heartbeat))) {
         const char *status = heartbeat->llc_ops->if_status(heartbeat, node, link);
-        fprintf(stream, "link %s %s %s\n", node, link, status ? status : "dead");
+        text_printf(report, "link %s %s %s\n", node, link, status ? status : "dead");
     }
     heartbeat->llc_ops->end_ifwalk(heartbeat);
 }
 
-static void put_node(ll_cluster_t *heartbeat, const char *name, const char *local, FILE *stream)
+static void put_node(ll_cluster_t *heartbeat, const char *name, const char *local,
+                     struct text *report)
 {
     const char *type = heartbeat->llc_ops->node_type(heartbeat, name);
     if (!type || strcmp(type, NORMALNODE) != 0)
@@ -97,26 +99,28 @@ static void put_node(ll_cluster_t *heartbeat, const char *name, const char *loca
         node->planned = false;
     if (node)
         node->dead = dead;
-    fprintf(stream, "node %s %s %d\n", name, status ? status : "unknown", node && node->planned);
+    text_printf(report, "node %s %s %d\n", name, status ? status : "unknown",
+                node && node->planned);
     if (strcmp(name, local) != 0)
-        put_links(heartbeat, name, stream);
+        put_links(heartbeat, name, report);
 }
 
 /*
  * Query Heartbeat, and format its whole state as a report.
  * @param[out] moves Whether resources are moving between the nodes.
- * @return The report, which the caller frees, or NULL if out of memory.
+ * @return The report, which the caller frees, or NULL if Heartbeat does not name this node, or if
+ *     out of memory.
  */
 static char *read_state(ll_cluster_t *heartbeat, bool *moves)
 {
-    char *text = NULL, names[NODES][HOSTLENG];
+    struct text report = {.may_fail = true};
+    char names[NODES][HOSTLENG];
     const char *name, *local = heartbeat->llc_ops->get_mynodeid(heartbeat);
-    size_t size, count = 0;
-    FILE *stream = local ? open_memstream(&text, &size) : NULL;
-    if (!stream)
+    size_t count = 0;
+    if (!local)
         return NULL;
     char *cluster = heartbeat->llc_ops->get_parameter(heartbeat, KEY_CLUSTER);
-    fprintf(stream, "cluster %s\nlocal %s\n", cluster ? cluster : "", local);
+    text_printf(&report, "cluster %s\nlocal %s\n", cluster ? cluster : "", local);
     free(cluster);
     if (heartbeat->llc_ops->init_nodewalk(heartbeat) == HA_OK) {
         while (count < NODES && (name = heartbeat->llc_ops->nextnode(heartbeat)))
@@ -124,13 +128,13 @@ static char *read_state(ll_cluster_t *heartbeat, bool *moves)
         heartbeat->llc_ops->end_nodewalk(heartbeat);
     }
     for (size_t i = 0; i < count; i++)
-        put_node(heartbeat, names[i], local, stream);
+        put_node(heartbeat, names[i], local, &report);
     const char *held = heartbeat->llc_ops->get_resources(heartbeat);
     *moves = held && !strcmp(held, "transition");
     if (held)
-        fprintf(stream, "resources %s\n", held);
-    fputs("end\n", stream);
-    return fclose(stream) ? NULL : text;
+        text_printf(&report, "resources %s\n", held);
+    text_add_string(&report, "end\n");
+    return text_take(&report);
 }
 
 static void follow(ll_cluster_t *heartbeat)
