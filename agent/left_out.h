@@ -11,7 +11,7 @@ extern const char *const left_out_engines[];
 
 /**
  * If an error concerns the YANG module of an engine that this build lacks, prefix its message with
- * that cause and with advice. If out of memory, the message stays unchanged.
+ * that cause and with advice.
  */
 void left_out_explain(struct error *err);
 

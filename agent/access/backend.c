@@ -64,7 +64,7 @@ enum outcome access_begin_for(struct agent *agent, const struct origin *origin,
     if (groups)
         access_take_groups(access, groups->names);
     uv_mutex_unlock(&access->control->lock);
-    return outcome;
+    return DONE;
 }
 
 void access_add_groups(struct agent *agent, struct external_groups *groups)

@@ -151,14 +151,13 @@ static enum outcome check_change(struct access *access, const struct change *cha
 enum outcome access_check_changes(struct access *access, const struct snapshot *before,
                                   const struct snapshot *after, struct error *err)
 {
-    struct change_set changes;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     if (access->all)
         return DONE;
     enum outcome outcome = DONE;
     change_set_make(before, after, &changes);
     for (size_t i = 0; i < changes.count && outcome == DONE; i++)
         outcome = check_change(access, &changes.changes[i], err);
-    change_set_free(&changes);
     return outcome;
 }
 
@@ -166,7 +165,7 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
                                const struct snapshot *before, const struct snapshot *after,
                                struct error *err)
 {
-    struct change_set changes = {0};
+    CLEANUP(change_set_free) struct change_set changes = {0};
     enum outcome outcome = DONE;
     if (!access->all)
         change_set_make(before, after, &changes);
@@ -187,7 +186,6 @@ enum outcome access_check_rows(struct access *access, const struct schema *schem
         }
         free(place.key);
     }
-    change_set_free(&changes);
     return outcome;
 }
 

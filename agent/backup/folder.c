@@ -19,6 +19,7 @@
 #include "base/file.h"
 #include "base/record.h"
 #include "base/state_folder.h"
+#include "base/string_match.h"
 
 #define DECIDED "restore"
 
@@ -135,7 +136,7 @@ static bool is_damaged(const struct backup_file *file)
     size_t rest = file->size, length = 0;
     if (!strcmp(file->name, RUNNING_FILE))
         return !record_check(data, rest, &length);
-    if (strncmp(file->name, JOURNAL_PREFIX, strlen(JOURNAL_PREFIX)) != 0)
+    if (!starts_with(file->name, JOURNAL_PREFIX))
         return false;
     while (record_check(data, rest, &length)) {
         data += RECORD_HEADER_SIZE + length;
@@ -217,7 +218,7 @@ enum outcome backup_lend_keys(const char *state_dir, const struct backup *backup
     bool good = state >= 0;
     for (size_t i = 0; good && i < backup->count; i++) {
         const struct backup_file *file = &backup->files[i];
-        if (!strncmp(file->name, "host-keys/", strlen("host-keys/")) &&
+        if (starts_with(file->name, "host-keys/") &&
             faccessat(state, file->name, F_OK, AT_SYMLINK_NOFOLLOW) && errno == ENOENT) {
             backup_add(lent, file->name, xstrdup(""), 0);
             good = write_file(state, file);

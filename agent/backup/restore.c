@@ -154,10 +154,10 @@ enum outcome restore_begin(struct restore *restore, struct agent *agent, const c
         return refuse(err, TAG_RESOURCE_DENIED, NULL, "Another restore is under way.");
     restore->agent = agent;
     enum outcome outcome = backup_read(data, size, &restore->backup, err);
-    if (outcome == DONE)
+    if (outcome == DONE) {
         raise_boots(&restore->backup);
-    if (outcome == DONE)
         outcome = keep_membership(agent, &restore->backup, err);
+    }
     if (outcome == DONE)
         outcome = backup_stage(agent->options.state_dir, &restore->backup, err);
     restore->in_group = backup_find(&restore->backup, MEMBERSHIP) || state_has(agent, MEMBERSHIP);
@@ -222,7 +222,7 @@ static enum outcome commit(struct restore *restore, const struct origin *origin,
         backup_take_keys_back(state_dir, lent);
         if (err) {
             free(err->app_tag);
-            err->app_tag = strdup("restore-commit");
+            err->app_tag = xstrdup("restore-commit");
         }
     }
     return outcome;

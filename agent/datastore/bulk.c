@@ -10,6 +10,7 @@
 #include "agent/schema/libyang.h"
 #include "base/array.h"
 #include "base/memory.h"
+#include "base/string_match.h"
 #include "base/text.h"
 #include "base/xml_scan.h"
 
@@ -87,8 +88,7 @@ static bool declares(const char *at, const char *behind, const char *namespace)
         if (!close)
             return false;
         if (!strncmp(at - 6, "xmlns=", 6) && strchr(" \t\r\n", at[-7]))
-            return (size_t)(close - value) == strlen(namespace) &&
-                   !strncmp(value, namespace, strlen(namespace));
+            return (size_t)(close - value) == strlen(namespace) && starts_with(value, namespace);
         at = close + 1;
     }
     return false;

@@ -514,7 +514,7 @@ static void skip_item(struct cursor *cursor, struct commit_summary *summary)
         char *key = read_text(cursor);
         if (key && !summary->note && starts_with(key, NOTE "\t"))
             summary->note = xstrdup(key + strlen(NOTE "\t"));
-        if (key && !summary->attachment && !strncmp(key, ATTACHMENT, strlen(ATTACHMENT)))
+        if (key && !summary->attachment && starts_with(key, ATTACHMENT))
             summary->attachment =
                 memmove(key, key + strlen(ATTACHMENT), strlen(key + strlen(ATTACHMENT)) + 1);
         else

@@ -49,7 +49,7 @@ static enum outcome refuse_anchor(const struct lyd_node *edit, const char *inser
                     insert, LYD_NAME(edit), attribute);
     }
     if (err && !err->detail)
-        err->detail = strdup(attribute);
+        err->detail = xstrdup(attribute);
     return REFUSED;
 }
 
@@ -108,7 +108,7 @@ enum outcome edit_check_order(const struct lyd_node *edit, struct error *err)
                         "<%s> has no order that could be set: leave the attribute %s out.",
                         LYD_NAME(edit), names[i]);
         if (err && !err->detail)
-            err->detail = strdup(names[i]);
+            err->detail = xstrdup(names[i]);
         return REFUSED;
     }
     return DONE;
@@ -125,6 +125,6 @@ enum outcome edit_refuse_bare(const char *name, struct error *err)
     if (err && !err->detail)
         err->detail = strdup(name);
     if (err && !err->element)
-        err->element = strdup("config");
+        err->element = xstrdup("config");
     return REFUSED;
 }

@@ -111,7 +111,7 @@ static enum outcome refuse_instance(const struct lyd_node *node, const struct ly
                         key->name);
             free(err ? err->element : NULL);
             if (err)
-                err->element = strdup(key->name);
+                err->element = xstrdup(key->name);
             return REFUSED;
         }
         if (!child->schema && ((const struct lyd_node_opaq *)child)->value &&

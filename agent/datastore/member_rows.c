@@ -84,8 +84,7 @@ bool member_row_unit(const struct unit *unit)
 
 const char *member_row_target(const char *row, size_t *length)
 {
-    static const char value[] = MEMBER_VALUES "[path=", placement[] = PLACEMENTS "[path=";
-    if (strncmp(row, value, strlen(value)) != 0 && strncmp(row, placement, strlen(placement)) != 0)
+    if (!starts_with(row, MEMBER_VALUES "[path=") && !starts_with(row, PLACEMENTS "[path="))
         return NULL;
     const char *quote = strchr(row, '=') + 1, *end = *quote ? strchr(quote + 1, *quote) : NULL;
     *length = end ? (size_t)(end - quote - 1) : 0;

@@ -107,7 +107,7 @@ bool merge_node_differs(const struct entry *one, const struct entry *other, cons
 
 bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *other)
 {
-    struct change_set set;
+    CLEANUP(change_set_free) struct change_set set = {0};
     bool differ = false;
     change_set_make(one, other, &set);
     for (size_t i = 0; !differ && i < set.count; i++) {
@@ -115,7 +115,6 @@ bool merge_snapshots_differ(const struct snapshot *one, const struct snapshot *o
         differ = !change->before || !change->after ||
                  merge_node_differs(change->before, change->after, NULL);
     }
-    change_set_free(&set);
     return differ;
 }
 
@@ -448,7 +447,7 @@ enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot 
                              const struct snapshot *theirs, struct snapshot **merged,
                              struct merge_conflict *conflict, struct error *err)
 {
-    struct change_set changes;
+    CLEANUP(change_set_free) struct change_set changes = {0};
     if (base == theirs) {
         *merged = snapshot_ref(ours);
         return DONE;
@@ -463,6 +462,5 @@ enum outcome merge_snapshots(const struct snapshot *base, const struct snapshot 
         entry_unref(edits.puts[i]);
     free(edits.puts);
     free(edits.dels);
-    change_set_free(&changes);
     return outcome;
 }

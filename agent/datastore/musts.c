@@ -10,6 +10,7 @@
 
 #include "agent/datastore/entry.h"
 #include "agent/schema/defaults.h"
+#include "base/string_match.h"
 
 #define NAME_SIZE 64
 
@@ -49,7 +50,7 @@ static inline bool begins(struct rule *rule, const char *token)
 {
     while (isspace((unsigned char)*rule->at))
         rule->at++;
-    return *rule->at == *token && !strncmp(rule->at, token, strlen(token)) &&
+    return *rule->at == *token && starts_with(rule->at, token) &&
            (*token < 'a' || name_length(rule->at) == name_length(token));
 }
 

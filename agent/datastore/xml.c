@@ -126,7 +126,7 @@ char *xml_of(const struct lyd_node *node)
     if (node->flags & LYD_DEFAULT || !put_node(&writer, node, NULL)) {
         if (lyd_print_mem(&text, node, LYD_XML, LYD_PRINT_SHRINK))
             return NULL;
-        return text ? text : strdup("");
+        return text ? text : xstrdup("");
     }
     text = malloc(writer.length + 1);
     if (!text)

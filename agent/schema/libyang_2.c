@@ -8,6 +8,7 @@
 #include "agent/schema/schema.h"
 #include "agent/schema/yang_log.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 /*
  * The length from which libyang_parse_data() parses in the usual way. Appending takes quadratic
@@ -46,8 +47,7 @@ char *libyang_schema_path(const struct ly_err_item *item)
 /* libyang 2.1 reports the schema path of the missing node. */
 const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item)
 {
-    bool missing = !strncmp(item->msg, "Mandatory ", strlen("Mandatory "));
-    AUTO_FREE char *path = missing ? libyang_schema_path(item) : NULL;
+    AUTO_FREE char *path = starts_with(item->msg, "Mandatory ") ? libyang_schema_path(item) : NULL;
     return path ? schema_node_at(ctx, path) : NULL;
 }
 

@@ -320,7 +320,7 @@ static bool is_about_structure(const char *message)
         "Too many \"",           "When condition \"",   "Must condition \"",
         "Data for both cases \""};
     for (size_t i = 0; i < COUNT(beginnings); i++)
-        if (!strncmp(message, beginnings[i], strlen(beginnings[i])))
+        if (starts_with(message, beginnings[i]))
             return true;
     return false;
 }
@@ -363,7 +363,7 @@ static void explain_rule(const struct ly_err_item *item, const struct lysc_node 
     if (!err)
         return;
     if (missing && missing->nodetype == LYS_CHOICE && !err->missing_choice)
-        err->missing_choice = strdup(missing->name);
+        err->missing_choice = xstrdup(missing->name);
     if (same_string(item->apptag, "data-not-unique") && !err->non_unique)
         add_non_unique(item, err);
 }
@@ -386,7 +386,7 @@ enum outcome schema_refuse_tree(const struct schema *schema, const struct lyd_no
             *last = '\0';
     }
     enum error_tag tag = tag_of(item);
-    AUTO_FREE char *app_tag = item->apptag && tag != TAG_TOO_BIG ? strdup(item->apptag) : NULL;
+    AUTO_FREE char *app_tag = tag != TAG_TOO_BIG ? xstrdup(item->apptag) : NULL;
     AUTO_FREE char *told = missing ? schema_told_of_missing(missing) : told_of(schema, item, path);
     bool first = !err || err->outcome == DONE;
     refuse(err, tag, path, "%s", told);

@@ -69,7 +69,7 @@ static LY_ERR store_expression(const struct ly_ctx *ctx, const struct lysc_type 
     memset(storage, 0, sizeof(*storage));
     if (owned)
         free((void *)value);
-    return ly_err_new(err, LY_EVALID, LYVE_XPATH, NULL, strdup(SCHEMA_TOO_BIG),
+    return ly_err_new(err, LY_EVALID, LYVE_XPATH, NULL, xstrdup(SCHEMA_TOO_BIG),
                       "The XPath expression is longer than %d bytes: split it, or use a subtree "
                       "filter.",
                       SCHEMA_XPATH_MAX);

@@ -151,7 +151,7 @@ const struct lysc_node *schema_node_at(const struct ly_ctx *ctx, const char *pat
     const struct lys_module *module = NULL;
     while (*path == '/') {
         size_t length = strcspn(++path, "/"), prefix = strcspn(path, ":/");
-        AUTO_FREE char *name = prefix < length ? strndup(path, prefix) : NULL;
+        AUTO_FREE char *name = prefix < length ? xstrndup(path, prefix) : NULL;
         if (name)
             module = ly_ctx_get_module_implemented(ctx, name);
         prefix = prefix < length ? prefix + 1 : 0;

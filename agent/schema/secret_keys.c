@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "base/string_match.h"
+
 /* The path of the only list whose key is a secret, up to the start of the key predicate. */
 static const char list[] = "/noria-agent:snmp-agent/community[";
 
@@ -11,7 +13,7 @@ static const char list[] = "/noria-agent:snmp-agent/community[";
  */
 void secret_keys_remove(char *path)
 {
-    if (!path || strncmp(path, list, strlen(list)) != 0)
+    if (!path || !starts_with(path, list))
         return;
     char *key = path + strlen(list) - 1;
     const char *end = strrchr(key, ']');

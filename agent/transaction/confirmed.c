@@ -265,7 +265,7 @@ static enum outcome check_right(const struct confirmed *confirmed, uint32_t sess
                "No confirmed commit with this persist-id is pending: it was confirmed or taken "
                "back, or had another token.");
         if (err && !err->element)
-            err->element = strdup("persist-id");
+            err->element = xstrdup("persist-id");
         return REFUSED;
     }
     if (confirmed->pending && (confirmed->rolling_back || (confirmed->persist && !persist_id) ||

@@ -37,7 +37,7 @@ static enum outcome refuse_url(struct error *err, enum error_tag tag, const char
 {
     refuse(err, tag, NULL, "%.200s: %s", url, why);
     if (err && !err->element)
-        err->element = strdup("url");
+        err->element = xstrdup("url");
     return REFUSED;
 }
 

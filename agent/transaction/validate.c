@@ -296,7 +296,7 @@ static enum outcome check_count(const struct snapshot *target, const struct unit
     bool many = count > list->max;
     AUTO_FREE char *path =
         many ? lyd_path(target->entries[first + list->max]->node, LYD_PATH_STD, NULL, 0)
-             : strdup(unit->path);
+             : xstrdup(unit->path);
     refuse(err, TAG_OPERATION_FAILED, path, "There are %zu entries of %s, and may be %s %u.", count,
            list->name, many ? "at most" : "no fewer than", many ? list->max : list->min);
     error_set_app_tag(err, many ? "too-many-elements" : "too-few-elements");

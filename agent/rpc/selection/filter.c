@@ -241,9 +241,8 @@ enum selection filter_top(const struct filter *filter, const struct lyd_node *co
 enum selection filter_select(const struct filter *filter, const struct lyd_node *node,
                              const struct filter_set *set, struct lyd_node **part)
 {
-    CLEANUP(filter_set_free)
-    struct filter_set found =
-        set ? matching(filter, set, node) : top_elements(filter, node->schema);
+    CLEANUP(filter_set_free) struct filter_set found = {0};
+    found = set ? matching(filter, set, node) : top_elements(filter, node->schema);
     return select_matched(filter, &found, node, part);
 }
 
@@ -454,8 +453,8 @@ enum outcome filter_read(const struct schema *schema, const struct lyd_node *nod
     begin(schema, filter);
     if (node) {
         refuse(err, TAG_MISSING_ATTRIBUTE, NULL, "An XPath filter needs the attribute select.");
-        err->element = strdup("filter");
-        err->detail = strdup("select");
+        err->element = xstrdup("filter");
+        err->detail = xstrdup("select");
         return REFUSED;
     }
     for (size_t i = 0; i < schema->unit_count; i++)

@@ -2,7 +2,6 @@
  * Path filters, which read only the parts of the configuration that lie on the path to one node, as
  * in a RESTCONF URL.
  */
-
 #include "agent/rpc/selection/filter.h"
 
 /*
