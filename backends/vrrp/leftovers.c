@@ -5,7 +5,6 @@
  * them, because two nodes with the same address would take each other's clients. From then on, the
  * DRBD backend and the other group members treat the instance as being in the fault state.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/netlink.h>
 #include <net/if.h>
@@ -21,6 +20,7 @@
 #include "backends/vrrp/vrrp.h"
 #include "base/address_link.h"
 #include "base/clock.h"
+#include "base/ip_address.h"
 #include "privilege/address.h"
 #include "privilege/privilege.h"
 
@@ -30,18 +30,15 @@
 /* Delete an address from its interface. Return 0 or an errno value. */
 static int delete_address(const struct lyd_node *address, const struct ifaddrs *link)
 {
-    const int family = link->ifa_addr->sa_family;
+    const struct ip_address found = ip_of_socket(link->ifa_addr);
     char interface[IF_NAMESIZE];
-    struct in6_addr bytes = {0};
     struct privilege_address deleted = {.interface = interface,
-                                        .family = family,
-                                        .address = &bytes,
-                                        .prefix_length = family == AF_INET6 ? 128 : 32,
+                                        .family = found.family,
+                                        .address = found.octets,
+                                        .prefix_length =
+                                            leaf_number_or(address, "prefix-length", found.length),
                                         .any_prefix = true};
     address_link_name(privilege_open_netlink(NULL, NETLINK_ROUTE, 0), link, interface);
-    inet_pton(family, leaf_value(address, "address"), &bytes);
-    if (child_node(address, "prefix-length"))
-        deleted.prefix_length = leaf_number(address, "prefix-length");
     const int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
     if (fd < 0)
         return errno;

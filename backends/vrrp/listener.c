@@ -6,7 +6,6 @@
  * The agent receives them on its own raw sockets while an instance is master or backup, or has
  * handed its addresses over. The advertisements also show whether a backup preempts.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <net/if.h>
 #include <stdio.h>
@@ -39,7 +38,7 @@
 struct watched {
     struct vrrp_item *item;
     unsigned router_id, version;
-    uint8_t address[16];
+    struct ip_address address;
     bool empty; /* The instance advertises no address, so `address` is unused. */
 };
 
@@ -68,7 +67,7 @@ static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
     if (one.empty)
         ARRAY_APPEND(list->all, list->count, list->room, one);
     CHILDREN(node, "virtual-address", entry)
-        if (inet_pton(family, leaf_value(entry, "address"), one.address) == 1)
+        if (ip_parse(leaf_value(entry, "address"), &one.address) && one.address.family == family)
             ARRAY_APPEND(list->all, list->count, list->room, one);
 }
 
@@ -105,9 +104,11 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
          * A link-local address, or the lack of any address, does not identify a virtual router:
          * routers on other links may have the same. In these cases, the VRID must match too.
          */
-        const bool local = watched->empty || (heard->width == 16 && watched->address[0] == 0xfe &&
-                                              (watched->address[1] & 0xc0) == 0x80);
-        if ((watched->empty ? heard->count : !vrrp_advertisement_has(heard, watched->address)) ||
+        const bool local =
+            watched->empty || (heard->width == 16 && watched->address.octets[0] == 0xfe &&
+                               (watched->address.octets[1] & 0xc0) == 0x80);
+        if ((watched->empty ? heard->count
+                            : !vrrp_advertisement_has(heard, watched->address.octets)) ||
             (local && heard->router_id != watched->router_id))
             continue;
         item->heard_priority = (int)heard->priority;

@@ -2,6 +2,7 @@
  * The agent's own state in files.
  */
 #include "backends/vrrp/own.h"
+#include "agent/datastore/lookup.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -71,12 +72,9 @@ static void write_tracked_by(const struct vrrp *vrrp, const struct lyd_node *nod
 static void write_all(const struct vrrp *vrrp, bool unwell)
 {
     static const char *const lists[] = {VRRP_INSTANCE, VRRP_GROUP};
-    for (size_t list = 0; list < COUNT(lists); list++) {
-        const struct unit *unit = schema_unit_find(vrrp->backend->schema, lists[list]);
-        size_t count = 0, first = unit ? snapshot_range(vrrp->running, unit, &count) : 0;
-        for (size_t i = first; i < first + count; i++)
-            write_tracked_by(vrrp, vrrp->running->entries[i]->node, unwell);
-    }
+    for (size_t list = 0; list < COUNT(lists); list++)
+        EACH_ENTRY(vrrp->backend->schema, vrrp->running, lists[list], entry)
+            write_tracked_by(vrrp, entry->node, unwell);
 }
 
 void vrrp_own_write(const struct vrrp *vrrp, const struct change_set *changes)

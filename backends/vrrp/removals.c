@@ -5,7 +5,6 @@
  * The kernel reports each removal, and who requested it, by netlink. The agent reads these reports
  * only when a state changes or the next state dump is due.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -19,6 +18,7 @@
 #include "backends/vrrp/model/owners.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
+#include "base/ip_address.h"
 #include "base/process.h"
 #include "privilege/privilege.h"
 
@@ -75,10 +75,10 @@ static void take(struct vrrp *vrrp, const struct nlmsghdr *message)
     if (message->nlmsg_type != RTM_DELADDR || !is_foreign(message->nlmsg_pid))
         return;
     for (const struct rtattr *at = IFA_RTA(about); RTA_OK(at, left); at = RTA_NEXT(at, left))
-        if (RTA_PAYLOAD(at) >= (about->ifa_family == AF_INET6 ? 16 : 4) &&
+        if (RTA_PAYLOAD(at) >= (about->ifa_family == AF_INET ? 4 : 16) &&
             (at->rta_type == IFA_LOCAL || (at->rta_type == IFA_ADDRESS && !found)))
             found = RTA_DATA(at);
-    if (found && inet_ntop(about->ifa_family, found, text, sizeof(text)))
+    if (found && *ip_text(ip_of_octets(about->ifa_family, found), text))
         note(vrrp, text);
 }
 

@@ -1,6 +1,5 @@
 #include "backends/ipvs/addresses/election.h"
 
-#include <arpa/inet.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +14,7 @@
 #include "agent/steering/steering.h"
 #include "backends/ipvs/kernel/area.h"
 #include "base/hash_table.h"
+#include "base/ip_address.h"
 #include "base/milliseconds.h"
 #include "base/timer.h"
 
@@ -94,8 +94,9 @@ static struct seat *find_seat(const struct ipvs_election *election,
                               const struct ipvs_address *address)
 {
     char text[INET6_ADDRSTRLEN];
-    if (!election->seats.count || !inet_ntop(address->family, address->address, text, sizeof text))
+    if (!election->seats.count)
         return NULL;
+    ip_text(ip_of_octets(address->family, address->address), text);
     return hash_table_find_text(&election->seats, text);
 }
 
@@ -439,7 +440,7 @@ static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_a
                              struct ipvs_address_facts facts)
 {
     struct seat *seat = xcalloc(1, sizeof *seat);
-    inet_ntop(address->family, address->address, seat->text, sizeof seat->text);
+    ip_text(ip_of_octets(address->family, address->address), seat->text);
     seat->address = *address;
     seat->facts = facts;
     seat->title = facts.placed ? IPVS_TITLE_HELD : IPVS_TITLE_NONE;

@@ -49,10 +49,7 @@ struct ipvs_address_facts {
 /** Create an election, to be ended with ipvs_election_end(). */
 struct ipvs_election *ipvs_election_begin(const struct ipvs_election_owner *owner);
 
-/**
- * End an election without informing the other members. The event loop frees it later. `election`
- * may be NULL.
- */
+/** End and free an election, which may be NULL, without informing the other members. */
 void ipvs_election_end(struct ipvs_election *election);
 
 /**

@@ -14,7 +14,7 @@
 char *ipvs_director_path(const struct lyd_node *node)
 {
     const char *name = leaf_value(node, "network-namespace");
-    return name ? allocated(namespace_path(name)) : NULL;
+    return name ? namespace_path(name) : NULL;
 }
 
 static void on_again(uv_timer_t *timer)

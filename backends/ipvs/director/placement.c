@@ -433,8 +433,6 @@ void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct 
 
 void ipvs_placement_free(struct ipvs_placement *placement)
 {
-    if (!placement)
-        return;
     free(placement->wishes.list);
     uv_mutex_destroy(&placement->lock);
     free(placement);

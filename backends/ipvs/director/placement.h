@@ -57,7 +57,7 @@ void ipvs_placement_follow_vrrp(struct ipvs_placement *placement);
 void ipvs_placement_list_guarded(const struct ipvs_placement *placement, struct guard_list *list,
                                  void (*add)(struct guard_list *list, struct nl_msg *deletion));
 
-/** Free a placement, which may be NULL. Its sockets must be closed. */
+/** Free a placement. Its sockets must be closed. */
 void ipvs_placement_free(struct ipvs_placement *placement);
 
 /**

@@ -143,9 +143,9 @@ static void put_rule(struct filter_batch *batch, const struct filter_object *obj
 static struct nftnl_set *new_set(const struct filter_name *name)
 {
     char text[FILTER_NAME_SIZE];
-    struct nftnl_set *set = libnftnl.nftnl_set_alloc();
-    if (!set || (!libnftnl.nftnl_set_set_str(set, NFTNL_SET_TABLE, PRIVILEGE_FILTER_TABLE) &&
-                 !libnftnl.nftnl_set_set_str(set, NFTNL_SET_NAME, filter_name_text(name, text))))
+    struct nftnl_set *set = allocated(libnftnl.nftnl_set_alloc());
+    if (!libnftnl.nftnl_set_set_str(set, NFTNL_SET_TABLE, PRIVILEGE_FILTER_TABLE) &&
+        !libnftnl.nftnl_set_set_str(set, NFTNL_SET_NAME, filter_name_text(name, text)))
         return set;
     libnftnl.nftnl_set_free(set);
     return NULL;

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 #define LINE_SIZE 512
@@ -12,11 +13,14 @@
 /* Parse an address, which is hexadecimal for IPv4 ("C0A80001") or like "2001:0db8:..." for IPv6. */
 static bool parse_address(const char *text, struct ipvs_end *end)
 {
-    memset(end->address, 0, sizeof end->address);
     if (strchr(text, ':')) {
+        struct ip_address address;
+        const bool is_valid = ip_parse(text, &address);
         end->family = AF_INET6;
-        return inet_pton(AF_INET6, text, end->address) == 1;
+        memcpy(end->address, address.octets, sizeof end->address);
+        return is_valid;
     }
+    memset(end->address, 0, sizeof end->address);
     char *rest;
     uint32_t number = htonl((uint32_t)strtoul(text, &rest, 16));
     end->family = AF_INET;

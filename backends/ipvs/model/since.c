@@ -55,8 +55,6 @@ struct ipvs_start_times *ipvs_start_times_new(void)
 
 void ipvs_start_times_free(struct ipvs_start_times *since)
 {
-    if (!since)
-        return;
     for (void *row = hash_table_next(&since->rows, NULL), *next; row; row = next) {
         next = hash_table_next(&since->rows, row);
         free(row);

@@ -20,7 +20,7 @@ struct ipvs_start_times;
  */
 struct ipvs_start_times *ipvs_start_times_new(void);
 
-/** Free the record, which may be NULL. */
+/** Free the record. */
 void ipvs_start_times_free(struct ipvs_start_times *since);
 
 /**

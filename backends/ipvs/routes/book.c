@@ -1,12 +1,12 @@
 #include "backends/ipvs/routes/book.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/model/group.h"
+#include "base/ip_address.h"
 
 #define DEFAULT_TABLE 110
 
@@ -252,11 +252,12 @@ static void add_claims(struct ipvs_book *book, struct ipvs_offer *offer,
             add_claim(book, offer, &key, 0);
     }
     CHILDREN(announce, "address", leaf) {
-        const char *text = lyd_get_value(leaf);
-        struct ipvs_routes_key key = {.table = table,
-                                      .family = strchr(text, ':') ? AF_INET6 : AF_INET};
-        if (inet_pton((int)key.family, text, key.address) == 1)
-            add_claim(book, offer, &key, find_mark(ids, key.family));
+        struct ip_address address;
+        if (!ip_parse(lyd_get_value(leaf), &address))
+            continue;
+        struct ipvs_routes_key key = {.table = table, .family = address.family};
+        memcpy(key.address, address.octets, sizeof key.address);
+        add_claim(book, offer, &key, find_mark(ids, key.family));
     }
 }
 

@@ -1,6 +1,5 @@
 #include "backends/ipvs/routes/exports.h"
 
-#include <arpa/inet.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -67,9 +66,8 @@ static void add_prefix(struct ipvs_exports *exports, const char *text)
 /* Store a router ID. frr reports 0.0.0.0 while it has none. `text` may be NULL. */
 static void set_router_id(struct ipvs_exports *exports, const char *text)
 {
-    struct in_addr id;
-    if (text && inet_pton(AF_INET, text, &id) == 1 && id.s_addr)
-        inet_ntop(AF_INET, &id, exports->router_id, sizeof exports->router_id);
+    if (ip_family(text) == AF_INET && strcmp(text, "0.0.0.0") != 0)
+        snprintf(exports->router_id, sizeof exports->router_id, "%s", text);
 }
 
 /* Parsing bird's replies. */

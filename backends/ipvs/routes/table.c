@@ -12,6 +12,7 @@
 
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "base/array.h"
+#include "base/ip_address.h"
 
 #define NEWS_SIZE 8192
 
@@ -22,7 +23,7 @@ static int size_of(uint32_t family)
 
 const char *ipvs_routes_text(const struct ipvs_routes_key *key, char text[INET6_ADDRSTRLEN])
 {
-    return inet_ntop((int)key->family, key->address, text, INET6_ADDRSTRLEN);
+    return ip_text(ip_of_octets((int)key->family, key->address), text);
 }
 
 /* Requests. */

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "backends/vrrp/model/files.h"
+#include "base/string_match.h"
 
 #define LINE_SIZE 512
 #define WORD_SIZE 65
@@ -184,12 +185,12 @@ static int rate_head(const char *message, const char *line)
 {
     char block[WORD_SIZE], name[WORD_SIZE], words[LINE_SIZE];
     if (*line == ' ' || sscanf(copy_line(line, words), "%64s%*[ \"]%64[^\" ]", block, name) != 2 ||
-        !is_block(block) || !strncmp(name, VRRP_OWN, strlen(VRRP_OWN)))
+        !is_block(block) || starts_with(name, VRRP_OWN))
         return 0;
     const char *kind = strrchr(block, '_') + 1;
     const bool router = !strcmp(kind, strstr(message, "with member having") ? "group" : "instance");
     snprintf(words, sizeof(words), "(%s)", name);
-    if (!strncmp(message, words, strlen(words)))
+    if (starts_with(message, words))
         return 4 + router;
     snprintf(words, sizeof(words), "%s %s", kind, name);
     if (find_word(message, words))

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "base/string_match.h"
+
 #define PASSWORD "authentication/password"
 
 /* The parameters that keepalived replaces anywhere in its file, as $NAME or ${NAME}. */
@@ -11,7 +13,7 @@ static bool has_parameter(const char *password)
 {
     for (const char *at = password; (at = strchr(at, '$')); at++)
         for (size_t i = 0; i < COUNT(parameters); i++)
-            if (!strncmp(at + 1 + (at[1] == '{'), parameters[i], strlen(parameters[i])))
+            if (starts_with(at + 1 + (at[1] == '{'), parameters[i]))
                 return true;
     return false;
 }

@@ -13,6 +13,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "base/string_match.h"
+
 #define NOISE "Printing VRRP "
 
 /* Skip the timestamp at the start of a line, such as "Sat Dec 26 16:38:38 2026: ". */
@@ -31,7 +33,7 @@ int main(void)
     while (fgets(line, sizeof(line), stdin)) {
         line[strcspn(line, "\n")] = '\0';
         const char *message = skip_time(line);
-        if (*message && strncmp(message, NOISE, strlen(NOISE)) != 0)
+        if (*message && !starts_with(message, NOISE))
             syslog(LOG_INFO, "%s", message);
     }
     return EXIT_SUCCESS;
