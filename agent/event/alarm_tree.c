@@ -307,7 +307,7 @@ struct alarm *alarm_tree_read(const struct lyd_node *node)
         return NULL;
     struct alarm_id id = {resource, alarm_type_of(type), leaf_value(node, "alarm-type-qualifier")};
     struct alarm *alarm = alarm_new(&id, time_of(node, "time-created"));
-    alarm->number = (uint32_t)leaf_number(node, TYPES ":number");
+    alarm->number = (uint32_t)leaf_number(node, "number");
     alarm->raised = time_of(node, "last-raised");
     alarm->cleared = !strcmp(cleared, "true");
     alarm->severity = (enum alarm_severity)severity;

@@ -103,6 +103,20 @@ def test_alarms_survive_a_restart_and_a_crash(fallen):
         assert session.get("alarms/alarm-list/number-of-alarms") == ["1"]
 
 
+def test_an_alarm_keeps_its_number_over_a_restart(fallen):
+    """The number is the index of the alarm's row in SNMP."""
+    daemon, _ = fallen
+    daemon.stop()
+    stored = daemon.state / "alarms"
+    before = stored.read_text().partition("\n")[2]  # without the checksum, as in earlier releases
+    after, count = re.subn(r"(<number [^>]*>)\d+<", r"\g<1>41<", before)
+    assert count == 1
+    stored.write_text(after)
+    daemon.start()
+    with daemon.session() as session:
+        assert session.get(f"{LIST}/number") == ["41"]
+
+
 def test_an_alarm_of_what_is_not_configured_any_more_is_over_at_the_start(fallen):
     """A crash came after the commit that deleted it, and before that could be stored here."""
     daemon, _ = fallen
@@ -179,6 +193,19 @@ def test_compressing_leaves_the_last_change(fallen):
     assert len(history(session)) >= 2
     assert ">1</" in session.rpc(on_list("<compress-alarms/>"))
     assert history(session) == ["cleared"]
+
+
+def test_a_compressed_alarm_changes_again(fallen, tmp_path):
+    _, session = fallen
+    number = session.get(f"{LIST}/number")
+    session.set(MASTER)
+    wait_for(lambda: is_cleared(session), "the alarm to clear")
+    assert ">1</" in session.rpc(on_list("<compress-alarms/>"))
+    session.set(agentx(tmp_path / "absent"))
+    wait_for(lambda: is_active(session), "the alarm anew")
+    changes = history(session)
+    assert changes[0] == "major" and changes[-1] == "cleared"
+    assert session.get(f"{LIST}/number") == number
 
 
 def test_the_configuration_bounds_history_and_notifications(fallen, tmp_path):
