@@ -2,7 +2,6 @@
  * The agent's own state in files.
  */
 #include "backends/vrrp/own.h"
-#include "agent/datastore/lookup.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -14,6 +13,7 @@
 #include <unistd.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/steering/standing.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
