@@ -81,9 +81,7 @@ struct table;
  */
 struct table *table_new(const struct column *columns);
 
-/**
- * Fill the next cell. Cells are filled from left to right, row by row.
- */
+/** Fill the next cell. Cells are filled from left to right, row by row. */
 void table_cell(struct table *table, enum colour colour, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

@@ -19,20 +19,16 @@ static const struct lysc_type *type_of(const struct lysc_node *node)
 char *import_explain(const struct lysc_node *node, const char *message)
 {
     AUTO_FREE char *allowed = node && message ? schema_allowed(node, message) : NULL;
-    char *why;
     const struct lysc_type *type = type_of(node);
     if (allowed)
-        why = xformat(starts_with(message, "Unsatisfied length") ? "it must have %s"
-                                                                 : "it must be %s",
-                      allowed);
-    else if (type && type->basetype == LY_TYPE_IDENT)
-        why = xformat("Noria does not know it");
-    else if (!message || starts_with(message, "Unsatisfied pattern") ||
-             starts_with(message, "Invalid "))
-        why = xformat("it has characters that Noria does not take here");
-    else
-        why = xformat("%s", message);
-    return why;
+        return xformat(starts_with(message, "Unsatisfied length") ? "it must have %s"
+                                                                  : "it must be %s",
+                       allowed);
+    if (type && type->basetype == LY_TYPE_IDENT)
+        return xstrdup("Noria does not know it");
+    if (!message || starts_with(message, "Unsatisfied pattern") || starts_with(message, "Invalid "))
+        return xstrdup("it has characters that Noria does not take here");
+    return xstrdup(message);
 }
 
 char *import_instead(const char *why, const struct lysc_node *node, const struct lyd_node *kept)

@@ -158,9 +158,8 @@ static struct lyd_node *refused_by(const struct import *import, const struct err
     if (!node && (!err->path || lyd_find_path(import->tree, err->path, 0, &node)))
         return NULL;
     if (!*why)
-        *why = xformat("%s", strncmp(message, reference, strlen(reference))
-                                 ? message
-                                 : "there is none that could be carried over");
+        *why = xstrdup(starts_with(message, reference) ? "there is none that could be carried over"
+                                                       : message);
     return node;
 }
 

@@ -168,12 +168,11 @@ char *program_quote(const char *text)
 char *program_advise_protection(const char *path)
 {
     AUTO_FREE char *real = realpath(path, NULL), *word = program_quote(path);
-    char *advice = NULL;
     if (real && (has_open_folder(path) || has_open_folder(real)))
-        advice = program_advise_copy(path, "755");
-    else if (program_is_unprotected(path))
-        advice = xformat("run 'chown root %s && chmod go-w %s', and import again", word, word);
-    return advice;
+        return program_advise_copy(path, "755");
+    if (program_is_unprotected(path))
+        return xformat("run 'chown root %s && chmod go-w %s', and import again", word, word);
+    return NULL;
 }
 
 char *program_advise_copy(const char *path, const char *mode)

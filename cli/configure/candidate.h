@@ -44,7 +44,7 @@ void company_explain(struct session *session, struct error *err);
 
 /**
  * Print a tree as XML, for use as a filter or an edit. The caller frees the result, which is NULL
- * if out of memory.
+ * if libyang cannot print the tree.
  */
 char *candidate_xml(const struct lyd_node *tree);
 

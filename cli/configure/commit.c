@@ -301,7 +301,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     else
         outcome = commit(session, &terms, token, &confirmed, &err);
     const bool changed = (outcome == DONE && (terms.cancel || company.edited)) ||
-                         (same_string(err.app_tag, "engine-not-restored"));
+                         same_string(err.app_tag, "engine-not-restored");
     struct lyd_node *effects = changed ? read_effects(session) : NULL;
     if (outcome == DONE && terms.cancel)
         terminal_print(PLAIN, "The commit was taken back.\n");

@@ -91,7 +91,7 @@ static void hint_on_path(struct session *session, const char *path)
 static bool may_be_incomplete(const struct error *err)
 {
     return err->tag == TAG_DATA_MISSING || err->tag == TAG_MISSING_ELEMENT ||
-           (same_string(err->app_tag, "must-violation"));
+           same_string(err->app_tag, "must-violation");
 }
 
 enum status misspelt_failed(struct session *session, struct error *err)

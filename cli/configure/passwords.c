@@ -185,9 +185,8 @@ static enum outcome check_snmp_password(struct session *session, const char *tex
 static enum outcome make_keys(struct session *session, struct lyd_node *user, enum password_use use,
                               const char *text, struct error *err)
 {
-    AUTO_TREE struct lyd_node *tree = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL, *reply = NULL;
     struct lyd_node *held = NULL;
-    AUTO_TREE struct lyd_node *reply = NULL;
     enum outcome outcome = check_snmp_password(session, text, err);
     if (outcome == DONE)
         outcome = read_user(session, user, &tree, &held, err);

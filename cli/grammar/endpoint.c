@@ -146,7 +146,9 @@ bool endpoint_read_address(const char *word, struct endpoint_address *address)
     if ((suffix && !is_number(suffix, 3)) || (port && !is_number(port, 5)))
         return false;
     stpcpy(address->port, port ? port : "");
-    return ip_parse(host, &ip) && ip_text(ip, address->address);
+    const bool valid = ip_parse(host, &ip);
+    ip_text(ip, address->address);
+    return valid;
 }
 
 bool endpoint_read_unbracketed(const char *word, struct endpoint_address *address)

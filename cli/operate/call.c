@@ -1,7 +1,6 @@
 /*
  * noria call: invoke any RPC or action of the YANG modules, using only the schema.
  */
-
 #include "base/cleanup_tree.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/change.h"
@@ -51,7 +50,8 @@ static void show_output(struct lyd_node *operation, bool secrets)
  */
 static void show_order(struct session *session, struct lyd_node *action)
 {
-    struct lyd_node *place = lyd_parent(action), *top = place, *data = NULL, *now = NULL;
+    struct lyd_node *place = lyd_parent(action), *top = place, *now = NULL;
+    AUTO_TREE struct lyd_node *data = NULL;
     if (!place || terminal.json)
         return;
     lyd_free_tree(action);
@@ -67,7 +67,6 @@ static void show_order(struct session *session, struct lyd_node *action)
                        format_rest(until).text, format_moment(until).text);
     else if (*kind)
         terminal_print(PLAIN, "The order %s holds until it is taken back.\n", kind);
-    lyd_free_all(data);
 }
 
 enum status operate_call(struct session *session, int argc, char **argv)

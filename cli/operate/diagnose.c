@@ -441,8 +441,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         return command_usage(argv[0], "SERVER is missing");
     struct format room;
     const char *name = only ? only : look_server_name(session, argv[0], argv[1], &room);
-    const bool read = name && operate_read(session, name, &found);
-    if (!read)
+    if (!name || !operate_read(session, name, &found))
         return STATUS_UNKNOWN;
     struct look_node_status node_status;
     if (!look_node_status_read(session, &view_servers, &node_status)) {

@@ -128,14 +128,12 @@ static bool add_state(struct support *support, struct error *err)
     if (!session_schema(support->session, err) ||
         session_get(support->session, NULL, &data, err) != DONE)
         return false;
-    bool added = true;
     secrets_collect(&support->secrets, data);
     change_drop_secrets(&data);
-    if (!lyd_print_mem(&json, data, LYD_JSON, LYD_PRINT_WITHSIBLINGS) && json) {
-        secrets_blot(&support->secrets, json);
-        added = archive_add(support->archive, "state.json", json, strlen(json));
-    }
-    return added;
+    if (lyd_print_mem(&json, data, LYD_JSON, LYD_PRINT_WITHSIBLINGS) || !json)
+        return true; /* The other files are still useful. */
+    secrets_blot(&support->secrets, json);
+    return archive_add(support->archive, "state.json", json, strlen(json));
 }
 
 static bool gather(struct support *support, struct error *err)

@@ -150,13 +150,11 @@ static char *arguments_of(char *word, const char *script)
  */
 static void take_ldirectord(struct line *line, struct lyd_node *member, const char *file)
 {
-    static const char *const folders[] = {"/etc/ha.d", "/etc/ha.d/conf"};
-    char *paths[] = {xformat("%s/%s", folders[0], file), xformat("%s/%s", folders[1], file)};
-    bool second = !line->import->alone && access(paths[0], F_OK) && !access(paths[1], F_OK);
-    cluster_parameter(line->import, line->place, member, "configfile",
-                      *file == '/' ? file : paths[second]);
-    free(paths[0]);
-    free(paths[1]);
+    AUTO_FREE char *first = xformat("/etc/ha.d/%s", file),
+                   *second = xformat("/etc/ha.d/conf/%s", file);
+    const char *found =
+        !line->import->alone && access(first, F_OK) && !access(second, F_OK) ? second : first;
+    cluster_parameter(line->import, line->place, member, "configfile", *file == '/' ? file : found);
 }
 
 static void take_script(struct line *line, const struct script *script, char *rest)

@@ -152,14 +152,12 @@ static bool correct_word(struct import *import, struct statement *statement)
 {
     const struct rule *rule = statement->rule;
     AUTO_FREE char *word = find_word(rule->words, statement->words[1], rule->any_case);
-    bool taken = word;
-    if (word) {
-        statement_set(statement, 1, word);
-    } else {
+    if (!word) {
         AUTO_FREE char *wanted = xformat("one of %s", rule->words);
-        taken = replace(import, statement, strchr(rule->words, ' ') ? wanted : rule->words);
+        return replace(import, statement, strchr(rule->words, ' ') ? wanted : rule->words);
     }
-    return taken;
+    statement_set(statement, 1, word);
+    return true;
 }
 
 static bool correct_switch(struct import *import, struct statement *statement)
@@ -203,14 +201,12 @@ static bool lacks_multicast(const char *keyword, const char *address)
 static bool correct_address(struct import *import, struct statement *statement)
 {
     AUTO_FREE char *address = xstrndup(statement->words[1], strcspn(statement->words[1], "-/"));
-    bool taken = ip_family(address) != AF_UNSPEC;
-    if (taken && lacks_multicast(statement->words[0], address))
-        taken = replace(import, statement, "a multicast group of the link");
-    else if (taken)
-        statement_set(statement, 1, address);
-    else
-        taken = replace(import, statement, "an IP address");
-    return taken;
+    if (ip_family(address) == AF_UNSPEC)
+        return replace(import, statement, "an IP address");
+    if (lacks_multicast(statement->words[0], address))
+        return replace(import, statement, "a multicast group of the link");
+    statement_set(statement, 1, address);
+    return true;
 }
 
 /* Correcting script commands. */

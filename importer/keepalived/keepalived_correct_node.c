@@ -240,7 +240,7 @@ static bool correct_statement(struct correction *correction, const struct statem
     else
         fault =
             (struct fault){xformat("%s", correction->fallback_fault),
-                           xformat("begin global_defs with a valid script_user, and import again")};
+                           xstrdup("begin global_defs with a valid script_user, and import again")};
     if (!fault.reason && fifo)
         fault.reason = find_folder_fault(statement->words[1]);
     else if (!fault.reason && !correct_program(correction, statement, account, &fault))

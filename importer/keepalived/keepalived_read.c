@@ -117,7 +117,7 @@ static char *find_folder(struct import *import, struct place place)
     AUTO_FREE char *file = xstrdup(place.file);
     char *real =
         !stat(file, &state) && S_ISREG(state.st_mode) ? realpath(dirname(file), NULL) : NULL;
-    char *folder = real ? real : xformat("/etc/keepalived");
+    char *folder = real ? real : xstrdup("/etc/keepalived");
     if (!real || import->other_node)
         import_left(import, place, "_PWD: keepalived's folder is not known, so %s is used", folder);
     return folder;

@@ -44,7 +44,7 @@ static char *find_place(const regex_t *pattern, const char *line, const struct w
 {
     AUTO_FREE char *copy = xstrdup(line);
     if (find_use(pattern, copy))
-        return xformat("the command");
+        return xstrdup("the command");
     for (size_t i = 0; i < command->count; i++) {
         const size_t number = find_use_in_file(pattern, command->list[i]);
         if (number)

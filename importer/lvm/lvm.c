@@ -401,15 +401,12 @@ void import_lvm(struct import *import, const char *text, const char *file)
 {
     struct node node = {.import = import};
     struct lvm_node *first = lvm_read(import, text, file);
-    char *folder = folder_of(file);
+    AUTO_FREE char *folder = folder_of(file), *backup = xformat("%sbackup", folder);
     const bool is_copy = lvm_find(first, "contents");
-    char *path = xformat("%s%s", folder, is_copy ? "../../fstab" : "../fstab");
-    char *other = read_beside(&node, path);
-    if (other)
-        read_mounts(&node, other, path);
-    free(path);
-    free(other);
-    path = xformat("%sbackup", folder);
+    AUTO_FREE char *fstab = xformat("%s%s", folder, is_copy ? "../../fstab" : "../fstab");
+    AUTO_FREE char *mounts = read_beside(&node, fstab);
+    if (mounts)
+        read_mounts(&node, mounts, fstab);
     if (is_copy) {
         take_groups(&node, first);
         for (size_t i = 0; i < node.count; i++)
@@ -422,10 +419,8 @@ void import_lvm(struct import *import, const char *text, const char *file)
         take_conf(&node, first);
         first = NULL;
         if (!import->alone)
-            take_folder(&node, path);
+            take_folder(&node, backup);
     }
-    free(path);
-    free(folder);
     lvm_free(first);
     end(&node);
 }
@@ -433,17 +428,12 @@ void import_lvm(struct import *import, const char *text, const char *file)
 void import_fstab(struct import *import, const char *text, const char *file)
 {
     struct node node = {.import = import};
-    char *folder = folder_of(file), *path = xformat("%slvm/lvm.conf", folder);
-    char *conf = read_beside(&node, path);
+    AUTO_FREE char *folder = folder_of(file), *path = xformat("%slvm/lvm.conf", folder);
+    AUTO_FREE char *backup = xformat("%slvm/backup", folder), *conf = read_beside(&node, path);
     read_mounts(&node, text, file);
     if (conf)
         take_conf(&node, lvm_read(import, conf, path));
-    free(conf);
-    free(path);
-    path = xformat("%slvm/backup", folder);
     if (!import->alone)
-        take_folder(&node, path);
-    free(path);
-    free(folder);
+        take_folder(&node, backup);
     end(&node);
 }
