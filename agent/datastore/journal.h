@@ -23,6 +23,7 @@ struct journal;
 
 /**
  * The error message for a commit that cannot be stored. Its arguments are the folder and the cause.
+ * Members of other releases recognise the fault by these words, so do not change them.
  */
 #define JOURNAL_NOT_STORED "Cannot store the configuration in %s: %s. Nothing was changed."
 

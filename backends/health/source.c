@@ -8,6 +8,7 @@
 #include "agent/node/vrrp_addresses.h"
 #include "backends/health/engine.h"
 #include "base/array.h"
+#include "view/agent_phrases.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -172,9 +173,9 @@ void health_source_excuse(struct health_engine *engine, const struct check_job *
     check_address_text(&source, text);
     if (!check_address_same(&source, &answered->address)) {
         result->ending = CHECK_UNABLE;
-        const size_t length = (size_t)snprintf(
-            error, CHECK_ERROR_SIZE,
-            "it starts from the virtual address %s, which the real server has too: ", text);
+        const size_t length =
+            (size_t)snprintf(error, CHECK_ERROR_SIZE,
+                             "it " PHRASE_SHARED_SOURCE " which the real server has too: ", text);
         snprintf(error + length, CHECK_ERROR_SIZE - length, "%s", advise(job->target, &source));
         result->error = error;
     } else if (result->error) {

@@ -8,6 +8,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/judge_kinds.h"
 #include "backends/ipvs/model/explain.h"
+#include "view/agent_phrases.h"
 
 /*
  * How long a route may wait for the first health check results and for the device group before it
@@ -324,7 +325,8 @@ static void judge_silence(const struct ipvs_observation *observation, const char
         judgement_add(
             judgement, REPLIES_MISSING, resource,
             "Clients' packets go to real servers, and no reply comes back through this "
-            "director, of %zu: %s. See that it forwards packets (sysctl net.ipv4.ip_forward, "
+            "director, of %zu: %s" PHRASE_SILENT_END
+            " See that it forwards packets (sysctl net.ipv4.ip_forward, "
             "net.ipv6.conf.all.forwarding), and that the real servers' route to the clients "
             "leads through it, or set source-nat true in the virtual server. A stateful firewall "
             "needs 'noria set director %s parameters conntrack true; noria commit'.",

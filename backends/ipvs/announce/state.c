@@ -9,6 +9,7 @@
 #include "agent/orders/orders.h"
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/model/desired.h"
+#include "view/agent_phrases.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
@@ -32,7 +33,8 @@ const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_st
                  cause->holder, cause->address);
     else if (status == IPVS_OFFER_ADDRESS_ABSENT && cause->marked)
         snprintf(text, REASON_SIZE,
-                 "%s is not local to the director; run '%s%.256s%sip route add local %s dev lo'",
+                 "%s is not local to the director" PHRASE_COMMAND_BEGIN
+                 "%s%.256s%sip route add local %s dev lo" PHRASE_COMMAND_END,
                  cause->address, path ? "nsenter --net=" : "", path ? path : "", path ? " " : "",
                  cause->address);
     else if (status == IPVS_OFFER_ADDRESS_ABSENT)

@@ -9,6 +9,7 @@
 #include "backends/ipvs/kernel/connection.h"
 #include "base/array.h"
 #include "base/milliseconds.h"
+#include "view/agent_phrases.h"
 
 /*
  * A nat real server counts as not replying after this many unanswered connections. One is not
@@ -216,8 +217,9 @@ static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
     char one[IPVS_TEXT_SIZE], other[IPVS_TEXT_SIZE];
     size_t length = strlen(silent->text);
     if (silent->count++ < NAMED)
-        snprintf(silent->text + length, sizeof silent->text - length, "%s%s of %s",
-                 length ? "; " : "", ipvs_destination_text(&hearing->listed.destination, one),
+        snprintf(silent->text + length, sizeof silent->text - length, "%s" PHRASE_SILENT_SERVER,
+                 length ? PHRASE_SILENT_NEXT " " : "",
+                 ipvs_destination_text(&hearing->listed.destination, one),
                  ipvs_service_text(&hearing->listed.service, other));
 }
 
