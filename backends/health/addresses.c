@@ -49,18 +49,24 @@ bool address_range_has(const struct address_range *range, struct ip_address addr
     return compare(&range->first, &address) <= 0 && compare(&address, &range->last) <= 0;
 }
 
+struct address_range address_range_of_prefix(struct ip_address address, unsigned length)
+{
+    struct address_range range = {address, address};
+    for (unsigned bit = length; bit < address.length; bit++) {
+        const uint8_t mask = 0x80 >> bit % 8;
+        range.first.octets[bit / 8] &= (uint8_t)~mask;
+        range.last.octets[bit / 8] |= mask;
+    }
+    return range;
+}
+
 bool address_range_of_service(const struct lyd_node *service, struct address_range *range)
 {
     struct ip_address address;
     if (!ip_parse(leaf_value(service, "address"), &address))
         return false;
-    *range = (struct address_range){address, address};
-    const uint64_t length = leaf_number_or(service, "prefix-length", address.length);
-    for (uint64_t bit = length; bit < address.length; bit++) {
-        const uint8_t mask = 0x80 >> bit % 8;
-        range->first.octets[bit / 8] &= (uint8_t)~mask;
-        range->last.octets[bit / 8] |= mask;
-    }
+    *range =
+        address_range_of_prefix(address, leaf_number_or(service, "prefix-length", address.length));
     const char *last = leaf_value(service, "last-address");
     if (last)
         ip_parse(last, &range->last);

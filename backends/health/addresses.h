@@ -31,6 +31,9 @@ void address_watch_free(struct address_watch *watch);
 /** Return whether this node holds any address of a range. */
 bool address_watch_has(const struct address_watch *watch, const struct address_range *range);
 
+/** Return the range of the prefix that has this length and covers an address. */
+struct address_range address_range_of_prefix(struct ip_address address, unsigned length);
+
 /**
  * Get the address range of a virtual server, or of an entry in its YANG list "member".
  * @return false if the YANG node `service` has no address.

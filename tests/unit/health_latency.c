@@ -69,12 +69,12 @@ static void prefixes_have_a_first_and_a_last_address(void **state)
         {"2001:db8::1:ff", "2001:db8::1:0", "2001:db8::1:ffff", 112},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        union check_address address;
+        struct ip_address address;
         char text[INET6_ADDRSTRLEN];
-        assert_true(check_address_parse(cases[i].address, 0, &address));
-        struct address_range range = address_range_of_prefix(&address, cases[i].length);
-        assert_string_equal(check_address_text(&range.first, text), cases[i].first);
-        assert_string_equal(check_address_text(&range.last, text), cases[i].last);
+        assert_true(ip_parse(cases[i].address, &address));
+        struct address_range range = address_range_of_prefix(address, cases[i].length);
+        assert_string_equal(ip_text(range.first, text), cases[i].first);
+        assert_string_equal(ip_text(range.last, text), cases[i].last);
     }
 }
 
