@@ -2,7 +2,7 @@
 pkg_check_modules(SSH REQUIRED IMPORTED_TARGET libssh)
 
 add_executable(noria-ssh agent/netconf/noria-ssh/main.c agent/netconf/noria-ssh/client.c agent/netconf/noria-ssh/channel.c base/sandbox.c
-  base/alloc.c base/message.c base/ipc.c)
+  base/message.c base/ipc.c)
 target_include_directories(noria-ssh PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria-ssh PRIVATE PkgConfig::SSH PkgConfig::SECCOMP)
 target_compile_definitions(noria-ssh PRIVATE _GNU_SOURCE)

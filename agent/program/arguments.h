@@ -14,7 +14,6 @@
 struct arguments {
     char **list; /**< The NULL-terminated copies of the arguments, or NULL while empty. Owned. */
     size_t count, room;
-    bool failed; /**< Set by the owner if the vector is incomplete, and must not be run. */
 };
 
 /** Append copies of some strings. A NULL among them is skipped, as for an optional flag. */

@@ -144,7 +144,7 @@ static void run_wrapped(struct run *run, struct arguments *all)
                                             .limit_ms = command->limit_ms,
                                             .done = on_done,
                                             .arg = run};
-    if (command->arguments.failed || !program_run(&options, command->hurry))
+    if (!program_run(&options, command->hurry))
         on_done(run, &no_memory);
 }
 

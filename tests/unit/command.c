@@ -85,15 +85,6 @@ static void a_missing_or_late_program_has_no_status(void **state)
     assert_string_equal(late.text, "drbdadm took too long and was ended []");
 }
 
-static void an_incomplete_vector_is_not_run(void **state)
-{
-    struct command command = {0};
-    command_add(&command, tool, "exit 0");
-    command.arguments.failed = true;
-    assert_false(command_run(&command, explain));
-    assert_non_null(strstr(command.text, strerror(ENOMEM)));
-}
-
 static char *skip_warnings(char *line)
 {
     return strncmp(line, "WARNING", 7) ? line : NULL;
@@ -250,7 +241,6 @@ int main(void)
         cmocka_unit_test(arguments_have_no_limit),
         cmocka_unit_test(diagnostics_are_apart_from_output_that_is_read),
         cmocka_unit_test(a_missing_or_late_program_has_no_status),
-        cmocka_unit_test(an_incomplete_vector_is_not_run),
         cmocka_unit_test(a_summary_is_one_line),
         cmocka_unit_test(a_started_command_becomes_an_outcome),
         cmocka_unit_test(a_queue_ends_at_the_first_failure_that_counts),
