@@ -36,6 +36,8 @@ static void log_unfit(const struct lyd_node *parent, const char *name, const cha
     if (parent->schema && !lys_find_child(parent->schema, parent->schema->module, name, 0, 0,
                                           is_output(parent) ? LYS_GETNEXT_OUTPUT : 0))
         log_error(AREA_AGENT, "no YANG module has the leaf %s/%s", path, name);
+    else if (is_output(parent)) /* An output may be a secret. */
+        log_warning(AREA_AGENT, "the output %s/%s is left out: its value is invalid", path, name);
     else
         log_warning(AREA_AGENT, "the state %s/%s is left out: it cannot hold \"%s\"", path, name,
                     value);
