@@ -9,7 +9,7 @@
 #include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
-#include "backends/cluster/node_list.h"
+#include "backends/cluster/model/node_list.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
 #include "base/string_match.h"

@@ -11,8 +11,8 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/heartbeat/directives.h"
 #include "backends/cluster/heartbeat/files.h"
+#include "backends/cluster/model/node_list.h"
 #include "backends/cluster/model/paths.h"
-#include "backends/cluster/node_list.h"
 #include "base/ip_address.h"
 #include "base/text.h"
 

@@ -10,8 +10,8 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/heartbeat/directives.h"
+#include "backends/cluster/model/node_list.h"
 #include "backends/cluster/model/paths.h"
-#include "backends/cluster/node_list.h"
 
 #define PRIMITIVE " name class provider type parameter secret "
 

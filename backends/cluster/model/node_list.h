@@ -1,8 +1,8 @@
 /*
  * Check the list of nodes for mistakes that would keep corosync from forming a cluster. Any thread.
  */
-#ifndef NORIA_CLUSTER_NODE_LIST_H
-#define NORIA_CLUSTER_NODE_LIST_H
+#ifndef NORIA_CLUSTER_MODEL_NODE_LIST_H
+#define NORIA_CLUSTER_MODEL_NODE_LIST_H
 
 #include "agent/datastore/snapshot.h"
 

@@ -1,4 +1,4 @@
-#include "backends/cluster/node_list.h"
+#include "backends/cluster/model/node_list.h"
 
 #include <string.h>
 #include <sys/utsname.h>
