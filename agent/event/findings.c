@@ -276,6 +276,8 @@ struct findings *findings_collect(struct agent *agent, const struct snapshot *ru
 
 void findings_free(struct findings *findings)
 {
+    if (!findings)
+        return;
     for (size_t i = 0; i < findings->agent->backend_count; i++)
         judgement_free(&findings->asked[i]);
     for (size_t i = 0; i < findings->published_count; i++)

@@ -93,7 +93,7 @@ struct findings {
  */
 struct findings *findings_collect(struct agent *agent, const struct snapshot *running);
 
-/** Free the result of findings_collect(). */
+/** Free the result of findings_collect(). The argument may be NULL. */
 void findings_free(struct findings *findings);
 
 /** Return the node's status, which is the status of the most serious finding. */

@@ -114,8 +114,7 @@ static json_t *assess_node(struct agent *agent, bool *settling)
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const bool any = assess_has_services(agent->schema, running);
     struct findings *findings = any ? findings_collect(agent, running) : NULL;
-    json_t *result =
-        findings || !any ? assess_services(agent->schema, running, findings, settling) : NULL;
+    json_t *result = assess_services(agent->schema, running, findings, settling);
     findings_free(findings);
     return result;
 }
