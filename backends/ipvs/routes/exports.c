@@ -67,7 +67,7 @@ static void add_prefix(struct ipvs_exports *exports, const char *text)
 static void set_router_id(struct ipvs_exports *exports, const char *text)
 {
     if (ip_family(text) == AF_INET && strcmp(text, "0.0.0.0") != 0)
-        snprintf(exports->router_id, sizeof exports->router_id, "%s", text);
+        snprintf(exports->router_id, sizeof exports->router_id, "%.15s", text);
 }
 
 /* Parsing bird's replies. */
