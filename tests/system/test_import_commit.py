@@ -163,13 +163,28 @@ def committed(agent, xml):
                 r'^<([\w-]+ xmlns="[^"]+")', xml, re.M)))
 
 
+def free_interface_names(agent):
+    """The next case may want the same names. keepalived deletes its interfaces when it ends, but
+    not if it is told to end in its first milliseconds."""
+    pid = str(agent.process.pid)
+
+    def interfaces():
+        return re.findall(r"vrrp\.[^:]+", pathlib.Path(f"/proc/{pid}/net/dev").read_text())
+
+    def keepalived_has_ended():
+        return subprocess.run(["pgrep", "--ns", pid, "--nslist", "net", "-x", "keepalived"],
+                              stdout=subprocess.DEVNULL, check=False).returncode == 1
+
+    wait_for(lambda: not interfaces() or keepalived_has_ended(), "keepalived to end")
+    for name in interfaces():
+        subprocess.run(["nsenter", "-t", pid, "-n", "ip", "link", "delete", name], check=True)
+
+
 def commit(agent, xml):
     """Commits, and takes it back. Returns the file that keepalived got, without the FIFO."""
     with committed(agent, xml):
         text = (agent.run / "vrrp" / "keepalived.conf").read_text()
-    # keepalived deletes its interfaces a moment later, and the next case may want the same name.
-    interfaces = pathlib.Path(f"/proc/{agent.process.pid}/net/dev")
-    wait_for(lambda: "vrrp." not in interfaces.read_text(), "keepalived to delete its interfaces")
+    free_interface_names(agent)
     return re.sub(r".*vrrp_notify_fifo.*", "", text)
 
 
