@@ -67,21 +67,6 @@ char *entry_key_of(const struct lyd_node *node)
     return key;
 }
 
-/*
- * libyang makes the canonical text of some values only when it is first asked for, and keeps it in
- * the node. Ask now, so that readers on other threads find it and write nothing.
- */
-static void settle_values(const struct lyd_node *tree)
-{
-    const struct lyd_node *node;
-    LYD_TREE_DFS_BEGIN(tree, node)
-    {
-        if (node->schema && (node->schema->nodetype & LYD_NODE_TERM))
-            (void)lyd_get_value(node);
-        LYD_TREE_DFS_END(tree, node);
-    }
-}
-
 /* Beside a list's instance there may be leaves of the container, by their defaults. */
 struct lyd_node *entry_instance_in(const struct unit *unit, struct lyd_node *tree)
 {
@@ -129,7 +114,7 @@ static enum outcome make_entry(const struct unit *unit, struct lyd_node *tree,
                     unit->path);
     }
     defaults_leave_out(entry->node);
-    settle_values(entry->tree);
+    values_settle(entry->tree);
     entry->key = entry_key_of(entry->node);
     if (!plain_tree(tree)) {
         entry_unref(entry);

@@ -59,6 +59,17 @@ static bool is_constant(const struct lysc_node *schema)
     return true;
 }
 
+void values_settle(const struct lyd_node *tree)
+{
+    const struct lyd_node *node;
+    LYD_TREE_DFS_BEGIN(tree, node)
+    {
+        if (node->schema && (node->schema->nodetype & LYD_NODE_TERM))
+            (void)lyd_get_value(node);
+        LYD_TREE_DFS_END(tree, node);
+    }
+}
+
 /*
  * Move the constant default nodes of `instance`, a node that SAMPLE names, to its schema node,
  * where all instances share them. Do the same for the nodes that SAMPLE names below it.
@@ -74,12 +85,7 @@ static bool move_defaults_to_schema(struct lyd_node *instance)
         if (child->schema->parent != instance->schema || !is_implicit(child->schema) ||
             !is_constant(child->schema))
             continue;
-        struct lyd_node *node;
-        LYD_TREE_DFS_BEGIN(child, node)
-        {
-            (void)lyd_get_value(node); /* Build the text now, before threads share the node. */
-            LYD_TREE_DFS_END(child, node);
-        }
+        values_settle(child);
         lyd_unlink_tree(child);
         if (lyd_insert_sibling(*shared, child, shared)) {
             lyd_free_tree(child);

@@ -53,4 +53,11 @@ void defaults_leave_out(struct lyd_node *instance);
  */
 bool defaults_put_back(struct lyd_node *instance);
 
+/**
+ * Prepare a tree for readers on several threads. libyang makes the canonical text of some values
+ * only when it is first asked for, and keeps it in the node. After this call, readers write
+ * nothing.
+ */
+void values_settle(const struct lyd_node *tree);
+
 #endif
