@@ -51,7 +51,7 @@ static json_int_t count_alarms(struct agent *agent)
     int64_t changed;
     json_int_t active = 0;
     struct alarm **alarms = alarms_take(agent->alarms, &count, &changed);
-    for (size_t i = 0; alarms && i < count; i++)
+    for (size_t i = 0; i < count; i++)
         active += !alarms[i]->cleared;
     alarms_give_back(alarms, count);
     return active;

@@ -41,10 +41,9 @@ static bool is_fine(struct adoption *adoption, const char *name,
 static void on_running(void *arg, const struct program_result *result)
 {
     struct adoption *adoption = arg;
-    char *rest = NULL, *text = strdup(result->output.text);
+    char *rest = NULL, *text = xstrdup(result->output.text);
     if (is_fine(adoption, "drbdsetup events2", result))
-        for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line;
-             line = strtok_r(NULL, "\n", &rest)) {
+        for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
             struct drbd_event event;
             if (drbd_event_read(line, &event))
                 drbd_table_take(&adoption->table, &event, clock_now(), NULL);

@@ -117,16 +117,14 @@ static enum pattern_match match_address(const unsigned char *data, size_t size, 
 static enum pattern_match match_text(const unsigned char *data, size_t size,
                                      const struct pattern *pattern)
 {
-    char *text = malloc(size + 1);
+    AUTO_FREE char *text = xmalloc(size + 1);
     size_t have = 0, at = 0;
-    while (text && at < size && data[at] < size - at) {
+    while (at < size && data[at] < size - at) {
         memcpy(text + have, data + at + 1, data[at]);
         have += data[at];
         at += data[at] + 1U;
     }
-    enum pattern_match match = at == size && text ? pattern_match(pattern, text, have) : PATTERN_NO;
-    free(text);
-    return match;
+    return at == size ? pattern_match(pattern, text, have) : PATTERN_NO;
 }
 
 /* Hold a record of the type that was asked for against what is expected. */
