@@ -7,6 +7,10 @@
  *
  * Initialise such a variable in its declaration, and never jump past the declaration. The macros
  * AUTO_... accept NULL or -1, and keep errno. Other headers have such macros for their own types.
+ *
+ * clang-tidy does not know the attribute, and would report a leak of what malloc(3) or strdup(3)
+ * has returned in the same file. Free such memory by hand. The functions of alloc.h are not
+ * affected.
  */
 #ifndef NORIA_CLEANUP_H
 #define NORIA_CLEANUP_H

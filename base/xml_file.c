@@ -70,8 +70,8 @@ static enum outcome convert(const char *octets, size_t size, const char *encodin
  */
 static void drop_beginning(char *xml, size_t *length)
 {
-    // NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): who failed has not returned DONE
     size_t drop = starts_with(xml, MARK) ? strlen(MARK) : 0;
+    // NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): who failed has not returned DONE
     memmove(xml, xml + drop, *length - drop + 1);
     *length = xml_strip(xml, *length - drop);
 }

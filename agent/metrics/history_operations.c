@@ -209,11 +209,12 @@ static enum outcome add_image(struct backend_call *call, struct history_client *
     CLEANUP(text_free) struct text image = {.may_fail = true};
     enum outcome outcome =
         history_client_take(client, strtoull(answer, NULL, 10), &image, &call->error);
-    AUTO_FREE char *base64 = outcome == DONE ? malloc(image.length / 3 * 4 + 8) : NULL;
+    char *base64 = outcome == DONE ? malloc(image.length / 3 * 4 + 8) : NULL;
     if (base64)
         EVP_EncodeBlock((unsigned char *)base64, (unsigned char *)image.data, (int)image.length);
     if (outcome == DONE && (!base64 || lyd_new_term(call->reply, NULL, "image", base64, 1, NULL)))
         outcome = fail_memory(&call->error);
+    free(base64);
     return outcome;
 }
 

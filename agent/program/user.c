@@ -57,8 +57,8 @@ static bool find_user(const char *name, uid_t *uid, gid_t *gid)
     int error = ERANGE;
     for (size_t size = FIRST_SIZE; error == ERANGE; size *= 2) {
         free(text);
-        text = malloc(size);
-        error = text ? getpwnam_r(name, &entry, text, size, &found) : ENOMEM;
+        text = xmalloc(size);
+        error = getpwnam_r(name, &entry, text, size, &found);
     }
     if (found) {
         *uid = found->pw_uid;
@@ -74,8 +74,8 @@ static bool find_group(const char *name, gid_t *gid)
     int error = ERANGE;
     for (size_t size = FIRST_SIZE; error == ERANGE; size *= 2) {
         free(text);
-        text = malloc(size);
-        error = text ? getgrnam_r(name, &entry, text, size, &found) : ENOMEM;
+        text = xmalloc(size);
+        error = getgrnam_r(name, &entry, text, size, &found);
     }
     if (found)
         *gid = found->gr_gid;

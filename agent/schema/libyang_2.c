@@ -47,8 +47,10 @@ char *libyang_schema_path(const struct ly_err_item *item)
 /* libyang 2.1 reports the schema path of the missing node. */
 const struct lysc_node *libyang_missing(const struct ly_ctx *ctx, const struct ly_err_item *item)
 {
-    AUTO_FREE char *path = starts_with(item->msg, "Mandatory ") ? libyang_schema_path(item) : NULL;
-    return path ? schema_node_at(ctx, path) : NULL;
+    char *path = starts_with(item->msg, "Mandatory ") ? libyang_schema_path(item) : NULL;
+    const struct lysc_node *node = path ? schema_node_at(ctx, path) : NULL;
+    free(path);
+    return node;
 }
 
 LY_ERR libyang_parse_operation(const struct ly_ctx *ctx, const char *xml, enum lyd_type type,

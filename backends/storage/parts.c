@@ -18,9 +18,9 @@ void storage_part_begin(struct storage_part *part, struct storage_group *before,
                         struct storage_group *after)
 {
     const struct storage_group *groups[] = {after, before};
-    const size_t most = (before ? before->disk_count : 0) + (after ? after->disk_count : 0);
     *part = (struct storage_part){.before = before, .after = after};
     part->wide = after ? *after : *before;
+    const size_t most = part->wide.disk_count + (after && before ? before->disk_count : 0);
     part->wide.disk_count = 0;
     part->wide.disks = xcalloc(most, sizeof(*part->wide.disks));
     for (size_t i = 0; i < 2; i++)

@@ -95,7 +95,7 @@ static enum outcome read_value(struct lyd_node *parent, const struct lysc_node *
 static enum outcome expect_same(struct lyd_node *term, const struct element *element,
                                 struct error *err)
 {
-    AUTO_FREE char *value = NULL;
+    char *value = NULL;
     enum outcome outcome = read_value(lyd_parent(term), term->schema, element, &value, err);
     if (outcome == DONE && value && strcmp(value, lyd_get_value(term)) != 0 &&
         lyd_value_compare((struct lyd_node_term *)term, value, strlen(value)))
@@ -103,6 +103,7 @@ static enum outcome expect_same(struct lyd_node *term, const struct element *ele
                               "The body has another %s than the path. To change it, delete the "
                               "entry and create another.",
                               LYD_NAME(term));
+    free(value);
     return outcome;
 }
 

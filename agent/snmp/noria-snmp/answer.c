@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
-
 /* A PDU to encode, and the buffer for the result. */
 struct message {
     netsnmp_session *session;
@@ -117,7 +115,7 @@ static int shorten(const struct message *message)
 
     for (netsnmp_variable_list *at = message->pdu->variables; at; at = at->next_variable)
         count++;
-    AUTO_FREE netsnmp_variable_list **variables = calloc(count + 1, sizeof(*variables));
+    netsnmp_variable_list **variables = calloc(count + 1, sizeof(*variables));
     if (!variables) {
         message->session->s_snmp_errno = SNMPERR_MALLOC;
         return -1;
@@ -125,7 +123,9 @@ static int shorten(const struct message *message)
     count = 0;
     for (netsnmp_variable_list *at = message->pdu->variables; at; at = at->next_variable)
         variables[count++] = at;
-    return encode_fit(message, variables, count);
+    const int result = encode_fit(message, variables, count);
+    free(variables);
+    return result;
 }
 
 int answer_build(netsnmp_session *session, netsnmp_pdu *pdu, u_char **packet, size_t *size,

@@ -236,6 +236,7 @@ void heartbeat_commands_end(struct heartbeat_commands *commands)
 {
     for (struct heartbeat_command *command; (command = LIST_FIRST(&commands->list));) {
         struct error err = {0};
+        // NOLINTNEXTLINE(clang-analyzer-unix.Malloc): finish() also changes the list's head
         program_cancel(command->program);
         finish(command,
                fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster."),
