@@ -71,8 +71,8 @@ static int find_user(struct account *account, char *room)
 static void look_up(const char *subject, void *data)
 {
     struct account *account = data;
-    AUTO_FREE char *room = xmalloc(ENTRY_SIZE);
-    account->error = find_user(account, room);
+    char *room = malloc(ENTRY_SIZE);
+    account->error = room ? find_user(account, room) : ENOMEM;
     for (int i = 0; !account->error && i < account->count; i++) {
         struct group entry, *found = NULL;
         const int error = getgrgid_r(account->gids[i], &entry, room, ENTRY_SIZE, &found);
@@ -81,6 +81,7 @@ static void look_up(const char *subject, void *data)
         else if (is_failure(error))
             account->error = error;
     }
+    free(room);
 }
 
 /*
