@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/string_match.h"
 #include "importer/drbd/drbd.h"
 
 /* The kernel's limit on the length of a disk's path. */
@@ -153,11 +154,6 @@ static struct drbd_volume effective(const struct drbd_resource *resource,
     return volume;
 }
 
-static bool same_text(const char *a, const char *b)
-{
-    return a && b ? !strcmp(a, b) : a == b;
-}
-
 /*
  * Set an essential leaf of a volume. If that fails, leave the whole resource out, since the volume
  * would otherwise use the wrong disks, or none.
@@ -189,8 +185,9 @@ static void set_disks(struct drbd_resource *resource, unsigned long number, stru
     bool same = first.disk;
     for (size_t i = 1; i < resource->node_count; i++) {
         struct drbd_volume other = effective(resource, &resource->nodes[i], number);
-        same = same && same_text(first.disk, other.disk) &&
-               same_text(first.meta_disk, other.meta_disk) && same_text(first.index, other.index);
+        same = same && same_string(first.disk, other.disk) &&
+               same_string(first.meta_disk, other.meta_disk) &&
+               same_string(first.index, other.index);
     }
     if (same)
         set_disk(resource, &first, entry);
