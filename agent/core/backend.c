@@ -1,5 +1,6 @@
 /*
- * What every backend uses: its status, and the steps that do nothing.
+ * Reports whether a backend is up, and offers default callbacks for backends that need no start
+ * or no step of a commit.
  */
 #include "agent/core/backend.h"
 

@@ -87,7 +87,7 @@ const char *orders_parse(const char *line, const char *end, char target[ORDER_TA
 
 /* Functions of metrics.c. */
 
-/** Add `orders` to those that the metrics show, or remove it from them. */
+/** Add a set of orders to the list that the metrics read, or remove the set from that list. */
 void orders_list(struct orders *orders);
 void orders_unlist(struct orders *orders);
 

@@ -1,6 +1,6 @@
 /*
  * The progress of drains in a device group. Each member reports its unfinished drains to the
- * others, so that any member can answer for all.
+ * other members, so that any member can tell a client whether a drain has ended in the whole group.
  *
  * A member that is away or silent cannot report. Its silence keeps a drain from ending only while a
  * node that is not heard holds a VRRP address, since only then may that member still forward

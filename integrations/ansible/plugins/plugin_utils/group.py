@@ -63,7 +63,7 @@ class NodeStatus:
     pending: list[str]  # starts and changes that are under way
     faults: Faults
     new_status: str = "well"  # the worst one of the reasons that were not known
-    only_unknown: bool = False  # there are such reasons, and none of them is a fault
+    only_unknown: bool = False  # new reasons exist, and all are unknown states, not faults
 
     def is_within(self, worst: str) -> bool:
         return STATUSES.index(self.new_status) <= STATUSES.index(worst)
