@@ -112,6 +112,9 @@ def test_without_the_right_to_its_folders_it_says_so(daemon_factory, tmp_path):
 
 
 def reason(session, backend):
+    """Why a backend is down, or None. The local socket answers while backends still start."""
+    wait_for(lambda: "It is starting." not in session.get("agent/backend/reason"),
+             "all backends to report")
     names = session.get("agent/backend/name")
     return dict(zip([name for name, status in zip(names, session.get("agent/backend/oper-status"))
                      if status == "down"], session.get("agent/backend/reason"))).get(backend)
