@@ -24,9 +24,8 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "guests: boots guests of its own for minutes, so "
                             "tools/check begins it early")
     config.addinivalue_line("markers", "quiet: measures seconds in guests, so tools/check runs it "
-                            "when all else has ended")
+                            "beside no other test")
     config.addinivalue_line("markers", "short: belongs to the short tier, though it is slow")
-    config.addinivalue_line("markers", "promise: runs in each long tier, however costly it is")
     config.addinivalue_line("markers", "needs(what): needs a package or another thing that the "
                             "short tier lacks")
     config.addinivalue_line("markers", "named(word): too slow for each run of the long tier; "

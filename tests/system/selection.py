@@ -13,9 +13,6 @@ import work_queue
 
 # So many named cases join the long tier; a file with a guest of its own counts as one.
 NAMED_SHARE = 2
-# A function whose cases cost this much runs in the long tier with half of all seeds. That keeps CI
-# well within its 90 minutes.
-COSTLY = 10
 # One in so many test functions of each file runs under AddressSanitizer. A sanitized program takes
 # several times as long in a guest.
 SAMPLE = {"host": 5, "guests": 5, "lab": 12}
@@ -84,12 +81,6 @@ def named_share(items, seed):
     return [item for name in drawn for item in lots[name]]
 
 
-def sits_out(item, seed):
-    """Whether the long tier leaves a costly test to other commits."""
-    return (slow_tests.cost(item) >= COSTLY and not has(item, "promise") and
-            dice(seed, slow_tests.function_of(item.nodeid)) % 2 == 1)
-
-
 def is_meant(item, word):
     """A named test is meant only by the word of its marker, or by its whole name."""
     named = item.get_closest_marker("named")
@@ -110,8 +101,7 @@ def chosen(items, option):
         return [item for item in items if tier_of(item) == "short"]
     if option.tier == "long":
         share = named_share(items, option.seed)
-        return [item for item in items if item in share or
-                (tier_of(item) == "long" and not sits_out(item, option.seed))]
+        return [item for item in items if item in share or tier_of(item) == "long"]
     return [item for item in items
             if is_meant(item, option.word) and (not option.alone or shares_fixtures(item))]
 

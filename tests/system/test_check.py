@@ -4,7 +4,6 @@ import os
 import re
 import subprocess
 import sys
-import types
 
 import pytest
 
@@ -33,7 +32,7 @@ def test_it(shared, word, left):
     shared.append(word)
     assert shared == left
 """
-SLOW_FILE, SLOW_FUNCTION = min(slow_tests.listed(), key=slow_tests.listed().get).split("::")
+SLOW_FILE, SLOW_FUNCTION = max(slow_tests.listed(), key=slow_tests.listed().get).split("::")
 TIERS = f"""
 import pytest
 
@@ -138,10 +137,3 @@ def test_the_list_of_slow_tests_follows_a_run_and_keeps_what_did_not_pass():
 def test_each_listed_slow_test_exists():
     """A renamed test would go back to the short tier."""
     assert [name for name in slow_tests.listed() if not slow_tests.exists(name)] == []
-
-
-def test_a_costly_test_runs_with_some_commits_and_a_promise_with_all():
-    costly = max(slow_tests.listed(), key=slow_tests.listed().get)
-    for markers, expected in (({}, {True, False}), ({"promise": True}, {False})):
-        item = types.SimpleNamespace(nodeid=costly, get_closest_marker=markers.get)
-        assert {selection.sits_out(item, seed) for seed in range(30)} == expected

@@ -22,7 +22,7 @@ from vrrp import Node
 
 LAST, OLDER = "last", "42a7c5a9"
 
-pytestmark = [pytest.mark.once, pytest.mark.promise, pytest.mark.needs("the build of a release")]
+pytestmark = [pytest.mark.once, pytest.mark.needs("the build of a release")]
 
 
 @pytest.fixture(name="release", params=[

@@ -50,7 +50,6 @@ def fixture_folder():
 @pytest.mark.once
 @pytest.mark.guests
 @pytest.mark.quiet
-@pytest.mark.promise
 @pytest.mark.needs("haproxy")
 def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
     """This is one test, because the pairs mostly wait, and so run side by side."""
