@@ -32,7 +32,7 @@ def function_of(test):
 def listed():
     """The cost of each slow function."""
     rows = (line.split() for line in LIST.read_text().splitlines() if not line.startswith("#"))
-    return {function: int(figure) for function, figure in rows}
+    return {function: math.ceil(float(figure)) for function, figure in filter(None, rows)}
 
 
 def cost(item):
