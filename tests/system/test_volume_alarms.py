@@ -21,7 +21,7 @@ def follow(host, router):
 
 
 def test_a_busy_volume_that_cannot_follow_its_address_is_critical(router, host):
-    host.serve()
+    host.serve_ready()
     follow(host, router)
     pid = host.hold()
     assert host.order(FAIL_OVER % BEHIND) == ""
@@ -87,7 +87,7 @@ def test_a_stored_setting_that_drbd_refuses_is_an_alarm(host):
 
 
 def test_a_file_system_that_became_read_only_is_an_alarm(host):
-    host.serve()
+    host.serve_ready()
     host.run("mount", "-o", "remount,ro", WEB)
     assert "read-only" in host.alarm("volume-not-mounted") and host.status() != 0
     assert host.call("<primary/>") == "" and host.save("later")
@@ -95,7 +95,7 @@ def test_a_file_system_that_became_read_only_is_an_alarm(host):
 
 
 def test_a_primary_serves_on_while_its_new_instance_elects_a_master(router, host):
-    host.serve()
+    host.serve_ready()
     assert host.set(router + change(FOLLOWS)) == ""
     eventually(lambda: host.of_instance("state") == "master", "the address")
     assert "from Primary to Secondary" not in host.log() and host.files() == ["note"]

@@ -62,7 +62,7 @@ def test_what_would_take_a_disk_from_a_primary_is_refused(host):
 
 
 def test_the_minor_of_a_secondary_is_changed(host):
-    host.serve()
+    host.serve_ready()
     assert host.call("<secondary/>") == ""
     assert host.set(change(volume(0, "<minor>9</minor>"))) == ""
     assert host.has({"minor0": "9", "disk0": "UpToDate"})
@@ -83,7 +83,7 @@ def test_a_volume_of_a_secondary_is_removed_and_keeps_its_data(host):
 
 def test_a_failed_change_of_disk_gives_a_secondary_its_disk_back(host):
     """The agent does not take its own detach for the loss of a disk."""
-    host.serve()
+    host.serve_ready()
     assert host.call("<secondary/>") == ""
     assert "/dev/missing" in fails_harmlessly(host, change(volume(0, "<disk>/dev/missing</disk>")))
     assert host.call("<primary/>") == ""
@@ -93,7 +93,7 @@ def test_a_failed_change_of_disk_gives_a_secondary_its_disk_back(host):
 # Values that DRBD cannot take.
 
 def test_an_algorithm_that_the_kernel_lacks_fails_the_commit(host):
-    host.serve()
+    host.serve_ready()
     for leaf in ("cram-hmac-alg", "verify-alg", "csums-alg", "data-integrity-alg"):
         more = "<shared-secret>abc</shared-secret>" if leaf == "cram-hmac-alg" else ""
         message = fails_harmlessly(host, net(f"<{leaf}>sha-1</{leaf}>{more}"))
@@ -114,7 +114,7 @@ def test_fencing_is_refused(host):
 
 
 def test_a_secret_has_63_characters_at_most(host):
-    host.serve()
+    host.serve_ready()
     message = fails_harmlessly(host, net(secret("s" * 64)))
     assert "63" in message and "s" * 63 not in message
     assert host.set(net(secret("s" * 63))) == ""
@@ -209,7 +209,7 @@ def test_a_resource_that_is_named_like_such_a_word_works_or_is_refused(host):
 # The file system of a primary.
 
 def test_a_new_mount_point_and_new_options_are_in_force_after_the_commit(host):
-    host.serve()
+    host.serve_ready()
     assert host.set(change(volume(0, file_system(WWW)))) == ""
     assert list(host.mounts()) == [WWW] and host.files(WWW) == ["note"]
     assert host.set(change(volume(0, file_system(WWW, "<mount-options>noexec</mount-options>")))) \
@@ -227,7 +227,7 @@ def test_two_volumes_swap_their_mount_points(host):
 
 
 def test_a_file_system_that_cannot_be_changed_stays_as_it_was(host):
-    host.serve()
+    host.serve_ready()
     (BASE / "file").touch()
     for system in (file_system(f"{BASE}/file"), file_system(kind="xfs"),
                    file_system(WWW, "<mount-options>nosuch</mount-options>")):
@@ -239,14 +239,14 @@ def test_a_file_system_that_cannot_be_changed_stays_as_it_was(host):
 
 def test_a_mount_moves_back_when_the_commit_fails_later(host):
     with_null_backend(host)
-    host.serve()
+    host.serve_ready()
     fails_harmlessly(host, change(volume(0, file_system(WWW))) + LATER_FAILURE)
     assert host.files() == ["note"]
 
 
 def test_secondary_unmounts_whatever_is_mounted(host):
     """A second mount, a folder that is bound elsewhere, and one that is configured no longer."""
-    host.serve()
+    host.serve_ready()
     for name in ("with space", "bound"):
         (BASE / name).mkdir()
     run("mount", DEVICE, BASE / "with space")
@@ -307,7 +307,7 @@ def test_an_undo_that_fails_is_told(host, failing):
 
 def test_an_answer_comes_when_the_state_shows_its_result(host):
     """Though 'drbdsetup events2' is late each time."""
-    host.serve()
+    host.serve_ready()
     watcher = int(run("pgrep", "-P", str(host.daemon.process.pid), "-f",
                       "events2 --statistics").split()[0])
     steps = (("<secondary/>", "role", ["Secondary"]), ("<primary/>", "role", ["Primary"]),
@@ -328,7 +328,7 @@ def test_an_answer_comes_when_the_state_shows_its_result(host):
 
 
 def test_the_command_says_why_a_disk_stays(host):
-    disk = host.serve()
+    disk = host.serve_ready()
     assert noria(host.daemon, "set", "volumes", "resource", "r0", "volume", "0", "disk",
                  "/dev/typo").status == 0
     answer = noria(host.daemon, "commit")
@@ -336,7 +336,7 @@ def test_the_command_says_why_a_disk_stays(host):
 
 
 def test_a_mount_point_hides_nothing(host):
-    host.serve()
+    host.serve_ready()
     other = host.disk("other", SIZE)
     for point, cause in (("/etc", "The system runs from /etc"), (f"{WEB}/", "both have"),
                          (f"{WEB}/docs", "lies on the resource r0"), ("/dev/shm", "tmpfs")):

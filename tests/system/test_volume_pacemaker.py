@@ -14,9 +14,10 @@ import xml.etree.ElementTree as ElementTree
 import pytest
 
 from daemon import BUILD, SOURCE
+from netconf import wait_for
 from volume import run
 from volume_host import fixture_host  # noqa: F401 (a fixture)
-from volume_host import BASE, OWN, REMOVE, change, eventually, service
+from volume_host import BASE, OWN, REMOVE, change, service
 
 AGENTS = SOURCE / "integrations" / "resource-agents"
 CLUSTERED = ("<cluster-manager>pacemaker</cluster-manager>"
@@ -99,7 +100,7 @@ class Agent:
 
 @pytest.mark.kernel
 def test_a_plain_resource_runs_on_the_primary(host, tmp_path):
-    host.serve()
+    host.serve_ready()
     agent = Agent(host, tmp_path)
     assert agent("monitor") == 0
     assert agent("migrate_to") == 1 and "allow-two-primaries" in agent.reason
@@ -113,7 +114,7 @@ def test_a_plain_resource_runs_on_the_primary(host, tmp_path):
 
 @pytest.mark.kernel
 def test_a_promotable_resource_has_the_score_of_its_data(host, tmp_path):
-    host.serve()
+    host.serve_ready()
     agent = Agent(host, tmp_path, promoted_max="1")
     assert agent("start") == 2 and "cluster-manager" in agent.reason
     assert host.set(change(CLUSTERED)) == ""
@@ -135,13 +136,13 @@ def test_a_promotable_resource_has_the_score_of_its_data(host, tmp_path):
 
 @pytest.mark.kernel
 def test_pacemaker_hears_of_each_failure_of_a_service(host, tmp_path):
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     agent = Agent(host, tmp_path, promoted_max="1")
     assert host.set(change(CLUSTERED)) == ""
     assert agent("start") == 0 and agent("promote") == 0 and agent("monitor") == PROMOTED
     host.calls()
     os.kill(host.pid_of("db"), signal.SIGKILL)
-    eventually(lambda: agent("monitor") == FAILED_PROMOTED, "the monitor to fail")
+    wait_for(lambda: agent("monitor") == FAILED_PROMOTED, "the monitor to fail", pause=2)
     assert "db" in agent.reason and host.calls() == [], "only pacemaker starts it again"
     (BASE / "db.start.fails").touch()
     assert agent("demote") == 0 and agent("promote") == NOT_HERE

@@ -89,7 +89,7 @@ def test_a_busy_resource_that_is_configured_again_goes_on(host):
 
 @pytest.mark.parametrize("busy", [False, True], ids=["free", "busy"])
 def test_a_volume_that_was_added_to_a_primary_goes_and_keeps_its_data(host, busy):
-    host.serve()
+    host.serve_ready()
     added = change(further_volume(1, host.disk("second", SIZE), file_system(WWW)))
     assert host.set(added, LONG) == ""
     assert host.call("<create-metadata/>", "r0", 1) == "" and host.call(FORCE) == ""
@@ -113,7 +113,7 @@ def test_a_volume_that_was_added_to_a_primary_goes_and_keeps_its_data(host, busy
 
 @pytest.mark.parametrize("end", [cancel, crash])
 def test_a_mount_point_moves_back(host, end):
-    host.serve()
+    host.serve_ready()
     assert host.set(change(volume(0, file_system(WWW))), LONG) == ""
     host.save("later", WWW)
     end(host)
@@ -122,7 +122,7 @@ def test_a_mount_point_moves_back(host, end):
 
 
 def test_a_busy_mount_point_moves_back_when_it_is_free(host):
-    host.serve()
+    host.serve_ready()
     assert host.set(change(volume(0, file_system(WWW))), LONG) == ""
     pid = host.hold(WWW)
     assert str(pid) in host.cancel() and host.tag == "rollback-failed"
@@ -135,7 +135,7 @@ def test_a_busy_mount_point_moves_back_when_it_is_free(host):
 
 
 def test_a_minor_goes_back_though_the_resource_has_become_primary(host):
-    host.serve()
+    host.serve_ready()
     assert host.call("<secondary/>") == ""
     assert host.set(change(volume(0, "<minor>9</minor>")), LONG) == ""
     assert host.call("<primary/>") == ""
@@ -145,7 +145,7 @@ def test_a_minor_goes_back_though_the_resource_has_become_primary(host):
 
 
 def test_a_service_on_trial_is_stopped(host):
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     pid = host.pid_of("db")
     assert host.set(change(service("web")), LONG) == ""
     assert host.pid_of("web")
@@ -154,7 +154,7 @@ def test_a_service_on_trial_is_stopped(host):
 
 
 def test_a_resource_that_was_removed_on_trial_comes_back(host):
-    host.serve()
+    host.serve_ready()
     assert host.call("<secondary/>") == ""
     assert host.set(REMOVAL, LONG) == "" and host.drbd() == {}
     assert host.cancel() == ""
@@ -167,7 +167,7 @@ def test_a_rollback_to_an_earlier_revision_takes_a_primary_down(host, at_once):
     assert host.set(alone(host.disk("other", SIZE), "r1", 1)) == ""
     revisions = host.read_state(f'<history xmlns="{HISTORY}"/>').findall("history/revision/number")
     number = max(int(revision.text) for revision in revisions)
-    disk = host.serve()
+    disk = host.serve_ready()
     rollback = f'<rollback xmlns="{HISTORY}"><number>{number}</number>%s</rollback>'
     assert host.ask(*([rollback % "<commit/>"] if at_once else [rollback % "", "<commit/>"])) == ""
     assert host.drbd() == {} and not host.mounts() and host.drbd("r1")

@@ -50,7 +50,7 @@ def test_services_start_in_order_after_the_mount_and_stop_in_reverse_before_it_g
 def test_a_commit_at_a_terminal_asks_before_it_stops_a_service(host):
     def do(line):
         return noria(host.daemon, *line.split()).out
-    host.serve(service("db") + service("app"))
+    host.serve_ready(service("db") + service("app"))
     do("set volume r0 service db stop-timeout 20")
     assert in_terminal(host.daemon, "commit").out == "Committed.\n"
     do("delete volume r0 service app")
@@ -70,7 +70,7 @@ def test_the_preview_counts_the_member_values_of_the_primary(router, host):
         assert not any(one.status for one in done[:-1]), done
         noria(host.daemon, "discard")
         return " ".join((done[-1].out + done[-1].err).split())
-    host.serve()
+    host.serve_ready()
     assert "r0 is primary on this node" in preview("delete volume r0")
     assert host.set(listening()) == ""
     assert not (done := noria(host.daemon, "group", "invite", "--address", "10.9.0.7")).status, done
@@ -80,7 +80,7 @@ def test_the_preview_counts_the_member_values_of_the_primary(router, host):
 
 
 def test_services_follow_an_address(router, host):
-    host.serve(THREE)
+    host.serve_ready(THREE)
     assert host.set(router) == ""
     eventually(lambda: host.of_instance("state") == "master", "the address")
     assert host.set(change(FOLLOWS)) == ""
@@ -95,7 +95,7 @@ def test_services_follow_an_address(router, host):
 
 
 def test_a_service_is_not_started_without_its_file_system(host):
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     assert host.call("<secondary/>") == ""
     host.calls()
     os.rmdir(WEB)
@@ -105,7 +105,7 @@ def test_a_service_is_not_started_without_its_file_system(host):
 
 
 def test_a_service_runs_as_its_user_and_without_a_shell(host):
-    host.serve(service("db", "<user>nobody</user>"))
+    host.serve_ready(service("db", "<user>nobody</user>"))
     assert os.stat(f"/proc/{host.pid_of('db')}").st_uid == pwd.getpwnam("nobody").pw_uid
     assert host.set(change(
         f"<service><name>plain</name><start-command>/usr/bin/touch {WEB}/$HOME;a {WEB}/*"
@@ -115,7 +115,7 @@ def test_a_service_runs_as_its_user_and_without_a_shell(host):
 
 
 def test_a_start_that_fails_is_told_and_keeps_the_later_services_from_starting(host):
-    host.serve(THREE)
+    host.serve_ready(THREE)
     assert host.call("<secondary/>") == ""
     host.calls()
     fault = spoil("app.start.fails")
@@ -132,7 +132,7 @@ def test_a_start_that_fails_is_told_and_keeps_the_later_services_from_starting(h
 
 
 def test_a_start_that_hangs_is_ended_at_its_time_limit(host):
-    host.serve()
+    host.serve_ready()
     spoil("db.start.hangs")
     assert "db" in host.set(change(service("db", "<start-timeout>1</start-timeout>")))
     eventually(lambda: not host.pid_of("hanging"), "the command to be ended", 10)
@@ -142,7 +142,7 @@ def test_a_start_that_hangs_is_ended_at_its_time_limit(host):
 
 @pytest.mark.parametrize("fault", ["fails", "hangs"])
 def test_a_service_that_does_not_stop_keeps_the_volume_primary(host, fault):
-    host.serve(service("db", "<stop-timeout>1</stop-timeout>") + service("web"))
+    host.serve_ready(service("db", "<stop-timeout>1</stop-timeout>") + service("web"))
     spoiled = spoil(f"db.stop.{fault}")
     assert "db" in host.call("<secondary/>")
     assert host.has({"role": "Primary"}) and host.files() == ["note"] and host.pid_of("db")
@@ -155,7 +155,7 @@ def test_a_service_that_does_not_stop_keeps_the_volume_primary(host, fault):
 
 
 def test_services_run_again_when_the_volume_stays_busy(host):
-    host.serve(THREE)
+    host.serve_ready(THREE)
     pid = host.hold()
     assert str(pid) in host.call("<secondary/>")
     assert is_alive(pid) and host.has({"role": "Primary"})
@@ -163,7 +163,7 @@ def test_services_run_again_when_the_volume_stays_busy(host):
 
 
 def test_a_service_that_dies_is_an_alarm(host):
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     fault = spoil("db.start.fails")
     os.kill(host.pid_of("db"), signal.SIGKILL)
     assert "db" in host.alarm("volume-service-down")
@@ -176,7 +176,7 @@ def test_a_service_that_dies_is_an_alarm(host):
 def test_a_restart_of_the_agent_leaves_services_alone(host):
     """Also one of which it cannot ask whether it runs."""
     blind = re.sub("<status-command>.*</status-command>", "", service("web"))
-    host.serve(service("db") + blind)
+    host.serve_ready(service("db") + blind)
     pids = host.pid_of("db"), host.pid_of("web")
     host.calls()
     for end in (host.stop, host.kill):
@@ -202,7 +202,7 @@ def test_services_are_started_again_after_a_boot(host):
 
 @pytest.mark.short
 def test_commits_start_and_stop_the_services_of_a_primary(host):
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     host.calls()
     assert host.set(change(service("web"))) == ""
     assert host.calls() == ["web start mounted"]
@@ -218,7 +218,7 @@ def test_commits_start_and_stop_the_services_of_a_primary(host):
 @pytest.mark.parametrize("restart", [False, True], ids=["same agent", "next agent"])
 def test_a_service_is_stopped_as_it_was_started(host, restart):
     """The entry has got the commands of another service meanwhile."""
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     assert host.set(change(service("other").replace("<name>other", "<name>db"))) == ""
     if restart:
         host.restart()
@@ -229,7 +229,7 @@ def test_a_service_is_stopped_as_it_was_started(host, restart):
 
 
 def test_services_are_stopped_while_their_file_system_moves(host):
-    host.serve(THREE)
+    host.serve_ready(THREE)
     host.calls()
     assert host.set(change(volume(0, file_system(WWW)))) == ""
     assert host.calls() == STOPS + STARTS
@@ -239,7 +239,7 @@ def test_services_are_stopped_while_their_file_system_moves(host):
 def test_services_are_as_before_when_the_commit_fails_later(host):
     host.daemon.null = True
     host.restart()
-    host.serve(service("db"))
+    host.serve_ready(service("db"))
     assert host.set(change(without("db") + service("web"))
                     + items(item("a", "<apply>fail</apply>"))) != ""
     assert host.tag != "rollback-failed"
@@ -248,7 +248,7 @@ def test_services_are_as_before_when_the_commit_fails_later(host):
 
 def test_processes_that_hold_the_volume_are_ended_if_that_is_configured(host):
     """One process ends on SIGTERM, a second ignores it, and a third does not use the volume."""
-    host.serve(END_PROCESSES + service("db"))
+    host.serve_ready(END_PROCESSES + service("db"))
     host.hold()
     host.hold(prefix=("env", "--ignore-signal=TERM"))
     host.hold(BASE)
@@ -260,7 +260,7 @@ def test_processes_that_hold_the_volume_are_ended_if_that_is_configured(host):
 
 def test_a_process_is_ended_however_it_holds_the_volume(host):
     """By an open file, by its program, and by the device."""
-    host.serve(END_PROCESSES)
+    host.serve_ready(END_PROCESSES)
     host.run("cp", "/bin/sleep", WEB)
     pids = [host.hold("/", ("sh", "-c", script, "sh")) for script in (
         f'exec "$@" <{WEB}/note', f'exec {WEB}/"$@"', f'exec "$@" <{DEVICE}')]
@@ -270,7 +270,7 @@ def test_a_process_is_ended_however_it_holds_the_volume(host):
 
 
 def test_a_service_that_does_not_stop_is_ended_if_that_is_configured(host):
-    host.serve(END_PROCESSES + service("db", "<stop-timeout>1</stop-timeout>"))
+    host.serve_ready(END_PROCESSES + service("db", "<stop-timeout>1</stop-timeout>"))
     spoil("db.stop.hangs")
     assert host.call("<secondary/>") == ""
     assert host.has({"role": "Secondary"}) and not host.pid_of("db")

@@ -1,6 +1,7 @@
 """A node for the tests that judge volumes by DRBD, the mount table and the disks themselves."""
 
 import contextlib
+import functools
 import hashlib
 import os
 import pathlib
@@ -9,6 +10,7 @@ import re
 import shutil
 import signal
 import subprocess
+import tempfile
 import xml.etree.ElementTree as ElementTree
 
 import pytest
@@ -17,7 +19,7 @@ import vrrp
 from cli import noria
 from netconf import RpcError, stays, wait_for
 from verdict import Verdict
-from volume import MEGABYTE, VolumeNode, action, confirmed, resource, run, volumes
+from volume import MEGABYTE, VolumeNode, action, confirmed, make_disk, resource, run, volumes
 
 OWN = platform.node()
 HOSTS = ((OWN, "127.0.0.1"), ("away", "127.0.0.2"))
@@ -128,6 +130,21 @@ def signature(device):
     """The type of what blkid finds, or nothing."""
     return run("blkid", "-p", "-o", "value", "-s", "TYPE", "-s", "PTTYPE", device,
                check=False).strip()
+
+
+@functools.cache
+def ready_image():
+    """The bytes of a disk with an empty ext4, and metadata of DRBD 8.4 that call it up to date."""
+    with tempfile.TemporaryDirectory() as folder:
+        disk = make_disk(f"{folder}/disk", SIZE)
+        try:
+            run("mkfs.ext4", "-q", disk, f"{SIZE * 1024 - 40}k")  # the metadata take 40 KiB
+            for words in (["create-md"], ["write-dev-uuid", "8765432187654321"],
+                          ["set-gi", "1234567812345678:0:0:0:1:1"]):
+                run("drbdmeta", "--force", "0", "v08", disk, "internal", *words)
+            return pathlib.Path(disk).read_bytes()
+        finally:
+            run("losetup", "--detach", disk)
 
 
 class Host(VolumeNode):
@@ -344,6 +361,15 @@ class Host(VolumeNode):
         """r0 is primary, and has the file 'note' in WEB; its disk."""
         disk = self.disk("disk", SIZE)
         self.make(alone(disk, volume=file_system(), more=more))
+        self.save()
+        return disk
+
+    def serve_ready(self, more=""):
+        """As serve(), but cheaper: the disk has its metadata and its file system already."""
+        (self.disks / "disk").write_bytes(ready_image())
+        disk = self.disk("disk", SIZE)
+        assert self.set(alone(disk, volume=file_system(), more=more)) == ""
+        assert self.call(FORCE) == ""
         self.save()
         return disk
 
