@@ -325,6 +325,9 @@ def test_metrics_reach_a_munin_master(agent, tmp_path):
     for parent in (tmp_path, *tmp_path.parents[:2]):
         parent.chmod(0o755)  # the user munin passes
     munin = Munin(tmp_path / "node", agent[0])
+    for plugin in (munin.folder / "plugins").iterdir():
+        if plugin.name != "noria_node":  # each takes long to start in a guest
+            plugin.unlink()
     master = Master(tmp_path / "master", munin.port)
     text = master.config.read_text().replace("[127.0.0.1]", "[balancers;lb1.example.org]")
     master.config.write_text(text)

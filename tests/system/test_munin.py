@@ -177,6 +177,8 @@ def test_a_master_draws_pictures(move_clock, ipvs, daemon_factory, tmp_path):
                             + server("mail", real("127.0.0.1", 8080), "192.0.2.1", 25)))
     port = free_port()
     node = Node(tmp_path / "node", daemon.snmp_port).configure(port).mount()
+    for plugin in ("volumes", "storage", "cluster", "compute"):  # this node has nothing of theirs
+        (node.plugins / node.name(plugin)).unlink()
     master = Master(tmp_path / "master", port)
     process = subprocess.Popen(["munin-node", "--config", node.config],
                                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -191,6 +193,10 @@ def test_a_master_draws_pictures(move_clock, ipvs, daemon_factory, tmp_path):
             move_clock(300)
         master.call("munin-limits")
         master.call("munin-html")
+        if not KEEP:  # the pictures of a week, a month and a year differ in their time axis alone
+            wanted = master.folder / "db" / "graphs"
+            wanted.write_text("".join(f"{path}\n" for path in wanted.read_text().splitlines()
+                                      if path.endswith("-day.png")))
         master.call("munin-graph", "--cron")
     finally:
         process.send_signal(signal.SIGTERM)
