@@ -31,6 +31,19 @@ def ansible(folder, program, *arguments, prefix=(), status=0, programs=None, war
     return result.stdout + (result.stderr if warnings else "")
 
 
+def calm_settings(folder):
+    """
+    The path of a copy of our ansible.cfg that saves processor time: by default Ansible looks a
+    thousand times a second whether a task has ended.
+    """
+    place = folder / "calm"
+    place.mkdir()
+    (place / "netconf_plugins").symlink_to(PLAYBOOKS / "netconf_plugins")
+    (place / "ansible.cfg").write_text((PLAYBOOKS / "ansible.cfg").read_text().replace(
+        "[defaults]\n", "[defaults]\ninternal_poll_interval = 0.03\n"))
+    return str(place / "ansible.cfg")
+
+
 def host(folder, address, port=830):
     """The variables of a node with the user of make_user()."""
     return {"ansible_host": address, "ansible_port": port, "ansible_user": USER,
@@ -58,10 +71,10 @@ def fleet_player(folder, groups, prefix=(), **options):
     return play
 
 
-def player(folder, daemon, port):
+def player(folder, daemon, port, **options):
     """The same for the daemon's node alone."""
     return fleet_player(folder, {"directors": {"lb1": host(folder, "127.0.0.1", port)}},
-                        daemon.prefix)
+                        daemon.prefix, **options)
 
 
 def play_of(tasks, hosts="directors", **keywords):

@@ -8,7 +8,7 @@ import pytest
 
 from daemon import PERMIT_ADMIN, SOURCE, USER, free_port, make_user
 from netconf import AGENT, BASE, real, server, servers, wait_for
-from playbooks import play_of, player
+from playbooks import calm_settings, play_of, player
 
 # Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.
 pytestmark = [pytest.mark.needs("ansible"),
@@ -25,7 +25,7 @@ def fixture_fleet(daemon_factory, tmp_path):
     daemon = daemon_factory(start=False, null="all")
     daemon.config.write_text(daemon.default_configuration(make_user(tmp_path)) + PERMIT_ADMIN)
     daemon.start()
-    play = player(tmp_path, daemon, daemon.ssh_port)
+    play = player(tmp_path, daemon, daemon.ssh_port, ANSIBLE_CONFIG=calm_settings(tmp_path))
     play.daemon, play.folder = daemon, pathlib.Path(tmp_path)
     return play
 

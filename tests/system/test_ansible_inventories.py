@@ -15,7 +15,7 @@ import vrrp
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Namespaces, Network
 from netconf import wait_for
-from playbooks import CURRENT, ansible, fleet_player, host, play_of
+from playbooks import CURRENT, ansible, calm_settings, fleet_player, host, play_of
 from test_ansible_config import Node
 
 from plugins.plugin_utils import agreement, schema
@@ -67,7 +67,7 @@ def inventory(folder, nodes, programs, prefix=None, **variables):
     hosts = {node.name: {**host(folder, node.address, 22), "ansible_connection": "ssh",
                          "number": 100 + node.number, **variables} for node in nodes}
     return fleet_player(folder, {"directors": hosts}, prefix or nodes[0].switch.prefix,
-                        programs=programs, warnings=True,
+                        programs=programs, warnings=True, ANSIBLE_CONFIG=calm_settings(folder),
                         ANSIBLE_VAULT_PASSWORD_FILE=str(folder / "vault"))
 
 
@@ -213,7 +213,7 @@ def test_rolling_runs_again_after_a_failed_deployment(daemon_factory, tmp_path, 
     daemon.start()
     play = fleet_player(tmp_path, {"web": {"web2": {"ansible_host": "127.0.0.2"}}, "directors": {
         "lb1": {**host(tmp_path, "127.0.0.1", daemon.ssh_port), "ansible_connection": "local",
-                "noria_port": daemon.ssh_port}}})
+                "noria_port": daemon.ssh_port}}}, ANSIBLE_CONFIG=calm_settings(tmp_path))
     plays = [play_of([], "web", roles=["noria.noria.rolling"], serial=1, connection="local", vars={
         "rolling_directors": ["lb1"], "rolling_tasks": "tasks.yml", "rolling_hold": 0,
         "rolling_drain_timeout": 1, "rolling_cut": True, "rolling_timeout": 20})]

@@ -15,7 +15,7 @@ import manual
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Namespaces
 from netconf import wait_for
-from playbooks import PLAYBOOKS, fleet_player, host, play_of
+from playbooks import PLAYBOOKS, calm_settings, fleet_player, host, play_of
 from test_readiness import directors, instance
 from test_readiness_directors import set_forwarding
 from test_traffic import CLEANUP, set_up_network
@@ -92,7 +92,7 @@ def fixture_play(ipvs, daemon_factory, tmp_path):
                 "noria_port": daemon.ssh_port}
     yield fleet_player(tmp_path, {"directors": {"lb1": director}, "web": {
         name: {"ansible_host": address, "ansible_connection": "local"}
-        for name, address in ADDRESSES.items()}})
+        for name, address in ADDRESSES.items()}}, ANSIBLE_CONFIG=calm_settings(tmp_path))
     for server in servers:
         server.kill()
         server.wait()
