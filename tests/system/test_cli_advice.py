@@ -8,7 +8,8 @@ import pytest
 from cli import follow_advice, noria
 from health import health
 from netconf import real, server, servers, wait_for
-from test_traffic import fetch, fixture_network  # noqa: F401 - a fixture
+from test_traffic import fetch
+from webs import fixture_webs  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.kernel
 
@@ -16,6 +17,12 @@ VIRTUAL, FIRST = "192.0.2.80", "198.51.100.11"
 MAINTENANCE = ('<maintenance xmlns="urn:noria:yang:noria-operations"><order>drain</order>'
                "<reason>disks</reason></maintenance>")
 NO_INTERFACE = "<bind-address><interface>eth9</interface></bind-address>"
+
+
+@pytest.fixture(name="network")
+def fixture_network(webs):
+    """Only the first web server is a real server here."""
+    webs[0].start()
 
 
 def findings(daemon):

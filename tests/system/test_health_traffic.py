@@ -1,7 +1,9 @@
 """Health checks that steer a real kernel: requests through the virtual address."""
 
+import pathlib
 import re
 import signal
+import socket
 import subprocess
 import time
 
@@ -10,7 +12,9 @@ import pytest
 import real_servers
 from health import check, health
 from netconf import real, server, servers, stays, wait_for
-from test_traffic import CLEANUP, HANDLER, Traffic, fetch, set_up_network
+from nftables import inside
+from test_traffic import CLEANUP, Traffic, fetch, set_up_network
+from webs import Web
 
 pytestmark = pytest.mark.kernel
 
@@ -19,28 +23,6 @@ TIMES = (f"<delay-loop>{INTERVAL}</delay-loop><timeout>{TIMEOUT}</timeout><retry
          "<warmup>0</warmup>")
 HTTP = check("page", "<http><url><path>/</path><regex>^web</regex></url></http>")
 MARGIN = 10  # the guest shares its processor with others; tools/bench says how soon it is
-
-
-class Web:
-    """The web server of a namespace."""
-
-    def __init__(self, number):
-        self.number = number
-        self.address = f"198.51.100.1{number}"
-        self.process = None
-
-    def start(self):
-        self.process = subprocess.Popen(
-            ["ip", "netns", "exec", f"web{self.number}", "/usr/bin/python3", "-c", HANDLER,
-             f"web{self.number}", self.address])
-        wait_for(lambda: fetch(f"http://{self.address}/"), f"web{self.number} to answer")
-
-    def end(self):
-        if self.process:
-            self.process.send_signal(signal.SIGCONT)
-            self.process.kill()
-            self.process.wait(10)
-        self.process = None
 
 
 @pytest.fixture(name="all_webs", scope="module")
@@ -66,16 +48,17 @@ def fixture_daemon(ipvs, daemon_factory):
     return daemon_factory(null=True)
 
 
-def weights(ipvs):
+def weights():
     """{address of a real server: its weight in the kernel}"""
-    return {address: int(weight) for address, weight in
-            re.findall(r"-> ([\d.]+):80\s+\S+\s+(\d+)", ipvs("-ln"))}
+    table = pathlib.Path("/proc/net/ip_vs").read_text()
+    return {socket.inet_ntoa(bytes.fromhex(address)): int(weight) for address, weight in
+            re.findall(r"-> (\w{8}):0050\s+\S+\s+(\d+)", table)}
 
 
-def until(ipvs, wanted, seconds):
+def until(wanted, seconds):
     """Wait until the kernel's table is as wanted; it must be so in time."""
     begin = time.monotonic()
-    wait_for(lambda: weights(ipvs) == wanted, f"{wanted}, not {weights(ipvs)}", 2 * seconds,
+    wait_for(lambda: weights() == wanted, f"{wanted}, not {weights()}", 2 * seconds,
              pause=0.02)
     taken = time.monotonic() - begin
     assert taken <= seconds, f"it took {taken:.3f} s"
@@ -104,25 +87,25 @@ def test_another_name_changes_nothing_in_the_kernel(webs, daemon, session, ipvs,
     webs[0].end()
     settings = f"{ONCE}<alpha>{alpha}</alpha>{HTTP}"
     session.set(web_servers(settings))
-    wait_for(lambda: weights(ipvs) == SECOND, "the first checks")
+    wait_for(lambda: weights() == SECOND, "the first checks")
     before = wait_for(lambda: daemon.log().count("steering: "), "the log of the first checks")
     session.set(servers(server("web", operation="delete") + web_server(settings, name="shop")))
-    assert weights(ipvs) == SECOND
-    stays(lambda: weights(ipvs) == SECOND, "the same table", 0.5)
+    assert weights() == SECOND
+    stays(lambda: weights() == SECOND, "the same table", 0.5)
     assert daemon.log().count("steering: ") == before, daemon.log()
     assert session.get("virtual-servers/virtual-server/name") == ["shop"]
 
 
 def test_who_waits_for_a_first_check_is_never_in_the_kernel(webs, daemon, session, ipvs):
     session.set(web_servers(ONCE.replace("<warmup>0", "<warmup>600") + "<alpha>true</alpha>" + HTTP))
-    assert weights(ipvs) == {}
+    assert weights() == {}
     assert "steering: " not in daemon.log()
 
 
 @pytest.mark.short
 def test_requests_go_around_what_fails(webs, session, ipvs):
     session.set(web_servers(TIMES + HTTP))
-    until(ipvs, BOTH, MARGIN)
+    until(BOTH, MARGIN)
     with Traffic() as traffic:
         traffic.more(10)
         for fault, cure, limit in (
@@ -131,13 +114,13 @@ def test_requests_go_around_what_fails(webs, session, ipvs):
                  lambda: webs[0].process.send_signal(signal.SIGCONT),
                  INTERVAL + TIMEOUT + MARGIN)):
             fault()
-            until(ipvs, SECOND, limit)
+            until(SECOND, limit)
             traffic.more(3)  # what was under way
             start = len(traffic.replies)
             traffic.more(20)
             assert set(traffic.replies[start:]) == {"web2"}
             cure()
-            until(ipvs, BOTH, MARGIN)
+            until(BOTH, MARGIN)
             traffic.more(2)
             start = len(traffic.replies)
             traffic.more(10)
@@ -176,9 +159,9 @@ def test_a_sorry_page_stays_until_a_check_has_passed(webs, daemon, ipvs):
 
 def test_inhibit_keeps_connections(webs, session, ipvs):
     session.set(web_servers(TIMES + HTTP + "<on-failure>inhibit</on-failure>"))
-    until(ipvs, BOTH, MARGIN)
+    until(BOTH, MARGIN)
     webs[0].end()
-    until(ipvs, {"198.51.100.11": 0, "198.51.100.12": 1}, INTERVAL + MARGIN)
+    until({"198.51.100.11": 0, "198.51.100.12": 1}, INTERVAL + MARGIN)
     assert session.get("virtual-servers/virtual-server/real-server/oper-status") == [
         "drained", "active"]
 
@@ -186,12 +169,12 @@ def test_inhibit_keeps_connections(webs, session, ipvs):
 def test_slow_start(webs, session, ipvs):
     webs[0].end()
     session.set(web_servers(TIMES + HTTP + "<slow-start>8</slow-start>", 100))
-    until(ipvs, {"198.51.100.12": 100}, MARGIN)
+    until({"198.51.100.12": 100}, MARGIN)
     webs[0].start()
     seen = []
 
     def grown():
-        weight = weights(ipvs).get("198.51.100.11")
+        weight = weights().get("198.51.100.11")
         if weight is not None and weight not in seen:
             seen.append(weight)
         return weight == 100
@@ -201,28 +184,28 @@ def test_slow_start(webs, session, ipvs):
 
 def test_a_clock_that_jumps_changes_nothing(move_clock, webs, session, ipvs):
     session.set(web_servers(TIMES + HTTP))
-    until(ipvs, BOTH, MARGIN)
+    until(BOTH, MARGIN)
     for jump in (366 * 86400, -366 * 86400, 3600, -7200):
         move_clock(jump)
-        stays(lambda: weights(ipvs) == BOTH, "no verdict changes", 5 * INTERVAL)
+        stays(lambda: weights() == BOTH, "no verdict changes", 5 * INTERVAL)
         webs[0].end()
-        until(ipvs, SECOND, INTERVAL + MARGIN)
+        until(SECOND, INTERVAL + MARGIN)
         webs[0].start()
-        until(ipvs, BOTH, MARGIN)
+        until(BOTH, MARGIN)
 
 
 def test_a_restart_keeps_verdicts(webs, daemon, ipvs):
     webs[0].end()
     with daemon.session() as session:
         session.set(web_servers(TIMES + HTTP))
-        until(ipvs, SECOND, MARGIN)
+        until(SECOND, MARGIN)
         session.set(servers(server("web", health("<warmup>60</warmup>"))))
     daemon.stop()
     daemon.start()
-    until(ipvs, SECOND, MARGIN)
+    until(SECOND, MARGIN)
     with daemon.session() as session:
         session.set(servers(server("web", health("", operation="delete"))))
-    until(ipvs, BOTH, MARGIN)
+    until(BOTH, MARGIN)
 
 
 def test_weights_follow_a_file_processes_and_a_command(webs, session, ipvs, tmp_path):
@@ -236,22 +219,22 @@ def test_weights_follow_a_file_processes_and_a_command(webs, session, ipvs, tmp_
     def both(weight):
         return dict.fromkeys(BOTH, weight)
     session.set(web_servers(TIMES + followed + counted, 100))
-    until(ipvs, both(95), MARGIN)
+    until(both(95), MARGIN)
     process = subprocess.Popen(["sleep", "61.25"])
-    until(ipvs, both(100), MARGIN)
+    until(both(100), MARGIN)
     file.write_text("30\n")
-    until(ipvs, both(40), MARGIN)
+    until(both(40), MARGIN)
     file.write_text("1000\n")
-    until(ipvs, both(0), MARGIN)
+    until(both(0), MARGIN)
     file.unlink()
-    until(ipvs, both(100), MARGIN)
+    until(both(100), MARGIN)
     process.kill()
     process.wait()
-    until(ipvs, both(95), MARGIN)
+    until(both(95), MARGIN)
     session.set(web_servers(TIMES + check("command", f"<command><path>{script}</path>"
                                           "<dynamic>true</dynamic></command>",
                                           "<timeout>10</timeout>"), 100))
-    until(ipvs, both(15), MARGIN)
+    until(both(15), MARGIN)
 
 
 NGINX = """
@@ -314,15 +297,12 @@ def test_wrong_and_slow_answers_and_bad_certificates(nginx, webs, session, ipvs)
     session.set(servers(server("web", "<scheduler>rr</scheduler>" + health(TIMES)
                                + real("198.51.100.11", 80, health(page))
                                + real("198.51.100.12", 80), "192.0.2.80", 80)))
-    until(ipvs, BOTH, MARGIN)
-    with Traffic() as traffic:
-        for spoilt in ({"answer": 'return 200 "ill";'}, {"answer": "return 503;"},
-                       {"answer": "limit_rate 5000;"}, {"certificate": nginx.bad}):
-            nginx.spoil(**spoilt)
-            until(ipvs, SECOND, 5 + MARGIN)
-            traffic.more(3)
-            start = len(traffic.replies)
-            traffic.more(10)
-            assert set(traffic.replies[start:]) == {"web2"}
-            nginx.spoil()
-            until(ipvs, BOTH, 5 + MARGIN)
+    until(BOTH, MARGIN)
+    for spoilt in ({"answer": 'return 200 "ill";'}, {"answer": "return 503;"},
+                   {"answer": "limit_rate 5000;"}, {"certificate": nginx.bad}):
+        nginx.spoil(**spoilt)
+        until(SECOND, 5 + MARGIN)
+        with inside("client"):
+            assert {fetch("http://192.0.2.80/") for _ in range(10)} == {"web2"}
+        nginx.spoil()
+        until(BOTH, 5 + MARGIN)

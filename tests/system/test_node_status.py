@@ -2,6 +2,7 @@
 
 import json
 import re
+import socket
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
@@ -12,13 +13,14 @@ from daemon import free_port
 from director import director, directors
 from health import QUICK, check, health
 from netconf import real, server, servers, wait_for
+from nftables import inside
 from test_hashing import connect
 from test_metrics import settings
 from test_metrics_page import BEARER, TOKEN, Words, fetch
 from test_snmp import NORIA, walk
-from test_traffic import fixture_network  # noqa: F401 - a fixture
 from verdict import wait_until_well
 from vrrp import instance, vrrp
+from webs import fixture_webs  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.kernel
 
@@ -35,9 +37,9 @@ def sh(line):
 
 def is_served(seconds, address=HERE):
     """Whether the client gets a connection in some time."""
-    program = f"import socket; socket.create_connection(('{address}', 80), {seconds})"
-    return not subprocess.run(["ip", "netns", "exec", "client", "/usr/bin/python3", "-Sc", program],
-                              stderr=subprocess.DEVNULL, check=False).returncode
+    with inside("client"), socket.socket() as client:
+        client.settimeout(seconds)
+        return client.connect_ex((address, 80)) == 0
 
 
 class Node:
@@ -73,13 +75,14 @@ class Node:
 
 
 @pytest.fixture(name="node")
-def fixture_node(network, daemon_factory):
+def fixture_node(webs, daemon_factory):
     daemon = daemon_factory()
     with daemon.session() as session:
         yield Node(daemon, session)
 
 
-def test_verdict_counts_what_keeps_clients_away(node):
+def test_verdict_counts_what_keeps_clients_away(node, webs):
+    webs[0].start()  # diagnose connects to it
     sh("ip addr del 192.0.2.80/32 dev lo; sysctl -qw net.ipv4.ip_forward=0")
     node.session.set(servers(server("web", WEB, HERE, 80)))
     node.shows(2, "Something does not serve: web (address-absent)")
@@ -132,12 +135,13 @@ def test_verdict_leaves_an_address_to_vrrp_while_that_is_enabled(node):
     wait_for(lambda: node.kinds() == ["address-absent"], "the finding")
 
 
-def test_verdict_counts_an_address_whose_packets_vrrp_drops(node):
+def test_verdict_counts_an_address_whose_packets_vrrp_drops(node, webs):
     """The lab's kernel has no nftables for IPv4, so the loss itself cannot be seen there."""
     def configure(mode):
         node.session.set(vrrp(instance(address=ELSEWHERE, interface="to-client",
                                        more=f"<accept-mode>{mode}</accept-mode>")))
 
+    webs[0].start()
     node.session.set(servers(server("web", WEB, ELSEWHERE, 80)))
     configure("false")
     wait_for(lambda: (node.kinds(), node.read("status")) == (["not-accepted"], ["critical"]),
@@ -164,7 +168,8 @@ def test_verdict_finds_one_virtual_server_among_many(node):
     assert len(node.kinds()) == 200 and "and 286 more reasons" in noria(node.daemon).out
 
 
-def test_verdict_counts_an_address_on_an_interface_that_is_down(node):
+def test_verdict_counts_an_address_on_an_interface_that_is_down(node, webs):
+    webs[0].start()  # diagnose connects to it
     node.session.set(servers(server("web", WEB, "192.0.2.1", 80)))
     wait_for(lambda: not node.kinds(), "the start")
     for line in ("ip -n client link set eth0 down", "ip link set to-client down"):
@@ -177,7 +182,8 @@ def test_verdict_counts_an_address_on_an_interface_that_is_down(node):
     assert (node.kinds(), node.read("status")) == (["link-down"], ["warning"])
 
 
-def test_verdict_goes_by_the_forwarding_of_the_real_servers_interface(node):
+def test_verdict_goes_by_the_forwarding_of_the_real_servers_interface(node, webs):
+    webs[0].start()
     node.session.set(servers(server("web", WEB, HERE, 80)))
     sh("sysctl -qw net.ipv4.conf.inside.forwarding=0")
     wait_for(lambda: node.kinds() == ["forwarding-off"], "the finding")
@@ -229,7 +235,9 @@ def test_verdict_on_the_link_to_real_servers(node):
     ("", "<upper-threshold>2</upper-threshold>", 0),
     ("", "<upper-threshold>2</upper-threshold>", 250),
     ("<scheduler>ovf</scheduler>", "", 0)], ids=["threshold", "among many", "ovf"])
-def test_verdict_counts_real_servers_that_are_full(node, own, limit, others):
+def test_verdict_counts_real_servers_that_are_full(node, webs, own, limit, others):
+    for web in webs:
+        web.start()
     node.session.set(servers(
         "".join(server(f"more{i}", real(FIRST, 80, limit), HERE, 1000 + i) for i in range(others))
         + server("web", own + real(FIRST, 80, limit) + real(SECOND, 80, limit), HERE, 80)))
@@ -243,12 +251,13 @@ def test_verdict_counts_real_servers_that_are_full(node, own, limit, others):
         wait_for(lambda: not node.kinds(), "a real server with room")
 
 
-def test_verdict_follows_replies_that_stop_coming(node):
+def test_verdict_follows_replies_that_stop_coming(node, webs):
     def is_told():
         is_served(0.2)
         return node.kinds() == ["replies-missing", "no-replies"] and (
             "have stopped coming" in noria(node.daemon, "diagnose").out)
 
+    webs[0].start()
     node.session.set(directors(director(
         "main", content="<reconciliation><interval>1</interval></reconciliation>"))
         + servers(server("web", WEB, HERE, 80)))
@@ -260,11 +269,12 @@ def test_verdict_follows_replies_that_stop_coming(node):
 
 
 @pytest.mark.packet_filter
-def test_verdict_finds_a_firewall_that_lets_only_first_packets_of_dr_pass(node):
+def test_verdict_finds_a_firewall_that_lets_only_first_packets_of_dr_pass(node, webs):
     def is_told():
         is_served(0.2)
         return node.kinds() == ["handshakes-missing", "no-replies"]
 
+    webs[0].start()
     node.session.set(directors(director(
         "main", content="<reconciliation><interval>1</interval></reconciliation>"))
         + servers(server("web", "<forwarding-method>dr</forwarding-method>" + WEB, HERE, 80)))
@@ -277,7 +287,8 @@ def test_verdict_finds_a_firewall_that_lets_only_first_packets_of_dr_pass(node):
         sh(f"iptables-legacy -D {rule}")
 
 
-def test_verdict_counts_a_real_server_whose_alarm_was_purged(node):
+def test_verdict_counts_a_real_server_whose_alarm_was_purged(node, webs):
+    webs[0].start()
     node.session.set(servers(server(
         "web", health(QUICK + check("tcp")) + WEB + real(SECOND, 81), HERE, 80)))
     wait_for(lambda: node.read("reason/is-alarm") == ["true"], "the alarm")
