@@ -185,7 +185,8 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
 def test_group_tells_of_a_clock_that_is_off(group_factory):
     alpha, bravo = group_factory(2)
     library, = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
-    bravo.prefix += ["env", f"LD_PRELOAD={library}", "FAKETIME=+90", "DONT_FAKE_MONOTONIC=1"]
+    bravo.prefix += ["env", f"LD_PRELOAD={library}", "FAKETIME=+90", "DONT_FAKE_MONOTONIC=1",
+                     "FAKETIME_FORCE_MONOTONIC_FIX=0"]  # or each timed wait ends at once, and spins
     bravo.restart()
     assert re.search(r"bravo is (8|9)\d s ahead of", alarm(alpha, "group-clocks-differ"))
     assert re.search(r"alpha is (8|9)\d s behind", alarm(bravo, "group-clocks-differ"))
