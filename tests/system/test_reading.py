@@ -9,7 +9,7 @@ import pytest
 from ncclient import manager
 from ncclient.xml_ import to_ele
 
-from daemon import SOURCE, YANG_DIRS
+from daemon import SOURCE, YANG_DIRS, Daemon
 from netconf import (AGENT, BASE, NULL, RpcError, Session, item, items, real, server, servers,
                      wait_for)
 
@@ -22,6 +22,31 @@ ORIGIN = "urn:ietf:params:xml:ns:yang:ietf-origin"
 PREFIXES = f'xmlns:ds="urn:ietf:params:xml:ns:yang:ietf-datastores" xmlns:or="{ORIGIN}"'
 ITEM = f'<filter type="subtree"><null xmlns="{NULL}"/></filter>'
 AN_ITEM = f'<subtree-filter><null xmlns="{NULL}"/></subtree-filter>'
+
+
+@pytest.fixture(name="shared", scope="module")
+def fixture_shared(tmp_path_factory):
+    """A daemon for many tests, and the configuration that it has started with."""
+    daemon = Daemon(tmp_path_factory.mktemp("reading"), null=True).start()
+    with daemon.session() as session:
+        first = session.data("running")
+    yield daemon, first
+    daemon.stop()
+
+
+@pytest.fixture(name="session")
+def fixture_session(request):
+    """With the test's own daemon if it asks for one; or with the shared one, as it has started."""
+    if "daemon" in request.fixturenames:
+        with request.getfixturevalue("daemon").session() as session:
+            yield session
+        return
+    daemon, first = request.getfixturevalue("shared")
+    with daemon.session() as session:
+        session.rpc("<discard-changes/>")
+        session.edit(first, target="running", operation="replace")
+        assert session.data("running") == session.data("candidate") == first
+        yield session
 
 
 def mode(name):
@@ -203,6 +228,7 @@ def test_statistics(daemon, session):
     assert after["in-rpcs"] >= before["in-rpcs"] + 3
 
 
+@pytest.mark.usefixtures("daemon")  # nobody has edited yet
 def test_editors_of_the_candidate_are_shown_until_it_is_committed(session):
     def editors():
         return re.findall("user>([^<]+)<", monitoring(session, "<datastores/>"))
@@ -442,6 +468,7 @@ def test_depth(session, filter_):
     assert "<apply>" in reply
 
 
+@pytest.mark.usefixtures("daemon")  # it takes the listeners away
 def test_edit_data(session):
     edit_data(session, "running", items(item("a", "<value>va</value>")))
     assert "va" in session.data("running", ITEM)
