@@ -3,6 +3,7 @@
 What was acknowledged is kept, what failed is not, nothing is there by half, and the agent goes on.
 """
 
+import re
 import shutil
 
 import pytest
@@ -54,7 +55,8 @@ SCENARIOS = {
 
 def held(daemon):
     with daemon.session() as session:
-        values = [value.strip() for value in session.get("null/item/held")]
+        data = session.data("get", f"<filter>{items('')}</filter>")
+    values = [value.strip() for value in re.findall("<held>([^<]*)<", data)]
     assert len(values) == 2 and values[0] == values[1], "half a commit"
     return values[0]
 
@@ -167,6 +169,13 @@ def test_an_error_at_each_step(given, scenario):
         check(daemon, broken.possible)
 
 
+def opens_of_the_folder(daemon):
+    """The steps at which the traced start opens the state folder itself."""
+    opens = re.findall(rf"^{daemon.process.pid} +openat\((.*)",
+                       (daemon.folder / "steps").read_text(), re.M)
+    return {("openat", number) for number, call in enumerate(opens, 1) if "O_DIRECTORY" in call}
+
+
 @pytest.mark.once  # as above, and for the other fault it is a start like any other
 @pytest.mark.parametrize("fault", ["signal=KILL", "error=EIO"])
 def test_a_start_that_takes_a_trial_back_is_broken_off_at_each_step(given, fault, tmp_path):
@@ -181,6 +190,9 @@ def test_a_start_that_takes_a_trial_back_is_broken_off_at_each_step(given, fault
     give_state(daemon, pending)
     assert start_traced(daemon)
     steps = steps_of(daemon)
+    if fault == "signal=KILL":  # a kill there leaves the same files as one at the next step
+        needless = opens_of_the_folder(daemon)
+        steps = [step for step in steps if step not in needless]
     check(daemon, ["1"])
     for step in steps:
         give_state(daemon, pending)
