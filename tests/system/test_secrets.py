@@ -145,14 +145,13 @@ class Watch:
 
     def below(self):
         """The processes that the agent has started, and theirs."""
-        parents = {}
-        for pid in filter(str.isdecimal, os.listdir("/proc")):
-            with contextlib.suppress(OSError):
-                status = pathlib.Path(f"/proc/{pid}/stat").read_text()
-                parents[int(pid)] = int(status.rpartition(")")[2].split()[1])
         found = [self.agent]
         for one in found:
-            found += [pid for pid, parent in parents.items() if parent == one]
+            with contextlib.suppress(OSError):  # the process has ended
+                for thread in os.listdir(f"/proc/{one}/task"):
+                    with (contextlib.suppress(OSError),
+                          open(f"/proc/{one}/task/{thread}/children", "rb", 0) as file):
+                        found += map(int, file.read().split())
         return found[1:]
 
     def __enter__(self):
@@ -312,6 +311,7 @@ def test_secrets_are_nowhere(daemon, http_port, tmp_path):
         for entry in packed:
             places[f"support {entry.name}"] = packed.extractfile(entry).read().decode()
     places["processes"] = watch.text()
+    assert "noria-checks" in places["processes"], "the watch has missed the agent's children"
     places["programs"] = (tmp_path / "programs" / "called").read_text()
     daemon.stop()
     places["log"] = daemon.log()
