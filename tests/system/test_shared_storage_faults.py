@@ -20,7 +20,7 @@ from volume import REMOVAL, WeakDisk, confirmed, make_disk, resource, run, volum
 
 pytestmark = pytest.mark.kernel
 
-SIZE = 160
+SIZE = 32  # MiB, 28 of them for volumes. The agent reads a new disk, which is slow in a guest.
 DESTROY = "<when-removed>destroy-data</when-removed>"
 DATA = logical("data", 20, file_system("ext4", "/mnt/data"))
 GFS2 = logical("data", 80, file_system("gfs2", "/mnt/gfs2", gfs2="<journals>1</journals>"
@@ -89,13 +89,13 @@ def test_mount_options_of_a_commit_that_was_never_stored_end(node, tmp_path):
 def test_what_is_configured_again_before_its_removal_is_stored_stays(node, tmp_path):
     disk = make_disk(tmp_path / "disk", SIZE)
     node.start()
-    volumes_ = "".join(logical(name, 20, more="<when-removed>destroy-data</when-removed>")
+    volumes_ = "".join(logical(name, 8, more="<when-removed>destroy-data</when-removed>")
                        for name in ("back", "gone"))
     assert node.set(storage(group([disk], volumes_))) == ""
     removal = "".join(logical(name, operation="remove") for name in ("back", "gone"))
     with storing(node, storage(group([], removal)),
                  lambda: not pathlib.Path("/dev/vg/back").exists()) as edit:
-        edit(storage(group([], logical("back", 20))))
+        edit(storage(group([], logical("back", 8))))
     assert node.order("<start/>") == ""  # after all that was to be done
     assert run("lvs", "--noheadings", "-o", "lv_name", "vg").split() == ["back"]
 
@@ -144,8 +144,8 @@ def test_what_lvm_does_not_remove_is_an_alarm(node, tmp_path, monkeypatch):
     """Until it does. What has got the name of a removed volume by then is another one."""
     tools = weaken("lvremove", tmp_path, monkeypatch)
     node.start()
-    assert node.set(storage(group([node.disk("disk", SIZE)], logical("gone", 20, more=DESTROY)
-                                  + logical("other", 20, more=DESTROY)))) == ""
+    assert node.set(storage(group([node.disk("disk", SIZE)], logical("gone", 8, more=DESTROY)
+                                  + logical("other", 8, more=DESTROY)))) == ""
     (tools / "fail").touch()
     assert node.set(storage(group([], logical("gone", operation="remove")))) == ""
     wait_for(lambda: "not-removed" in node.storage_alarms(), "the alarm")
@@ -182,7 +182,7 @@ def test_a_file_system_grows_by_a_commit_that_is_repeated(node, tmp_path, monkey
     """The first one has enlarged the volume, and has failed then."""
     tools = weaken("resize2fs", tmp_path, monkeypatch)
     node.start()
-    assert node.set(storage(group([node.disk("disk", SIZE)], DATA))) == ""
+    assert node.set(storage(group([node.disk("disk", 64)], DATA))) == ""
     (tools / "fail").touch()
     larger = storage(group([], logical("data", 60)))
     assert "resize2fs" in node.set(larger)
@@ -294,7 +294,7 @@ def test_state_is_read_while_somebody_holds_lvms_lock(node):
 def test_gfs2_withdraws_from_a_disk_that_fails(node):
     """While it is written to."""
     node.start()
-    weak = WeakDisk(node.disk("below", SIZE), SIZE, "worn")
+    weak = WeakDisk(node.disk("below", 160), 160, "worn")
     assert node.set(storage(group([weak.path], GFS2)), 300) == ""
     with open("/mnt/gfs2/file", "wb", buffering=0) as file:
         file.write(b"x" * 65536)
@@ -310,7 +310,7 @@ def test_gfs2_withdraws_from_a_disk_that_fails(node):
 def test_a_file_system_that_stops_after_an_error_is_an_alarm(node, kind, size):
     """Also when the disk works again: programs cannot write until it is mounted anew."""
     node.start()
-    weak = WeakDisk(node.disk("below", size + 40), size + 40)
+    weak = WeakDisk(node.disk("below", size + 12), size + 12)
     assert node.set(storage(group([weak.path], logical(
         "data", size, file_system(kind, "/mnt/data")))), 120) == ""
     with contextlib.suppress(OSError):
@@ -430,7 +430,7 @@ def test_create_makes_a_lost_volume_anew_and_keeps_the_others(node):
 def test_a_replicated_volume_lies_on_a_logical_one(node):
     """Also after a boot, when the disk below is there later than the agent."""
     node.start()
-    assert node.set(storage(group([node.disk("disk", SIZE)], logical("below", 40)))) == ""
+    assert node.set(storage(group([node.disk("disk", SIZE)], logical("below", 20)))) == ""
     hosts = ((platform.node(), "127.0.0.1"), ("away", "127.0.0.2"))
     assert node.set(volumes(resource(disk="/dev/vg/below", nodes=hosts))) == ""
     assert node.call("<create-metadata/>", "r0", 0) == ""
@@ -446,7 +446,7 @@ def test_one_commit_is_enough_for_a_replicated_volume_and_the_one_below(node):
     """As where a node is replaced, and gets the configuration of the one before. So for removal."""
     node.start()
     hosts = ((platform.node(), "127.0.0.1"), ("away", "127.0.0.2"))
-    assert node.set(storage(group([node.disk("disk", SIZE)], logical("below", 40, more=DESTROY)))
+    assert node.set(storage(group([node.disk("disk", SIZE)], logical("below", 20, more=DESTROY)))
                     + volumes(resource(disk="/dev/vg/below", nodes=hosts))) == ""
     wait_for(lambda: "no metadata" in "".join(node.get("fault")), "the disk to be found")
     assert node.call("<create-metadata/>", "r0", 0) == ""
@@ -457,7 +457,7 @@ def test_one_commit_is_enough_for_a_replicated_volume_and_the_one_below(node):
 
 def test_a_disk_in_use_is_removed_as_the_refusal_advises(node):
     node.start()
-    first, second = node.disk("first", 40), node.disk("second", 40)
+    first, second = node.disk("first", SIZE), node.disk("second", SIZE)
     assert node.set(storage(group([first], DATA, more=DESTROY))) == ""
     assert node.set(storage(group([second]))) == ""
     pathlib.Path("/mnt/data/file").write_text("kept", encoding="ascii")

@@ -20,6 +20,7 @@ pytestmark = pytest.mark.kernel
 
 KEEP = "<when-removed>keep-data</when-removed>"
 DESTROY = "<when-removed>destroy-data</when-removed>"
+SIZE = 32  # MiB, 28 of them for volumes. The agent reads a new disk, which is slow in a guest.
 FILE = pathlib.Path("/mnt/data/file")
 
 
@@ -77,7 +78,7 @@ def fixture_node(running, tmp_path):
 
 @pytest.fixture(name="disk")
 def fixture_disk(node):
-    return node.disk("disk", 48)
+    return node.disk("disk", SIZE)
 
 
 def commit(node, *content, disks=()):
@@ -125,7 +126,7 @@ def test_only_proof_makes_a_disk_empty(node, disk):
     def refusal(device=disk):
         return node.refusal(storage(group([device])))
 
-    put(disk, 47 << 20, b"data")
+    put(disk, (SIZE - 1) << 20, b"data")
     assert f"{disk} holds data (data that no signature names)" in refusal()
     put_partition_table(disk)
     assert "(a dos partition table), which would be lost" in refusal()
@@ -194,8 +195,8 @@ def test_a_trial_that_takes_a_volume_over_leaves_it_as_it_was(node, disk):
 
 def test_a_trial_that_adds_a_disk_and_volumes_is_taken_back_and_made_again(node, disk):
     commit(node, ext4(), disks=[disk])
-    other = node.disk("other", 48)
-    change = group([other], ext4(size=48) + ext4("new", more=DESTROY))
+    other = node.disk("other", SIZE)
+    change = group([other], ext4(size=SIZE) + ext4("new", more=DESTROY))
     with trial(node, change):
         pathlib.Path("/mnt/new/file").write_text("kept", encoding="ascii")
     assert node.look("logical-volume/name") == ["data"] and not node.mounted("/mnt/new")
@@ -354,6 +355,6 @@ def test_a_mount_point_is_known_however_it_is_written(node, disk):
 
 
 def test_a_group_has_all_of_its_many_disks(node):
-    disks = [node.disk(f"disk{number}", 6) for number in range(62)]
+    disks = [node.disk(f"disk{number}", 5) for number in range(62)]
     assert node.set(storage(group(disks)), 300) == ""
     assert run("vgs", "--noheadings", "-o", "pv_count", "vg").strip() == "62"
