@@ -6,6 +6,7 @@ import pytest
 
 from daemon import NACM
 from netconf import (NULL, RpcError, item, items, real, server, servers, wait_for)
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 
 def test_a_commit_reaches_running_and_the_engine(session):

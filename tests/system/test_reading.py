@@ -9,9 +9,10 @@ import pytest
 from ncclient import manager
 from ncclient.xml_ import to_ele
 
-from daemon import SOURCE, YANG_DIRS, Daemon
+from daemon import SOURCE, YANG_DIRS
 from netconf import (AGENT, BASE, NULL, RpcError, Session, item, items, real, server, servers,
                      wait_for)
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
 TAG = "urn:ietf:params:xml:ns:netconf:default:1.0"
@@ -22,31 +23,6 @@ ORIGIN = "urn:ietf:params:xml:ns:yang:ietf-origin"
 PREFIXES = f'xmlns:ds="urn:ietf:params:xml:ns:yang:ietf-datastores" xmlns:or="{ORIGIN}"'
 ITEM = f'<filter type="subtree"><null xmlns="{NULL}"/></filter>'
 AN_ITEM = f'<subtree-filter><null xmlns="{NULL}"/></subtree-filter>'
-
-
-@pytest.fixture(name="shared", scope="module")
-def fixture_shared(tmp_path_factory):
-    """A daemon for many tests, and the configuration that it has started with."""
-    daemon = Daemon(tmp_path_factory.mktemp("reading"), null=True).start()
-    with daemon.session() as session:
-        first = session.data("running")
-    yield daemon, first
-    daemon.stop()
-
-
-@pytest.fixture(name="session")
-def fixture_session(request):
-    """With the test's own daemon if it asks for one; or with the shared one, as it has started."""
-    if "daemon" in request.fixturenames:
-        with request.getfixturevalue("daemon").session() as session:
-            yield session
-        return
-    daemon, first = request.getfixturevalue("shared")
-    with daemon.session() as session:
-        session.rpc("<discard-changes/>")
-        session.edit(first, target="running", operation="replace")
-        assert session.data("running") == session.data("candidate") == first
-        yield session
 
 
 def mode(name):

@@ -1,0 +1,33 @@
+"""
+Fixtures by which the tests of a file share one daemon. Under ThreadSanitizer, a start takes longer
+than most tests. A test that asks for 'daemon' gets its own.
+"""
+
+import pytest
+
+from daemon import Daemon
+
+
+@pytest.fixture(name="shared", scope="module")
+def fixture_shared(tmp_path_factory):
+    """A daemon for many tests, and the configuration that it has started with."""
+    daemon = Daemon(tmp_path_factory.mktemp("shared"), null=True).start()
+    with daemon.session() as session:
+        first = session.data("running")
+    yield daemon, first
+    daemon.stop()
+
+
+@pytest.fixture(name="session")
+def fixture_session(request):
+    """With the test's own daemon if it asks for one; or with the shared one, as it has started."""
+    if "daemon" in request.fixturenames:
+        with request.getfixturevalue("daemon").session() as session:
+            yield session
+        return
+    daemon, first = request.getfixturevalue("shared")
+    with daemon.session() as session:
+        session.rpc("<discard-changes/>")
+        session.edit(first, target="running", operation="replace")
+        assert session.data("running") == session.data("candidate") == first
+        yield session
