@@ -151,7 +151,8 @@ class Session:
     def get(self, path):
         """The texts of the leaves that an XPath selects in <get>; names need no prefixes."""
         names = path.strip("/").split("/")
-        root = ElementTree.fromstring(f"<x>{self.data('get')}</x>")
+        top = f'<filter><{names[0]} xmlns=""/></filter>' if re.fullmatch(r"[\w-]+", names[0]) else ""
+        root = ElementTree.fromstring(f"<x>{self.data('get', top)}</x>")
         for element in root.iter():
             element.tag = element.tag.split("}")[-1]
         return [e.text for e in root.findall("/".join(names))]

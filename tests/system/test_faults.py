@@ -55,8 +55,7 @@ SCENARIOS = {
 
 def held(daemon):
     with daemon.session() as session:
-        data = session.data("get", f"<filter>{items('')}</filter>")
-    values = [value.strip() for value in re.findall("<held>([^<]*)<", data)]
+        values = [value.strip() for value in session.get("null/item/held")]
     assert len(values) == 2 and values[0] == values[1], "half a commit"
     return values[0]
 

@@ -7,36 +7,17 @@ import struct
 import subprocess
 import threading
 import time
-import xml.etree.ElementTree as ElementTree
 
 import pytest
 
 from faults import fill, small_disk
 from netconf import RpcError, item, items, wait_for
 
-ALARMS = '<alarms xmlns="urn:ietf:params:xml:ns:yang:ietf-alarms"><alarm-list/></alarms>'
-
-
-def entries(session, subtree, name):
-    """The entries of a list in a part of the state."""
-    data = session.data("get", f"<filter>{subtree}</filter>")
-    return ElementTree.fromstring(f"<data>{data}</data>").findall(f".//{{*}}{name}")
-
-
-def held_by_name(session):
-    """What the null backend holds for each item."""
-    return {entry.findtext("{*}name"): entry.findtext("{*}held").strip()
-            for entry in entries(session, items(""), "item")}
-
-
-def held_values(session):
-    return list(held_by_name(session).values())
-
 
 def active(session, kind):
     """The text of the active alarm of a type, or None."""
-    rows = ([alarm.findtext("{*}" + name) for name in ("alarm-type-id", "is-cleared", "alarm-text")]
-            for alarm in entries(session, ALARMS, "alarm"))
+    rows = zip(*[session.get(f"alarms/alarm-list/alarm/{name}")
+                 for name in ("alarm-type-id", "is-cleared", "alarm-text")])
     return next((text for type_, cleared, text in rows
                  if type_.endswith(kind) and cleared == "false"), None)
 
@@ -61,7 +42,7 @@ def test_a_full_disk_refuses_the_commit_and_changes_nothing(daemon_factory, tmp_
             assert refused.value.tag == "operation-failed"
             assert "No space left" in refused.value.message
             assert "No space left" in active(session, "storage-failed")
-            assert held_values(session) == ["old"]
+            assert session.get("null/item/held") == ["old"]
             session.rpc("<discard-changes/>")
             (small / "filler").unlink()
             session.set(items(item("a", "<value>new</value>")))
@@ -69,7 +50,7 @@ def test_a_full_disk_refuses_the_commit_and_changes_nothing(daemon_factory, tmp_
         daemon.kill()
         daemon.start()
         with daemon.session() as session:
-            assert held_values(session) == ["new"]
+            assert session.get("null/item/held") == ["new"]
 
 
 def test_a_disk_that_fills_under_many_clients_loses_nothing_acknowledged(daemon_factory, tmp_path):
@@ -95,7 +76,8 @@ def test_a_disk_that_fills_under_many_clients_loses_nothing_acknowledged(daemon_
 
     def held(daemon):
         with daemon.session() as session:
-            return held_by_name(session)
+            names, values = session.get("null/item/name"), session.get("null/item/held")
+        return {name: value.strip() for name, value in zip(names, values)}
 
     with small_disk(tmp_path, daemon_factory) as (daemon, small):
         threads = [threading.Thread(target=client, args=(daemon, small, f"i{number}"))
@@ -165,7 +147,7 @@ def test_kill_9_at_any_moment_keeps_what_was_acknowledged_and_nothing_half(daemo
         kill_during(daemon, stream, lambda: state["acknowledged"], 3 if size < 10000 else 12,
                     moments.uniform(0, 0.6))
         with daemon.session() as session:
-            values = [int(v) for v in held_values(session)]
+            values = [int(v) for v in session.get("null/item/held")]
         assert len(set(values)) <= 1, "half a commit"
         assert (values or [0])[0] in (state["acknowledged"], state["asked"])
         state["acknowledged"] = (values or [0])[0]
@@ -198,7 +180,8 @@ def test_kill_9_under_many_clients_keeps_what_each_was_told(daemon):
             thread.join()
         daemon.start()
         with daemon.session() as session:
-            found = {name: int(value) for name, value in held_by_name(session).items()}
+            names, values = session.get("null/item/name"), session.get("null/item/held")
+        found = {name: int(value) for name, value in zip(names, values)}
         for name in asked:
             assert found.get(name, 0) in (acknowledged.get(name, 0), asked[name])
         acknowledged.clear()
@@ -222,7 +205,7 @@ def test_kill_9_at_any_moment_of_confirmed_commits(daemon):
         state["confirming"] = state["confirmed"]
         kill_during(daemon, stream, lambda: state["confirmed"], 3, moments.uniform(0, 0.4))
         with daemon.session() as session:
-            value = int((held_values(session) or [0])[0])
+            value = int((session.get("null/item/held") or [0])[0])
         assert value in (state["confirmed"], state["confirming"])
         assert not (daemon.state / "confirm").exists()
         state["confirmed"] = value
@@ -268,7 +251,7 @@ def test_a_damaged_record_in_the_middle_stops_the_start(daemon, where):
     damage(journal, at)  # restored, as from a backup
     daemon.start()
     with daemon.session() as session:
-        assert held_values(session) == ["4"]
+        assert session.get("null/item/held") == ["4"]
 
 
 @pytest.mark.parametrize("where", ["magic", "length", "checksum", "payload", "cut"])
@@ -292,7 +275,7 @@ def test_damage_of_the_last_acknowledged_commit_is_told_and_passed_over(daemon, 
     assert f"({len(rest)} bytes) is kept in {lost.name}" in daemon.log()
     assert lost.read_bytes() == rest and lost.stat().st_mode & 0o777 == 0o600
     with daemon.session() as session:
-        assert held_values(session) == ["3"]
+        assert session.get("null/item/held") == ["3"]
         assert lost.name in active(session, "journal-damaged")
         session.set(items(item("a", "<value>5</value>")))
     daemon.kill()
@@ -301,7 +284,7 @@ def test_damage_of_the_last_acknowledged_commit_is_told_and_passed_over(daemon, 
     assert "cannot be read any more" not in daemon.log()
     assert f"{lost.name} is what was found" in daemon.log()
     with daemon.session() as session:
-        assert held_values(session) == ["5"]
+        assert session.get("null/item/held") == ["5"]
         assert active(session, "journal-damaged")
     daemon.stop()
     lost.unlink()
@@ -352,4 +335,4 @@ def test_a_damaged_rollback_point_stops_the_start(daemon):
     damage(daemon.state / "confirm", 30)
     daemon.start()
     with daemon.session() as session:
-        assert held_values(session) == ["old"]
+        assert session.get("null/item/held") == ["old"]
