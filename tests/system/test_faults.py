@@ -8,7 +8,7 @@ import shutil
 
 import pytest
 
-from faults import start_traced, steps_of, steps_traced
+from faults import loop_runs, start_traced, steps_of, steps_traced
 from netconf import RpcError, item, items, wait_for
 
 CONFIRMED = "<commit><confirmed/></commit>"
@@ -76,6 +76,7 @@ class Round:
         self.refused = False
         give_state(daemon, before)
         daemon.start()
+        wait_for(lambda: loop_runs(daemon), "the last steps of the start")
 
     def ended(self):
         log = self.daemon.log()
