@@ -255,6 +255,7 @@ def test_the_status_says_that_a_first_commit_of_a_cluster_has_to_be_repeated(tmp
             assert done.status and "run 'noria commit'" in " ".join(done.out.split()), done
             agent.stop()
         agent.start()
+        wait_for(lambda: look(agent, "manager") == "running", "pacemaker to answer")
         commit()
         wait_for(lambda: look(agent, "resource", "web", "state") == "started", "the resource", 90)
         assert not unfinished() and not (agent.state / "cluster-first-commit").exists()
