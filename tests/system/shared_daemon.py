@@ -19,13 +19,13 @@ def fixture_shared(tmp_path_factory):
 
 
 @pytest.fixture(name="session")
-def fixture_session(request):
+def fixture_session(request, shared):
     """With the test's own daemon if it asks for one; or with the shared one, as it has started."""
     if "daemon" in request.fixturenames:
         with request.getfixturevalue("daemon").session() as session:
             yield session
         return
-    daemon, first = request.getfixturevalue("shared")
+    daemon, first = shared
     with daemon.session() as session:
         session.rpc("<discard-changes/>")
         session.edit(first, target="running", operation="replace")
