@@ -13,8 +13,8 @@ import real_servers
 from health import check, health
 from netconf import real, server, servers, stays, wait_for
 from nftables import inside
-from test_traffic import CLEANUP, Traffic, fetch, set_up_network
-from webs import Web
+from test_traffic import Traffic, fetch
+from webs import provide_webs
 
 pytestmark = pytest.mark.kernel
 
@@ -27,12 +27,7 @@ MARGIN = 10  # the guest shares its processor with others; tools/bench says how 
 
 @pytest.fixture(name="all_webs", scope="module")
 def fixture_all_webs():
-    set_up_network()
-    webs = [Web(1), Web(2)]
-    yield webs
-    for web in webs:
-        web.end()
-    subprocess.run(["sh", "-c", CLEANUP], check=True)
+    yield from provide_webs()
 
 
 @pytest.fixture(name="webs")

@@ -35,9 +35,8 @@ def is_up(interface):
     return b" state UP " in subprocess.check_output(["ip", "link", "show", interface])
 
 
-@pytest.fixture(name="webs")
-def fixture_webs(ipvs):
-    """The network, and its two web servers, which are not started yet."""
+def provide_webs():
+    """For a fixture of any scope: the network, and its two web servers, which are not started."""
     set_up_network()
     wait_for(lambda: is_up("inside") and is_up("to-client"), "the links")
     webs = [Web(1), Web(2)]
@@ -45,3 +44,8 @@ def fixture_webs(ipvs):
     for web in webs:
         web.end()
     subprocess.run(["sh", "-c", CLEANUP], check=True)
+
+
+@pytest.fixture(name="webs")
+def fixture_webs(ipvs):
+    yield from provide_webs()
