@@ -29,3 +29,10 @@ def test_netconf_and_snmp_have_the_version_of_the_packages(daemon, session):
 
 def test_the_news_begin_with_the_version_of_the_packages():
     assert re.search(r"^## (\S+)", (SOURCE / "NEWS.md").read_text(), re.M)[1] == VERSION
+
+
+def test_the_version_is_higher_than_that_of_the_last_release():
+    released = SOURCE / "tests" / "released"
+    commit = re.search(r"^last=(\w+)", (released / "build").read_text(), re.M)[1]
+    last = re.search(rf"{commit}, version ([\d.]+)", (released / "README.md").read_text())[1]
+    assert [*map(int, VERSION.split("."))] > [*map(int, last.split("."))]
