@@ -30,6 +30,8 @@ def pytest_configure(config):
                             "short tier lacks")
     config.addinivalue_line("markers", "named(word): too slow for each run of the long tier; "
                             "tools/check WORD runs it")
+    config.addinivalue_line("markers", "both_debians: has a node on Debian 12 and one on Debian 13, "
+                            "so tools/check prepares both")
     config.addinivalue_line("markers", "packet_filter: needs iptables, which the lab's quicker "
                             "kernel lacks, so runs with LAB_KERNEL=packaged")
     config.addinivalue_line("markers", "nftables: needs nftables for IP, which User-Mode Linux "
