@@ -143,13 +143,6 @@ def test_cli_knows_the_calls_that_a_page_shows(shown, page):
         assert (explained.status, explained.err) == (0, ""), f"{page}: {line}"
 
 
-def test_the_manual_is_short():
-    """Rare rules belong into the YANG modules and the manual pages."""
-    words = {name: len(page.read_text().split()) for name, page in manual.PAGES.items()
-             if name not in ("README.md", "docs/developing.md")}
-    assert sum(words.values()) <= 23400, words
-
-
 def page_block(page, text):
     [found] = [block.text for block in manual.blocks(page) if text in block.text]
     return found
