@@ -18,6 +18,22 @@ import xml.etree.ElementTree as ElementTree
 CIB_SECONDS = 60
 TRUE = ("true", "yes", "y", "on", "1")
 
+# Since pacemaker 2.1.7, in_ccm and crmd of a node's state are times, or 0. The scripts of
+# drbd-utils 9.22 know only the earlier words, and would wait for their whole time-out.
+# This program for bash runs the script $0 with a cibadmin that prints those words.
+WITH_STATES_AS_WORDS = """
+cibadmin() {
+    command cibadmin "$@" | sed -E '/<node_state / {
+        s/ in_ccm="0"/ in_ccm="false"/
+        s/ in_ccm="[0-9]+"/ in_ccm="true"/
+        s/ crmd="0"/ crmd="offline"/
+        s/ crmd="[0-9]+"/ crmd="online"/
+    }'
+    return "${PIPESTATUS[0]}"
+}
+source "$0"
+"""
+
 
 def find_value(element: ElementTree.Element, section: str, name: str) -> str:
     pair = element.find(f"{section}/nvpair[@name='{name}']")
@@ -59,7 +75,8 @@ def main() -> None:
         options = find_options(ElementTree.fromstring(resources), volume)
         is_8 = pathlib.Path("/proc/drbd").read_bytes().startswith(b"version: 8.")
         script = f"/usr/lib/drbd/crm-{sys.argv[1]}{'' if is_8 else '.9'}.sh"
-        os.execv(script, [script, *options, *sys.argv[2:]])
+        os.stat(script)  # the message of bash would not reach the log
+        os.execvp("bash", ["bash", "-c", WITH_STATES_AS_WORDS, script, *options, *sys.argv[2:]])
     except (OSError, subprocess.SubprocessError, ElementTree.ParseError, LookupError) as error:
         # The resource agent's monitor makes up for a failed unfence-peer.
         syslog.syslog(syslog.LOG_ERR if sys.argv[1] == "fence-peer" else syslog.LOG_INFO,

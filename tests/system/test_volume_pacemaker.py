@@ -1,6 +1,6 @@
 """ocf:noria:volume and DRBD's handler.
 
-The quick tests call them as pacemaker would, with a CIB in a file. The last test runs a whole
+The quick tests call them as pacemaker would, with a CIB in a file. Two tests run a whole
 cluster, and so does 'tools/check virtual_machine'.
 """
 
@@ -13,6 +13,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from cluster import Cluster
 from daemon import BUILD, SOURCE
 from netconf import wait_for
 from volume import run
@@ -67,6 +68,62 @@ def test_pacemaker_obeys_the_ban_of_a_plain_resource(owner, starts):
         in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>"""
     plan = subprocess.check_output(["crm_simulate", "--run", "--xml-pipe"], input=cib, text=True)
     assert ("* Start " in plan) == starts, plan
+
+
+# Runs a command beside an imitated DRBD: a primary, whose peer's disk has the state $PEER_DISK.
+BESIDE_DRBD = """
+mount --rbind -o X-mount.mkdir /proc /run/proc
+mount -t tmpfs proc /proc
+ln -s /run/proc/self /run/proc/sys /proc
+echo "version: $VERSION
+ 0: cs:WFConnection ro:Primary/Unknown ds:UpToDate/$PEER_DISK" >/proc/drbd
+drbdsetup() {
+    echo "exists resource name:r0 role:Primary"
+    echo "exists connection name:r0 peer-node-id:1"
+    echo "exists device name:r0 volume:0 minor:0 disk:UpToDate"
+    echo "exists peer-device name:r0 peer-node-id:1 volume:0 peer-disk:$PEER_DISK"
+    echo "exists -"
+}
+export -f drbdsetup
+export DRBD_RESOURCE=r0 DRBD_MINOR=0 DRBD_MY_NODE_ID=0 DRBD_NODE_ID_0=node-1 DRBD_NODE_ID_1=node-2
+exec "$0" "$@"
+"""
+PEER_IS_OUTDATED, PEER_IS_FENCED = 4, 7
+
+
+def call_handler(node, version, action):
+    """The handler's exit status. The time limit is a third of the scripts' own."""
+    disk, nodes = ("DUnknown", "0x1") if action == "fence-peer" else ("UpToDate", "0x3")
+    return subprocess.run(
+        [*node.prefix, "unshare", "-m", "bash", "-ec", BESIDE_DRBD, AGENTS / "drbd_handler.py",
+         action], stdin=subprocess.DEVNULL, check=False, timeout=30,
+        env={**os.environ, "VERSION": version, "PEER_DISK": disk, "UP_TO_DATE_NODES": nodes}
+    ).returncode
+
+
+@pytest.mark.once
+def test_the_handler_does_not_wait_for_a_peer_whose_state_the_cluster_knows(tmp_path):
+    resources = f"""<clone id="data"><meta_attributes id="options-of-data">
+        <nvpair id="promotable" name="promotable" value="true"/></meta_attributes>
+        <primitive id="disk" class="ocf" {KIND}><instance_attributes id="parameters">
+        <nvpair id="volume" name="resource" value="r0"/></instance_attributes>
+        </primitive></clone>"""
+    with Cluster(tmp_path, resources=resources, fencing=True) as cluster:
+        own, peer = cluster.nodes
+
+        def ban_and_lift(status):
+            for version in ("8.4", "9.2"):
+                assert call_handler(own, version, "fence-peer") == status, version
+                bans = ElementTree.fromstring(own.run("crm_mon", "--output-as=xml")).iter("ban")
+                assert [ban.get("node") for ban in bans] == [peer.name], version
+                assert call_handler(own, version, "unfence-peer") == 0, version
+                assert "drbd-fence-by-handler" not in own.run("cibadmin", "--query"), version
+
+        ban_and_lift(PEER_IS_OUTDATED)
+        peer.signal(signal.SIGTERM, "pacemakerd")
+        wait_for(lambda: not peer.pids("pacemaker"), "the peer's pacemaker to end", 60)
+        peer.signal(signal.SIGTERM, "corosync")
+        ban_and_lift(PEER_IS_FENCED)
 
 
 class Agent:
