@@ -37,19 +37,6 @@ def proxy(kind):
             *(weighted if kind.script_weight else [])]
 
 
-def for_last_release(lines):
-    """The last release lacks keep-connections, and takes only one list entry in a line."""
-    for line in lines:
-        line, _, interface = line.partition(" keep-connections ")
-        head, *entries = re.split(r" (?=virtual-address |real-server |track-script )", line)
-        yield from [f"{head} {entry}" for entry in entries] or [head]
-        if interface:
-            yield from (f"set director main {words}" for words in (
-                "sync-daemon vrrp-instance web", f"sync-daemon master interface {interface}",
-                f"sync-daemon backup interface {interface}",
-                "parameters sloppy-tcp true sync-refresh-period 4s sync-threshold 0 sync-period 0"))
-
-
 # from-keepalived.md, "Move without an outage". The import ends with 3 if it has a remark.
 IMPORT = """systemctl enable --now noriad
 umask 077

@@ -152,8 +152,7 @@ class Recipe(Noria):
         self.join(self.invite())
         lines = ([*recipes.directors(self.kind), *self.service_lines(MINOR)]
                  if self.kind.is_director else recipes.proxy(self.kind))
-        is_last_release = alpha.installation.name == "last"
-        alpha.commit(recipes.for_last_release(lines) if is_last_release else lines)
+        alpha.commit(lines)
         self.pair.await_master(alpha)
 
 
