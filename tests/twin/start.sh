@@ -6,6 +6,9 @@ set -eu
 disk=$1
 shift
 [ -e "$disk/etc/noria" ] || cp -r /etc/noria "$disk/etc"
+# The keepalived of Debian 13 does not start without this file of its package.
+options=/etc/keepalived/keepalived.config-opts
+[ ! -e $options ] || install -D -m 644 $options "$disk$options"
 for folder in /etc/systemd/system /etc/keepalived /etc/haproxy /etc/scripts /etc/noria \
     /var/lib/noria "$@"; do
     mkdir -p "$folder" "$disk$folder"

@@ -18,6 +18,7 @@ for folder in /root /etc/systemd/system sysinit.target.wants; do
 done
 cp -P /run/units/* sysinit.target.wants
 rm -f sockets.target.wants/systemd-udevd-*
+rm -f tmp.mount ./*.wants/tmp.mount # in Debian 13, it would hide the folders of the host in /tmp
 rm -rf /var/lib/noria /etc/noria /etc/corosync/corosync.conf /etc/slurm/slurm.conf
 cp -rsf /opt/noria/usr /
 cp -r /opt/noria/etc /
