@@ -14,6 +14,7 @@
 
 #include "agent/restconf/answer.h"
 #include "agent/restconf/syntax/query.h"
+#include "agent/schema/library_nodes.h"
 
 #define JSON_TYPE "application/yang-data+json"
 
@@ -237,7 +238,8 @@ static void add_module(struct description *description, const struct lys_module 
     struct place data = {"/data", json_array()}, operations = {"/operations", data.parameters};
     const struct lysc_node *node = NULL;
     while ((node = lys_getnext(node, NULL, module->compiled, 0)))
-        add_node(description, node->nodetype == LYS_RPC ? &operations : &data, node);
+        if (!schema_is_library_node(node))
+            add_node(description, node->nodetype == LYS_RPC ? &operations : &data, node);
     json_decref(data.parameters);
 }
 

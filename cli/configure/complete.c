@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "agent/schema/library_nodes.h"
 #include "base/cleanup_tree.h"
 #include "cli/configure/complete_options.h"
 #include "cli/configure/configure.h"
@@ -163,7 +164,8 @@ static void offer_parts(struct session *session, const char *begin)
     for (uint32_t index = 0; ctx && (module = ly_ctx_get_module_iter(ctx, &index));)
         for (const struct lysc_node *node = module->compiled ? module->compiled->data : NULL; node;
              node = node->next)
-            if (node->nodetype == LYS_CONTAINER && strcmp(node->name, "virtual-servers") != 0)
+            if (node->nodetype == LYS_CONTAINER && strcmp(node->name, "virtual-servers") != 0 &&
+                !schema_is_library_node(node))
                 complete_offer(node->name, "a part of the data", begin);
 }
 

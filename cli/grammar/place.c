@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "agent/schema/library_nodes.h"
 #include "base/array.h"
 #include "base/like.h"
 #include "base/string_match.h"
@@ -59,7 +60,7 @@ static bool can_stand(const struct place *place, const struct lysc_node *node)
         return leads_to_operation(node);
     return node->flags & (LYS_CONFIG_W | LYS_IS_INPUT) &&
            node->nodetype & (LYS_CONTAINER | LYS_LIST | LYS_LEAF | LYS_LEAFLIST) &&
-           !(node->flags & LYS_KEY);
+           !(node->flags & LYS_KEY) && !schema_is_library_node(node);
 }
 
 static const struct lysc_node *next_child(const struct place *place, const struct lysc_node *parent,

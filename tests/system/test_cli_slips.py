@@ -75,6 +75,7 @@ def test_cli_completes_the_names_that_the_agent_knows(daemon):
     do(daemon, f"set {CHECK} tcp")
     do(daemon, "set vrrp instance shop track-virtual-server web")
     do(daemon, "set vrrp script alive command /bin/true")
+    assert "rpc-error" not in offered("set") + offered("show")  # libyang 3 adds that container
     types = offered(f"set {CHECK}")
     assert types.count("tcp") == types.count("https") == 1
     for line, words in (("set director", ["main"]), ("drain --host", ["198.51.100.11"]),

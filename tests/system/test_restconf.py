@@ -415,6 +415,7 @@ def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tm
     assert judged.stdout == "judged", judged.stdout[:2000] + judged.stderr
     description = json.loads(text)
     paths = description["paths"]
+    assert "/data/ietf-netconf:rpc-error" not in paths  # libyang 3 adds that container
     names = [re.sub("[-_]", "", operation["operationId"]) for path in paths.values()
              for method, operation in path.items() if method != "parameters"]
     assert len(set(names)) == len(names)
