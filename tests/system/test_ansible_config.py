@@ -341,8 +341,9 @@ def test_known_hosts_may_have_markers(node, tmp_path, monkeypatch):
     key = (tmp_path / "key.pub").read_text().strip()
     node.apply(f"netconf-server: {{user: [{{name: ann, authorized-key: {key}}}]}}")
     port, known = node.daemon.ssh_port, tmp_path / ".ssh" / "known_hosts"
-    line = subprocess.check_output(["ssh-keyscan", "-T", "60", "-t", "ed25519", "-p", str(port),
+    scan = subprocess.check_output(["ssh-keyscan", "-T", "60", "-t", "ed25519", "-p", str(port),
                                     "127.0.0.1"], text=True)
+    [line] = re.findall(r"^[^#].*\n", scan, re.M)  # newer versions print a comment first
     login = ssh.Login("127.0.0.1", port, "ann", None, str(tmp_path / "key"), True, None, None, 60)
     known.parent.mkdir()
     known.write_text(f"@cert-authority *.example.net {key}\n{line}")

@@ -216,7 +216,11 @@ def test_replies_without_end_are_a_failure(session, kind):
 
 
 def test_a_postgresql_message_without_end_is_a_failure(session):
-    listener = Listener(endless(b"E\x7f\xff\xff\xff"))
+    """The message follows the login. Before that, libpq 17 refuses a long message by itself."""
+    def serve(connection):
+        connection.sendall(b"R\0\0\0\x08\0\0\0\0" b"E\x04\0\0\0")
+        endless(b"text")(connection)
+    listener = Listener(serve)
     set_check(session, listener, "<postgresql><username>a</username></postgresql>")
     wait_error(session, "longer than 16 MiB")
 
