@@ -6,6 +6,7 @@ tests/lab/machine makes what the machine boots.
 
 import subprocess
 import types
+import xml.etree.ElementTree as ElementTree
 
 import pytest
 
@@ -76,6 +77,7 @@ def resource(name, agent, content=""):
     return f"<resource><name>{name}</name>{agent}{content}</resource>"
 
 
+CHAIN = ["disk", "small", "web"]
 SERVER = types.SimpleNamespace(address="10.98.0.50", port=80)
 DUMMY = "<provider>pacemaker</provider><type>Dummy</type>"
 
@@ -99,6 +101,14 @@ def configuration(machine):
     return (f'<cluster xmlns="{CLUSTER}"><without-fencing>true</without-fencing>'
             f'{resource("disk", DUMMY)}{resource("small", domain)}{resource("web", DUMMY)}{links}'
             "</cluster>")
+
+
+def order_of(cluster, operation, node):
+    """The resources whose last operation on the node was this one, as pacemaker has run them."""
+    status = ElementTree.fromstring(cluster.nodes[0].run("cibadmin", "--query", "--scope=status"))
+    calls = {int(call.get("call-id")): call.get("id").partition("_")[0] for call in status.iterfind(
+        f"node_state[@uname='{node}']//lrm_rsc_op[@operation='{operation}']")}
+    return [calls[number] for number in sorted(calls)]
 
 
 def migrate(agent, target, console):
@@ -136,14 +146,16 @@ def test_a_node_in_standby_hands_its_virtual_machine_over(machine, tmp_path, dae
             done = order(agent, "standby", source, content="<wait>120</wait>")
             assert done["settled"] == "true"
             seen = []
-            while ("web", "started") not in seen:
+            while not all((name, "started") in seen for name in CHAIN):
                 event = events.until("cluster-resource-change")[-1]
                 seen.append((event.findtext("resource"), event.findtext("state")))
         done = [change for change in seen if change[1] in ("stopped", "started")]
-        assert done == [("web", "stopped"), ("small", "stopped"), ("disk", "stopped"),
-                        ("disk", "started"), ("small", "started"), ("web", "started")]
+        for name in CHAIN:  # the changes that one poll finds come in the order of the configuration
+            assert [state for changed, state in done if changed == name] == ["stopped", "started"]
         [target] = look(agent, "resource", "small", "on-node")
         assert target != source
+        assert order_of(cluster, "stop", source) == CHAIN[::-1]
+        assert order_of(cluster, "start", target) == CHAIN
         wait_for(lambda: console.read_text(errors="replace").count("guest is up") == 2, "the guest")
         with agent.session() as session:  # the virtual server has left it out meanwhile
             after = wait_state(session, SERVER, "up")
