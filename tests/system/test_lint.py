@@ -1,0 +1,33 @@
+"""Which files tests/lint/run gives to clang-tidy, in a small repository."""
+
+import os
+import shutil
+import subprocess
+
+import pytest
+
+from daemon import SOURCE
+
+pytestmark = pytest.mark.once
+
+FILES = {"base/inner.h": "", "base/outer.h": '#include "base/inner.h"\n',
+         "far.c": '#include "base/outer.h"\n', "base/near.c": '#include "inner.h"\n', "other.c": "",
+         ".clang-tidy": "", "tests/lint/old-files": "", "tests/released/build": "last=HEAD\n",
+         "build/release/compile_commands.json": "/tests/unit/",
+         "build/clang-tidy": '#!/bin/sh\necho "$4" >>build/read\n'}
+
+
+@pytest.mark.parametrize("changed, read", [
+    ("other.c", {"other.c"}), ("new.c", {"new.c"}), ("base/inner.h", {"far.c", "base/near.c"}),
+    (".clang-tidy", {"far.c", "base/near.c", "other.c"})])
+def test_the_linter_reads_each_file_that_a_change_concerns(tmp_path, changed, read):
+    for name, text in FILES.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    (tmp_path / "build/clang-tidy").chmod(0o755)
+    shutil.copy(SOURCE / "tests/lint/run", tmp_path / "tests/lint")
+    subprocess.run("git init -q && git add . && git -c user.name=a -c user.email=a@example.net "
+                   f"commit -qm release && echo >>{changed} && tests/lint/run c --unreleased",
+                   shell=True, check=True, cwd=tmp_path, timeout=60,
+                   env={"PATH": f"{tmp_path}/build:{os.environ['PATH']}"})
+    assert set((tmp_path / "build/read").read_text().split()) == read
