@@ -10,6 +10,7 @@ import pathlib
 
 import slow_tests
 import work_queue
+from engine_tests import engine_of
 
 # So many named cases join the long tier; a file with a guest of its own counts as one.
 NAMED_SHARE = 2
@@ -30,6 +31,8 @@ def pytest_addoption(parser):
     parser.addoption("--seed", default="", help="any text; it chooses the samples")
     parser.addoption("--alone", action="store_true",
                      help="run the tests that share fixtures, and give each test new ones")
+    parser.addoption("--engines-on", metavar="RELEASE",
+                     help="with --plan: give the engines' tests to the build on this Debian")
     parser.addoption("--plan", type=pathlib.Path,
                      help="with --collect-only: write the queues of the tests into this folder")
 
@@ -128,18 +131,28 @@ def under_sanitizers(items, option):
     return usual if option.word else sampled(usual, option.seed), threaded
 
 
+def can_move(item):
+    """Whether a test is of an engine, and needs nothing of the machine's own system."""
+    return engine_of(item.nodeid) and not has(item, "both_debians") and not has(item, "quiet")
+
+
 def write_plan(items, option):
     builds = {"release": chosen(items, option)}
     builds["sanitize"], builds["thread"] = under_sanitizers(items, option)
     if option.tier == "long":  # a slow test runs once, unless the sanitizer may make it skip
         sanitized = {item for item in builds["sanitize"] if not has(item, "skipif")}
         builds["release"] = [item for item in builds["release"] if item not in sanitized]
+    if option.engines_on:
+        builds[option.engines_on] = [item for item in builds["release"] if can_move(item)]
+        builds["release"] = [item for item in builds["release"] if not can_move(item)]
     queues = {}
     for build, tests in builds.items():
         for item in tests:
             queues.setdefault(f"{build}-{queue_of(item)}", []).append(item)
     for name, tests in queues.items():
         work_queue.write(option.plan / name, tests)
+    if any(has(item, "both_debians") for item in builds["release"]):
+        (option.plan / "both-debians").touch()
 
 
 def pytest_collection_modifyitems(config, items):

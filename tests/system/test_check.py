@@ -7,6 +7,7 @@ import sys
 
 import pytest
 
+import engine_tests
 import selection
 import slow_tests
 from daemon import SOURCE
@@ -110,6 +111,33 @@ def test_each_test_belongs_to_one_tier_and_the_seed_chooses_named_ones(tmp_path)
     assert first[:2] == second[:2] == [SLOW_FUNCTION, "test_with_a_server"] and first != second
     assert [name.partition("[")[0] for name in first[2:]] == ["test_rare"] * selection.NAMED_SHARE
     assert sum(map(len, planned(tmp_path, "all", "--tier=all").values())) == 25
+
+
+def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp_path):
+    tests = "import pytest\npytestmark = pytest.mark.once\ndef test_a(): pass\n"
+    (tmp_path / "test_snmp_x.py").write_text(tests)
+    (tmp_path / "test_vrrp_x.py").write_text(
+        tests + "@pytest.mark.both_debians\ndef test_b(): pass\n")
+    pytest_in(tmp_path, "--collect-only", "--plan=plan", "--engines-on=trixie")
+    assert {file.parent.name: file.read_text().split() for file in tmp_path.glob("plan/*/*")} == {
+        "trixie-host": ["test_vrrp_x.py::test_a"],
+        "release-host": ["test_snmp_x.py::test_a", "test_vrrp_x.py::test_b"]}
+    assert (tmp_path / "plan" / "both-debians").exists()
+
+
+def test_each_engine_has_slow_tests_for_debian_13():
+    assert set(map(engine_tests.engine_of, slow_tests.listed())) == {*engine_tests.FILES, None}
+
+
+def test_passed_tests_are_counted_by_engine_and_release():
+    assert engine_tests.count_passed("".join(f"{line}\n" for line in (
+        "ok\trelease-host/tests/system/test_cluster.py::a[x/y]",
+        "ok\tsanitize-host/tests/system/test_cluster.py::a[x/y]",
+        "ok\ttrixie-host/tests/system/test_cluster_heartbeat.py::a",
+        "ok\ttrixie/release-host/tests/system/test_cluster_heartbeat.py::b",
+        "FAIL\ttrixie-host/tests/system/test_cluster.py::b",
+        "ok\trelease-host/tests/system/test_snmp.py::a")), "bookworm") == {
+            ("pacemaker", "bookworm"): 1, ("Heartbeat", "trixie"): 2}
 
 
 def test_runs_of_one_queue_take_each_test_once_and_miss_none(tmp_path):
