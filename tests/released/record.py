@@ -11,6 +11,7 @@ import shutil
 import sys
 import tempfile
 
+from cli import noria
 from daemon import Daemon
 from netconf import AGENT, real, server, servers, wait_for
 from test_alarms import ALARMS, agentx, is_active, on_alarm
@@ -72,11 +73,25 @@ def find(session):
                          "<text>a look at it: ä</text></set-operator-state>"))
 
 
+def revoke(daemon, session):
+    """Make two tokens, and revoke one. A lock keeps its entry in the configuration."""
+    def do(line):
+        done = noria(daemon, *line.split())
+        assert done.status == 0, done.err
+    do("set netconf-server user admin password an-example")
+    do("commit")
+    for name in ("valid", "void"):
+        do(f"call create-token name {name} user admin")
+    session.rpc("<lock><target><running/></target></lock>")
+    do("call revoke-token name void")
+
+
 def main():
     target = pathlib.Path(sys.argv[1])
     with tempfile.TemporaryDirectory() as folder:
         daemon = Daemon(folder, null="all", configuration=f'<netconf-server xmlns="{AGENT}"/>',
                         prefix=[*OTHER_BOOT, folder])
+        daemon.start().kill()  # for the event unexpected-restart
         daemon.start()
         try:
             with daemon.session() as session:
@@ -84,6 +99,8 @@ def main():
                 order(session)
                 find(session)
                 drain_and_check(session)
+                revoke(daemon, session)
+            wait_for((daemon.state / "status").exists, "a change of the status")
         finally:
             daemon.stop()
         shutil.rmtree(target, ignore_errors=True)

@@ -13,6 +13,11 @@ import tempfile
 
 from group import Member, Network
 from group_sync import edit, in_sync, no_server, server
+from netconf import real
+
+# libyang 2 and 3 print an identity differently, and only libyang 3 sorts lists.
+UNSORTED = "<scheduler>rr</scheduler>" + "".join(real(f"198.51.100.{host}", 80)
+                                                 for host in (30, 9, 200))
 
 
 def commit(member: Member, configuration: str) -> None:
@@ -20,10 +25,21 @@ def commit(member: Member, configuration: str) -> None:
     assert "<ok/>" in reply, reply
 
 
+def share_unsorted(alpha: Member) -> None:
+    """Commit schedulers, lists and a leaf-list that no later commit touches."""
+    commit(alpha, server("unsorted", 5, more=UNSORTED))
+    alpha.do("set", "--member", "bravo", "virtual-server", "unsorted", "scheduler", "sh")
+    for user in ("zoe", "ann", "max"):
+        alpha.do("set", "nacm", "groups", "group", "ops", "user-name", user)
+    alpha.do("commit")
+
+
 def work(alpha: Member, bravo: Member) -> None:
     """A member value, a placement and an order; then each side has commits that the other lacks."""
     in_sync(alpha, bravo)
-    commit(alpha, server("web", 1) + server("old", 2) + server("own", 3))
+    share_unsorted(alpha)
+    commit(alpha, server("web", 1, more="<scheduler>wrr</scheduler>") +
+           server("old", 2, more=UNSORTED) + server("own", 3))
     alpha.do("set", "--member", "bravo", "virtual-server", "web", "description", "of bravo")
     alpha.do("set", "--member", "alpha", "virtual-server", "own")
     alpha.do("commit")

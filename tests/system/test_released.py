@@ -18,11 +18,16 @@ RELEASES = sorted(folder.name for folder in (SOURCE / "tests" / "released").iter
 REASON = 'two\nlines, a\ttab, "quotes" & an umlaut: ä'
 
 
-@pytest.fixture(name="daemon", params=RELEASES)
-def fixture_daemon(daemon_factory, request):
+@pytest.fixture(name="release", params=RELEASES)
+def fixture_release(request):
+    return request.param
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(daemon_factory, release):
     """An agent on what a release has left; what it stores itself comes on top of that."""
     daemon = daemon_factory(start=False, null="all")
-    shutil.copytree(SOURCE / "tests" / "released" / request.param, daemon.state)
+    shutil.copytree(SOURCE / "tests" / "released" / release, daemon.state)
     return daemon.start()
 
 
@@ -43,7 +48,7 @@ def check_steering(session):
     assert quorum_lost(session, "shop")
 
 
-def check_all(session):
+def check_all(session, release):
     check_steering(session)
     assert session.get("vrrp/instance/order/kind") == ["priority"], "the other one is over"
     assert session.get("vrrp/instance/order/priority") == ["90"]
@@ -51,25 +56,32 @@ def check_all(session):
     assert alarm(session)["is-cleared"] == "false"
     assert session.get(f"{LIST}/operator-state-change/text") == ["a look at it: ä"]
     assert "<name>shop</name>" in session.data("startup")
-    if "checked" in session.get("virtual-servers/virtual-server/name"):  # since 2026-12-29
+    if release >= "2026-12-29":
         assert hosts(session)["10.0.1.2"]["reason"] == "new rack"
+    if release >= "2026-12-31":
+        assert session.get("restconf/token/name") == ["valid", "void"]
+        assert session.get("restconf/token[revoked]/name") == ["void"]
 
 
-def test_what_a_release_has_stored_is_taken_over(daemon):
+def test_what_a_release_has_stored_is_taken_over(daemon, release):
     with daemon.session() as session:
         wait_for(lambda: len(session.get("vrrp/instance/order/kind")) == 1,
                  "the end of a fail-over")
-        check_all(session)
+        check_all(session, release)
     daemon.stop()
     assert not list(daemon.state.glob("*.kept")), daemon.log()
     daemon.start()
     with daemon.session() as session:
-        check_all(session)
+        check_all(session, release)
 
 
-def test_past_events_of_a_release_are_told(daemon):
+def test_past_events_of_a_release_are_told(daemon, release):
     with Subscriber(daemon.socket) as session:
         session.subscribe("<startTime>2026-01-01T00:00:00Z</startTime>")
+        if release >= "2026-12-31":
+            session.next("unexpected-restart")
         session.next("alarm-notification")
         event = session.next("order-change", kind="drain", address="10.0.0.1")
         assert event.findtext("reason") == REASON
+        if release >= "2026-12-31":
+            session.next("status-change", status="warning")

@@ -22,9 +22,9 @@ def fixture_release(request):
 
 
 def releases_with(name):
-    """Run a test only for the releases whose recording has this file."""
-    return pytest.mark.parametrize("release", [each for each in RELEASES if (each / name).exists()],
-                                   ids=lambda folder: folder.stem)
+    """Run a test for the releases whose recording has this file. Equal files need one run."""
+    distinct = {(each / name).read_text(): each for each in RELEASES if (each / name).exists()}
+    return pytest.mark.parametrize("release", distinct.values(), ids=lambda folder: folder.stem)
 
 
 def recorded(release, name):

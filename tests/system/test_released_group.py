@@ -13,6 +13,16 @@ pytestmark = pytest.mark.short
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.group"))
 
 
+def check_unsorted(member, scheduler):
+    """Debian 12 and 13 have stored these values in different forms."""
+    unsorted = servers(member)["unsorted"]
+    assert unsorted.findtext("scheduler").rpartition(":")[2] == scheduler
+    assert {address.text for address in unsorted.findall("real-server/address")} == {
+        f"198.51.100.{host}" for host in (9, 11, 30, 200)}
+    with member.session() as session:
+        assert sorted(session.get("nacm/groups/group/user-name")) == ["ann", "max", "zoe"]
+
+
 @pytest.mark.parametrize("release", RELEASES, ids=lambda folder: folder.name)
 def test_a_group_of_a_release_is_taken_over(group_factory, release):
     alpha, bravo = members = [group_factory.add() for _ in range(2)]
@@ -20,11 +30,16 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
         shutil.copytree(release / member.name, member.state)
         member.start()
     in_sync(alpha, bravo)
-    assert set(servers(alpha)) == {"web", "new", "own"} and set(servers(bravo)) == {"web", "new"}
+    shared = {"web", "new"}
+    if release.name >= "2026-12-31":
+        shared.add("unsorted")
+        check_unsorted(alpha, "rr")
+        check_unsorted(bravo, "sh")
+    assert set(servers(alpha)) == shared | {"own"} and set(servers(bravo)) == shared
     for member, description in ((alpha, None), (bravo, "of bravo")):
         web = servers(member)["web"]
         assert web.findtext("description") == description
-        assert web.findtext("scheduler").endswith("lc")
+        assert web.findtext("scheduler").rpartition(":")[2] == "lc"
         assert web.findtext("real-server/weight") == "5"
         assert web.findtext("real-server/order/reason") == "new disk"
         assert not list(member.state.glob("*.kept")), member.log()
