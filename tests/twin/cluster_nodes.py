@@ -58,8 +58,9 @@ esac
 """
 
 # The kernel starts DRBD's handlers outside the namespaces in which the node's systemd runs.
+# It gives them no standard input. Without one, the nsenter of Debian 13 enters no namespace.
 DRBD_HELPER = """#!/bin/sh
-exec nsenter --target "$(pgrep --oldest --exact systemd)" --mount --pid drbdadm "$@"
+exec nsenter --target "$(pgrep --oldest --exact systemd)" --mount --pid drbdadm "$@" </dev/null
 """
 
 MOUNT_CIB = """blkid "$1" || mkfs.ext4 -q "$1"

@@ -2,10 +2,11 @@
 # Functions for a scene with libvirt. The machine "mail" runs recorder.s from /dev/drbd1.
 
 # The kernel starts DRBD's handlers outside the namespaces in which the guest's systemd runs.
+# It gives them no standard input. Without one, the nsenter of Debian 13 enters no namespace.
 redirect_handlers() {
     cat >/sbin/drbd-helper <<'END'
 #!/bin/sh
-exec nsenter --target "$(pgrep --oldest --exact systemd)" --mount --pid drbdadm "$@"
+exec nsenter --target "$(pgrep --oldest --exact systemd)" --mount --pid drbdadm "$@" </dev/null
 END
     chmod +x /sbin/drbd-helper
     printf /sbin/drbd-helper >/sys/module/drbd/parameters/usermode_helper
