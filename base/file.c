@@ -23,7 +23,8 @@ const char *file_advice(int error)
     case ENOENT:
         return " (make the folders above it, or name another one)";
     case EROFS:
-        return " (mount it for writing, or name another one)";
+        return " (if the folder is writable outside the agent's sandbox, run 'systemctl restart "
+               "noriad'; a folder of your own also needs ReadWritePaths= in that unit)";
     case ENOSPC:
         return " (make room there)";
     default:

@@ -11,6 +11,3 @@ set_source_files_properties(backends/storage/lock_adoption.c PROPERTIES COMPILE_
   "LVMLOCKD_WAITS_FROM=\"${LVMLOCKD_WAITS_FROM}\";LVMLOCKD_WAITS_TO=\"${LVMLOCKD_WAITS_TO}\"")
 install(FILES ${CMAKE_BINARY_DIR}/lvmlockd.conf DESTINATION lib/systemd/system/lvmlockd.service.d
   RENAME noria.conf)
-
-# Of what the service may write to, the package of dlm_controld lacks this folder.
-install(DIRECTORY DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/dlm)

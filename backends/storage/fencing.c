@@ -186,7 +186,8 @@ bool storage_fencing_write(struct storage *storage, char text[512])
             keep_begun(storage, present ? present : "");
         fine = generated_text_put(GENERATED_SYSTEM, DLM_CONF, wanted);
         if (!fine)
-            snprintf(text, 512, "Cannot write " DLM_CONF ": %s.", strerror(errno));
+            snprintf(text, 512, "Cannot write " DLM_CONF ": %s%s.", strerror(errno),
+                     file_advice(errno));
     }
     if (fine)
         note_written(storage, wanted);

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "backends/volume/volume.h"
 #include "base/file.h"
@@ -24,5 +25,8 @@ bool volume_module_look(struct volume *volume)
 
 void volume_module_load(struct command_queue *commands)
 {
-    command_queue_add(commands, "drbd", ARGUMENTS("modprobe", "drbd"));
+    if (access("/run/systemd/system", F_OK))
+        command_queue_add(commands, "drbd", ARGUMENTS("modprobe", "drbd"));
+    else /* The unit's sandbox forbids loading modules. */
+        command_queue_add(commands, "drbd", ARGUMENTS("systemctl", "start", "modprobe@drbd"));
 }

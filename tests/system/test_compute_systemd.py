@@ -10,6 +10,7 @@ import subprocess
 import pytest
 
 from daemon import BUILD, SOURCE, YANG_DIRS
+from volume import resource, volumes
 
 pytestmark = pytest.mark.once  # most of the time is systemd's
 
@@ -51,7 +52,18 @@ answers() { for _ in $(seq 600); do "$@" && return; sleep 0.1; done; false; }
 ip link add lan type bridge
 ip address add 10.0.0.254/24 dev lan
 ip link set lan up
+# The engines' folders come after the agent's start, as their packages would bring them.
+folders='etc/slurm etc/corosync etc/ha.d etc/lvm var/lib/drbd run/lvm run/heartbeat'
+modes=$(stat -c '%%a %%U %%G' $folders)
+tar -cf /engines.tar $folders
+rm -r $folders
 systemctl start munge noriad
+tar -xf /engines.tar --skip-old-files
+systemd-tmpfiles --create heartbeat.conf
+[ "$(stat -c '%%a %%U %%G' $folders)" = "$modes" ]
+for folder in $folders etc/dlm; do
+    nsenter --mount --target "$(systemctl show -P MainPID noriad)" test -w "/$folder"
+done
 PATH=/opt/build/bin:$PATH
 %s
 [ "$(sinfo -h -o %%D)" = 40 ]
@@ -68,6 +80,19 @@ systemctl stop slurmctld
 noria delete compute-pool partition fast
 noria commit
 systemctl is-active slurmctld
+# A purge and a new installation replace the folder.
+cp -a /etc/slurm /etc/slurm.new
+rm -r /etc/slurm
+mv /etc/slurm.new /etc/slurm
+noria set compute-pool partition late nodes n1
+noria commit 2>&1 | tr -s ' \n' ' ' | grep 'systemctl restart noriad'
+noria discard
+# The agent has systemd load a module that was missing at the start.
+if [ ! -e /sys/module/drbd ]; then
+    noria load /volume.xml
+    noria commit 2>&1 | grep 'no module drbd'
+    [ -e /run/asked-for-drbd ]
+fi
 """
 
 
@@ -93,6 +118,9 @@ def test_a_pool_is_made_as_the_page_says(tmp_path):
         "ExecStart=/opt/build/noriad --yang-dirs " + YANG_DIRS.replace(str(SOURCE), "/opt/source")))
     write(files / "etc" / "noria" / "noria.xml",
           '<snmp-agent xmlns="urn:noria:yang:noria-agent"><location>Rack 7</location></snmp-agent>')
+    write(units / "modprobe@drbd.service",
+          "[Service]\nType=oneshot\nExecStart=touch /run/asked-for-drbd\n")
+    write(files / "volume.xml", volumes(resource(disk="/dev/nonexistent")))
     write(files / "steps", STEPS % commands())
     done = subprocess.run(["unshare", "-m", "sh", "-c", CONTAINER, "sh", root, BUILD, SOURCE],
                           check=False, capture_output=True, text=True, timeout=300,

@@ -13,11 +13,10 @@
 #include "base/timer.h"
 
 /*
- * Polling intervals. ABSENT_MS: retry connecting while corosync is not running. MISSING_MS: retry
- * loading its libraries while they are not installed. PING_MS: check that corosync still replies.
+ * Polling intervals. ABSENT_MS: retry connecting while corosync is not running, or not installed.
+ * PING_MS: check that corosync still replies.
  */
 #define ABSENT_MS 2000
-#define MISSING_MS 60000
 #define PING_MS 10000
 
 /*
@@ -162,8 +161,7 @@ static void run(void *arg)
         } else {
             if (!told)
                 publish_stopped(membership);
-            wait_for_events(membership, &corosync, corosync.library ? ABSENT_MS : MISSING_MS,
-                            &news);
+            wait_for_events(membership, &corosync, ABSENT_MS, &news);
         }
         told = true;
     }

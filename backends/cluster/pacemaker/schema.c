@@ -31,15 +31,17 @@ static bool find_file(unsigned version, char path[64])
     return !access(path, R_OK);
 }
 
-/* Return the version of the most permissive installed schema, or 0 if none is installed. */
+/*
+ * Return the version of the most permissive installed schema, or 0 if none is installed. The result
+ * is not cached, because pacemaker may be upgraded while the agent runs.
+ */
 static unsigned find_widest(void)
 {
-    static unsigned found;
     char path[64];
-    for (unsigned version = WIDEST_LAST; !found && version >= WIDEST_FIRST; version--)
+    for (unsigned version = WIDEST_LAST; version >= WIDEST_FIRST; version--)
         if (find_file(version, path))
-            found = version;
-    return found;
+            return version;
+    return 0;
 }
 
 /*
@@ -101,11 +103,12 @@ static void on_loaded(uv_work_t *work, int status)
 
 bool cib_schema_load(uv_loop_t *loop)
 {
-    if (kept[0].version == find_widest())
+    const unsigned widest = find_widest();
+    if (!widest || kept[0].version == widest)
         return true;
     if (!loading.version) {
         xmlInitParser();
-        loading.version = find_widest();
+        loading.version = widest;
         uv_queue_work(loop, &loading.work, load, on_loaded);
     }
     return false;
@@ -119,7 +122,7 @@ static xmlRelaxNG *schema_of(unsigned version)
 {
     if (loading.version)
         return NULL;
-    size_t i = version != find_widest();
+    size_t i = version != kept[0].version;
     if (kept[i].version != version) {
         xmlRelaxNGFree(kept[i].schema);
         kept[i].schema = read_schema(version);
