@@ -28,11 +28,11 @@ struct cluster_state *cluster_take_state(struct cluster *cluster)
 
 /*
  * Report the backend's status. The backend is down if pacemaker or Heartbeat does not respond, but
- * not if neither of them is running.
+ * not if neither of them is running. A missing pacemaker counts only if a cluster is configured.
  */
 static void report(struct cluster *cluster, const struct cluster_state *state)
 {
-    if (state && state->reason)
+    if (state && state->reason && (cluster->configured || !state->manager_missing))
         backend_report_down(cluster->backend, "%s", state->reason);
     else
         backend_report_up(cluster->backend);

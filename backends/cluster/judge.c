@@ -429,7 +429,8 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
                       "Configure a cluster, or run: systemctl disable --now corosync");
     } else if (state->membership == CLUSTER_SERVICE_RUNNING) {
         judge_membership(facts, judgement);
-        judge_manager(facts, judgement);
+        if (configured || !state->manager_missing)
+            judge_manager(facts, judgement);
     } else {
         judge_silence(state, KIND_ENGINES_COMPETE, judgement);
     }

@@ -312,6 +312,8 @@ void ipvs_prepare(struct backend *backend, struct backend_step *step)
     struct plan *plan = xcalloc(1, sizeof *plan);
     struct work work = {
         .directors = backend->data, .changes = step->changes, .plan = plan, .err = &step->error};
+    if (work.directors->engines[0]->lacking) /* The module may just have been installed. */
+        ipvs_director_connect(work.directors->engines[0]);
     enum outcome outcome = make_plan(&work);
     if (outcome == DONE)
         outcome = ipvs_filter_prepare(backend->data, step);
@@ -349,6 +351,7 @@ static void settle(struct ipvs_directors *directors, struct plan *plan)
         else if (left)
             ipvs_watch_forget(left);
     }
+    ipvs_engine_tell_backend(directors->engines[0]);
 }
 
 static void leave_stored(void *arg, enum outcome outcome, struct error *err)

@@ -190,6 +190,8 @@ static enum outcome read_directors(struct backend *backend, const struct snapsho
     size_t count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
     for (size_t i = 0; i < count; i++) {
+        if (!ipvs_engine_is_up(engines[i]) && !ipvs_engine_is_used(engines[i], running))
+            continue;
         struct ipvs_reading *reading = read_engine(engines[i], running, table->since);
         double *row = metric_table_add(table, (const char *[]){engines[i]->name});
         row[0] = metric_whole(ipvs_engine_is_up(engines[i]));

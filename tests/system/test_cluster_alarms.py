@@ -93,8 +93,7 @@ def test_what_is_wrong_in_the_cluster_is_an_alarm(cluster, agent):
         session.edit(f'<cluster xmlns="{CLUSTER}"><without-fencing>true</without-fencing>'
                      "</cluster>")
         session.commit()
-    wait_for(lambda: not {kind for kind, _ in alarms(agent)} - {"nal:backend-down"},
-             "the alarms to clear")
+    wait_for(lambda: not alarms(agent), "the alarms to clear")
 
 
 def test_maintenance_of_a_cluster_with_dlm_has_a_warning(cluster, agent):

@@ -48,7 +48,7 @@ def test_a_heartbeat_that_runs_is_watched(watcher):
     web = found["resource"]["Demo::web"]
     assert web["agent"] == "heartbeat:Demo" and web["member-of"] == "Demo::web"
     assert list(web["on-node"]) == ["node-1"]
-    assert {kind for kind, _ in alarms(watcher)} <= {"nal:backend-down"}  # IPVS may be missing
+    assert not alarms(watcher)
 
 
 def test_resources_are_given_up_and_taken_back(cluster, watcher):

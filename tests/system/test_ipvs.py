@@ -7,6 +7,7 @@ import pytest
 
 from cli import advice_of, follow_advice
 from netconf import RpcError, real, server, servers, wait_for
+from test_missing_engines import DIRECTOR
 
 pytestmark = pytest.mark.kernel
 
@@ -201,6 +202,7 @@ def test_without_cap_net_admin_the_backend_is_down_and_the_rest_works(ipvs, daem
     daemon = daemon_factory(null=True, prefix=[
         "setpriv", "--bounding-set=-net_admin", "--inh-caps=-net_admin"])
     with daemon.session() as session:
+        session.set(DIRECTOR)
         assert session.get("agent/backend[name='ipvs']/oper-status") == ["down"]
         assert "CAP_NET_ADMIN" in session.get("agent/backend[name='ipvs']/reason")[0]
         session.edit(servers(WEB))
@@ -229,6 +231,7 @@ def test_without_ip_vs_the_backend_waits_for_it(daemon_factory):
                                             check=False).returncode, "the modules to go", 180, 2)
         daemon = daemon_factory()
         with daemon.session() as session:
+            session.set(DIRECTOR)
             assert session.get("agent/backend[name='ipvs']/oper-status") == ["down"]
             reason = session.get("agent/backend[name='ipvs']/reason")[0]
             follow_advice(advice_of(reason, "modprobe"))

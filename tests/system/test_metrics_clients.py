@@ -17,6 +17,7 @@ from health import QUICK, check, health
 from munin import Master
 from netconf import real, server, servers, wait_for
 from test_metrics import METRICS, settings
+from test_missing_engines import DIRECTOR
 
 pytestmark = pytest.mark.needs("prometheus and munin")
 
@@ -30,7 +31,7 @@ def fixture_agent(daemon_factory):
     """Where an agent without IPVS serves its metrics, and the names that they may have there."""
     daemon, port = daemon_factory(), free_port()
     with daemon.session() as session:
-        session.set(settings(port))
+        session.set(settings(port) + DIRECTOR)
         session.set(f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval></sampling>'
                     "</metrics>")
         known = session.data("get", f'<filter><metrics xmlns="{METRICS}"><metric><name/><kind/>'

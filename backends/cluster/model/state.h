@@ -148,8 +148,9 @@ struct cluster_state {
      * resources. The first commit of nodes replaces it.
      */
     bool sample;
-    bool stops_all; /**< All resources are to be stopped. */
-    bool opt_in;    /**< Resources run only where a constraint allows it. */
+    bool manager_missing; /**< corosync runs, and pacemaker's tools are not installed. */
+    bool stops_all;       /**< All resources are to be stopped. */
+    bool opt_in;          /**< Resources run only where a constraint allows it. */
     struct cluster_ban *bans;
     size_t ban_count, ban_room;
     struct cluster_node *nodes;

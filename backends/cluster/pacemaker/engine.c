@@ -7,6 +7,7 @@
  */
 #include "backends/cluster/pacemaker/engine.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -100,6 +101,7 @@ struct pacemaker {
     /** The caller's request for the running comparison of the CIB with the configuration. */
     struct cluster_check check;
     bool by_watchdog; /**< The latest check of the CIB found that watchdog fencing is configured. */
+    bool missing;     /**< The latest query found that crm_mon is not installed. */
     bool sample;      /**< corosync runs the sample cluster of its package. */
     bool quorate;     /**< The cluster has quorum and a coordinator. */
     struct program *manager; /**< A pacemakerd that the agent has started itself, or NULL. */
@@ -126,6 +128,7 @@ static void publish_state(struct pacemaker *pacemaker)
         state->engine = pacemaker_engine.name;
     if (state->membership == CLUSTER_SERVICE_RUNNING) {
         status_add(pacemaker->result, state);
+        state->manager_missing = pacemaker->missing;
         /* crm_mon does not report watchdog fencing. */
         if (state->fencing == CLUSTER_NO && pacemaker->by_watchdog)
             state->fencing = CLUSTER_YES;
@@ -137,8 +140,9 @@ static void publish_state(struct pacemaker *pacemaker)
         state->manager = CLUSTER_SERVICE_STOPPED;
     }
     pacemaker->sample = state->sample = state->membership == CLUSTER_SERVICE_RUNNING &&
-                                        pacemaker->answered && state->node_count == 1 &&
-                                        !state->resource_count && nodes_file_is_sample();
+                                        (pacemaker->answered || pacemaker->missing) &&
+                                        state->node_count == 1 && !state->resource_count &&
+                                        nodes_file_is_sample();
     pacemaker->quorate = state->quorate == CLUSTER_YES && state->coordinator;
     if (!pacemaker->routine || pacemaker->stale || !pacemaker->result)
         pacemaker->last_change = clock_now();
@@ -159,7 +163,7 @@ static void forget(struct pacemaker *pacemaker)
 {
     lyd_free_all(pacemaker->result);
     pacemaker->result = NULL;
-    pacemaker->answered = false;
+    pacemaker->answered = pacemaker->missing = false;
     *pacemaker->reason = '\0';
 }
 
@@ -176,6 +180,7 @@ static void take_answer(struct pacemaker *pacemaker, const struct program_result
     if (!result->fault && !result->late && !result->status && !result->output.cut)
         pacemaker->result = document_parse(pacemaker->host->schema->ctx, result->output.text);
     pacemaker->answered = pacemaker->result || result->status == NOT_CONNECTED;
+    pacemaker->missing = result->fault == PROGRAM_NO_FILE && result->error == ENOENT;
     if (pacemaker->answered)
         pacemaker->host->answered = milliseconds_now();
     else

@@ -99,6 +99,7 @@ bool ipvs_director_open(struct ipvs_engine *engine)
     engine->absent = false;
     if (error)
         ipvs_engine_lost(engine, error);
+    engine->lacking = error == ENOENT;
     return error == 0;
 }
 

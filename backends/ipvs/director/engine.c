@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+#include "agent/steering/connection_sync.h"
 #include "agent/steering/serving.h"
 #include "agent/steering/ways.h"
 #include "backends/ipvs/director/announcer.h"
@@ -16,6 +18,7 @@
 #include "base/clock.h"
 #include "base/string_match.h"
 
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define RETRY_MS 5000
 #define PATIENCE_MS 250 /* doubles, up to the most */
 #define MOST_PATIENCE_MS 64000
@@ -152,7 +155,26 @@ void ipvs_engine_tell(struct ipvs_engine *engine)
         ipvs_directors_report(engine->directors, &observation);
 }
 
-/* The backend fares as its main director does; the others are told of by themselves. */
+bool ipvs_engine_is_used(const struct ipvs_engine *engine, const struct snapshot *running)
+{
+    const struct schema *schema = engine->backend->schema;
+    EACH_ENTRY(schema, running, SERVERS, entry)
+        if (!strcmp(ipvs_desired_director(entry->node), engine->name))
+            return true;
+    const struct director_setup setup = connection_sync_setup(schema, running, engine->name);
+    return setup.director || setup.keeper;
+}
+
+void ipvs_engine_tell_backend(struct ipvs_engine *engine)
+{
+    if (engine->path)
+        return;
+    if (engine->status.reason && ipvs_engine_is_used(engine, engine->directors->running))
+        backend_report_down(engine->backend, "%s", engine->status.reason);
+    else
+        backend_report_up(engine->backend);
+}
+
 void ipvs_engine_down(struct ipvs_engine *engine, const char *format, ...)
 {
     va_list args;
@@ -161,11 +183,11 @@ void ipvs_engine_down(struct ipvs_engine *engine, const char *format, ...)
     va_end(args);
     ipvs_engine_drop(engine);
     engine->patience_ms = PATIENCE_MS;
-    if (!engine->path)
-        backend_report_down(engine->backend, "%s", reason);
+    engine->lacking = false;
     if (set_status(engine, false, reason) && engine->path)
         log_warning(AREA_IPVS, "director %s is down: %s", engine->name, reason);
     ipvs_engine_tell(engine);
+    ipvs_engine_tell_backend(engine);
     if (!uv_is_active((uv_handle_t *)&engine->retry))
         uv_timer_start(&engine->retry, engine->again, RETRY_MS, RETRY_MS);
 }
@@ -191,8 +213,7 @@ void ipvs_engine_ready(struct ipvs_engine *engine)
     if (set_status(engine, true, NULL) && engine->path)
         log_notice(AREA_IPVS, "director %s is up in %s", engine->name, engine->path);
     ipvs_engine_tell(engine);
-    if (!engine->path)
-        backend_report_up(engine->backend);
+    ipvs_engine_tell_backend(engine);
 }
 
 /* -- Sockets that fail ------------------------------------------------------------------------- */

@@ -42,6 +42,7 @@ struct ipvs_engine {
     struct ipvs_socket *sock; /**< NULL while the engine is down. Owned. */
     struct namespace_id id;   /**< The namespace that the socket is in. */
     bool absent;  /**< The namespace does not exist at present, so there is nothing to change. */
+    bool lacking; /**< The engine is down since the kernel has no ip_vs, and so no table. */
     bool member;  /**< The engine is in the set of directors. */
     bool leaving; /**< A running transaction is removing the engine from the set. */
     /**
@@ -131,6 +132,15 @@ void ipvs_engine_doubt(struct ipvs_engine *engine);
 
 /** Set the status to up. Call it once the kernel matches the configuration. */
 void ipvs_engine_ready(struct ipvs_engine *engine);
+
+/** Return whether a configuration has settings or virtual servers for the director. Any thread. */
+bool ipvs_engine_is_used(const struct ipvs_engine *engine, const struct snapshot *running);
+
+/**
+ * Report the backend's status. The backend is down while the director "main" is down and in use.
+ * Does nothing for other directors, which have alarms of their own.
+ */
+void ipvs_engine_tell_backend(struct ipvs_engine *engine);
 
 /** Report a director's status. Does nothing for an engine that is not in the set of directors. */
 void ipvs_engine_tell(struct ipvs_engine *engine);

@@ -114,7 +114,7 @@ enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
 {
     struct ipvs_engine *engine = part->engine;
     clear_plan(part);
-    part->absent = !engine->sock && engine->absent;
+    part->absent = !engine->sock && (engine->absent || (engine->lacking && !part->after_count));
     part->generation = engine->generation;
     part->steering = steering_generation(engine->backend->agent);
     enum outcome outcome = desire(part, err);

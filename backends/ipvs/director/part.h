@@ -32,7 +32,7 @@ struct ipvs_part {
     struct director_setup director_before; /**< The old configuration, if it used this engine. */
     struct director_setup director_after;  /**< The new one, if it will use this engine. */
 
-    bool absent; /**< The namespace does not exist, so there is nothing to do. */
+    bool absent; /**< Nothing is to do: there is no namespace, or no ip_vs to delete from. */
     /** The IPVS services that the changed virtual servers need after the commit. */
     struct ipvs_table desired;
     /**
