@@ -49,6 +49,18 @@ function(noria_path name debian)
   set(${name} "${${name}}" PARENT_SCOPE)
 endfunction()
 
+# Install a script of integrations/resource-agents. Its line NORIA_NAME="VALUE" gets the value of
+# that setting. The source has Debian's value, so the script also runs from the source tree.
+function(noria_install_agent script folder name)
+  set(source ${CMAKE_SOURCE_DIR}/integrations/resource-agents/${script})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
+  file(READ ${source} text)
+  string(REGEX REPLACE "\n(NORIA_[A-Z_]+)( ?= ?)\"[^\"]*\"" "\n\\1\\2\"@\\1@\"" text "${text}")
+  string(CONFIGURE "${text}" text @ONLY)
+  file(WRITE ${CMAKE_BINARY_DIR}/resource-agents/${script} "${text}")
+  install(PROGRAMS ${CMAKE_BINARY_DIR}/resource-agents/${script} DESTINATION ${folder} RENAME ${name})
+endfunction()
+
 # The file with the certificates of all authorities that the system trusts.
 noria_path(NORIA_AUTHORITIES /etc/ssl/certs/ca-certificates.crt
   /etc/ssl/ca-bundle.pem /etc/pki/tls/certs/ca-bundle.crt)
@@ -60,6 +72,10 @@ noria_path(NORIA_SYSTEMD_UNITS /usr/lib/systemd/system)
 noria_path(NORIA_OCF_ROOT /usr/lib/ocf)
 noria_path(NORIA_PACEMAKER_SCHEMAS /usr/share/pacemaker)
 noria_path(NORIA_SBD_OPTIONS_FILE /etc/default/sbd /etc/sysconfig/sbd)
+noria_path(NORIA_DRBD_SCRIPTS /usr/lib/drbd)
+
+# The program that takes a service's name and an action, whatever the init system is.
+noria_setting(NORIA_SERVICE_PROGRAM service service)
 
 # Where Noria's own resource agents are installed. A root in /usr follows the prefix.
 string(REGEX REPLACE "^/usr/lib/" "lib/" ocf_destination ${NORIA_OCF_ROOT})

@@ -63,8 +63,6 @@ endforeach()
 
 # Where pacemaker and Heartbeat look for agents. The name by which it is called is the agent's.
 foreach(agent virtual-server vrrp)
-  install(PROGRAMS integrations/resource-agents/agent.py DESTINATION ${ocf_destination}/resource.d/noria
-    RENAME ${agent})
+  noria_install_agent(agent.py ${ocf_destination}/resource.d/noria ${agent})
 endforeach()
-install(PROGRAMS integrations/resource-agents/heartbeat DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/ha.d/resource.d
-  RENAME noria)
+noria_install_agent(heartbeat ${CMAKE_INSTALL_FULL_SYSCONFDIR}/ha.d/resource.d noria)

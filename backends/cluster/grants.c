@@ -8,7 +8,7 @@
 static const struct granted_program programs[] = {
     /* Services */
     {.name = "install"},
-    {.name = "service"},
+    {.name = NORIA_SERVICE_PROGRAM},
     {.name = "systemctl"},
     /* corosync and pacemaker */
     {.name = "cibadmin"},

@@ -3,5 +3,5 @@ if(NOT NORIA_VOLUME)
   return()
 endif()
 
-install(PROGRAMS integrations/resource-agents/agent.py DESTINATION ${ocf_destination}/resource.d/noria RENAME volume)
-install(PROGRAMS integrations/resource-agents/drbd_handler.py DESTINATION lib/ocf/lib/noria RENAME drbd-handler)
+noria_install_agent(agent.py ${ocf_destination}/resource.d/noria volume)
+noria_install_agent(drbd_handler.py lib/ocf/lib/noria drbd-handler)

@@ -30,7 +30,7 @@ BASE = "urn:ietf:params:xml:ns:netconf:base:1.0"
 YANG = "urn:ietf:params:xml:ns:yang:1"
 END = b"]]>]]>"
 SOCKET = "/run/noria/netconf.sock"
-HANDLER = "/usr/lib/ocf/lib/noria/drbd-handler"
+NORIA_DRBD_HANDLER = "/usr/lib/ocf/lib/noria/drbd-handler"  # set by dist/distribution.cmake
 BEGUN = time.monotonic()
 
 # What ends by itself: another session holds a lock, a peer is still primary.
@@ -376,7 +376,7 @@ class Volume:
                 and set(self.values("volume/peer/replication-state")) == {"Established"}
                 and f'"drbd-fence-by-handler-{self.name}-' in
                 run_tool("cibadmin", "--query", "--scope", "constraints")):
-            run_tool("env", f"DRBD_RESOURCE={self.name}", HANDLER, "unfence-peer",
+            run_tool("env", f"DRBD_RESOURCE={self.name}", NORIA_DRBD_HANDLER, "unfence-peer",
                      "--unfence-only-if-owner-match", "--flock-required", "--flock-timeout", "0")
 
     def monitor(self, judges: bool) -> int:

@@ -15,6 +15,7 @@ import sys
 import syslog
 import xml.etree.ElementTree as ElementTree
 
+NORIA_DRBD_SCRIPTS = "/usr/lib/drbd"  # set by dist/distribution.cmake
 CIB_SECONDS = 60
 TRUE = ("true", "yes", "y", "on", "1")
 
@@ -74,7 +75,7 @@ def main() -> None:
             ["cibadmin", "--query", "--local", "--scope", "resources"], timeout=CIB_SECONDS)
         options = find_options(ElementTree.fromstring(resources), volume)
         is_8 = pathlib.Path("/proc/drbd").read_bytes().startswith(b"version: 8.")
-        script = f"/usr/lib/drbd/crm-{sys.argv[1]}{'' if is_8 else '.9'}.sh"
+        script = f"{NORIA_DRBD_SCRIPTS}/crm-{sys.argv[1]}{'' if is_8 else '.9'}.sh"
         os.stat(script)  # the message of bash would not reach the log
         os.execvp("bash", ["bash", "-c", WITH_STATES_AS_WORDS, script, *options, *sys.argv[2:]])
     except (OSError, subprocess.SubprocessError, ElementTree.ParseError, LookupError) as error:

@@ -126,6 +126,8 @@ def test_the_modules_that_the_build_asks_for_are_enough(tmp_path):
     ('open("/etc/default/sanlock")', "the path /etc/default/sanlock"),
     ('"/usr/"\n"share/yuma"', "the path /usr/share/yuma"),
     ("c == '\"' ? \"dpkg-query\" : 0", "the program dpkg-query"),
+    ('char *stop[] = {"service", name, "stop"}', "the program service"),
+    ('"service %s status"', "the program service"),
     ('"Install "\n"drbd-utils."', "the package drbd-utils"),
     ('{.package = "libnew1"}', "the package libnew1"),
     ('{"libnew.so.1", "libnew1"}', "the package libnew1"),
@@ -137,6 +139,14 @@ def test_the_check_of_the_source_finds_a_distributions_names(tmp_path, code, fau
     done = run(SOURCE / "tests/portable/source", tmp_path)
     assert done.returncode == (1 if fault else 0)
     assert not fault or done.stdout.startswith(f"agent/new.c:2: {fault} belongs in dist/")
+
+
+def test_the_check_of_the_source_reads_the_resource_agents(tmp_path):
+    script = tmp_path / "integrations/resource-agents/new"
+    script.parent.mkdir(parents=True)
+    script.write_text('NORIA_OCF_ROOT="/usr/lib/ocf"\ncd /usr/lib/drbd\n')
+    assert run(SOURCE / "tests/portable/source", tmp_path).stdout.startswith(
+        "integrations/resource-agents/new:2: the path /usr/lib/drbd belongs in dist/")
 
 
 def test_the_old_kernel_lacks_the_calls_after_5_14():

@@ -23,7 +23,8 @@ static const struct {
 } classes[] = {
     {"ocf", OCF "/%s", "\"$agent\" monitor", "\"$agent\" \"$1\""},
     {"lsb", "/etc/init.d/%s", "\"$agent\" status", "\"$agent\" \"$1\""},
-    {"service", "%s", "service \"$agent\" status", "service \"$agent\" \"$1\""},
+    {"service", "%s", NORIA_SERVICE_PROGRAM " \"$agent\" status",
+     NORIA_SERVICE_PROGRAM " \"$agent\" \"$1\""},
     {"systemd", "%s", "systemctl is-active --quiet \"$agent\"", "systemctl \"$1\" \"$agent\""},
 };
 

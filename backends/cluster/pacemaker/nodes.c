@@ -24,6 +24,7 @@
 #include "base/file.h"
 #include "base/string_match.h"
 #include "base/text.h"
+#include "distribution.h"
 
 #define FOLDER NODES_FOLDER
 #define FILE_NAME NODES_CONF
@@ -467,7 +468,7 @@ static void run(struct nodes *nodes, enum stage stage)
     char *reload[] = {"corosync-cfgtool", "-R", NULL};
     char *end_waiting[] = {"corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1", NULL};
     char *enable[] = {"systemctl", "enable", "corosync.service", "pacemaker.service", NULL};
-    char *device[] = {"service", "corosync-qdevice", (char *)nodes->device, NULL};
+    char *device[] = {NORIA_SERVICE_PROGRAM, "corosync-qdevice", (char *)nodes->device, NULL};
     /* The device's daemon ends with corosync, so it also has to start with corosync. */
     char *tie[] = {"systemctl", "add-wants", "corosync.service", "corosync-qdevice.service", NULL};
     char *untie[] = {"systemctl", "disable", "corosync-qdevice.service", NULL};
