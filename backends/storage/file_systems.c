@@ -200,7 +200,8 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
      * A remount keeps the flags that it does not name, so list the default flags first to reset
      * them.
      */
-    command_format(&tool, "%s%s%s", again ? "remount,rw,suid,dev,exec,async,diratime," : "",
+    command_format(&tool, "%s%s%s",
+                   again ? "remount,rw,suid,dev,exec,async,diratime,nolazytime," : "",
                    again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
                    *volume->options ? volume->options : "defaults");
     command_add(&tool, device, volume->mount_point);

@@ -245,7 +245,10 @@ static void note_size(struct storage *storage, const struct storage_part *part,
         storage_report_put(storage, next);
 }
 
-/* Extend a volume. It is not an error if another node has already extended it. */
+/*
+ * Extend a volume. It is not an error if another node has already extended it. LVM 2.03.16 and
+ * later versions have different words for that.
+ */
 static bool extend_volume(struct storage *storage, const struct storage_part *part,
                           const struct storage_step *step, char text[512])
 {
@@ -254,7 +257,8 @@ static bool extend_volume(struct storage *storage, const struct storage_part *pa
     command_add(&tool, "--extents");
     command_format(&tool, "%" PRIu64, step->extents);
     command_format(&tool, "%s/%s", part->wide.name, step->volume->name);
-    if (!do_it(storage, &tool, text) && !strstr(text, "matches existing size"))
+    if (!do_it(storage, &tool, text) && !strstr(text, "matches existing size") &&
+        !strstr(text, "No size change"))
         return false;
     note_size(storage, part, step);
     return true;

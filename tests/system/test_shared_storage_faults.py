@@ -231,6 +231,19 @@ def test_a_commit_can_be_repeated_after_a_crash(node, tmp_path):
     assert node.mounted("/mnt/data") == "ext4"
 
 
+def test_the_errors_of_the_installed_lvm_are_understood(node, tmp_path, monkeypatch):
+    """lvextend runs twice, as if another node had been quicker. Then a report fails."""
+    tools = weaken("lvextend", tmp_path, monkeypatch)
+    (tools / "lvextend").write_text('#!/bin/sh\n/sbin/lvextend "$@"\nexec /sbin/lvextend "$@"\n',
+                                    encoding="ascii")
+    node.start()
+    assert node.set(storage(group([node.disk("disk", SIZE)], logical("raw", 8)))) == ""
+    assert node.set(storage(group([], logical("raw", 12)))) == ""
+    (tools / "lvm").write_text('#!/bin/sh\nexec /sbin/lvm "$@" absent\n', encoding="ascii")
+    (tools / "lvm").chmod(0o755)
+    assert "Cannot process volume group" in node.refusal(storage(group([], logical("more", 8))))
+
+
 def test_a_tool_that_hangs_is_ended_and_nothing_is_guessed(node, tmp_path, monkeypatch):
     tools = tmp_path / "tools"
     tools.mkdir()

@@ -151,7 +151,7 @@ def test_mount_options_that_go_away_end(node, disk):
 
     commit(node, ext4(), disks=[disk])
     before = options()
-    with trial(node, group([], ext4(options="<options>noatime,nosuid</options>"))):
+    with trial(node, group([], ext4(options="<options>noatime,nosuid,lazytime</options>"))):
         assert options() - before >= {"nosuid"} and "relatime" not in "".join(options())
     assert options() == before
 

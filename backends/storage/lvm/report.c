@@ -14,6 +14,8 @@ const char *const lvm_report_options[] = {
     "--shared", /* Without it, LVM hides shared groups unless lvm.conf sets use_lvmlockd. */
     "--reportformat",
     "json",
+    "--config", /* Without it, LVM 2.03.26 moves its errors from stderr into the report. */
+    "log/report_command_log=0",
     "--units",
     "b",
     "--nosuffix",
