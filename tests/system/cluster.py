@@ -47,7 +47,9 @@ NODE = """  node {{
     ring1_addr: 10.98.1.{number}
   }}"""
 
-CIB = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="1"
+# The schema that a new cluster gets.
+SCHEMA = "4.0" if os.path.exists("/usr/share/pacemaker/pacemaker-4.0.rng") else "3.9"
+CIB = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-{schema}" admin_epoch="0" epoch="1"
  num_updates="0"><configuration><crm_config><cluster_property_set id="options">
 <nvpair id="deadtime" name="dc-deadtime" value="2s"/>
 <nvpair id="stonith" name="stonith-enabled" value="{fencing}"/>
@@ -129,7 +131,8 @@ class Cluster:
         for node in self.nodes if start else []:
             (node.folder / "etc" / "corosync.conf").write_text(text)
             cib = node.folder / "pacemaker" / "cib" / "cib.xml"
-            cib.write_text(CIB.format(fencing="true" if fencing else "false", resources=resources))
+            cib.write_text(CIB.format(fencing="true" if fencing else "false", resources=resources,
+                                      schema=SCHEMA))
             cib.chmod(0o600)
             shutil.chown(cib, "hacluster", "haclient")
             node.start()

@@ -300,7 +300,7 @@ def test_drift_of_the_cluster_is_told_when_it_happens(cluster, agent):
 
 def test_a_resource_of_the_cluster_whose_agent_is_not_installed_has_failed(agent):
     commit(agent, resource("typo", "<provider>pacemaker</provider><type>Dumy</type>"))
-    wait_for(lambda: "not installed" in noria(agent, "alarms").out, "the alarm")
+    wait_for(lambda: "not installed" in noria(agent, "alarms").out.lower(), "the alarm")
     shown = noria(agent, "cluster")
     assert shown.status and "stopped, failed" in shown.out
 

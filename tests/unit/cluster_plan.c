@@ -5,9 +5,11 @@
 #include "tests/unit/given_cib.h"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include "backends/cluster/pacemaker/cib_value.h"
 #include "base/file.h"
+#include "distribution.h"
 
 static void values_are_found_by_their_names(void **unused)
 {
@@ -267,6 +269,37 @@ static void taking_back_restores_the_values_of_others(void **unused)
     }
 }
 
+#define NODE_RULE(NAME, MORE)                                                                      \
+    ENTRY("rule", NAME,                                                                            \
+          MORE ENTRY("expression", NAME "-e",                                                      \
+                     "<attribute>a</attribute><operation>defined</operation>"))
+
+static void settings_of_another_version_are_refused(void **unused)
+{
+    const char *policy = VALUE("option", "no-quorum-policy", "fence");
+    const char *renamed = VALUE("option", "fencing-watchdog-timeout", "70s");
+    begin((struct given){.options = PAIR("v", "dc-version", "2.1.5-a3f44794f94")}, "");
+    assert_refuses(policy, "Pacemaker 2.1.5 would ignore");
+    begin((struct given){.options = PAIR("v", "dc-version", "3.0.0-3.0.0")}, "");
+    assert_commits(policy);
+    assert_refuses(renamed, "its earlier name");
+    assert_refuses(ENTRY("bundle", "box", "<rkt><image>web</image></rkt>"), "Use podman");
+    begin((struct given){.options = PAIR("v", "dc-version", "3.0.10-1")}, "");
+    assert_commits(renamed);
+}
+
+static void what_the_schema_4_has_dropped_is_explained(void **unused)
+{
+    if (access(NORIA_PACEMAKER_SCHEMAS "/pacemaker-4.0.rng", R_OK))
+        skip();
+    begin((struct given){.version = "4.0"}, "");
+    assert_commits(WEB("") ENTRY("location", "l",
+                                 "<resource>web</resource>" NODE_RULE("r", "<score>1</score>")));
+    assert_refuses(ENTRY("location", "l", NODE_RULE("s", "<score>2</score>")),
+                   "one rule in a location");
+    assert_refuses(VALUE("option", "stonith-action", "poweroff"), "has dropped");
+}
+
 static void typos_that_pacemaker_would_ignore_are_refused(void **unused)
 {
     begin(
@@ -365,6 +398,8 @@ int main(int argument_count, char **arguments)
         TEST(taking_back_starts_nothing_that_others_had_deleted),
         TEST(only_values_change_without_a_base),
         TEST(taking_back_restores_the_values_of_others),
+        TEST(settings_of_another_version_are_refused),
+        TEST(what_the_schema_4_has_dropped_is_explained),
         TEST(typos_that_pacemaker_would_ignore_are_refused),
         TEST(drift_names_the_setting_and_no_order),
         TEST(times_are_read_as_pacemaker_reads_them),

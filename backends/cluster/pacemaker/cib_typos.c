@@ -12,6 +12,12 @@
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "base/string_match.h"
+
+/* The names that pacemaker 3.0.2 has given to the options of fencing. */
+#define RENAMED_OPTIONS                                                                            \
+    "fencing-enabled, fencing-action, fencing-reaction, fencing-timeout, fencing-max-attempts, "   \
+    "fencing-watchdog-timeout"
 
 /* A group of options that accept the same values. Both strings are lists separated by ", ". */
 struct options {
@@ -118,6 +124,33 @@ static enum outcome check_pair(const xmlNode *pair, struct error *err)
                   *of ? " of " : "", of, options->takes ? "" : "one of: ", options->values);
 }
 
+/* Return what this version of pacemaker would ignore in an element, and what to do; or NULL. */
+static const char *find_ignored(const xmlNode *element, const char *version)
+{
+    if (strverscmp(version, "3") >= 0 && xml_is(element, "rkt"))
+        return "a bundle of rkt. Use podman or docker";
+    if (!xml_is(element, "nvpair") || options_in(element->parent) != of_cluster)
+        return NULL;
+    const char *name = cib_pair_name(element);
+    if (strverscmp(version, "2.1.9") < 0 && !strcmp(name, "no-quorum-policy") &&
+        same_string(cib_pair_value(element), "fence"))
+        return "the no-quorum-policy 'fence'. Use 'suicide'";
+    if (strverscmp(version, "3.0.2") < 0 && is_listed(name, RENAMED_OPTIONS))
+        return "an option 'fencing-...'. Use its earlier name, 'stonith-...' or 'fence-reaction'";
+    return NULL;
+}
+
+/* The coordinator's version counts, because the node with the oldest version is elected. */
+static enum outcome check_version(const struct cib *cib, const xmlNode *element, struct error *err)
+{
+    const char *version = cib_option(xml_find(cib->configuration, "crm_config"), "dc-version");
+    const char *ignored = version ? find_ignored(element, version) : NULL;
+    if (!ignored)
+        return DONE;
+    return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP, "Pacemaker %.*s would ignore %s.",
+                  (int)strcspn(version, "-"), version, ignored);
+}
+
 /*
  * Return whether a resource below 'parent' creates a node with this name: a remote node, a guest
  * node or a bundle's node.
@@ -162,6 +195,8 @@ static enum outcome check_element(const struct cib *cib, struct entry_list nodes
                       "The %s %s names the node %s, which the cluster does not have.",
                       is_level ? "fencing-level" : "location", xml_value_or(element, "id", ""),
                       node);
+    if (check_version(cib, element, err) != DONE)
+        return REFUSED;
     if (xml_is(element, "nvpair"))
         return check_pair(element, err);
     CIB_EACH(child, element)

@@ -1,7 +1,7 @@
 /*
  * Detects mistakes that pacemaker's schema accepts and that pacemaker then ignores: an invalid
- * value for one of its options, or the name of a node that does not exist. Only the elements that a
- * change has touched are checked. Use each CIB on one thread only.
+ * value for one of its options, a setting of another version, or the name of a node that does not
+ * exist. Only the elements that a change has touched are checked. Use each CIB on one thread only.
  */
 #ifndef NORIA_CLUSTER_PACEMAKER_CIB_TYPOS_H
 #define NORIA_CLUSTER_PACEMAKER_CIB_TYPOS_H

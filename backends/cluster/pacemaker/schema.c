@@ -230,19 +230,30 @@ enum outcome cib_check(const struct change_set *changes, struct error *err)
     return outcome;
 }
 
+/* Return advice on an element that the cluster's schema refuses, with a leading blank, or "". */
+static const char *advise(const struct cib *cib, const xmlNode *element)
+{
+    char message[MESSAGE_SIZE];
+    check_element(find_widest(), element, message);
+    if (*message || !find_widest())
+        return "";
+    if (cib->version < find_widest())
+        return " A newer one allows it; upgrade by: cibadmin --upgrade --force";
+    if (xml_is(element, "rsc_location"))
+        return " Pacemaker 3 takes one rule in a location: give each rule a location of its own.";
+    return " Pacemaker 3 has dropped a setting that is used there: remove that setting.";
+}
+
 static enum outcome check_touched(const struct cib *cib, const xmlNode *element, struct error *err)
 {
-    char message[MESSAGE_SIZE], newer[MESSAGE_SIZE] = "no";
+    char message[MESSAGE_SIZE];
     check_element(cib->version, element, message);
     if (!*message)
         return DONE;
-    if (cib->version < find_widest())
-        check_element(find_widest(), element, newer);
     return refuse(err, TAG_INVALID_VALUE, CLUSTER_TOP,
                   "The cluster's schema, pacemaker-%u.%u, refuses the %s %s: %s.%s",
                   cib->version / 1000, cib->version % 1000, element->name,
-                  xml_value_or(element, "id", ""), message,
-                  *newer ? "" : " A newer one allows it; upgrade by: cibadmin --upgrade --force");
+                  xml_value_or(element, "id", ""), message, advise(cib, element));
 }
 
 enum outcome cib_check_touched(const struct cib *cib, struct error *err)
