@@ -65,20 +65,21 @@ static bool is_of_outer(const struct builder *builder, const char *keyword)
     return false;
 }
 
+void keepalived_report_unknown(struct import *import, const struct statement *statement,
+                               const struct statement *block)
+{
+    import_left(import, statement->place,
+                "%s: the import knows no such keyword%s%s, and leaves it out; " KEEPALIVED_MAY_OBEY,
+                statement->words[0], block ? " in " : "", block ? block->words[0] : "");
+}
+
 static void pass_over(struct builder *builder, const struct statement *statement)
 {
     const struct statement *block = builder->levels[builder->depth].opener;
     if (follows_from_earlier(builder) || (builder->continued.file == statement->place.file &&
                                           builder->continued.line >= statement->place.line))
         return;
-    if (!block)
-        import_same(builder->import, statement->place,
-                    "%s: keepalived 2.2.7 has no such keyword, and ignores it",
-                    statement->words[0]);
-    else
-        import_same(builder->import, statement->place,
-                    "%s: keepalived 2.2.7 has no such keyword in %s, and ignores it",
-                    statement->words[0], block->words[0]);
+    keepalived_report_unknown(builder->import, statement, block);
 }
 
 static void add_statement(struct builder *builder, struct statement *statement)
@@ -112,13 +113,13 @@ static void pass_over_brace(struct builder *builder, struct place place, const c
                     "part of that block",
                     keyword, block->words[0], block->place.line);
     else if (!follows_from_earlier(builder) && block)
-        import_same(builder->import, place,
-                    "%s: keepalived 2.2.7 has no such block in %s; the next '}' therefore ends %s, "
-                    "whose remaining lines are ignored",
+        import_left(builder->import, place,
+                    "%s: the import knows no such block in %s; the next '}' therefore ends %s, "
+                    "whose remaining lines are left out; " KEEPALIVED_MAY_OBEY,
                     keyword ? keyword : "{", block->words[0], block->words[0]);
     else if (!follows_from_earlier(builder))
-        import_same(builder->import, place,
-                    "%s: keepalived 2.2.7 has no such block, and ignores its content",
+        import_left(builder->import, place,
+                    "%s: the import knows no such block, and leaves it out; " KEEPALIVED_MAY_OBEY,
                     keyword ? keyword : "{");
     if (outer && !builder->lost)
         builder->lost = builder->depth;

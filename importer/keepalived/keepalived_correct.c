@@ -79,7 +79,11 @@ static bool correct_number(struct import *import, struct statement *statement)
     }
     if (!value && rule->at_least_one)
         value = 1;
-    if (*end || value != read)
+    if (rule->wider && (read > rule->max || (*end == '.' && strtod(given, NULL) != (double)value)))
+        import_left(import, statement->place,
+                    "%s %s: Noria takes %" PRId64 " instead; your keepalived may obey the value",
+                    statement->words[0], statement->words[1], value);
+    else if (*end || value != read)
         import_same(import, statement->place, "%s %s: keepalived reads it as %" PRId64,
                     statement->words[0], statement->words[1], value);
     set_number(statement, value);
@@ -167,12 +171,18 @@ static bool correct_switch(struct import *import, struct statement *statement)
     return on || off || replace(import, statement, "true or false");
 }
 
-/* Correct a keyword that takes no value. keepalived ignores whatever follows it, even 'off'. */
+/* Correct a keyword that takes no value. For most of them, keepalived ignores even 'off'. */
 static void correct_flag(struct import *import, struct statement *statement)
 {
     AUTO_FREE char *off =
         statement->count > 1 ? find_word("false off no 0", statement->words[1], true) : NULL;
-    if (off)
+    if (off && statement->rule->wider)
+        import_left(
+            import, statement->place,
+            "%s %s: keepalived 2.3 obeys the value, but 2.2.7 and the import turn the setting "
+            "on; to keep it off, remove the line and import again",
+            statement->words[0], statement->words[1]);
+    else if (off)
         import_same(import, statement->place,
                     "%s %s: keepalived ignores the value, so the setting is on",
                     statement->words[0], statement->words[1]);
@@ -362,6 +372,12 @@ static bool correct_command(struct import *import, struct statement *statement)
 {
     bool taken = correct_quoted(import, statement) && correct_user(import, statement) &&
                  complete_command(import, statement);
+    if (taken && statement->line && strchr(statement->line, '\\'))
+        import_left(
+            import, statement->place,
+            "%s: keepalived resolves backslashes once since 2.3.2, but older versions and the "
+            "import do so twice; check the command in the result",
+            statement->words[0]);
     if (!taken && statement->rule->consequence)
         statement_cut(statement, 1);
     return taken || statement->rule->consequence;

@@ -80,11 +80,11 @@ static bool collect_members(struct import *import, void *const *instances, struc
 }
 
 /*
- * Report and remove the statements of a vrrp_sync_group that do not begin with a keyword. A single
- * word is taken for an instance name that is misplaced outside the 'group' block.
+ * Report and remove the statements of a vrrp_sync_group that do not begin with a keyword. These
+ * include the names of instances that are misplaced outside the 'group' block.
  * @return Whether there were any misplaced instance names.
  */
-static bool pass_over(struct import *import, struct statement *group)
+static bool pass_over(struct import *import, void *const *instances, struct statement *group)
 {
     bool told = false;
     for (struct statement **at = &group->child; *at;) {
@@ -93,12 +93,9 @@ static bool pass_over(struct import *import, struct statement *group)
             at = &now->next;
             continue;
         }
-        bool name = now->count == 1;
+        bool name = find(instances, now->words[0]);
         if (!name)
-            import_same(
-                import, now->place,
-                "%s: keepalived 2.2.7 has no such keyword in vrrp_sync_group, and ignores it",
-                now->words[0]);
+            keepalived_report_unknown(import, now, group);
         else if (!told)
             import_same(import, now->place,
                         "%s: keepalived ignores instances outside a block 'group { ... }', and a "
@@ -166,7 +163,7 @@ void correct_groups(struct import *import, struct statement **all)
     for (struct statement **at = all; *at;) {
         struct statement *now = *at;
         bool group = !strcmp(now->words[0], "vrrp_sync_group");
-        bool told = group && pass_over(import, now);
+        bool told = group && pass_over(import, &instances, now);
         if (!group || collect_members(import, &instances, now)) {
             at = &now->next;
             continue;

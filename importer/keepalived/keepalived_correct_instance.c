@@ -399,6 +399,24 @@ static void correct_tracked_interfaces(const struct instance *instance)
             }
 }
 
+/*
+ * Remove the options that keepalived 2.3 has for use_vmac and use_ipvlan. They would be taken for
+ * the interface's name.
+ */
+static void correct_link_options(const struct instance *instance, const char *keyword)
+{
+    struct statement *line = (struct statement *)get(instance, keyword);
+    if (!line)
+        return;
+    if (statement_remove(line, "group", 1))
+        import_left(instance->import, line->place, "%s: Noria has no option group", keyword);
+    if (statement_remove(line, "netlink_notify_msg", 0))
+        import_left(instance->import, line->place, "%s: Noria has no option netlink_notify_msg",
+                    keyword);
+    if (statement_value(line, "name"))
+        statement_remove(line, "name", 0);
+}
+
 static bool names_ipv4_address(const struct statement *line)
 {
     for (size_t i = 1; i < line->count; i++)
@@ -420,7 +438,7 @@ static const char *lack_of(const struct instance *instance)
     if (!get(instance, "interface"))
         return "it lacks its interface, without which keepalived does not start";
     if (!has_lines(instance, "virtual_ipaddress") && (instance->strict || !instance->version_2))
-        return "it lacks virtual_ipaddress, without which keepalived starts with version 2 alone";
+        return "it lacks virtual_ipaddress, which Noria needs with version 3 and in strict mode";
     const struct statement *ipvlan = get(instance, "use_ipvlan");
     if (ipvlan && !instance->ipv6 && !names_ipv4_address(ipvlan))
         return "use_ipvlan lacks its address, without which keepalived stays in its fault state";
@@ -447,6 +465,8 @@ static bool correct_instance(struct instance *instance, const struct statement *
         return false; /* the invalid ID has already been reported */
     correct_families(instance);
     set_version(instance, all);
+    correct_link_options(instance, "use_vmac");
+    correct_link_options(instance, "use_ipvlan");
     const char *lack = lack_of(instance);
     if (lack) {
         import_left(instance->import, instance->statement->place, "vrrp_instance %s: %s",

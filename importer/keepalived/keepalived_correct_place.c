@@ -118,8 +118,14 @@ static bool correct_address(struct import *import, struct statement *line)
             i += count;
             continue;
         }
-        import_same(import, line->place, "%s: %s; keepalived ignores %s", line->words[0],
-                    word ? "only IPv4 has it" : "an address has no such option", line->words[i]);
+        if (word)
+            import_same(import, line->place, "%s: only IPv4 has it; keepalived ignores %s",
+                        line->words[0], word->name);
+        else
+            import_left(
+                import, line->place,
+                "%s: the import knows no option %s, and leaves it out; " KEEPALIVED_MAY_OBEY,
+                line->words[0], line->words[i]);
         statement_remove_at(line, i, count);
     }
     correct_options(import, line);

@@ -1,5 +1,6 @@
 /*
- * The keywords of keepalived.conf(5), as version 2.2.7 reads them.
+ * The keywords of keepalived.conf(5) that versions 2.2.7 to 2.3.4 have in common. The import
+ * reports any other keyword as a difference.
  */
 #include "importer/keepalived/keepalived_grammar.h"
 
@@ -89,30 +90,31 @@ static const struct rule bfd[] = {
 
 #define SCHEDULERS "rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos"
 
-static const struct rule real[] = {TIMES,
-                                   {"weight", RULE_NUMBER, 0, 65535, .clamped = true},
-                                   {"lvs_method", RULE_ANY},
+static const struct rule real[] = {
+    TIMES,
+    {"weight", RULE_NUMBER, 0, 65535, .clamped = true, .wider = true},
+    {"lvs_method", RULE_ANY},
 
-                                   {"uthreshold", RULE_NUMBER, 0, UINT32_MAX},
-                                   {"lthreshold", RULE_NUMBER, 0, UINT32_MAX},
-                                   {"inhibit_on_failure", RULE_SWITCH},
-                                   {"notify_up", RULE_COMMAND, .first = true},
-                                   {"notify_down", RULE_COMMAND, .first = true},
-                                   {"alpha", RULE_SWITCH},
-                                   {"smtp_alert", RULE_SWITCH},
-                                   {"virtualhost", RULE_ANY},
-                                   {"snmp_name", RULE_ANY},
-                                   {"TCP_CHECK", RULE_BLOCK, .block = tcp},
-                                   {"HTTP_GET", RULE_BLOCK, .block = web},
-                                   {"SSL_GET", RULE_BLOCK, .block = web},
-                                   {"SMTP_CHECK", RULE_BLOCK, .block = smtp},
-                                   {"DNS_CHECK", RULE_BLOCK, .block = dns},
-                                   {"MISC_CHECK", RULE_BLOCK, .block = misc},
-                                   {"UDP_CHECK", RULE_BLOCK, .block = udp},
-                                   {"PING_CHECK", RULE_BLOCK, .block = tcp},
-                                   {"BFD_CHECK", RULE_BLOCK, .block = bfd},
-                                   {"FILE_CHECK", RULE_BLOCK, .block = file},
-                                   {NULL}};
+    {"uthreshold", RULE_NUMBER, 0, UINT32_MAX},
+    {"lthreshold", RULE_NUMBER, 0, UINT32_MAX},
+    {"inhibit_on_failure", RULE_SWITCH},
+    {"notify_up", RULE_COMMAND, .first = true},
+    {"notify_down", RULE_COMMAND, .first = true},
+    {"alpha", RULE_SWITCH},
+    {"smtp_alert", RULE_SWITCH},
+    {"virtualhost", RULE_ANY},
+    {"snmp_name", RULE_ANY},
+    {"TCP_CHECK", RULE_BLOCK, .block = tcp},
+    {"HTTP_GET", RULE_BLOCK, .block = web},
+    {"SSL_GET", RULE_BLOCK, .block = web},
+    {"SMTP_CHECK", RULE_BLOCK, .block = smtp},
+    {"DNS_CHECK", RULE_BLOCK, .block = dns},
+    {"MISC_CHECK", RULE_BLOCK, .block = misc},
+    {"UDP_CHECK", RULE_BLOCK, .block = udp},
+    {"PING_CHECK", RULE_BLOCK, .block = tcp},
+    {"BFD_CHECK", RULE_BLOCK, .block = bfd},
+    {"FILE_CHECK", RULE_BLOCK, .block = file},
+    {NULL}};
 
 static const struct rule server[] = {
     TIMES,
@@ -145,7 +147,7 @@ static const struct rule server[] = {
     {"quorum_down", RULE_COMMAND, .first = true},
     {"quorum", RULE_NUMBER, 1, UINT32_MAX, .otherwise = "1"},
     {"hysteresis", RULE_NUMBER, 0, UINT32_MAX},
-    {"weight", RULE_NUMBER, 1, 65535, .clamped = true},
+    {"weight", RULE_NUMBER, 1, 65535, .clamped = true, .wider = true},
     {"sorry_server", RULE_ANY},
     {"sorry_server_inhibit", RULE_FLAG},
     {"sorry_server_lvs_method", RULE_ANY},
@@ -250,8 +252,8 @@ static const struct rule instance[] = {
 
 static const struct rule script[] = {
     {"script", RULE_COMMAND, .consequence = "no instance tracks it"},
-    {"interval", RULE_NUMBER, 0, 4294, .at_least_one = true},
-    {"timeout", RULE_NUMBER, 0, 4294, .at_least_one = true},
+    {"interval", RULE_NUMBER, 0, 4294, .at_least_one = true, .wider = true},
+    {"timeout", RULE_NUMBER, 0, 4294, .at_least_one = true, .wider = true},
     {"weight", RULE_NUMBER, -253, 253, .clamped = true},
     {"rise", RULE_NUMBER, 1, INT32_MAX, .otherwise = "1"},
     {"fall", RULE_NUMBER, 1, INT32_MAX, .otherwise = "1"},
@@ -391,8 +393,8 @@ static const struct rule settings[] = {
     {"nftables_ifindex", RULE_FLAG},
     {"nftables_counters", RULE_FLAG},
     {"vrrp_check_unicast_src", RULE_FLAG},
-    {"vrrp_skip_check_adv_addr", RULE_FLAG},
-    {"vrrp_strict", RULE_FLAG},
+    {"vrrp_skip_check_adv_addr", RULE_FLAG, .wider = true},
+    {"vrrp_strict", RULE_FLAG, .wider = true},
     {"vrrp_no_swap", RULE_FLAG},
     {"checker_no_swap", RULE_FLAG},
     {"bfd_no_swap", RULE_FLAG},

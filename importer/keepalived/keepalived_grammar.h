@@ -50,6 +50,8 @@ struct rule {
     bool first;               /**< If the keyword is repeated in a block, the first one counts. */
     bool at_least_one;        /**< A value of 0 becomes 1. */
     bool clamped;             /**< A number out of range becomes the nearest bound. */
+    /** Some versions obey a value that the import has to change, so the change is a difference. */
+    bool wider;
 };
 
 /** The rules for the top level of the file. */

@@ -43,4 +43,14 @@ struct statement *keepalived_read(struct import *import, const char *text, const
 /** Free a list of statements, which may be NULL. */
 void statements_free(struct statement *first);
 
+/** The end of a report about an unknown word. Each version of keepalived adds words. */
+#define KEEPALIVED_MAY_OBEY "your keepalived may obey it, unless 'keepalived -t' complains"
+
+/**
+ * Report a statement with an unknown keyword as a difference.
+ * @param block The enclosing block, or NULL at the top level.
+ */
+void keepalived_report_unknown(struct import *import, const struct statement *statement,
+                               const struct statement *block);
+
 #endif

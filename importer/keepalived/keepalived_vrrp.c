@@ -101,6 +101,10 @@ static void take_vmac(const struct reading *reading, const struct statement *sta
         const char *leaf = strchr(statement->words[i], ':') ? "address" : "interface";
         if (!import_find(mac, leaf)) /* keepalived keeps the first one */
             import_leaf(reading->import, statement->place, mac, leaf, statement->words[i]);
+        else
+            import_left(reading->import, statement->place,
+                        "use_vmac: the import leaves %s out; " KEEPALIVED_MAY_OBEY,
+                        statement->words[i]);
     }
 }
 

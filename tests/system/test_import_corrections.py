@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from test_import import check, left, run, without_space
+from test_import import DIFFERENT, check, left, lists, run, without_space
 
 # A namespace of its own, with the interfaces that the cases name.
 JUDGE = """ip link set lo up
@@ -269,3 +269,31 @@ def test_the_first_sync_daemon_counts(tmp_path):
     assert "ignoring" in judged(file)
     done = run("keepalived", file)
     assert "eth1" not in done.stdout and "keepalived ignores it" in done.stderr
+
+
+def test_what_some_version_obeys_is_a_difference():
+    """keepalived 2.3.3 obeys each marked line, except those that stand for a later version."""
+    text = r"""global_defs {
+        use_symlink_paths  #
+        vrrp_skip_check_adv_addr off  #
+    }
+    later_keyword  #
+    later_block {  #
+    }
+    vrrp_script it {
+        script "/usr/bin/test \"a\""  #
+        interval 0.5  #
+        timeout 1.5  #
+    }
+    vrrp_sync_group all {
+        later_flag  #
+        group {
+            VI_1
+        }
+    }
+    """ + instance("v3_checksum_as_v2  #\nuse_vmac group 7 name mac0  #",
+                   "192.0.2.10 later_option  #") + server(real="weight 70000  #")
+    done = run("keepalived", "/dev/stdin", text=text)
+    assert lists(done) == {DIFFERENT: [f"{number} {line.split()[0]}" for number, line
+                                       in enumerate(text.splitlines(), 1) if "#" in line]}
+    assert "<virtual-mac><interface>mac0<" in without_space(done.stdout)

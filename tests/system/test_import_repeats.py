@@ -51,7 +51,8 @@ CASES = {
                        {"priority": [], "shared": []}),
     "two prefixes": ("global_defs {;vmac_prefix a;vmac_prefix b;};" + router("use_ipvlan 10.0.0.1"),
                      ["vmac_prefix"], {"ipvlan/interface": ["a.51"]}),
-    "two VMAC names": (router("use_vmac a;use_vmac b"), [], {"virtual-mac/interface": ["a"]}),
+    "two VMAC names": (router("use_vmac a;use_vmac b"), ["use_vmac"],
+                       {"virtual-mac/interface": ["a"]}),
     "empty block after IPv6 addresses": (
         router("virtual_ipaddress {;2001:db8::1;}").replace("192.0.2.11 ;", ""), [],
         {"address-family": ["ipv6"], "virtual-address/address": ["2001:db8::1"]}),
