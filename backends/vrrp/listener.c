@@ -88,7 +88,10 @@ static void note_rival(struct vrrp *vrrp, const struct watched *watched,
         snprintf(cause, sizeof(cause), "It has version vrrp-v%u, and this node vrrp-v%u.",
                  heard->version, watched->version);
     else
-        snprintf(cause, sizeof(cause), "Compare authentication and advertise-interval on both.");
+        snprintf(cause, sizeof(cause),
+                 heard->version == 2
+                     ? "Compare authentication and advertise-interval on both."
+                     : "Compare the addresses on both, and turn v3_checksum_as_v2 off there.");
     snprintf(text, sizeof(text), "%s holds an address of this instance, too. %s", sender, cause);
     if (now - item->rival_since >= VRRP_SETTLED_MS)
         vrrp_rival_heard(vrrp, item, text);

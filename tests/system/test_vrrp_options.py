@@ -186,6 +186,31 @@ def test_scripts_of_another_user_than_root(nodes):
     wait_for(lambda: node.state() == "master", "the election")
 
 
+def test_each_version_reads_commands_and_routes_alike(nodes, tmp_path):
+    """keepalived 2.3 resolves backslashes once, and complains of more than 2.2 does."""
+    def command(name, words):
+        return f"""/bin/sh -c "printf '%s|' \\"$@\\" >{tmp_path}/{name}" sh {words}"""
+
+    def has(name, text):
+        return (tmp_path / name).exists() and (tmp_path / name).read_text() == text
+
+    words = r"""a\ b "it's #1" '"' \\ \' "" {$x}! \t"""
+    node = nodes(1)
+    node.set(f"<script><name>s</name><command>{command('script', words)}</command></script>"
+             + instance(more=f"""<track-script><script>s</script></track-script>
+        <notify-master>{command('hook', words)}</notify-master>
+        <notify-any>/bin/sh -c "printf 'a b' >{tmp_path}/plain"</notify-any>
+        <virtual-address><address>10.9.0.7</address><shared>true</shared></virtual-address>
+        <excluded-address><address>10.9.0.7</address><shared>true</shared></excluded-address>
+        <virtual-route><destination>10.1.0.0/16</destination><interface>eth0</interface>
+        <round-trip-time>20</round-trip-time><round-trip-variance>130000</round-trip-variance>
+        </virtual-route>"""))
+    wanted = "a b|it's #1|\"|\\|'||{$x}!|\t|"
+    wait_for(lambda: has("script", wanted), "the script's arguments")
+    wait_for(lambda: has("hook", wanted) and has("plain", "a b"), "the hooks' arguments")
+    assert "rtt 200ms rttvar 120s" in run("ip", "-n", node.name, "route")
+
+
 def test_a_password_is_for_those_who_may_read_it_and_in_no_open_file(nodes):
     node = nodes(1)
     node.set(instance(more="<version>vrrp-v2</version><authentication><password>se.cret</password>"

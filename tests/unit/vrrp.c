@@ -72,7 +72,7 @@ static void quotes_reach_keepalived(void **state)
                       "</authentication><notify-any>/usr/bin/logger \"a b\" $c 'd'</notify-any>")),
         DONE, &error);
     assert_has(text, "        auth_pass \"a\\ '#{$\"\n");
-    assert_has(text, ":web /usr/bin/logger \\042a b\\042 \\044c 'd'\" root root\n");
+    assert_has(text, ":web /usr/bin/logger \"'\"'\"a b\"'\"'\" \\044c 'd'\" root root\n");
     free(text);
 }
 

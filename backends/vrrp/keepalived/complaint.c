@@ -28,6 +28,11 @@ static const char *const harmless[] = {
     "is configured on VRRP instance and sync group", "excess moved to eVIPs",
     "first IPv6 VIP address", "should be link-local multicast", "does not have any delay set",
     "Truncating auth_pass",
+    /*
+     * Only keepalived 2.3 gives these three warnings. Version 2.2 bounds a route's times silently,
+     * and a commit has to pass on both.
+     */
+    "below minimum 200ms, resetting", "exceeds maximum 120s, resetting", "VIP duplicates",
     /* This warning and the next one occur with an ipvlan. */
     "unicast with use_vmac requires vmac_xmit_base", "vmac_xmit_base is only valid with a vmac",
     NULL};

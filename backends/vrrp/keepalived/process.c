@@ -164,8 +164,9 @@ static struct program *start(struct vrrp_process *process)
     vrrp_messages_end(process->messages);
     process->messages = messages < 0 ? NULL : vrrp_messages_follow(process->loop, process->folder);
     char *console = process->messages ? "-lG" : NULL; /* to standard error, and not by syslog */
-    char *arguments[] = {"keepalived", "-n", "-D",  "-P", "-f", configuration, "-p",
-                         own,          "-r", child, "-b", bfd,  console,       NULL};
+    char *id = (char *)process->config_id;
+    char *arguments[] = {"keepalived", "-n", "-D", "-P", "-f", configuration, "-p", own, "-r",
+                         child,        "-b", bfd,  "-i", id,   console,       NULL};
     const struct program_variable variables[] = {{"TMPDIR", process->folder}, {NULL, NULL}};
     const struct program_options options = {.arguments = arguments,
                                             .variables = variables,
@@ -193,6 +194,7 @@ static void on_version(void *arg, const struct program_result *result)
     process->version = NULL;
     process->usable = !complaint;
     if (!complaint) {
+        process->config_id = vrrp_version_config_id(result->errors.text);
         attempt(process);
         return;
     }

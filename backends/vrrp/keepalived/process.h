@@ -52,6 +52,7 @@ struct vrrp_process {
     struct program *program; /**< NULL if keepalived is not running. */
     struct program *version; /**< The running `keepalived -v`, or NULL. */
     bool usable;             /**< The installed keepalived is new enough. */
+    const char *config_id;   /**< See vrrp_version_config_id(). Set if `usable` is. */
     uv_timer_t again; /**< The timer for the next attempt to start keepalived or to signal it. */
     void (*closed)(void *arg); /**< See vrrp_process_close(). */
 

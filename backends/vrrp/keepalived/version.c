@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backends/vrrp/model/files.h"
 #include "base/alloc.h"
 #include "distribution.h"
 
@@ -34,6 +35,13 @@ char *vrrp_version_complaint(const char *said)
     return xformat("keepalived is too old: version %u.%u.%u is installed, and %d.%d or newer "
                    "is needed",
                    major, minor, patch, VRRP_VERSION_MAJOR, VRRP_VERSION_MINOR);
+}
+
+const char *vrrp_version_config_id(const char *said)
+{
+    const char *version = strstr(said, "Keepalived v");
+    return version && strverscmp(version, "Keepalived v2.3.2") >= 0 ? VRRP_ESCAPES_ONCE
+                                                                    : "escapes.twice";
 }
 
 char *vrrp_version_judge(const struct program_result *result)

@@ -19,6 +19,9 @@
  */
 char *vrrp_version_complaint(const char *said);
 
+/** Return the --config-id for the keepalived whose `keepalived -v` has printed `said`. */
+const char *vrrp_version_config_id(const char *said);
+
 /**
  * Run `keepalived -v`. Core thread.
  * @param done Called from the event loop with the result, which it should pass to

@@ -10,6 +10,12 @@
 /** The generated configuration. */
 #define VRRP_CONFIGURATION "keepalived.conf"
 
+/**
+ * The --config-id of a keepalived that resolves the backslashes of a command once. It selects
+ * conditional lines of the configuration. The default ID is a short host name, which has no dot.
+ */
+#define VRRP_ESCAPES_ONCE "escapes.once"
+
 /** keepalived's PID files, for the parent process and for its VRRP and BFD children. */
 #define VRRP_PID "keepalived.pid"
 #define VRRP_CHILD_PID "vrrp.pid"

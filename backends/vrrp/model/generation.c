@@ -3,12 +3,14 @@
  */
 #include "backends/vrrp/model/generation.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/files.h"
 #include "base/path_probe.h"
 #include "privilege/companion.h"
 
@@ -93,31 +95,78 @@ void vrrp_write_quoted(const struct generation *generation, const char *keyword,
         vrrp_write_line(generation, node, leaf, "%s \"%s\"", keyword, value);
 }
 
-/* keepalived reads a command twice, and takes octal numbers for characters in between. */
-static void write_escaped(const struct generation *generation, const char *text)
+/*
+ * Commands. keepalived reads a command in two passes: the first removes the outer quotes, and the
+ * second splits the words. Before version 2.3.2, both passes resolve backslashes. Since then, only
+ * the second one does.
+ */
+
+/* Write a character that is special in keepalived.conf as an octal escape, and others as they are.
+ */
+static void write_character(FILE *out, char character)
 {
-    for (; *text; text++)
-        if (strchr("\"\\#!${}", *text))
-            fprintf(generation->out, "\\%03o", (unsigned char)*text);
-        else
-            fputc(*text, generation->out);
+    if (strchr("\"\\#!${}", character))
+        fprintf(out, "\\%03o", (unsigned char)character);
+    else
+        fputc(character, out);
 }
 
-static void write_command(const struct generation *generation, const char *command)
+/*
+ * Write a part of a command, so that its quotes and backslashes take effect in the second pass.
+ * @param once Write for a keepalived that resolves backslashes once.
+ */
+static void write_escaped(FILE *out, const char *text, bool once)
 {
-    size_t quote = strspn(command, "\"'"), name = quote + strcspn(command + quote, " ");
-    while (name > quote && command[name - 1] != '/')
-        name--;
-    AUTO_FREE char *named = xstrndup(command + quote, name - quote);
-    AUTO_FREE char *folder = path_answers(named) ? realpath(named, NULL) : NULL;
-    if (folder && strcmp(folder, "/") != 0) { /* else it is for keepalived to say what is wrong */
-        char begin[] = {quote ? *command : '\0', '\0'};
-        write_escaped(generation, begin);
-        write_escaped(generation, folder);
-        fputc('/', generation->out);
-        command += name;
+    char quote = '\0';
+    for (; *text; text++) {
+        if (*text == '\\' && text[1] == ' ') { /* a dry run has to find a program with a blank */
+            fputs(quote ? " " : "' '", out);
+            text++;
+        } else if (*text == '\\' && text[1]) {
+            text++;
+            fputs(once ? "\\" : "\\\\", out);
+            fprintf(out, isalnum((unsigned char)*text) ? "%c" : "%03o", (unsigned char)*text);
+        } else if (quote ? *text == quote : *text == '"' || *text == '\'') {
+            quote = quote ? '\0' : *text;
+            /* A double quote survives the first pass inside single quotes, as in a shell. */
+            fputs(*text == '"' ? "\"'\"'\"" : "'", out);
+        } else {
+            write_character(out, *text);
+        }
     }
-    write_escaped(generation, command);
+}
+
+/* Return a command with the symbolic links in its program's folder resolved. The caller frees it.
+ */
+static char *resolve_folder(const char *command)
+{
+    size_t name = strcspn(command, " ");
+    while (name && command[name - 1] != '/')
+        name--;
+    AUTO_FREE char *named = xstrndup(command, name);
+    AUTO_FREE char *folder = path_answers(named) ? realpath(named, NULL) : NULL;
+    if (!folder || !strcmp(folder, "/")) /* it is for keepalived to say what is wrong */
+        return xstrdup(command);
+    return xformat("%s/%s", folder, command + name);
+}
+
+/*
+ * Write the line 'KEYWORD "WRAPPER COMMAND" ACCOUNT'. No spelling of a backslash suits all
+ * versions, so a command with a backslash gets two conditional lines. A dry run accepts either
+ * line.
+ */
+static void write_command(const struct generation *generation, const char *keyword,
+                          const char *wrapper, const char *command, const char *account)
+{
+    static const char *const conditions[] = {"@^" VRRP_ESCAPES_ONCE " ", "@" VRRP_ESCAPES_ONCE " "};
+    AUTO_FREE char *resolved = resolve_folder(command);
+    const bool both = !generation->tried && strchr(resolved, '\\');
+    for (int once = 0; once <= both; once++) {
+        fprintf(generation->out, "    %s%s \"", both ? conditions[once] : "", keyword);
+        write_escaped(generation->out, wrapper, once);
+        write_escaped(generation->out, resolved, once);
+        fprintf(generation->out, "\"%s\n", account);
+    }
 }
 
 /* The rest of the agent's own container, or NULL. */
@@ -142,11 +191,8 @@ void vrrp_write_command(const struct generation *generation, const char *keyword
     if (!command)
         return;
     vrrp_mark(generation, node, leaf);
-    fprintf(generation->out, "    %s \"", keyword);
-    if (!generation->tried && lacks_temporary_folder(generation, node))
-        fputs("/usr/bin/env -u TMPDIR ", generation->out);
-    write_command(generation, command);
-    fputs("\"\n", generation->out);
+    const bool wrapped = !generation->tried && lacks_temporary_folder(generation, node);
+    write_command(generation, keyword, wrapped ? "/usr/bin/env -u TMPDIR " : "", command, "");
 }
 
 /* keepalived looks at the owners of the first word's path alone; noria-hook does so for the hook.
@@ -164,12 +210,10 @@ void vrrp_write_hook(const struct generation *generation, const char *keyword,
     const char *user = top ? leaf_value(top, "script-user") : "root";
     const char *group = top ? leaf_value(top, "script-group") : NULL;
     privilege_find_companion("noria-hook", program);
-    fprintf(generation->out, "    %s \"/usr/bin/env '", keyword);
-    write_escaped(generation, program);
-    fprintf(generation->out, "' %s%s%s %s:%s:%s ", user, group ? ":" : "", group ? group : "", leaf,
-            name ? LYD_NAME(node) : "", name ? name : "");
-    write_command(generation, command);
-    fputs("\" root root\n", generation->out);
+    AUTO_FREE char *wrapper =
+        xformat("/usr/bin/env '%s' %s%s%s %s:%s:%s ", program, user, group ? ":" : "",
+                group ? group : "", leaf, name ? LYD_NAME(node) : "", name ? name : "");
+    write_command(generation, keyword, wrapper, command, " root root");
 }
 
 void vrrp_write_flag(const struct generation *generation, const char *keyword,
