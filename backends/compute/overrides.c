@@ -11,6 +11,7 @@
 #include "backends/compute/model/leaves.h"
 #include "backends/compute/model/resources.h"
 #include "base/array.h"
+#include "base/string_match.h"
 
 #define VALUE_SIZE 96
 
@@ -50,6 +51,10 @@ static const struct rule of_partitions[COMPUTE_RULES] = {
     [COMPUTE_JOB_FACTOR] = {"PriorityJobFactor", "1", .form = NUMBER},
     [COMPUTE_SHARING] = {"OverSubscribe", "NO", .form = SHARING},
     [COMPUTE_EXCLUSIVE_USER] = {"ExclusiveUser", "NO", .form = TRUTH},
+    [COMPUTE_EXCLUSIVE_TOPOLOGY] = {"ExclusiveTopo", "NO", .form = TRUTH},
+    [COMPUTE_EXCLUSIVE] = {"Exclusive", "NO", .form = TEXT, .rival = "OverSubscribe"},
+    [COMPUTE_TOPOLOGY] = {"Topology", "", .form = TEXT},
+    [COMPUTE_POWER_DOWN] = {"PowerDownOnIdle", "NO", .form = TRUTH},
     [COMPUTE_LEAST_LOADED] = {"LLN", "NO", .form = TRUTH},
     [COMPUTE_GRACE_TIME] = {"GraceTime", "0", .form = NUMBER},
     [COMPUTE_OVER_TIME] = {"OverTimeLimit", "NONE", .form = NUMBER},
@@ -178,6 +183,23 @@ static const char *host_name_of(const struct conf_node *node, char buffer[VALUE_
     return buffer;
 }
 
+/*
+ * Return what Slurm 26.05 prints as Exclusive. That setting replaces ExclusiveUser, ExclusiveTopo
+ * and OverSubscribe=EXCLUSIVE, which slurm.conf may still have.
+ */
+static const char *exclusive_of(const struct conf_entry *entry)
+{
+    const char *value = conf_value(entry, "Exclusive", "");
+    const char *sharing = conf_value(entry, "OverSubscribe", conf_value(entry, "Shared", ""));
+    if (*value && strcasecmp(value, "USER") != 0)
+        return strcasecmp(value, "NONE") ? value : "NO";
+    if (!*value && conf_is_true(conf_value(entry, "ExclusiveTopo", "")))
+        return "TOPO";
+    if (!strcasecmp(sharing, "EXCLUSIVE"))
+        return "NODE";
+    return *value || conf_is_true(conf_value(entry, "ExclusiveUser", "")) ? "USER" : "NO";
+}
+
 static const char *configured(const struct line *line, const struct rule *rule,
                               char buffer[VALUE_SIZE])
 {
@@ -191,6 +213,8 @@ static const char *configured(const struct line *line, const struct rule *rule,
         return host_name_of(line->node, buffer);
     if (rule == &of_partitions[COMPUTE_JOB_DEFAULTS])
         return job_defaults(entry, buffer);
+    if (rule == &of_partitions[COMPUTE_EXCLUSIVE])
+        return exclusive_of(entry);
     if (rule == &of_partitions[COMPUTE_PRIORITY] || rule == &of_partitions[COMPUTE_JOB_FACTOR])
         value = conf_value(entry, "Priority", value);
     if (rule == &of_partitions[COMPUTE_DEFAULT_TIME] && conf_minutes(value, &minutes) &&
@@ -331,8 +355,12 @@ static void compare_partition(const struct compute_files *files,
         add(&subject, (struct compute_override){.kind = COMPUTE_CREATED, .lost = files->next});
     if (!subject.next.entry)
         return;
+    /* With whole nodes, Slurm 26.05 prints OverSubscribe=NO. Setting that would share the nodes. */
+    const char *exclusive = live->rules[COMPUTE_EXCLUSIVE];
+    const bool whole_nodes = same_string(exclusive, "NODE") || same_string(exclusive, "TOPO");
     for (size_t i = 0; i < COMPUTE_RULES; i++)
-        compare(&subject, &of_partitions[i], live->rules[i]);
+        if (i != COMPUTE_SHARING || !whole_nodes)
+            compare(&subject, &of_partitions[i], live->rules[i]);
     compare_members(&subject, live);
     if (files->next)
         compare_state(&subject, live);

@@ -11,6 +11,8 @@
 
 #include <cmocka.h>
 
+#include "base/array.h"
+
 static struct conf_pool load(const char *text)
 {
     struct conf_pool pool = {0};
@@ -164,6 +166,35 @@ static void test_what_jobs_need_is_kept(void **state)
     conf_pool_free(&disk);
 }
 
+/* Slurm 24.11 and 26.05 print settings that 22.05 lacks, or has under another name. */
+static void test_settings_of_newer_versions_are_compared(void **state)
+{
+    static const struct {
+        const char *configured, *printed, *set_again;
+    } cases[] = {
+        {"OverSubscribe=EXCLUSIVE", "Exclusive=NODE OverSubscribe=NO", NULL},
+        {"ExclusiveUser=YES", "Exclusive=USER OverSubscribe=NO", NULL},
+        {"ExclusiveTopo=YES", "Exclusive=TOPO OverSubscribe=NO", NULL},
+        {"Exclusive=none", "Exclusive=NO OverSubscribe=NO", NULL},
+        {"ExclusiveUser=YES", "Exclusive=NO OverSubscribe=NO", "Exclusive=NO"},
+        {"", "Exclusive=NODE OverSubscribe=NO", "Exclusive=NODE"},
+        {"", "ExclusiveUser=NO ExclusiveTopo=YES", "ExclusiveTopo=YES"},
+        {"", "PowerDownOnIdle=YES", "PowerDownOnIdle=YES"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        AUTO_FREE char *file = xformat("PartitionName=p %s\n", cases[i].configured);
+        CLEANUP(conf_pool_free) struct conf_pool pool = load(file);
+        CLEANUP(compute_overrides_free) struct compute_overrides found = {0};
+        struct compute_state *live = compute_state_parse(
+            xstrdup(""), xformat("PartitionName=p\n   %s\n", cases[i].printed), NULL);
+        compute_overrides_find(&(struct compute_files){.present = &pool}, live, &found);
+        AUTO_FREE char *lines = compute_overrides_lines(&found, false);
+        assert_int_equal(found.count, cases[i].set_again != NULL);
+        assert_true(!cases[i].set_again || strstr(lines, cases[i].set_again));
+        compute_state_unref(live);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -173,6 +204,7 @@ int main(void)
         cmocka_unit_test(test_numbers_and_times),
         cmocka_unit_test(test_changes_that_harm_or_need_a_restart),
         cmocka_unit_test(test_what_jobs_need_is_kept),
+        cmocka_unit_test(test_settings_of_newer_versions_are_compared),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

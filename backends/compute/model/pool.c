@@ -228,8 +228,13 @@ static void settle(struct conf_entry *entry)
 }
 
 /* The settings that Slurm reads only from a partition's own line, and not from a DEFAULT line. */
-static const char *const not_inherited[] = {"DisableRootJobs", "ExclusiveUser",
-                                            "SelectTypeParameters", "SuspendTime", NULL};
+static const char *const not_inherited[] = {"DisableRootJobs",
+                                            "ExclusiveUser",
+                                            "ExclusiveTopo",
+                                            "PowerDownOnIdle",
+                                            "SelectTypeParameters",
+                                            "SuspendTime",
+                                            NULL};
 
 static enum outcome add_entry(struct conf_pool *pool, struct conf_setting *head,
                               struct conf_entries *list, struct conf_entry *defaults,

@@ -4,8 +4,8 @@
 #include <string.h>
 
 /*
- * A pattern for the node reasons that mean a failure. It covers the texts that Slurm 22.05 and
- * 24.11 pass to drain_nodes(), set_node_down() and stepd_drain_node(), and the prefix of the usual
+ * A pattern for the node reasons that mean a failure. It covers the texts that Slurm 22.05 to
+ * 26.05 pass to drain_nodes(), set_node_down() and stepd_drain_node(), and the prefix of the usual
  * HealthCheckProgram. The user who set the reason cannot be used to recognise them, because it is
  * root both for slurmd and for operators.
  */

@@ -85,6 +85,10 @@ static const struct wanted of_partitions[] = {
     {SETTING("PriorityJobFactor="), TEXT, PARTITION(rules[COMPUTE_JOB_FACTOR])},
     {SETTING("OverSubscribe="), TEXT, PARTITION(rules[COMPUTE_SHARING])},
     {SETTING("ExclusiveUser="), TEXT, PARTITION(rules[COMPUTE_EXCLUSIVE_USER])},
+    {SETTING("ExclusiveTopo="), TEXT, PARTITION(rules[COMPUTE_EXCLUSIVE_TOPOLOGY])},
+    {SETTING("Exclusive="), TEXT, PARTITION(rules[COMPUTE_EXCLUSIVE])},
+    {SETTING("Topology="), TEXT, PARTITION(rules[COMPUTE_TOPOLOGY])},
+    {SETTING("PowerDownOnIdle="), TEXT, PARTITION(rules[COMPUTE_POWER_DOWN])},
     {SETTING("LLN="), TEXT, PARTITION(rules[COMPUTE_LEAST_LOADED])},
     {SETTING("GraceTime="), TEXT, PARTITION(rules[COMPUTE_GRACE_TIME])},
     {SETTING("OverTimeLimit="), TEXT, PARTITION(rules[COMPUTE_OVER_TIME])},
@@ -159,6 +163,7 @@ static const struct {
     {"completing", 0},
     {"dynamic-future", 0},
     {"dynamic-norm", 0},
+    {"external", 0},
     {"planned", 0},
     {"powering-up", 0},
     /*
