@@ -71,7 +71,7 @@ void ipvs_announce_server_state(struct ipvs_engine *engine, struct lyd_node *ser
 static const char *explain_silence(int error)
 {
     return error == ESRCH     ? "it does not run"
-           : error == ENOTSUP ? "only bird 2, and frr with BGP alone, are asked"
+           : error == ENOTSUP ? "only bird 2 or 3, and frr with BGP alone, are asked"
            : error == ENOENT  ? "its control socket was not found"
                               : strerrordesc_np(error);
 }
