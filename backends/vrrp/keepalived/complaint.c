@@ -277,6 +277,10 @@ static struct place locate(const char *message, const char *file)
 
 static bool is_harmless(const char *message, const char *file)
 {
+    /* All versions ignore a tracked file without its folder, but only 2.3 says so in a dry run. */
+    if (strstr(message, "realpath() error 2 ") ||
+        (strstr(message, " track file ") && strstr(message, " not found")))
+        return true;
     for (size_t i = 0; harmless[i]; i++)
         if (strstr(message, harmless[i]))
             return true;
