@@ -106,6 +106,7 @@ def test_a_partition_that_is_added_takes_a_job(pool, agent):
         session.set(f'<compute-pool xmlns="{COMPUTE}"><partition><name>fast</name>'
                     "<nodes>n[1-2]</nodes><max-time>10</max-time></partition></compute-pool>")
     assert pool.head.run("srun", "-p", "fast", "hostname").strip() in ("n1", "n2")
+    wait_for(lambda: not pool.head.run("squeue", "-h", "-p", "fast"), "the job to be complete")
     with agent.session() as session:
         session.edit(f'<compute-pool xmlns="{COMPUTE}"><partition nc:operation="delete">'
                      "<name>fast</name></partition></compute-pool>")

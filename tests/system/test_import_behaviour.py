@@ -63,6 +63,10 @@ def test_repeated_addresses_routes_and_rules_are_placed(agent, tmp_path):
     with committed(agent, exactly(PLACED)):
         wait_for(lambda: placed(agent.run / "vrrp" / "keepalived.pid") == theirs, f"{theirs}",
                  pause=0.2)
+    # keepalived 2.3 leaves the second of two routes with the same destination and metric behind.
+    wait_for_end(agent)
+    subprocess.run(["nsenter", "-n", "-t", str(agent.process.pid), "ip", "route", "flush",
+                    "10.7.0.0/16"], check=True)
 
 
 STATIC = ("static_ipaddress {;192.0.2.11/32 dev lo;192.0.2.11/32 dev lo;};"

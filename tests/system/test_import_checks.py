@@ -49,7 +49,9 @@ def fixture_note(tmp_path):
 def test_a_command_keeps_all_its_arguments(agent, note, written, expected):
     program, arguments = note
     text = checked(misc(f"{program} {written}", "user root")).replace("protocol TCP;", AT_ONCE)
-    with committed(agent, exactly(text)):
+    done = convert(text)
+    assert keywords(done) == (["misc_path"] if "\\" in written else [])
+    with committed(agent, done.stdout):
         assert arguments() == expected
 
 
@@ -159,7 +161,7 @@ SIP = checked("weight 1").replace("TCP;", "UDP;persistence_engine sip;")
 # A file, the keywords that the import lists, and a part of the result with its count.
 LISTED = {
     "engine alone": (SIP, ["persistence_engine"], "<persistence", 0),
-    "engine": (SIP.replace("sip;", "sip;persistence_timeout 9;"), [], ":sip</engine>", 1),
+    "engine": (SIP.replace("sip;", "sip;persistence_timeout 9;"), [], "sip</engine>", 1),
     "one dynamic weight": (checked(f"{DYNAMIC};{misc('/usr/bin/true')}"), [], "<dynamic>", 1),
     "two dynamic weights": (checked(f"{DYNAMIC};{DYNAMIC}"), ["misc_dynamic"], "<dynamic>", 2),
     "digest": (get(DIGEST), [], "<digest>", 1),

@@ -6,6 +6,7 @@ prints must be equal. Virtual servers must give the same table. NORIA_SEEDS=FIRS
 
 import contextlib
 import difflib
+import functools
 import grp
 import os
 import pathlib
@@ -40,7 +41,7 @@ ISOLATED = ["unshare", "-n", "sh", "-c", LINKS, "sh"]
 # Where the agent's file differs on purpose, and what is state rather than a setting.
 IGNORED = re.compile(r"noria\.|Notify priority changes|smtp|Tracked files|Using src_ip = [^(]*$|"
                      r"Num member|Flags| Weight = |Use VMAC for VIPs|but using multicast|"
-                     r"receive higher priority advert")
+                     r"receive higher priority advert|  Path = ")
 # Words that make no difference, and what only decides on the source of own traffic.
 NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(?=.* no_track)|"
                    r"(?<=Sync Group = G), \w+| set$|'/usr/bin/env' '-u' 'TMPDIR' |"
@@ -90,9 +91,18 @@ def effective(dump):
     return dump
 
 
+@functools.cache
+def config_id():
+    """The --config-id that the agent gives the installed keepalived."""
+    said = subprocess.run(["keepalived", "-v"], capture_output=True, text=True, check=True).stderr
+    version = tuple(map(int, re.search(r"v(\d+)\.(\d+)\.(\d+)", said).groups()))
+    return "escapes.once" if version >= (2, 3, 2) else "escapes.twice"
+
+
 def dump_of(text, folder):
     lines = []
-    with keepalived(text, folder, "-P", "-B", prefix=ISOLATED) as log:
+    options = ["-i", config_id()] if "@escapes" in text else []
+    with keepalived(text, folder, "-P", "-B", *options, prefix=ISOLATED) as log:
         for line in log:
             assert "exited due to" not in line, f"keepalived crashes on {folder}/tried.conf"
             if "< Interfaces >" in line:
@@ -112,8 +122,11 @@ def settings(text, folder):
             found += [line] * bool(GLOBAL.search(line))
         else:
             subject = subject if line.startswith("  ") else line
-            if section.startswith("Static"):  # only a track_group tracks these
-                line = re.sub(r" no_track| proto(col)? 18", "", line)
+            # Only a track_group tracks static entries. The agent tracks no route without an
+            # interface, as keepalived 2.2 cannot.
+            if section.startswith("Static") or (re.match(r" *(prepend|append) ", line)
+                                                and " dev " not in line.split("nexthop")[0]):
+                line = re.sub(r" no_track| proto(col)? 18| weight 1\b", "", line)
             if not IGNORED.search(subject + line):
                 found.append(f"{subject}: {line.strip()}")
     return sorted(found)
