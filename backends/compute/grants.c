@@ -34,9 +34,14 @@ static bool is_slurm_conf(const char *path)
 }
 
 static const struct granted_program programs[] = {
-    {.name = "scancel"}, {.name = "scontrol"},
-    {.name = "sdiag"},   {.name = "slurmctld", .daemon = true},
-    {.name = "squeue"},  {.name = "systemctl"},
+    {.name = "scancel"},
+    {.name = "scontrol"},
+    {.name = "sdiag"},
+    {.name = "slurmctld", .daemon = true},
+    {.name = "squeue"},
+    {.name = "systemctl"},
+    /* Slurm 24.11 reloads by running its own file again, which has this name in Debian. */
+    {.name = "slurmctld-wlm", .daemon = true},
     {.name = NULL},
 };
 
