@@ -106,7 +106,8 @@ bool merging_advance(struct protocol *protocol, const struct peer *source)
         return false;
     const bool accepted = merging->asked && take_review(protocol);
     merging->asked = false;
-    if (plan->failed || (protocol->catch_up.unrelated && !plan->entry_count))
+    /* If the commits and the entries are equal, alignment.c ends the difference. */
+    if (plan->failed || (protocol->catch_up.unrelated && !plan->choice_count))
         return false;
     if (accepted) {
         for (size_t i = 0; i < plan->choice_count; i++)

@@ -124,6 +124,9 @@ static void answer(struct protocol *protocol, struct review_request *request, co
 void review_advance(struct protocol *protocol)
 {
     struct review *review = &protocol->review;
+    /* After our answer, release 0.3.0 would store a merge that an alignment makes needless. */
+    if (protocol->alignment.pull.author)
+        return;
     while (review->requests && !protocol->round.active &&
            protocol->catch_up.state == CATCH_UP_IDLE) {
         struct review_request *request = review->requests;

@@ -88,6 +88,7 @@ void status_send(struct protocol *protocol, struct commit_id round, enum stage s
     wire_add_string(&out, error->message);
     conflicts_write_details(&out, &status->conflicts, protocol->told_edition != status->edition);
     wire_add_number(&out, status->sides);
+    wire_add_number(&out, status->aligns);
     if (protocol_send(protocol, &out))
         protocol->told_edition = status->edition;
 }
@@ -117,6 +118,8 @@ void status_receive(struct protocol *protocol, struct peer *peer, struct wire_re
     conflicts_read_details(reader, &status.conflicts);
     if (reader->at < reader->end)
         status.sides = wire_number(reader);
+    if (reader->at < reader->end)
+        status.aligns = wire_number(reader);
     if (reader->bad) {
         status_clear(&status);
         return;
