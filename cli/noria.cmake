@@ -8,8 +8,8 @@ list(REMOVE_ITEM client_sources ${CMAKE_SOURCE_DIR}/cli/main.c)
 list(FILTER client_sources EXCLUDE REGEX "/libnetconf2_[^${libnetconf2_version}]\\.c$")
 add_library(noria_client STATIC ${client_sources}
   base/address_link.c base/file.c base/path_name.c agent/group/token.c
-  agent/schema/modules.c agent/schema/sample.c agent/schema/schema_types.c agent/schema/secret_keys.c
-  base/xml_file.c base/xml_scan.c importer/foreign_file.c)
+  agent/schema/modules.c agent/schema/one_form.c agent/schema/sample.c agent/schema/schema_types.c
+  agent/schema/secret_keys.c base/xml_file.c base/xml_scan.c importer/foreign_file.c)
 target_include_directories(noria_client PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(noria_client PUBLIC noria_grammar noria_view PkgConfig::NORIA_CLIENT crypt)
 if(libyang_version EQUAL 6) # for lyd_new_term_bin() of agent/schema/libyang_6

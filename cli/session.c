@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agent/schema/libyang_fields.h"
+#include "agent/schema/one_form.h"
 #include "agent/schema/sample.h"
 #include "agent/schema/schema.h"
 #include "base/cleanup_tree.h"
@@ -424,6 +425,8 @@ struct ly_ctx *session_schema_of(struct session *session, enum module_choice cho
         outcome = module_list_load(&session->modules, session->ctx, choice, name, err);
     if (outcome == DONE)
         outcome = mend_paths(session->ctx, err);
+    if (outcome == DONE)
+        schema_use_one_form(session->ctx);
     session->has_schema = outcome == DONE && choice == MODULES_ALL;
     return outcome == DONE ? session->ctx : NULL;
 }

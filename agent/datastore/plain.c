@@ -3,8 +3,6 @@
  */
 #include "agent/datastore/plain.h"
 
-#include "agent/schema/libyang.h"
-
 /* Nodes that have children: beside those of the configuration, notifications. */
 #define PARENTS (LYS_CONTAINER | LYS_LIST | LYS_NOTIF)
 
@@ -12,11 +10,7 @@
 bool plain_node(struct lyd_node *node)
 {
     struct lyd_node_inner *inner = (struct lyd_node_inner *)node;
-    struct lyd_node *top = node, *bearer, *child;
-    LY_LIST_FOR(inner->child, child)
-    {
-        libyang_drop_order(child);
-    }
+    struct lyd_node *top = node, *bearer;
     if (!inner->children_ht)
         return true;
     while (top->parent)

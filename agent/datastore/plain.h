@@ -4,8 +4,7 @@
  * libyang keeps a hash table of each node's children. A look-up writes to that table, because it
  * temporarily swaps a function pointer in the table. Trees that threads share therefore have no
  * such tables, and libyang scans the children one by one instead. This also saves memory: in a
- * small tree, the tables are larger than the nodes, and so is libyang 3's data about the order of
- * lists.
+ * small tree, the tables are larger than the nodes.
  */
 #ifndef NORIA_DATASTORE_PLAIN_H
 #define NORIA_DATASTORE_PLAIN_H
@@ -14,7 +13,7 @@
 #include <stdbool.h>
 
 /**
- * Remove one node's hash table, and libyang's data about the order of the lists below the node.
+ * Remove one node's hash table.
  * @param node Must be in a tree that only this thread uses, and whose top is a container or a
  *     notification.
  * @return false if out of memory.
@@ -24,11 +23,7 @@ bool plain_node(struct lyd_node *node);
 /** Call plain_node() on a node and on all its descendants. */
 bool plain_tree(struct lyd_node *tree);
 
-/**
- * Whether two subtrees are equal, including their order and their defaults. This replaces libyang
- * 3's lyd_compare_single(), which searches for each instance and so takes quadratic time in a tree
- * without hash tables.
- */
+/** Whether two subtrees are equal, including their order and their defaults. */
 bool plain_same(const struct lyd_node *one, const struct lyd_node *other);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include "agent/datastore/edit.h"
 #include "agent/schema/defaults.h"
-#include "agent/schema/libyang.h"
 #include "agent/schema/libyang_fields.h"
 
 /* The state of a pass over one node's children. The first pass checks; the second adds defaults. */
@@ -41,7 +40,7 @@ static bool stands_alone(const struct lysc_node *leaf)
 
 static bool pass_node(struct lyd_node *node, bool completes)
 {
-    if (libyang_has_metadata(node))
+    if (node->meta)
         return false;
     if (node->schema->nodetype & (LYS_CONTAINER | LYS_LIST))
         return pass_children(node, node->schema, completes);

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/schema/libyang.h"
 #include "agent/schema/schema.h"
 
 /* Most entries have a shorter text, and are gone through once. */
@@ -58,7 +57,7 @@ static const char *plain_value(const struct lyd_node *node, bool *prefixed)
     const struct lyd_value *value = &((const struct lyd_node_term *)node)->value;
     if (type->basetype != LY_TYPE_IDENT)
         return schema_is_plain_type(type) ? lyd_get_value(node) : NULL;
-    *prefixed = libyang_prefixes_own_identities();
+    *prefixed = true;
     return value->ident->module == node->schema->module ? value->ident->name : NULL;
 }
 
@@ -79,8 +78,7 @@ static bool put_node(struct writer *writer, const struct lyd_node *node,
     const struct lyd_node *child;
     bool leaf = schema->nodetype & LYD_NODE_TERM, filled = false, prefixed = false;
     const char *value = leaf ? plain_value(node, &prefixed) : NULL;
-    if (libyang_has_metadata(node) ||
-        (leaf ? !value : !(schema->nodetype & (LYS_CONTAINER | LYS_LIST))))
+    if (node->meta || (leaf ? !value : !(schema->nodetype & (LYS_CONTAINER | LYS_LIST))))
         return false;
     put_string(writer, "<");
     put_string(writer, schema->name);

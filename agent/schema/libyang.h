@@ -59,19 +59,4 @@ LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,
 /** Add a leaf to a node. @param value Must be in canonical form, which is not checked. */
 LY_ERR libyang_add_canonical(struct lyd_node *parent, const char *name, const char *value);
 
-/** Return whether a node has metadata other than libyang's internal ones. */
-bool libyang_has_metadata(const struct lyd_node *node);
-
-/**
- * Free the internal data that libyang keeps on a node for inserting further list instances in
- * sorted order. libyang rebuilds these data when it needs them.
- */
-void libyang_drop_order(struct lyd_node *node);
-
-/**
- * Return whether libyang's XML output gives an identity a prefix even if the identity belongs to
- * the leaf's own module.
- */
-bool libyang_prefixes_own_identities(void);
-
 #endif

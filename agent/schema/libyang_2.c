@@ -149,18 +149,3 @@ LY_ERR libyang_add_canonical(struct lyd_node *parent, const char *name, const ch
 {
     return lyd_new_term_canon(parent, NULL, name, value, 0, NULL);
 }
-
-bool libyang_has_metadata(const struct lyd_node *node)
-{
-    return node->meta != NULL;
-}
-
-/* libyang 2.1 keeps no data for sorting, so there is nothing to free. */
-void libyang_drop_order(struct lyd_node *node)
-{
-}
-
-bool libyang_prefixes_own_identities(void)
-{
-    return true;
-}

@@ -10,12 +10,6 @@
 #include "agent/schema/schema.h"
 #include "agent/schema/yang_log.h"
 
-/*
- * The name of the internal metadata that libyang puts on the first instance of a list or leaf-list
- * that it sorts.
- */
-#define ORDER "lyds_tree"
-
 static void log_message(LY_LOG_LEVEL level, const char *message, const char *data_path,
                         const char *schema_path, uint64_t line)
 {
@@ -118,27 +112,6 @@ LY_ERR libyang_add_any(struct lyd_node *output, const char *name, void *value,
 LY_ERR libyang_add_canonical(struct lyd_node *parent, const char *name, const char *value)
 {
     return lyd_new_term(parent, NULL, name, value, LYD_NEW_VAL_CANON, NULL);
-}
-
-bool libyang_has_metadata(const struct lyd_node *node)
-{
-    const struct lyd_meta *meta = node->meta;
-    while (meta && !strcmp(meta->name, ORDER))
-        meta = meta->next;
-    return meta != NULL;
-}
-
-void libyang_drop_order(struct lyd_node *node)
-{
-    struct lyd_meta *meta = node->meta;
-    while (meta && strcmp(meta->name, ORDER) != 0)
-        meta = meta->next;
-    lyd_free_meta_single(meta);
-}
-
-bool libyang_prefixes_own_identities(void)
-{
-    return false;
 }
 
 /*

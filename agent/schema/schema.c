@@ -9,6 +9,7 @@
 #include "agent/schema/defaults.h"
 #include "agent/schema/libyang.h"
 #include "agent/schema/modules.h"
+#include "agent/schema/one_form.h"
 #include "agent/schema/sample.h"
 #include "base/array.h"
 #include "base/log.h"
@@ -102,6 +103,7 @@ static enum outcome mend_types(struct schema *schema, const char *const *search,
     if (outcome == DONE)
         outcome = schema_mend_xpath(schema->ctx, &sample, err);
     if (outcome == DONE) {
+        schema_use_one_form(schema->ctx);
         schema_read_decimal(schema->ctx);
         schema_quicken_values(schema->ctx, &sample);
     }

@@ -325,7 +325,6 @@ static void test_next_words_come_from_the_schema_and_what_exists(void **state)
         {NEXT_CALL, "virtual-server web drain timeout", " <> ", " reason "},
         {NEXT_CALL, "cluster", " node resource ", " status "},
     };
-    /* In the order of their names, which libyang 3 gives them. */
     struct lyd_node *tree = tree_of("virtual-server mail port 25\n"
                                     "virtual-server web port 80 real-server 10.0.0.1 80\n"
                                     "snmp-agent user ops");

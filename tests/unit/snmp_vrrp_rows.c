@@ -163,7 +163,7 @@ static void members_are_counted(void **state)
     assert_int_equal(snmp_rows_find(&rows, first, 4, &at), FOUND);
     snmp_rows_value(&rows, &at, &value);
     assert_int_equal(value.length, 3);
-    assert_memory_equal(value.text, "six", 3); /* libyang 3 keeps members in alphabetical order */
+    assert_memory_equal(value.text, "six", 3);
     snmp_rows_free(&rows);
 }
 

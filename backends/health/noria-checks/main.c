@@ -14,6 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/schema/one_form.h"
 #include "agent/schema/schema.h"
 #include "backends/health/noria-checks/runner.h"
 #include "base/sandbox.h"
@@ -29,8 +30,10 @@ static struct ly_ctx *load_models(char *folders)
     for (char *one = strtok_r(folders, ":", &rest); one; one = strtok_r(NULL, ":", &rest))
         if (!access(one, X_OK)) /* libyang would log an error for a missing folder */
             ly_ctx_set_searchdir(models, one);
-    if (ly_ctx_load_module(models, "noria-health", NULL, NULL))
+    if (ly_ctx_load_module(models, "noria-health", NULL, NULL)) {
+        schema_use_one_form(models);
         return models;
+    }
     ly_ctx_destroy(models);
     return NULL;
 }
