@@ -1,66 +1,92 @@
 """A pair of directors is upgraded member by member, under commits and traffic.
 
-The earlier release is built from git's history, unless NORIA_EARLIER names a tree with its build.
+The last release runs on Debian 12, and this tree on Debian 13. Named cases have other mixtures.
+An earlier release is built from git's history, unless NORIA_EARLIER names a tree with its build.
 """
 
 import concurrent.futures
-import itertools
 import os
 import pathlib
-import subprocess
+import platform
 import threading
 
 import pytest
 
-from daemon import BUILD, SOURCE, YANG_DIRS
+from daemon import SOURCE, YANG_DIRS
+from debian_releases import DEBIAN_12, DEBIAN_13, Debian
 from group import Network
-from group_sync import edit, in_sync, item, items, obey, sync_status
-from netconf import SERVERS, wait_for
+from group_sync import edit, in_sync, item, items, obey, server, sync_status
+from netconf import SERVERS, stays, wait_for
 from test_group_orders import agree
 from test_readiness import ADDRESS, Director, instance
 from vrrp import Node
 
-LAST, OLDER = "last", "42a7c5a9"
+THIS_TREE, LAST, OLDER = None, "last", "42a7c5a9"
+OWN_SYSTEM = Debian(platform.freedesktop_os_release().get("VERSION_CODENAME"))
+BOTH, NAMED = pytest.mark.both_debians, pytest.mark.named("group_upgrade")
+
+# libyang 2 and 3 differ in identities, in the order of lists, and in the case of hex strings.
+WEB = [f"set virtual-server web address {ADDRESS}:80 scheduler rr real-server 127.0.0.2:80",
+       "set virtual-server web real-server 127.0.0.1:80"]
+TARGET = f"""<snmp-agent xmlns="urn:noria:yang:noria-agent"><target><name>manager</name>
+  <address>127.0.0.1</address><type>inform</type>
+  <remote-user><name>noria</name><engine-id>80:00:1F:88:AB</engine-id>
+    <auth><protocol>sha256</protocol><key>{":".join(["AB"] * 32)}</key></auth></remote-user>
+</target></snmp-agent>"""
 
 pytestmark = [pytest.mark.once, pytest.mark.needs("the build of a release")]
 
 
-@pytest.fixture(name="release", params=[
-    LAST, pytest.param(OLDER, marks=pytest.mark.named("group_upgrade"))])
-def fixture_release(request):
-    return request.param
-
-
-@pytest.fixture(name="earlier")
-def fixture_earlier(release):
-    """The tree of the release, with its build."""
-    build = [SOURCE / "tests" / "released" / "build", release]
-    return pathlib.Path(os.environ.get("NORIA_EARLIER") or
-                        subprocess.check_output(build, text=True).strip())
+def install(member, release, debian):
+    """Choose what the member's next start runs."""
+    tree, member.build = debian.source, debian.build
+    if release != THIS_TREE:
+        tree = pathlib.Path(os.environ.get("NORIA_EARLIER") or debian.released_tree(release))
+        member.build = tree / "build" / "release"
+    member.yang_dirs = YANG_DIRS.replace(str(SOURCE), str(tree))
+    member.prefix = [*member.node.prefix, *debian.prefix(member.folder)]
 
 
 @pytest.fixture(name="pair")
-def fixture_pair(earlier, tmp_path):
+def fixture_pair(release, before, tmp_path):
+    """A group of two members that run a release on the Debian `before`."""
     with Network(tmp_path) as network:
         network.member_class = Director
         network.switch.ip("address add 192.0.2.200/24 dev switch0")
         alpha, bravo = pair = network.add(), network.add()
         try:
             for member in pair:
-                member.build = earlier / "build" / "release"
-                member.yang_dirs = YANG_DIRS.replace(str(SOURCE), str(earlier))
+                install(member, release, before)
                 member.start().start_service()
             bravo.join(alpha)
-            alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
-                         "set virtual-server web real-server 127.0.0.2:80",
-                         *instance("web", 51, ADDRESS))
-            alpha.comes_to_serve()
+            alpha.commit(*WEB)
+            if release != OLDER:
+                assert "<ok/>" in edit(alpha, TARGET)
             yield pair
         finally:
             for member in pair:
                 member.stop_service()
                 member.stop()
                 Node(member.number, member).kill_keepalived()
+
+
+def history(member):
+    """The number, time and comment of each revision."""
+    data = member.read('<history xmlns="urn:noria:yang:noria-history"/>')
+    return {tuple(revision.findtext(leaf) for leaf in ("number", "committed", "comment"))
+            for revision in data.iter("revision")}
+
+
+def merges(*members):
+    return sum(member.log().count("merged with") for member in members)
+
+
+def stay_quiet(*members):
+    """The members get in sync, and then store nothing."""
+    in_sync(*members)
+    known = [history(member) for member in members]
+    stays(lambda: [history(member) for member in members] == known, "the members are quiet", 1, 0.4)
+    in_sync(*members)
 
 
 def request_until(end, member):
@@ -74,11 +100,12 @@ def request_until(end, member):
 def commit_until(end, member):
     """The entries that were committed, one after the other."""
     names = []
-    for number in itertools.count():
+    for number in range(12):  # the history keeps 50 revisions
         names.append(f"{member.name}-{number}")
         assert "<ok/>" in edit(member, item(names[-1]))
         if end.wait(0.5):
-            return names
+            break
+    return names
 
 
 def meanwhile(work, member, action):
@@ -93,10 +120,13 @@ def meanwhile(work, member, action):
     return result.result()
 
 
-def upgrade(member, other):
-    member.build, member.yang_dirs = BUILD, YANG_DIRS
+def upgrade(member, other, debian):
+    known, merged = {one: history(one) for one in (member, other)}, merges(member, other)
+    install(member, THIS_TREE, debian)
     names = meanwhile(commit_until, other, lambda: in_sync(member.restart(), other))
-    in_sync(member, other)
+    stay_quiet(member, other)
+    assert merges(member, other) == merged
+    assert all(revisions and revisions <= history(one) for one, revisions in known.items())
     assert set(names) <= set(items(member)) == set(items(other))
 
 
@@ -134,7 +164,7 @@ def refuse_a_catch_up(new, old):
     in_sync(new, old)
 
 
-def work_together(new, old):
+def work_together(new, old, release):
     for member, other in ((new, old), (old, new)):
         member.do("set", "null", "item", f"tried-on-{member.name}")
         member.do("commit", "--confirm", "10m")
@@ -142,8 +172,9 @@ def work_together(new, old):
         assert f"tried-on-{member.name}" in items(other)
         member.do("drain", "web", "127.0.0.2")
         agree([new, old], {"127.0.0.2": "drain"})
-        wait_for(lambda: new.read(f'<virtual-servers xmlns="{SERVERS}"/>').findtext(
-            ".//unheard-member") == old.name, "the member that reports no drains")
+        unheard = old.name if release == OLDER else None  # that release reports no drains
+        wait_for(lambda name=unheard: new.read(f'<virtual-servers xmlns="{SERVERS}"/>').findtext(
+            ".//unheard-member") == name, "the reports of the drain")
         other.do("resume", "web", "127.0.0.2")
         agree([new, old], {})
     for way in (["resolve", "--take", old.name], ["sync", "--yes", "--from", old.name]):
@@ -154,16 +185,68 @@ def work_together(new, old):
 
 
 @pytest.mark.parametrize("first", ["standby", "master"])
-def test_group_upgrade_loses_no_commit_and_no_request(pair, release, first):
+@pytest.mark.parametrize("release, before, after", [
+    pytest.param(LAST, DEBIAN_12, DEBIAN_13, id=LAST, marks=BOTH),
+    pytest.param(OLDER, OWN_SYSTEM, OWN_SYSTEM, id=OLDER, marks=NAMED)])
+def test_group_upgrade_loses_no_commit_and_no_request(pair, release, after, first):
+    pair[0].commit(*instance("web", 51, ADDRESS))
+    pair[0].comes_to_serve()
     one, other = pair if first == "master" else reversed(pair)
 
     def roll():
-        upgrade(one, other)
-        work_together(one, other)
+        upgrade(one, other, after)
+        work_together(one, other, release)
+        stay_quiet(one, other)
         if release == OLDER:
             refuse_a_merge(one, other)
             refuse_a_catch_up(one, other)
-        upgrade(other, one)
+        upgrade(other, one, after)
     answers = meanwhile(request_until, one, roll)
     assert len(answers) > 10 and all(answers)
     pair[0].comes_to_serve()
+
+
+def id_of(member):
+    """Ids are random. The member with the lower id leads a merge."""
+    return int(member.status().findtext(f"member[name='{member.name}']/id"))
+
+
+def add_server(member, host):
+    assert "<ok/>" in edit(member, server(f"s{host}", host, more="<scheduler>lc</scheduler>"))
+
+
+@BOTH
+@NAMED
+@pytest.mark.parametrize("first", ["leader", "follower"])
+@pytest.mark.parametrize("release, before, after", [
+    pytest.param(LAST, DEBIAN_12, DEBIAN_13, id="last_on_12_to_13"),
+    pytest.param(LAST, DEBIAN_13, DEBIAN_13, id="last_on_13_to_13"),
+    pytest.param(LAST, DEBIAN_13, DEBIAN_12, id="last_on_13_to_12"),
+    pytest.param(THIS_TREE, DEBIAN_12, DEBIAN_13, id="this_on_12_to_13")])
+def test_group_upgrade_leaves_a_mixed_pair_quiet(pair, after, first):
+    new, old = sorted(pair, key=id_of, reverse=first == "follower")
+    new.do("drain", "web", "127.0.0.2")
+    known = history(new), history(old)
+    install(new, THIS_TREE, after)
+    stay_quiet(new.restart(), old)
+    stay_quiet(new, old.restart())
+    assert (history(new), history(old)) == known
+    agree(pair, {"127.0.0.2": "drain"})
+
+    for member in pair:
+        add_server(member, member.number)
+        member.do("set", "virtual-server", f"s{member.number}", "scheduler", "wrr")
+        member.do("commit", "--confirm", "10m")
+        in_sync(new, old)
+        member.do("commit")
+    stay_quiet(new, old)
+    assert merges(new, old) == 0
+    assert "group-conflict" not in new.log() + old.log()
+
+    old.stop()
+    add_server(new, 3)
+    new.stop()
+    add_server(old.start(), 4)
+    stay_quiet(new.start(), old)
+    assert merges(new, old) == 1
+    assert known[0] < history(new) and known[1] < history(old)
