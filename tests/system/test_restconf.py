@@ -409,7 +409,8 @@ def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tm
     (tmp_path / "openapi.json").write_text(text)
     judged = subprocess.run(
         ["perl", "-MJSON::Validator::Schema::OpenAPIv3", "-e",
-         'print "$_\\n" for @{JSON::Validator::Schema::OpenAPIv3->new($ARGV[0])->errors};'
+         'print "$_\\n" for @{JSON::Validator::Schema::OpenAPIv3->new($ARGV[0], specification =>'
+         '"/usr/share/openapi-specification/schemas/v3.0/schema.yaml")->errors};'
          'print "judged"',
          tmp_path / "openapi.json"], capture_output=True, text=True, check=False)
     assert judged.stdout == "judged", judged.stdout[:2000] + judged.stderr
