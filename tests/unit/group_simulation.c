@@ -520,6 +520,22 @@ static void equal_entries_with_different_digests_need_no_merge(void **state)
     clean_up();
 }
 
+static void different_entries_with_equal_commits_are_a_conflict(void **state)
+{
+    struct member *member = &world.members[1];
+    found(1, 2);
+    become_in_sync(NULL);
+    member->running.values[1][0]++;
+    member->engine = member->running;
+    const struct protocol_local local = local_of(member);
+    protocol_set_local(member->protocol, &local);
+    /* run_dry() would stop at the invariant that this test breaks. */
+    for (unsigned step = 0; step < 1000; step++)
+        work(&world.members[step % 2]);
+    assert_non_null(protocol_conflicts(member->protocol).conflicts);
+    clean_up();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -529,6 +545,7 @@ int main(void)
         cmocka_unit_test(a_sync_outlasts_a_silent_source_and_a_broken_ring),
         cmocka_unit_test(a_sync_ends_if_its_source_stays_silent),
         cmocka_unit_test(equal_entries_with_different_digests_need_no_merge),
+        cmocka_unit_test(different_entries_with_equal_commits_are_a_conflict),
         cmocka_unit_test(a_ring_that_has_stalled_makes_no_member_silent)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
