@@ -18,6 +18,7 @@ class Debian:
     def __init__(self, codename):
         self.codename = codename
         self.is_own = platform.freedesktop_os_release().get("VERSION_CODENAME") == codename
+        self.root = None if self.is_own else pathlib.Path("/var/cache/noria", codename)
         self.source = SOURCE if self.is_own else pathlib.Path("/noria")
         self.build = BUILD if self.is_own else self.source / "build" / "release"
 

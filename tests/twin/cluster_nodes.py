@@ -63,9 +63,10 @@ DRBD_HELPER = """#!/bin/sh
 exec nsenter --target "$(pgrep --oldest --exact systemd)" --mount --pid drbdadm "$@" </dev/null
 """
 
+# The root folders of two Debians have different numbers for a user.
 MOUNT_CIB = """blkid "$1" || mkfs.ext4 -q "$1"
 mount "$1" /var/lib/pacemaker/cib
-chown hacluster:haclient /var/lib/pacemaker/cib
+chown -R hacluster:haclient /var/lib/pacemaker/cib
 """
 
 
@@ -109,6 +110,7 @@ class ClusterNode(Node):
             (units / needless).symlink_to("/dev/null")
 
     def boot(self):
+        self.mount_debian()
         self.put("/usr/sbin/fence_twin", FENCE_AGENT.format(folder=self.folder), 0o755)
         self.put("/sbin/drbd-helper", DRBD_HELPER, 0o755)
         self.must("modprobe", "drbd", "usermode_helper=/sbin/drbd-helper")

@@ -27,6 +27,7 @@ class Node(Machine):
         super().__init__(folder, number, disks)
         self.name = ("alpha", "bravo")[number - 1]
         self.kind = self.installation = self.systemd = None
+        self.root = None  # the root folder of another Debian, for the next boot
         self.address_logs = []  # one for each boot
 
     def plug_disks(self, swapped=()):
@@ -87,8 +88,13 @@ class Node(Machine):
     def commit(self, lines):
         self.configure([*lines, "commit"])
 
+    def mount_debian(self):
+        if self.root:
+            self.must("sh", HERE / "debian.sh", self.root)
+
     def boot(self):
         """From a running kernel to the enabled services."""
+        self.mount_debian()
         self.must("sh", HERE / "cables.sh", self.number)
         log = self.folder / "logs" / f"addresses.{self.number}.{len(self.address_logs)}"
         log.touch()

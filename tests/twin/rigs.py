@@ -12,15 +12,16 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parent
 BUILD = Path(os.environ.get("NORIA_BUILD", TESTS.parent / "build" / "release"))
+MODULES = ":".join(str(TESTS / one) for one in ("drill", "system", "bench"))  # that a rig imports
 # All that a rig has started ends with it, and the rig ends with this program.
 ISOLATED = ("setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--mount-proc",
             "--kill-child")
 STAGGER = 8  # seconds between the starts of two rigs: a set-up needs most of a processor
 
 
-def install(build, folder):
-    """The guests run a copy, so a new build does not disturb them."""
-    subprocess.run(["cmake", "--install", build], env={**os.environ, "DESTDIR": str(folder)},
+def install(build, folder, prefix=()):
+    """The guests run a copy, so a new build does not disturb them. A prefix chooses the Debian."""
+    subprocess.run([*prefix, "env", f"DESTDIR={folder}", "cmake", "--install", build],
                    check=True, stdout=subprocess.DEVNULL, umask=0o022)
 
 
@@ -38,9 +39,8 @@ class Run:
             time.sleep(max(0, self.next_start - time.monotonic()))
             self.next_start = time.monotonic() + STAGGER
         folder = Path(tempfile.mkdtemp(prefix=".".join([*words, ""]), dir=self.folder))
-        environment = {
-            **os.environ, "NORIA_BUILD": str(installation / "usr"),
-            "PYTHONPATH": ":".join(str(TESTS / one) for one in ("drill", "system", "bench"))}
+        environment = {**os.environ, "NORIA_BUILD": str(installation / "usr"),
+                       "PYTHONPATH": MODULES}
         with open(folder / "log", "wb") as log, subprocess.Popen(
                 [*ISOLATED, sys.executable, self.program, folder, installation, *words, *names],
                 env=environment, stdout=subprocess.PIPE, stderr=log) as rig:
