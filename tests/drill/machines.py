@@ -64,6 +64,8 @@ def find_modules() -> Path:
 class Machine:
     """One guest."""
 
+    MEMORY = "512M"
+
     def __init__(self, folder: Path, number: int, disks: list[Disk]) -> None:
         self.folder, self.number, self.disks = folder, number, disks
         self.name = f"node-{number}"
@@ -221,7 +223,7 @@ class Rack:
         with open(folder / "logs" / "lab", "wb") as log:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "TERM", str(SOURCE / "tools" / "lab"), "-ua", "-n",
-                 str(count), "-m", "512M", "-t", "86400", "-s", str(folder), "-k",
+                 str(count), "-m", kind.MEMORY, "-t", "86400", "-s", str(folder), "-k",
                  shutil.copy(HERE / "power-switch", folder), "--", "/usr/bin/python3", "-S",
                  str(HERE / "guest.py")],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)

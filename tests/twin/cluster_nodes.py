@@ -74,6 +74,7 @@ class ClusterNode(Node):
     """Corosync and the clients use the outside link, and DRBD the inside one."""
 
     CARD = "depth=128,gro=1"  # without gro, a card cuts off large frames, and DRBD crawls
+    MEMORY = "768M"  # on Debian 13, the coordinator runs out of 512M
 
     def plug_disks(self, swapped=()):
         super().plug_disks()
