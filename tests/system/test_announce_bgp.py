@@ -185,7 +185,10 @@ def test_announce_works_with_frr(site):
     folder = pathlib.Path("/run/frr")
     folder.mkdir(exist_ok=True)
     shutil.chown(folder, "frr", "frr")
-    (folder / "frr.conf").write_text(recipe_of(bravo, "ip import-table"))
+    recipe = recipe_of(bravo, "ip import-table")
+    if b"table-direct" in pathlib.Path("/usr/lib/frr/bgpd").read_bytes():  # Debian 13
+        recipe = recipe.partition("\n")[2].replace(" table ", " table-direct ")
+    (folder / "frr.conf").write_text(recipe)
     for program in ("zebra", "bgpd"):
         site.start_daemon("bravo", bravo.node, f"/usr/lib/frr/{program}", "-P", "0", "-f",
                           folder / "frr.conf")

@@ -171,6 +171,9 @@ bool ipvs_parse_frr_sessions(char *reply, struct ipvs_exports *exports)
 
 bool ipvs_parse_frr_routes(char *reply, struct ipvs_exports *exports)
 {
+    /* The session lacks this family. frr 10.3 says so in doubled braces, which are not JSON. */
+    if (strstr(reply, "No such neighbor or address family"))
+        return true;
     json_auto_t *json = json_loads(reply, 0, NULL);
     json_t *routes = json_object_get(json, "advertisedRoutes"), *route;
     const char *prefix;
