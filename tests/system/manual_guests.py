@@ -34,6 +34,7 @@ done
 """
 ANSWERS = {r"\[y/N\] $": "y", r"(New password.*|Again): $": "correct horse"}
 NO_VALUE = re.compile(r"= No Such |\A.*= No more variables")
+POSTGRESQL = re.compile(r"(?<=postgresql[@/])\d+(?=[-/]main)")
 # A reader repeats these until the node has come that far.
 LOOKS = re.compile(r"(curl|snmpwalk|snmptable) |(sudo )?noria( --member \w+| -H \S+)?"
                    r"( +#.*|$| (status|servers|diagnose|cluster|vrrp|volumes|storage|alarms|graph|"
@@ -130,6 +131,8 @@ class Play:
                 step.text)), repeated=step.repeated)
 
     def typed(self, command):
+        """A reader types the real token, and the version of PostgreSQL that the node has."""
+        command = POSTGRESQL.sub(lambda _: max(os.listdir("/usr/lib/postgresql")), command)
         return command.replace("noria1-TOKEN", self.token)
 
     def command(self, cue, name, command, before):
