@@ -222,6 +222,16 @@ def fixture_node(tmp_path_factory):
         yield node
 
 
+def complaints(node):
+    """Pacemaker 3 warns of the old name of a role, which this cluster has on purpose."""
+    verdict = node.run("crm_verify", "--live-check", "--verbose", "--output-as=xml", check=False)
+    status = ElementTree.fromstring(verdict).find("status")
+    errors = [error.text for error in status.iter("error")]
+    assert errors or status.get("code") == "0", verdict
+    return [text for text in errors
+            if not re.search(r"the Master role is deprecated|\(with warnings\)$", text)]
+
+
 def imported(node, _):
     done = run("cib", text=node.run("cibadmin", "--query"))
     assert left(done) == [] and "geheim" not in done.stderr
@@ -245,7 +255,7 @@ def test_cluster_of_pacemaker_comes_back_as_it_was(source, node, daemon_factory)
     before = configuration(node)
     with daemon.session() as session:
         session.set(source(node, daemon))
-    node.run("crm_verify", "--live-check")
+    assert complaints(node) == []
     planned = node.run("crm_simulate", "--live-check", "--simulate")
     assert not re.search(r"Transition Summary:\n *\*", planned), planned
     node.run("crm_resource", "--wait")
