@@ -1,5 +1,5 @@
 """
-The two releases of Debian, for tests that have a node on each. Such a test is marked 'both_debians'.
+The two releases of Debian, for tests with a node on each. Such a test is marked 'both_debians'.
 
 One of them may be this machine's own system. Any other is a root folder of tools/on, in which
 tools/check has installed the engines and built this tree.
