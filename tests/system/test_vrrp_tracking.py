@@ -50,6 +50,19 @@ def test_a_script_that_does_not_end_has_failed(nodes):
     assert event.findtext("detail") == "the tracked script slow fails"
 
 
+def test_a_script_whose_program_is_a_link_keeps_its_result_through_a_commit(nodes, tmp_path):
+    """/bin/sh is a link. After its failure, the script gives no further result."""
+    node, hangs = nodes(1), tmp_path / "hangs"
+    node.set(f"<script><name>linked</name><command>/bin/sh -c 'test -e {hangs} &amp;&amp; sleep 30;"
+             " exit 1'</command><timeout>60</timeout></script>"
+             + instance(more="<track-script><script>linked</script></track-script>"))
+    wait_for(lambda: node.state() == "fault", "the script to fail")
+    hangs.touch()
+    node.set(instance("other", vrid=52, address="10.9.0.200"))
+    wait_for(lambda: node.state("other") == "master", "the reload")
+    assert node.state() == "fault" and not node.holds()
+
+
 def test_addresses_routes_and_rules_go_where_the_master_is(nodes):
     node = nodes(1)
     node.set(instance(more="<excluded-address><address>2001:db8::1</address>"

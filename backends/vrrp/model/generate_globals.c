@@ -152,6 +152,18 @@ static void write_delay(const struct generation *generation, const struct lyd_no
             leaf_value(node, "down"), up ? up : "");
 }
 
+/*
+ * At a reload, keepalived 2.3 forgets the result of a script whose program is a symbolic link,
+ * unless it is told to leave links unresolved. Version 2.2.7 lacks that keyword. A dry run resolves
+ * the links, and so checks who may change their targets.
+ */
+static void write_link_policy(const struct generation *generation)
+{
+    if (!generation->tried &&
+        lookup_list(generation->schema, generation->snapshot, VRRP_TOP "/script").count)
+        fputs("@" VRRP_ESCAPES_ONCE " use_symlink_paths\n", generation->out);
+}
+
 void vrrp_write_globals(const struct generation *generation)
 {
     const struct lyd_node *top =
@@ -164,6 +176,7 @@ void vrrp_write_globals(const struct generation *generation)
         write_process(generation, top);
         write_protocol(generation, top);
     }
+    write_link_policy(generation);
     fprintf(generation->out,
             "    enable_script_security\n    dynamic_interfaces allow_if_changes\n"
             "    vrrp_notify_priority_changes true\n"
