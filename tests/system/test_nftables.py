@@ -502,7 +502,8 @@ def test_a_firewall_loads_the_rules_that_it_has_saved(agent, session, network, k
                    + virtual(f"{name}-all", family.second, 21, more=PERSISTENT, nat=True, rate=9))
     session.set(servers(config))
     assert network.connect(V4.stranded, V4.virtual, keep=kept) in V4.sources
-    nft(f"flush ruleset\n{nft('list ruleset')}\nflush set inet noria sources_v4")
+    nft(f"flush ruleset\n{nft('list ruleset')}\n"
+        f"delete element inet noria sources_v4 {{ {', '.join(V4.sources)} }}")
     expect_drift(agent, "an element of the set sources_v4 is missing (repaired)")
     assert network.all_work(kept)
 
@@ -739,7 +740,8 @@ def test_random_commits_leave_rules_that_outlive_the_agent(agent, session, netwo
 
     # An operator saves all rules, and the firewall loads them while the agent is down.
     agent.kill()
-    nft(f"flush ruleset\n{saved}\nflush set inet noria clients_v4_32")
+    nft(f"flush ruleset\n{saved}")
+    nft("flush set inet noria clients_v4_32")  # in the same transaction, nft 1.1.3 would crash
     # The last agent has also left the table of a director that this one does not know.
     nft("add table inet noria", "client")
     with open(agent.run / "nftables", "a", encoding="ascii") as notes:
