@@ -103,6 +103,7 @@ def answer(listeners, stop):
                     if (asked := one.recv(64)) and one.send(bytes(LARGE if asked == b"L" else 1)):
                         continue
                 if one not in listeners:
+                    poll.unregister(one)  # a program that is being started may hold a copy
                     sockets.pop(one.fileno()).close()
     for one in sockets.values():
         one.close()
