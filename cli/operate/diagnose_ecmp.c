@@ -88,8 +88,8 @@ static void check_frr(struct diagnosis *diagnosis)
         return;
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "frr");
     table_cell(diagnosis->table, PLAIN,
-               "prefers the connected route of %s/32 to one of 'ip import-table', and does not "
-               "announce it",
+               "prefers the connected route of %s/32 to the offered one, and does not announce it; "
+               "frr 10 also needs a restart after the change",
                address);
     if (data_is(server, "bind-address/oper-status", "placed"))
         table_cell(diagnosis->table, PLAIN,

@@ -177,22 +177,28 @@ def test_announce_is_diagnosed(site):
     assert not re.search("^look +(scheduler|sloppy)", alpha.noria("diagnose", "web").out, re.M)
 
 
+def start_frr(site, director, of_debian_13):
+    folder = pathlib.Path("/run/frr")
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    shutil.chown(folder, "frr", "frr")
+    recipe = recipe_of(director, "ip import-table")
+    if of_debian_13:
+        recipe = recipe.partition("\n")[2].replace(" table ", " table-direct ")
+    (folder / "frr.conf").write_text(recipe)
+    for program in ("zebra", "bgpd"):
+        site.start_daemon(director.name, director.node, f"/usr/lib/frr/{program}", "-P", "0", "-f",
+                          folder / "frr.conf")
+        wait_for((folder / f"{program}.vty").exists, program)
+
+
 def test_announce_works_with_frr(site):
     alpha, bravo = site.directors
     site.kill_daemons("bravo")
     site.wait_for_hops(alpha)
     wait_for_diagnosis(bravo, "neither bird nor frr runs")
-    folder = pathlib.Path("/run/frr")
-    folder.mkdir(exist_ok=True)
-    shutil.chown(folder, "frr", "frr")
-    recipe = recipe_of(bravo, "ip import-table")
-    if b"table-direct" in pathlib.Path("/usr/lib/frr/bgpd").read_bytes():  # Debian 13
-        recipe = recipe.partition("\n")[2].replace(" table ", " table-direct ")
-    (folder / "frr.conf").write_text(recipe)
-    for program in ("zebra", "bgpd"):
-        site.start_daemon("bravo", bravo.node, f"/usr/lib/frr/{program}", "-P", "0", "-f",
-                          folder / "frr.conf")
-        wait_for((folder / f"{program}.vty").exists, program)
+    of_debian_13 = b"table-direct" in pathlib.Path("/usr/lib/frr/bgpd").read_bytes()
+    start_frr(site, bravo, of_debian_13)
     wait_for_diagnosis(bravo, "192.0.2.254 is Established")
     wait_for_diagnosis(bravo, "no neighbour gets the route")
     routing = bravo.read('<directors xmlns="urn:noria:yang:noria-director"/>').find(".//routing")
@@ -201,6 +207,9 @@ def test_announce_works_with_frr(site):
     advice = advised(bravo, "frr")
     assert advice.replace("; ", "\n") + "\n" == manual("noria set virtual-server web bind-address")
     follow_advice(advice, bravo)
+    if of_debian_13:
+        site.kill_daemons("bravo")
+        start_frr(site, bravo, of_debian_13)
     site.wait_for_hops(alpha, bravo)
     wait_for_diagnosis(bravo, "a neighbour gets the route")
     connections = site.connect(20)
