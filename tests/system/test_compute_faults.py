@@ -196,6 +196,8 @@ def test_a_controller_that_does_not_end_is_ended(pool, agent):
     hanging.unlink(missing_ok=True)
     os.mkfifo(hanging)
     before = pool.head.pids("slurmctld")
+    # The disk answers the next controller, which saves its state at once in Slurm 24.11.
+    threading.Timer(15, hanging.unlink).start()
     commit(agent, pool.configuration(nodes="<node><name>m1</name></node>"))
     assert not set(before) & set(pool.head.pids("slurmctld"))
 
