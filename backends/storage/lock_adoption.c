@@ -15,13 +15,7 @@
  */
 const char *storage_adopt_option(struct storage *storage)
 {
-    char version[32] = "";
-    AUTO_FREE char *output = tool_read(ARGUMENTS("lvmlockd", "--version"), &storage->ending);
-    if (output)
-        sscanf(output, "lvmlockd version: %31[0-9.]", version);
-    const bool waits = strverscmp(version, LVMLOCKD_WAITS_FROM) >= 0 &&
-                       strverscmp(version, LVMLOCKD_WAITS_TO) <= 0;
-    return waits ? "0" : "1";
+    return storage_lvmlockd_is_between(storage, LVMLOCKD_WAITS_FROM, LVMLOCKD_WAITS_TO) ? "0" : "1";
 }
 
 static bool adopt_lock(struct storage *storage, const struct storage_group *group,

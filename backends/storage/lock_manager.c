@@ -47,6 +47,29 @@ static bool runs_wdmd(void)
     return kernel_daemon_runs(WDMD_PID, "wdmd");
 }
 
+bool storage_lvmlockd_is_between(struct storage *storage, const char *first, const char *last)
+{
+    char version[32] = "";
+    AUTO_FREE char *output = tool_read(ARGUMENTS("lvmlockd", "--version"), &storage->ending);
+    if (output)
+        sscanf(output, "lvmlockd version: %31[0-9.]", version);
+    return strverscmp(version, first) >= 0 && strverscmp(version, last) <= 0;
+}
+
+/* These versions fail to release the group's leases, and then wait for sanlock to drop them. */
+bool storage_can_destroy_group(struct storage *storage, const struct storage_group *group,
+                               char text[512])
+{
+    if (!group->sanlock || !storage_lvmlockd_is_between(storage, "2.03.31", "2.03.32"))
+        return true;
+    snprintf(text, 512,
+             "The volume group %s cannot be destroyed: with sanlock, vgremove hangs in this "
+             "version of LVM. Remove the group with when-removed keep-data. When no node uses the "
+             "group any more, run 'wipefs --all' on its disks.",
+             group->name);
+    return false;
+}
+
 /* Configuration. */
 
 const struct lyd_node *storage_lock_manager(const struct schema *schema,

@@ -178,6 +178,8 @@ static bool remove_disk(struct storage *storage, const struct storage_part *part
 static bool destroy_group(struct storage *storage, const struct storage_part *part, char text[512])
 {
     struct command tool = {0};
+    if (!storage_can_destroy_group(storage, &part->wide, text))
+        return false;
     tool_add_lvm(&tool, "vgremove", &part->wide);
     command_add(&tool, "--yes", "--force", part->wide.name);
     if (!do_it(storage, &tool, text)) {

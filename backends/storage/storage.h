@@ -369,6 +369,16 @@ char *storage_find_disks(struct storage *storage, const char *field, const char 
  */
 bool storage_daemons_start(struct storage *storage, bool sanlock, char text[512]);
 
+/** Return whether the installed lvmlockd's version is in a range, with both ends. Worker thread. */
+bool storage_lvmlockd_is_between(struct storage *storage, const char *first, const char *last);
+
+/**
+ * Return whether the installed LVM can destroy a volume group. If not, `text` says why, and what to
+ * do. Worker thread.
+ */
+bool storage_can_destroy_group(struct storage *storage, const struct storage_group *group,
+                               char text[512]);
+
 /** Return whether the cluster has quorum. Without quorum, dlm grants no lock. Worker thread. */
 bool storage_has_quorum(struct storage *storage);
 

@@ -6,7 +6,7 @@ test_group_storage.py boots them with a disk (rig.py).
 from group_guests import DESTROY, commit, destroy, found, may_join
 from rig import DISK, play_pair
 from sanlock_guests import COMMON, HOSTS, start_sanlock
-from shared_storage import file_system, group, logical, storage
+from shared_storage import file_system, group, logical, storage, vgremove_hangs_with_sanlock
 
 
 def shared(volume):
@@ -33,5 +33,5 @@ def move(first, second):
 
 
 if __name__ == "__main__":
-    play_pair(may_join(start_sanlock()), (found, make, move, destroy), "sanlock client log_dump",
-              seconds=230)
+    STEPS = (found, make, move) if vgremove_hangs_with_sanlock() else (found, make, move, destroy)
+    play_pair(may_join(start_sanlock()), STEPS, "sanlock client log_dump", seconds=230)

@@ -122,3 +122,8 @@ class StorageNode(VolumeNode):
         found = re.search(rf"^\S+ {re.escape(point)} (\S+)",
                           pathlib.Path("/proc/mounts").read_text(encoding="ascii"), re.M)
         return found.group(1) if found else ""
+
+
+def vgremove_hangs_with_sanlock():
+    """It does with the LVM of Debian 13."""
+    return "2.03.31" in run("lvmlockd", "--version")

@@ -5,7 +5,8 @@ import pathlib
 import pytest
 
 from netconf import wait_for
-from shared_storage import StorageNode, file_system, group, logical, storage
+from shared_storage import (StorageNode, file_system, group, logical, storage,
+                            vgremove_hangs_with_sanlock)
 from volume import run
 
 pytestmark = [pytest.mark.needs("sanlock"),
@@ -46,7 +47,14 @@ def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
     assert "destroy new (8 MiB, not configured). " in node.refusal(storage("", "remove"))
     assert node.set(storage(group([], logical("new", 8)))) == ""
     assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
-    assert node.set(storage("", "remove"), 300) == ""
+    if vgremove_hangs_with_sanlock():  # follow the refusal's advice
+        assert "wipefs --all" in node.refusal(storage("", "remove"))
+        node.set(storage(group([], more="<when-removed>keep-data</when-removed>")))
+        node.set(storage("", "remove"), 300)
+        wait_for(lambda: "lvm_vg" not in run("sanlock", "client", "status") and
+                 run("wipefs", "--all", disk, check=False), "the disk to be unused", pause=1)
+    else:
+        assert node.set(storage("", "remove"), 300) == ""
     wait_for(lambda: not run("blkid", "--probe", disk, check=False), "the disk to be empty",
              pause=1)
     node.stop()
