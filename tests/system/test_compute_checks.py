@@ -69,6 +69,7 @@ def test_a_failed_check_drains_the_node_and_a_good_one_resumes_it(pool, agent):
     serve(pool.nodes[0])
     wait_for(lambda: node(agent, "n1")["serves"] == "true", "the node to be resumed")
     wait_for(lambda: weights(agent) == [2, 2], "the compilers to be back")
+    assert "reason" not in node(agent, "n1")  # a node with a reason would not be drained again
 
 
 def test_a_virtual_server_may_have_the_name_host(pool, agent):

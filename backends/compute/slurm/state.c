@@ -296,6 +296,9 @@ static void read_texts(struct compute_state *state)
         struct compute_node *node = &state->nodes[i];
         node->base = base_of(node->state);
         node->flags = flags_of(node->state);
+        /* Without an accounting database, Slurm 24.11 keeps the reason of a resumed node. */
+        if (node->base != COMPUTE_DOWN && !(node->flags & ~(unsigned)COMPUTE_SILENT))
+            node->reason = node->reason_user = node->reason_time = NULL;
         state->leaving_count +=
             node->flags & COMPUTE_OFF &&
             (!strstr(node->state, "+powered-down") || strstr(node->state, "+power-up"));
