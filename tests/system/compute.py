@@ -53,6 +53,9 @@ class PoolMachine(Machine):
             subprocess.run(["ip", "-n", netns, *command], check=True)
         super().__init__(folder, netns, name, [
             "mkdir -p /run/munge /etc/slurm", f"mount --bind {folder}/munge /run/munge",
+            # Slurm 24.11 reaches srun by the name of its machine.
+            "(cat /etc/hosts; echo 10.77.0.201 head1; echo 10.77.0.202 head2) >/run/hosts",
+            "mount --bind /run/hosts /etc/hosts",
             *([f"mount --bind {folder}/etc /etc/slurm"] if number > 200 else [])])
 
 
