@@ -163,7 +163,6 @@ static const struct {
     {"completing", 0},
     {"dynamic-future", 0},
     {"dynamic-norm", 0},
-    {"external", 0},
     {"planned", 0},
     {"powering-up", 0},
     /*
