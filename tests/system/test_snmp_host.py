@@ -54,7 +54,10 @@ def fixture_node(tmp_path_factory):
 
 def shape(values):
     """What two agents have in common although the host goes on working."""
-    return {name: value if CONSTANT.match(name) else value.partition(":")[0]
+    def type_of(value):
+        """An empty text, such as laErrMessage below a load of 12, is printed without its type."""
+        return "STRING" if value == '""' else value.partition(":")[0]
+    return {name: value if CONSTANT.match(name) else type_of(value)
             for name, value in values.items() if not PASSING.match(name)}
 
 
