@@ -92,36 +92,14 @@ static bool try_locks(struct storage *storage, const struct storage_part *part, 
 }
 
 /*
- * lvmlockd joins dlm's global lockspace even if the group's lockspace fails, as it does in
- * corosync's sample cluster. dlm_controld and corosync cannot stop while a lockspace is left.
- */
-static void leave_global_lockspace(struct storage *storage)
-{
-    AUTO_FREE char *lockspaces = kernel_lockspaces();
-    struct command tool = {0};
-    char text[512];
-    for (const char *name = lockspaces; *name; name += strlen(name) + 1)
-        if (strcmp(name, "lvm_global") != 0)
-            return;
-    command_add(&tool, "lvmlockctl", "--stop-lockspaces", "--wait", "1");
-    if (!do_it(storage, &tool, text))
-        log_warning(AREA_STORAGE, "dlm's global lockspace cannot be stopped: %s", text);
-}
-
-/*
  * Start the lock daemons and the group's lockspace. With sanlock, try twice: without udev, the
  * device that holds the locks appears only after the first attempt.
  */
 static bool start_locks(struct storage *storage, const struct storage_part *part, char text[512])
 {
-    if (!storage_daemons_start(storage, part->wide.sanlock, text))
-        return false;
-    if (try_locks(storage, part, text))
-        return true;
-    if (part->wide.sanlock)
-        return try_locks(storage, part, text);
-    leave_global_lockspace(storage);
-    return false;
+    return storage_daemons_start(storage, part->wide.sanlock, text) &&
+           (try_locks(storage, part, text) ||
+            (part->wide.sanlock && try_locks(storage, part, text)));
 }
 
 static bool remove_label(struct storage *storage, const struct storage_part *part, const char *disk,
