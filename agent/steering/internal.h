@@ -103,6 +103,8 @@ struct steering {
     struct transactions_follower transactions;
     struct rename_follower renames;
     struct standing standing;
+    const struct connection_table_sender *table_sender; /**< Borrowed, or NULL. */
+
     struct ways *ways;     /**< Owned. */
     struct orders *orders; /**< The stored operators' orders on real servers, such as drains. */
     struct hosts hosts;
