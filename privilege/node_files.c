@@ -40,7 +40,7 @@ int operation_open_file(const char *path)
  * Check that a descriptor is a FIFO, and make `user` its owner unless `user` is NULL. Return 0 or
  * an errno value.
  */
-static int check(int fd, const struct passwd *user)
+static int check_and_chown_fifo(int fd, const struct passwd *user)
 {
     struct stat status;
     if (fstat(fd, &status))
@@ -69,7 +69,7 @@ int operation_open_fifo(const char *path, const char *user)
     if (mkfifo(path, 0600) && errno != EEXIST)
         return -1;
     int fd = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW);
-    int error = fd < 0 ? errno : check(fd, known);
+    int error = fd < 0 ? errno : check_and_chown_fifo(fd, known);
     if (fd >= 0 && error)
         close(fd);
     errno = error;

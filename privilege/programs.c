@@ -71,7 +71,7 @@ static const struct granted_program *find(const char *name)
  * @return The list entry of its first program. NULL if that program is not allowed, or if it is a
  *     wrapper that would start a program that is not allowed.
  */
-static const struct granted_program *check(char *const *arguments)
+static const struct granted_program *check_command_line(char *const *arguments)
 {
     const struct granted_program *first = arguments[0] ? find(arguments[0]) : NULL;
     const struct granted_program *own = first;
@@ -156,7 +156,8 @@ static void reserve(void)
 pid_t operation_start_program(struct privilege_program *program)
 {
     char path[PATH_MAX];
-    const struct granted_program *own = program->configured ? NULL : check(program->arguments);
+    const struct granted_program *own =
+        program->configured ? NULL : check_command_line(program->arguments);
     const char *file = program->arguments[0];
     program->fault = PROGRAM_NO_FILE;
     if (!file || (!program->configured && !own)) {

@@ -122,7 +122,8 @@ static enum outcome check_label(const struct threshold *threshold,
                   threshold->metric, threshold->together, text_string(&names));
 }
 
-static enum outcome check(struct agent *agent, const struct threshold *threshold, struct error *err)
+static enum outcome check_threshold(struct agent *agent, const struct threshold *threshold,
+                                    struct error *err)
 {
     struct search search = {.wanted = threshold->metric};
     char path[256];
@@ -145,7 +146,7 @@ enum outcome thresholds_check(struct agent *agent, const struct snapshot *runnin
     enum outcome outcome = DONE;
     for (size_t i = 0; i < list.count && outcome == DONE; i++) {
         struct threshold threshold = threshold_read(list.entries[i]->node);
-        outcome = check(agent, &threshold, err);
+        outcome = check_threshold(agent, &threshold, err);
     }
     return outcome;
 }

@@ -377,7 +377,7 @@ void replica_forget_rehearsal(struct replica *replica)
     memory_freed(count);
 }
 
-static void keep_rehearsal(struct replica *replica, struct group_step *step)
+static void cache_dry_run(struct replica *replica, struct group_step *step)
 {
     struct membership_run *run = &replica->membership;
     struct rehearsal *rehearsal = &replica->rehearsal;
@@ -428,7 +428,7 @@ static void enter(struct replica *replica, struct group_step *step)
     replica_forget_rehearsal(replica);
     const enum outcome outcome = rehearsed ? DONE : plan_entry(replica, step, &error);
     if (outcome == DONE && step->dry_run)
-        keep_rehearsal(replica, step);
+        cache_dry_run(replica, step);
     if (outcome == DONE && replica->orders)
         replica->orders->compare(replica->agent, replica->membership.orders,
                                  step->take == GROUP_TAKE_GROUP ? ORDERS_DROP_OWN : ORDERS_UNITE,

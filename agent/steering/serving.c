@@ -249,7 +249,8 @@ static enum outcome ask_readiness(const struct giving *giving, const struct lyd_
  * Validate all virtual servers that an operator's call names, before any is changed. The call thus
  * applies either to all of them or to none.
  */
-static enum outcome check(const struct giving *giving, unsigned kind, struct error *err)
+static enum outcome check_named_servers(const struct giving *giving, unsigned kind,
+                                        struct error *err)
 {
     const struct serving *serving = giving->serving;
     struct agent *agent = serving->steering->agent;
@@ -296,7 +297,7 @@ static void give(void *arg)
     struct order order;
     enum outcome outcome = order_of_call(call, giving->kind, &order);
     if (outcome == DONE)
-        outcome = check(giving, giving->kind, &call->error);
+        outcome = check_named_servers(giving, giving->kind, &call->error);
     if (outcome != DONE) {
         free(giving);
         call_done(call, outcome);

@@ -528,8 +528,8 @@ static void give(struct action *action)
     orders_give(books[verb->book].orders, target, &action->order, on_stored, action);
 }
 
-static enum outcome check(const struct cluster *cluster, const struct cluster_command *command,
-                          struct error *err)
+static enum outcome check_command(const struct cluster *cluster,
+                                  const struct cluster_command *command, struct error *err)
 {
     const struct cluster_state *state = cluster->state;
     const bool resource = command->verb >= CLUSTER_STOP;
@@ -555,7 +555,7 @@ static enum outcome check(const struct cluster *cluster, const struct cluster_co
 static bool passes(void *arg)
 {
     const struct action *action = arg;
-    return check(action->cluster, &action->command, NULL) == DONE;
+    return check_command(action->cluster, &action->command, NULL) == DONE;
 }
 
 static void begin(void *arg)
@@ -563,7 +563,7 @@ static void begin(void *arg)
     struct action *action = arg;
     struct backend_call *call = action->call;
     const struct verb *verb = action->verb;
-    enum outcome outcome = check(action->cluster, &action->command, &call->error);
+    enum outcome outcome = check_command(action->cluster, &action->command, &call->error);
     if (outcome == DONE && (verb->kind || verb->ends))
         outcome = order_of_call(call, verb->kind, &action->order);
     if (outcome == DONE && action->command.node)

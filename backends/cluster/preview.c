@@ -257,7 +257,7 @@ static bool passes(void *arg)
     return cluster_manager_runs(asked->call->backend->data);
 }
 
-static enum outcome check(struct asked *asked, const char *without, struct error *err)
+static enum outcome check_request(struct asked *asked, const char *without, struct error *err)
 {
     const struct cluster *cluster = asked->call->backend->data;
     if (asked->elsewhere)
@@ -334,7 +334,7 @@ static void ask(void *arg)
         call_done(call, DONE);
         return;
     }
-    const enum outcome outcome = check(asked, without, &err);
+    const enum outcome outcome = check_request(asked, without, &err);
     if (outcome != DONE) {
         on_answer(asked, outcome, NULL, 0, &err);
         return;

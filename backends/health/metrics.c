@@ -104,14 +104,14 @@ static enum outcome read_latencies(struct backend *backend, const struct snapsho
     return read_services(backend, running, table, add_latencies);
 }
 
-static enum outcome read_virtual(struct backend *backend, const struct snapshot *running,
-                                 struct metric_table *table, struct error *err)
+static enum outcome read_virtual_servers(struct backend *backend, const struct snapshot *running,
+                                         struct metric_table *table, struct error *err)
 {
     return read_services(backend, running, table, add_virtual);
 }
 
-static enum outcome read_real(struct backend *backend, const struct snapshot *running,
-                              struct metric_table *table, struct error *err)
+static enum outcome read_real_servers(struct backend *backend, const struct snapshot *running,
+                                      struct metric_table *table, struct error *err)
 {
     return read_services(backend, running, table, add_reals);
 }
@@ -169,7 +169,7 @@ static const struct metric_source virtual_servers = {
     .labels = (const char *const[]){"virtual-server", NULL},
     .metrics = virtual_metrics,
     .costly = true,
-    .read = read_virtual,
+    .read = read_virtual_servers,
 };
 
 static const struct metric_source latencies = {
@@ -185,7 +185,7 @@ static const struct metric_source real_servers = {
     .labels = (const char *const[]){"virtual-server", "address", "port", NULL},
     .metrics = real_metrics,
     .costly = true,
-    .read = read_real,
+    .read = read_real_servers,
 };
 
 static const struct metric_source engine_source = {

@@ -149,15 +149,15 @@ static void read_servers(struct backend *backend, const struct snapshot *running
     ipvs_directors_give(engines, count);
 }
 
-static enum outcome read_virtual(struct backend *backend, const struct snapshot *running,
-                                 struct metric_table *table, struct error *err)
+static enum outcome read_virtual_servers(struct backend *backend, const struct snapshot *running,
+                                         struct metric_table *table, struct error *err)
 {
     read_servers(backend, running, table, add_virtual);
     return DONE;
 }
 
-static enum outcome read_real(struct backend *backend, const struct snapshot *running,
-                              struct metric_table *table, struct error *err)
+static enum outcome read_real_servers(struct backend *backend, const struct snapshot *running,
+                                      struct metric_table *table, struct error *err)
 {
     read_servers(backend, running, table, add_reals);
     return DONE;
@@ -242,7 +242,7 @@ static const struct metric_source virtual_servers = {
     .labels = (const char *const[]){"virtual-server", NULL},
     .metrics = virtual_metrics,
     .costly = true,
-    .read = read_virtual,
+    .read = read_virtual_servers,
 };
 
 static const struct metric_source real_servers = {
@@ -250,7 +250,7 @@ static const struct metric_source real_servers = {
     .labels = (const char *const[]){"virtual-server", "address", "port", NULL},
     .metrics = real_metrics,
     .costly = true,
-    .read = read_real,
+    .read = read_real_servers,
 };
 
 const struct metric_source *const ipvs_metrics[] = {&directors,           &virtual_servers,

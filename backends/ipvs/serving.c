@@ -23,8 +23,8 @@ static bool is_on(const struct ipvs_engine *engine, const struct entry *entry)
  * Validate virtual servers before an operator's command puts them into service. This is needed
  * because a commit skips most checks for a disabled virtual server.
  */
-static enum outcome check(void *arg, const struct entry *const *entries, size_t count,
-                          struct error *err)
+static enum outcome check_servers(void *arg, const struct entry *const *entries, size_t count,
+                                  struct error *err)
 {
     struct ipvs_directors *directors = arg;
     enum outcome outcome = DONE;
@@ -97,6 +97,6 @@ static enum outcome follow(void *arg, const struct entry *const *entries, size_t
 void ipvs_serving_follow(struct ipvs_directors *directors)
 {
     directors->serving =
-        (struct serving_follower){.check = check, .changed = follow, .arg = directors};
+        (struct serving_follower){.check = check_servers, .changed = follow, .arg = directors};
     serving_follow(directors->backend->agent, &directors->serving);
 }

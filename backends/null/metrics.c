@@ -26,8 +26,8 @@ static void add_real(struct metric_table *table, const char *name, const struct 
         row[i] = metric_whole(values[i]);
 }
 
-static enum outcome read_real(struct backend *backend, const struct snapshot *running,
-                              struct metric_table *table, struct error *err)
+static enum outcome read_real_servers(struct backend *backend, const struct snapshot *running,
+                                      struct metric_table *table, struct error *err)
 {
     EACH_ENTRY(backend->schema, running, SERVERS, entry)
         CHILDREN(entry->node, "real-server", real)
@@ -53,7 +53,7 @@ static const struct metric_source real_servers = {
     .labels = (const char *const[]){"virtual-server", "address", "port", NULL},
     .metrics = metrics,
     .costly = true,
-    .read = read_real,
+    .read = read_real_servers,
 };
 
 const struct metric_source *const null_metrics[] = {&real_servers, NULL};

@@ -248,8 +248,8 @@ static struct lvm_report *take_report(struct storage *storage, const struct stor
     return storage_report_read(storage, part);
 }
 
-static enum outcome check(struct storage *storage, struct storage_part *part,
-                          const struct storage_case *of, struct error *err)
+static enum outcome check_part(struct storage *storage, struct storage_part *part,
+                               const struct storage_case *of, struct error *err)
 {
     if (part->after) {
         judge_disks(storage, of, part->after);
@@ -306,7 +306,7 @@ static enum outcome plan(struct storage *storage, struct storage_part *part, boo
     part->report = lvm_report_ref(report);
     resolve_points(part->before, view);
     resolve_points(part->after, view);
-    const enum outcome outcome = change ? check(storage, part, &of, err) : DONE;
+    const enum outcome outcome = change ? check_part(storage, part, &of, err) : DONE;
     if (outcome == DONE && part->after && part->after->lent)
         storage_keep(&of, part->after);
     if (outcome == DONE) {

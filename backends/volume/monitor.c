@@ -118,7 +118,7 @@ static void run(struct volume_job *job)
         if (look->kind == LOOK_SERVICE)
             look->found = service_has_ended(look->service, hurry, look->service->fault);
         else if (look->kind == LOOK_STANDBY)
-            look->found = service_survey(look->node, hurry, look->service->fault);
+            look->found = service_check_standby(look->node, hurry, look->service->fault);
         else if (look->kind == LOOK_DATA)
             look_for_data(look, hurry);
     }

@@ -198,7 +198,7 @@ static enum status read_target(struct session *session, int argc, char **argv,
     if (!target->server)
         return STATUS_UNKNOWN;
     if (!operate_read(session, target->server, &server)) {
-        director_mention_option(session, argv[0], target->server);
+        director_suggest_option(session, argv[0], target->server);
         fail_over_mention(session, argv[0], target->server);
         return STATUS_UNKNOWN;
     }

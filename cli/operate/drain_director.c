@@ -257,7 +257,7 @@ void director_mention_drains(struct session *session)
     }
 }
 
-void director_mention_option(struct session *session, const char *command, const char *word)
+void director_suggest_option(struct session *session, const char *command, const char *word)
 {
     AUTO_TREE struct lyd_node *directors = NULL;
     bool named = !strcmp(word, "main");

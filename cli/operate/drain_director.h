@@ -51,7 +51,7 @@ void director_mention_drains(struct session *session);
  * Suggest the option --director if `word` seems to mean a director. `word` is an argument of
  * 'drain' or 'resume' that matched no virtual server.
  */
-void director_mention_option(struct session *session, const char *command, const char *word);
+void director_suggest_option(struct session *session, const char *command, const char *word);
 
 /**
  * Read the name, director, addresses and announce container of every virtual server.

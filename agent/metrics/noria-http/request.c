@@ -208,7 +208,7 @@ static void free_view(void *arg)
     free(view);
 }
 
-static struct MHD_Response *new_view(int file, size_t length)
+static struct MHD_Response *map_file_as_response(int file, size_t length)
 {
     int seals = fcntl(file, F_GET_SEALS);
     if (seals < 0 || !(seals & F_SEAL_SHRINK) || !length)
@@ -234,7 +234,7 @@ static struct MHD_Response *new_response(struct request *request, struct ipc_mes
     if (!strcmp(body, HTTP_STREAM))
         return new_stream(request);
     return file < 0 ? new_note(body, MHD_RESPMEM_MUST_COPY)
-                    : new_view(file, strtoull(length, NULL, 10));
+                    : map_file_as_response(file, strtoull(length, NULL, 10));
 }
 
 bool requests_answer(struct requests *requests, struct ipc_message *message)

@@ -454,7 +454,7 @@ static void put_in_order(struct cib_merge *merge, xmlNode *live, const xmlNode *
  * Remove the children that define an element's meaning, such as rules and resource sets, unless the
  * new fragment has them. Extra children of these kinds would change the meaning.
  */
-static void drop_other_parts(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
+static void remove_stale_children(struct cib_merge *merge, xmlNode *live, const xmlNode *after)
 {
     static const char *const names[] = {
         "resource_set",  "resource_ref", "rule",      "expression", "date_expression",
@@ -529,7 +529,7 @@ static void merge_children(struct cib_merge *merge, xmlNode *live, const xmlNode
             remove_element(merge, found, child);
     }
     if (after && !before && !original_of(merge, live))
-        drop_other_parts(merge, live, after);
+        remove_stale_children(merge, live, after);
     CIB_EACH(child, after) {
         if (cib_is_resource(child))
             reorder |= merge_resource(merge, live, child, is_empty);

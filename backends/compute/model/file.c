@@ -80,7 +80,7 @@ bool conf_is_include(const struct conf_statement *statement)
            isspace((unsigned char)statement->pairs[strlen(INCLUDE)]);
 }
 
-static enum outcome check(const struct conf_statement *statement, struct error *err)
+static enum outcome check_statement(const struct conf_statement *statement, struct error *err)
 {
     const char *at = statement->pairs;
     struct conf_pair pair;
@@ -201,7 +201,7 @@ static enum outcome read_text(struct reader *reader, const char *name, const cha
         if (is_mark(text, CONF_END))
             begun = 0;
         text += cut(text, statement, &line);
-        outcome = statement->text && statement->pairs ? check(statement, reader->err)
+        outcome = statement->text && statement->pairs ? check_statement(statement, reader->err)
                                                       : fail_memory(reader->err);
         if (outcome == DONE && reader->follows && conf_is_include(statement))
             outcome = include(reader, *statement);

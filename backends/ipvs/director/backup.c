@@ -101,8 +101,9 @@ static void add_address(struct ipvs_prefixes *set, const struct lyd_node *entry)
  * A known role decides, because keepalived may report it before it has moved the addresses. While a
  * role is unknown, as after a restart of the agent, the interfaces decide.
  */
-static void find_here(const struct agent *agent, const struct ipvs_prefixes *reachable,
-                      struct ipvs_prefixes *here)
+static void collect_local_addresses(const struct agent *agent,
+                                    const struct ipvs_prefixes *reachable,
+                                    struct ipvs_prefixes *here)
 {
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance) {
         const int role = role_of(agent, instance);
@@ -126,7 +127,7 @@ static int read_addresses(const struct agent *agent, struct addresses *addresses
     const int error = any ? read_links(&addresses->own, &reachable) : 0;
     if (!any || error)
         return error;
-    find_here(agent, &reachable, &here);
+    collect_local_addresses(agent, &reachable, &here);
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
         if (is_not_master(agent, instance))
             EACH_VRRP_ADDRESS(instance->node, entry)

@@ -112,7 +112,7 @@ static void desire_way(struct pass *pass, const struct ipvs_service *model, cons
  * Collect the firewall-mark services that a virtual server's health checks need, and the service
  * ids to read from the kernel.
  */
-static void desire(struct pass *pass, const char *name)
+static void collect_check_services(struct pass *pass, const char *name)
 {
     size_t count, first = pass->models.count;
     struct way *const *ways = ways_of(steering_ways(pass->engine->backend->agent), name, &count);
@@ -174,7 +174,7 @@ static int plan(struct pass *pass, const char *const *names, size_t count)
     for (int tries = 0; again && tries < TRIES; tries++) {
         clear(pass);
         for (size_t i = 0; i < count; i++)
-            desire(pass, names[i]);
+            collect_check_services(pass, names[i]);
         int error = ipvs_engine_read(pass->engine, pass->ids.list, pass->ids.count, &pass->held);
         if (error)
             return error;

@@ -122,8 +122,8 @@ static bool survey_unit(const char *name, const char *unit, const atomic_bool *h
     return runs;
 }
 
-bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
-                    char lack[VOLUME_FAULT_SIZE])
+bool service_check_standby(const struct lyd_node *service, const atomic_bool *hurry,
+                           char lack[VOLUME_FAULT_SIZE])
 {
     static const char *const leaves[] = {"user", "start-command", "stop-command", "status-command"};
     const char *name = leaf_value(service, "name"), *unit = leaf_value(service, "unit");

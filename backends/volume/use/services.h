@@ -50,8 +50,8 @@ const char *service_find_lack(const struct lyd_node *service, const char *leaf);
  * @param[out] lack Why the service could not start, or "" if it could.
  * @return Whether the service's systemd unit is running.
  */
-bool service_survey(const struct lyd_node *service, const atomic_bool *hurry,
-                    char lack[VOLUME_FAULT_SIZE]);
+bool service_check_standby(const struct lyd_node *service, const atomic_bool *hurry,
+                           char lack[VOLUME_FAULT_SIZE]);
 
 /**
  * Return whether a service has ended, or false if that is unknown.
