@@ -18,6 +18,9 @@ bool vrrp_advertisement_read(const uint8_t *packet, size_t size, bool ipv6,
                                                  .addresses = header + HEADER_SIZE,
                                                  .count = header[3],
                                                  .width = ipv6 ? 16 : 4};
+    advertisement->interval_ms = advertisement->version == 2
+                                     ? header[5] * 1000U
+                                     : ((header[4] & 0xfU) << 8 | header[5]) * 10;
     return (advertisement->version == 2 || advertisement->version == 3) &&
            (header[0] & 0xf) == TYPE_ADVERTISEMENT &&
            size - ip_header - HEADER_SIZE >= advertisement->count * advertisement->width;

@@ -13,6 +13,7 @@
 struct vrrp_advertisement {
     unsigned version, router_id;
     unsigned priority;        /**< 0 means that the sender gives the addresses up. */
+    unsigned interval_ms;     /**< The time between the sender's advertisements. */
     const uint8_t *addresses; /**< Points into the packet. */
     size_t count, width;      /**< The number of addresses, and the size of each: 4 or 16 bytes. */
 };

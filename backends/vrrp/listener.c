@@ -7,6 +7,7 @@
  * handed its addresses over. The advertisements also show whether a backup preempts.
  */
 #include <errno.h>
+#include <ifaddrs.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,6 +46,7 @@ struct watched {
 struct watch_list {
     struct watched *all;
     size_t count, room;
+    struct ifaddrs *links; /* The node's addresses, read when first needed. Owned. */
 };
 
 static bool is_watched(const struct vrrp_item *item)
@@ -77,10 +79,13 @@ static void note_rival(struct vrrp *vrrp, const struct watched *watched,
     struct vrrp_item *item = watched->item;
     const uint64_t now = uv_now(vrrp->backend->loop);
     char cause[160], text[sizeof(item->rival)];
-    if (!item->rival_since || item->rival_since_change != item->last_change) {
+    /* Each move brings a single advertisement of the other node. Only a series is a rival. */
+    if (!item->rival_since || item->rival_since_change != item->last_change ||
+        now > item->rival_expires) {
         item->rival_since = now;
         item->rival_since_change = item->last_change;
     }
+    item->rival_expires = now + 2 * ((uint64_t)heard->interval_ms + READ_MS);
     if (heard->router_id != watched->router_id)
         snprintf(cause, sizeof(cause), "It has virtual-router-id %u, and this node %u.",
                  heard->router_id, watched->router_id);
@@ -97,8 +102,26 @@ static void note_rival(struct vrrp *vrrp, const struct watched *watched,
         vrrp_rival_heard(vrrp, item, text);
 }
 
-static void take(struct vrrp *vrrp, const struct watch_list *list,
-                 const struct vrrp_advertisement *heard, const char *sender)
+/*
+ * Return whether this node has sent an advertisement. A node is among its own unicast peers if it
+ * got its address after keepalived.conf was written. A virtual address tells nothing: an address
+ * owner sends from it, and a second master has it, too.
+ */
+static bool is_own_advertisement(struct watch_list *list, const struct vrrp_advertisement *heard,
+                                 const char *sender)
+{
+    struct ip_address address;
+    if (!ip_parse(sender, &address) || vrrp_advertisement_has(heard, address.octets) ||
+        (!list->links && getifaddrs(&list->links)))
+        return false;
+    for (const struct ifaddrs *link = list->links; link; link = link->ifa_next)
+        if (ip_equal(ip_of_socket(link->ifa_addr), address))
+            return true;
+    return false;
+}
+
+static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
+                               const struct vrrp_advertisement *heard, const char *sender)
 {
     for (size_t i = 0; i < list->count; i++) {
         const struct watched *watched = &list->all[i];
@@ -114,10 +137,12 @@ static void take(struct vrrp *vrrp, const struct watch_list *list,
                             : !vrrp_advertisement_has(heard, watched->address.octets)) ||
             (local && heard->router_id != watched->router_id))
             continue;
+        const bool master = item->state == VRRP_MASTER && !item->deposed;
+        if (master && is_own_advertisement(list, heard, sender))
+            return;
         item->heard_priority = (int)heard->priority;
         if (!heard->priority) /* Priority 0 means that the master gives up. */
             continue;
-        const bool master = item->state == VRRP_MASTER && !item->deposed;
         if (master && !local)
             note_rival(vrrp, watched, heard, sender);
         if (master)
@@ -144,7 +169,7 @@ static bool find_sender(struct msghdr *message, char sender[INET6_ADDRSTRLEN])
     return hops == 255 && *sender;
 }
 
-static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, const struct watch_list *list)
+static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, struct watch_list *list)
 {
     for (size_t i = 0; i < PACKETS_MAX; i++) {
         uint8_t packet[4096 + 8];
@@ -164,7 +189,7 @@ static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, const struct watc
             return;
         if (find_sender(&message, sender) &&
             vrrp_advertisement_read(packet, (size_t)size, ipv6, &heard))
-            take(vrrp, list, &heard, sender);
+            note_advertisement(vrrp, list, &heard, sender);
     }
 }
 
@@ -227,6 +252,8 @@ void vrrp_listener_read(struct vrrp *vrrp)
         if (*fd >= 0)
             read_packets(vrrp, *fd, ipv6, &list);
         free(list.all);
+        if (list.links)
+            freeifaddrs(list.links);
     }
 }
 

@@ -1,11 +1,13 @@
 """noria fail-over, and two masters that ignore each other's advertisements."""
 
+import sys
+
 import pytest
 
 from cli import noria
 from netconf import stays, wait_for
 from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
-from vrrp import instance
+from vrrp import instance, run
 
 
 @pytest.mark.short
@@ -78,3 +80,29 @@ def test_two_nodes_with_one_address_are_not_well(nodes, own, other, cause):
     second.set(instance(**{"more": "<version>vrrp-v3</version>", **own}))
     wait_for(lambda: "vrrp-split-brain" not in noria(first.daemon).out, "its end", pause=0.5)
     stays(lambda: "vrrp-split-brain" not in noria(first.daemon).out, "no alarm", 2, 0.5)
+
+
+# One advertisement of version 3 for 10.9.0.1, with an interval of 0.2 s. Its router ID is 52, so
+# keepalived drops it, and only the agent takes notice.
+ADVERTISE = """
+import socket, sys, time
+sender = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+sender.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, 255)
+for _ in range(int(sys.argv[1])):
+    sender.sendto(bytes([0x31, 52, 100, 1, 0, 20, 0, 0, 10, 9, 0, 1]), ("10.9.0.11", 0))
+    time.sleep(float(sys.argv[2]))
+"""
+
+
+def test_only_a_series_from_another_node_is_a_second_master(nodes):
+    master, other = nodes(1), nodes(2)
+
+    def advertise(node, count, pause):
+        run("ip", "netns", "exec", node.name, sys.executable, "-c", ADVERTISE, count, pause)
+        return "vrrp-split-brain" in noria(master.daemon).out
+
+    master.set(instance())
+    wait_for(lambda: master.state() == "master", "the election")
+    assert not advertise(master, "16", "0.2"), "the node is among its own unicast peers"
+    assert not advertise(other, "2", "3"), "two moves bring one advertisement each"
+    wait_for(lambda: advertise(other, "16", "0.2"), "the alarm")

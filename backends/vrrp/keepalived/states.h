@@ -106,6 +106,8 @@ struct vrrp_item {
     uint64_t rival_heard; /**< When a second master was last heard, on the loop's clock, or 0. */
     /** When listener.c first heard a second master, on the loop's clock, or 0. Core thread. */
     uint64_t rival_since;
+    /** Without another advertisement until this time, `rival_since` ends. Core thread. */
+    uint64_t rival_expires;
     /** The value that `last_change` had when `rival_since` was set. Core thread. */
     int64_t rival_since_change;
     /**
