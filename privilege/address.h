@@ -1,5 +1,5 @@
 /*
- * Delete an IP address from an interface, using the operations of privilege.h. Any thread of the
+ * Add and delete IP addresses, using the operations of privilege.h. Any thread of the
  * agent may call it.
  */
 #ifndef NORIA_PRIVILEGE_ADDRESS_H
@@ -16,6 +16,15 @@ struct privilege_address {
     uint8_t prefix_length;
     bool any_prefix; /**< Also match an IPv4 address that has another prefix length, or a peer. */
 };
+
+/**
+ * Add an address that the kernel deletes after some seconds. The node accepts packets to it, but
+ * does not choose it as a source address.
+ * @param fd A route netlink socket, with no unread messages.
+ * @return 0 or an errno value. EEXIST means that the interface has the address already.
+ */
+int privilege_add_expiring_address(int fd, const struct privilege_address *address,
+                                   unsigned seconds);
 
 /**
  * Delete an address, but keep the other addresses of its subnet.

@@ -187,6 +187,7 @@ static void vrrp_stop(struct backend *backend)
     readiness_unfollow(backend->agent, &vrrp->readiness);
     if (vrrp->alive >= 0)
         close(vrrp->alive);
+    vrrp_leftovers_close(vrrp);
     vrrp_removals_close(vrrp);
     vrrp_guard_close(vrrp);
     vrrp->handles = 9;

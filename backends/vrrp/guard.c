@@ -28,18 +28,9 @@ static bool is_part(const struct vrrp_item *instance, const struct vrrp_item *it
 }
 
 /*
- * Return whether the role of a DRBD resource follows the VRRP instance. noria-guard, which acts
- * while the agent hangs, must not move the addresses of such an instance, because only the agent
- * can demote the resource.
+ * noria-guard must not move the addresses of an instance that a DRBD resource follows, because only
+ * the agent can demote the resource.
  */
-static bool has_volume(const struct agent *agent, const char *instance)
-{
-    EACH_ENTRY(agent->schema, agent->running, "/noria-volume:volumes/resource", entry)
-        if (leaf_is(entry->node, "vrrp-instance", instance))
-            return true;
-    return false;
-}
-
 static bool needs_guard(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
     bool tracks = false;
@@ -51,7 +42,7 @@ static bool needs_guard(const struct vrrp *vrrp, const struct vrrp_item *item)
         const struct lyd_node *node =
             lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, part->name);
         if (leaf_number(node, "priority") == VRRP_PRIORITY_OWNER ||
-            has_volume(vrrp->backend->agent, part->name))
+            vrrp_has_volume(vrrp->backend->schema, vrrp->backend->agent->running, part->name))
             return false;
         tracks |= leaf_flag(node, "track-readiness");
     }

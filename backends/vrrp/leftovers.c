@@ -1,31 +1,41 @@
 /*
- * Removes the virtual addresses that a dead or hung keepalived has left on a link.
+ * The virtual addresses that stay on a node after its keepalived has ceased to be master.
  *
  * These addresses keep serving clients until another node becomes master. Then the agent removes
  * them, because two nodes with the same address would take each other's clients. From then on, the
- * DRBD backend and the other group members treat the instance as being in the fault state.
+ * other backends and the other group members treat the instance as being in the fault state.
+ *
+ * A dead or hung keepalived leaves its addresses on the link. In a planned move, keepalived deletes
+ * them, while the backup still waits for its skew time (RFC 5798, 6.4.2). So the agent first copies
+ * them to the loopback interface. The kernel deletes the copies if the agent dies meanwhile.
  */
 #include <errno.h>
 #include <linux/netlink.h>
 #include <net/if.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
 #include "agent/node/vrrp_addresses.h"
+#include "agent/steering/connection_table.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/address_link.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/ip_address.h"
 #include "privilege/address.h"
 #include "privilege/privilege.h"
 
-/* The longest time for which leftover addresses delay keepalived's restart. */
+/* The longest time for which leftover addresses wait for a backup. */
 #define SERVING_MAX_MS 10000
+
+/* A planned move may take this much longer than the skew time, which is below one interval. */
+#define MOVE_MARGIN_MS 500
 
 /* Delete an address from its interface. Return 0 or an errno value. */
 static int delete_address(const struct lyd_node *address, const struct ifaddrs *link)
@@ -170,4 +180,135 @@ bool vrrp_leftovers_serve(const struct vrrp *vrrp)
     if (links)
         freeifaddrs(links);
     return serves;
+}
+
+/* Planned moves. */
+
+static uint64_t find_move_limit_ms(const struct lyd_node *instance)
+{
+    return MIN(vrrp_interval_ms(instance) + MOVE_MARGIN_MS, SERVING_MAX_MS);
+}
+
+/*
+ * Return whether the addresses alone let a node serve an instance or a sync group that is in the
+ * fault state. In that state, keepalived has removed its routes, rules and packet filter. A volume
+ * has to stop, and a notify command may have stopped the service.
+ */
+static bool can_serve_on(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    const struct agent *agent = vrrp->backend->agent;
+    const struct lyd_node *node = lookup_node(agent->schema, vrrp->running,
+                                              item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+    if (!node || leaf_value(node, "notify-fault") || leaf_value(node, "notify-any"))
+        return false;
+    return item->group || (leaf_flag(node, "accept-mode") && !child_node(node, "virtual-route") &&
+                           !child_node(node, "virtual-rule") &&
+                           leaf_number(node, "priority") != VRRP_PRIORITY_OWNER &&
+                           !vrrp_has_volume(agent->schema, agent->running, item->name));
+}
+
+/* Add a copy for some seconds, or delete it if `seconds` is 0. Return whether that was done. */
+static bool change_copy(const struct vrrp_address_copy *copy, unsigned seconds)
+{
+    const struct privilege_address address = {.interface = "lo",
+                                              .family = copy->address.family,
+                                              .address = copy->address.octets,
+                                              .prefix_length = copy->address.length};
+    char text[INET6_ADDRSTRLEN];
+    const int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
+    int error = errno;
+    if (fd >= 0) {
+        error = seconds ? privilege_add_expiring_address(fd, &address, seconds)
+                        : privilege_delete_address(fd, NULL, &address);
+        close(fd);
+    }
+    /* A real server with direct routing has the address for good. A copy may have expired. */
+    if (error && error != EEXIST && error != EADDRNOTAVAIL)
+        log_warning(AREA_VRRP, "instance %s: cannot %s the copy of %s on lo: %s", copy->instance,
+                    seconds ? "add" : "remove", ip_text(copy->address, text), strerror(error));
+    return !error;
+}
+
+static void add_copies(struct vrrp *vrrp, struct vrrp_item *item)
+{
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    struct vrrp_kept *kept = &vrrp->kept;
+    struct vrrp_address_copy copy;
+    snprintf(copy.instance, sizeof(copy.instance), "%s", item->name);
+    EACH_VRRP_ADDRESS(node, address)
+        if (ip_parse(leaf_value(address, "address"), &copy.address) &&
+            change_copy(&copy, find_move_limit_ms(node) / 1000 + 1))
+            ARRAY_APPEND(kept->copies, kept->count, kept->room, copy);
+    uv_update_time(vrrp->backend->loop);
+    item->kept_since = uv_now(vrrp->backend->loop);
+}
+
+void vrrp_leftovers_keep(struct vrrp *vrrp, struct vrrp_item *instance)
+{
+    if (instance->state != VRRP_MASTER || instance->deposed || instance->kept_since)
+        return;
+    EACH_IN_SYNC_GROUP(instance, item)
+        if (!item->disabled && !can_serve_on(vrrp, item))
+            return;
+    EACH_IN_SYNC_GROUP(instance, item)
+        if (!item->group && item->state == VRRP_MASTER)
+            add_copies(vrrp, item);
+    vrrp_listener_wake(vrrp);
+}
+
+static bool is_move_over(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    return item->heard_at > item->kept_since ||
+           uv_now(vrrp->backend->loop) - item->kept_since >= find_move_limit_ms(node);
+}
+
+/* Remove the copies whose instance has moved, or has left the configuration. */
+static void remove_unused_copies(struct vrrp *vrrp)
+{
+    struct vrrp_kept *kept = &vrrp->kept;
+    for (size_t i = kept->count; i-- > 0;) {
+        const struct vrrp_item *item =
+            vrrp_states_find(&vrrp->states, false, kept->copies[i].instance, false);
+        if (item && item->kept_since)
+            continue;
+        change_copy(&kept->copies[i], 0);
+        kept->copies[i] = kept->copies[--kept->count];
+    }
+}
+
+static void on_table_sent(void *arg)
+{
+    struct vrrp_kept *kept = arg;
+    kept->sends_table = false;
+}
+
+bool vrrp_leftovers_release(struct vrrp *vrrp)
+{
+    bool moving = false;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (item->kept_since && is_move_over(vrrp, item)) {
+            item->kept_since = 0;
+            vrrp_tell_deposed(vrrp, item, item->deposed); /* Announces the new role. */
+        }
+        moving = moving || item->kept_since;
+    }
+    remove_unused_copies(vrrp);
+    /* The node still gets new connections, and the kernel would send those seconds later. */
+    if (moving && !vrrp->kept.sends_table) {
+        vrrp->kept.sends_table = true;
+        connection_table_send(vrrp->backend->agent, on_table_sent, &vrrp->kept);
+    }
+    return moving;
+}
+
+void vrrp_leftovers_close(struct vrrp *vrrp)
+{
+    for (size_t i = 0; i < vrrp->kept.count; i++)
+        change_copy(&vrrp->kept.copies[i], 0);
+    free(vrrp->kept.copies);
+    vrrp->kept = (struct vrrp_kept){0};
 }

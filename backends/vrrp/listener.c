@@ -29,6 +29,9 @@
 #define READ_MS 500
 #define PACKETS_MAX 512
 
+/* During a planned move, two nodes have the addresses until the next poll. */
+#define MOVE_READ_MS 10
+
 /*
  * Stored in place of the descriptor of a socket that could not be opened. The open is retried only
  * after the socket has been unneeded once, and is then needed again.
@@ -51,8 +54,9 @@ struct watch_list {
 
 static bool is_watched(const struct vrrp_item *item)
 {
-    return !item->group && (item->state == VRRP_MASTER || item->state == VRRP_BACKUP ||
-                            item->order.kind == VRRP_ORDER_FAIL_OVER || item->abandoned);
+    return !item->group &&
+           (item->state == VRRP_MASTER || item->state == VRRP_BACKUP ||
+            item->order.kind == VRRP_ORDER_FAIL_OVER || item->abandoned || item->kept_since);
 }
 
 static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
@@ -261,7 +265,9 @@ static void on_read(uv_timer_t *timer)
 {
     struct vrrp *vrrp = timer->data;
     vrrp_listener_read(vrrp);
-    if (!vrrp->states.count)
+    if (vrrp_leftovers_release(vrrp))
+        uv_timer_start(timer, on_read, MOVE_READ_MS, READ_MS);
+    else if (!vrrp->states.count)
         uv_timer_stop(timer);
 }
 

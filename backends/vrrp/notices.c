@@ -50,7 +50,8 @@ void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_p
 /* Those who follow an instance (the synchronisation daemons of IPVS) know two roles. */
 static void set_standing(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
-    enum standing_role role = item->state == VRRP_MASTER       ? STANDING_MASTER
+    const bool serves = item->state == VRRP_MASTER || item->kept_since;
+    enum standing_role role = serves                           ? STANDING_MASTER
                               : item->state == VRRP_INITIALIZE ? STANDING_UNKNOWN
                                                                : STANDING_BACKUP;
     if (item->group)

@@ -11,6 +11,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/replica/peers.h"
+#include "agent/steering/connection_table.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/operations.h"
 #include "backends/vrrp/model/area.h"
@@ -102,8 +103,11 @@ void vrrp_orders_write(struct vrrp *vrrp)
 {
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
-        if (!item->group)
-            put(vrrp, item, number_of(vrrp, item));
+        if (item->group)
+            continue;
+        if (item->order.kind == VRRP_ORDER_FAIL_OVER && item->filed_as != VRRP_ORDER_FAULT)
+            vrrp_leftovers_keep(vrrp, item);
+        put(vrrp, item, number_of(vrrp, item));
     }
     write_groups(vrrp);
     guard_review(vrrp->guard);
@@ -313,9 +317,21 @@ static void fail_over(void *arg)
     give(backend, call, &order);
 }
 
-void vrrp_fail_over(struct backend *backend, struct backend_call *call)
+static void assess_for_fail_over(void *call)
 {
     assess_first(call, fail_over);
+}
+
+/* A large table takes seconds to send, so the members are assessed afterwards. */
+void vrrp_fail_over(struct backend *backend, struct backend_call *call)
+{
+    struct vrrp *vrrp = backend->data;
+    const struct vrrp_item *item = vrrp_states_find(
+        &vrrp->states, false, leaf_value(lyd_parent(call->request), "name"), false);
+    if (item && item->state == VRRP_MASTER && !leaf_flag(call->request, "dry-run"))
+        connection_table_send(backend->agent, assess_for_fail_over, call);
+    else
+        assess_for_fail_over(call);
 }
 
 /* Whether an instance can have another priority for a time. */

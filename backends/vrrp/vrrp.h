@@ -19,6 +19,7 @@
 #include "backends/vrrp/keepalived/process.h"
 #include "backends/vrrp/keepalived/states.h"
 #include "backends/vrrp/model/generate.h"
+#include "base/ip_address.h"
 
 /** Name of the backend. */
 #define VRRP_BACKEND "vrrp"
@@ -42,6 +43,19 @@ struct vrrp_heartbeat {
     bool asked;      /**< A heartbeat was sent, and its answer is due. */
     bool works;      /**< This keepalived has answered before. */
     unsigned missed; /**< The number of consecutive missed answers. */
+};
+
+/** A copy of a virtual address on the loopback interface. */
+struct vrrp_address_copy {
+    char instance[65];
+    struct ip_address address;
+};
+
+/** What leftovers.c keeps during planned moves. */
+struct vrrp_kept {
+    struct vrrp_address_copy *copies; /**< Owned. */
+    size_t count, room;
+    bool sends_table; /**< The IPVS connections are being sent to the other directors. */
 };
 
 /** The backend's data. */
@@ -92,6 +106,7 @@ struct vrrp {
      */
     struct transactions_follower commits;
     struct vrrp_heartbeat heartbeat;
+    struct vrrp_kept kept;
     uv_timer_t patience; /**< Runs while a commit waits for keepalived (plan.c). */
 };
 
@@ -226,6 +241,21 @@ void vrrp_leftovers_remove(struct vrrp *vrrp);
  * them over. A new keepalived would remove them at its start.
  */
 bool vrrp_leftovers_serve(const struct vrrp *vrrp);
+
+/**
+ * Let a master and its sync group serve on through a planned move, where that is safe. Call it just
+ * before keepalived is told to step down. A failure is logged, and only costs the move a gap.
+ */
+void vrrp_leftovers_keep(struct vrrp *vrrp, struct vrrp_item *instance);
+
+/**
+ * End what vrrp_leftovers_keep() began, for each instance whose move is over.
+ * @return Whether a move is still under way.
+ */
+bool vrrp_leftovers_release(struct vrrp *vrrp);
+
+/** Remove all copies of addresses, as the agent stops. */
+void vrrp_leftovers_close(struct vrrp *vrrp);
 
 /* guard.c */
 

@@ -81,6 +81,11 @@ struct vrrp_item {
     char removed[46];    /**< The address that was removed. Core thread. */
     bool told_master;    /**< The last state that the agent has announced is master. Core thread. */
     bool abandoned;      /**< The item was master when keepalived exited. Core thread. */
+    /**
+     * Since when the node serves by copies of the addresses, in a planned move (leftovers.c). It is
+     * a time on the loop's clock, or 0. Core thread.
+     */
+    uint64_t kept_since;
     /** The agent has removed addresses of the item while keepalived hung. Core thread. */
     bool stripped;
     /**

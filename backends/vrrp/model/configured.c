@@ -46,6 +46,15 @@ const struct lyd_node *vrrp_group_of(const struct vrrp_members *members, const c
     return found ? lyd_parent(*found) : NULL;
 }
 
+bool vrrp_has_volume(const struct schema *schema, const struct snapshot *snapshot,
+                     const char *instance)
+{
+    EACH_ENTRY(schema, snapshot, "/noria-volume:volumes/resource", entry)
+        if (leaf_is(entry->node, "vrrp-instance", instance))
+            return true;
+    return false;
+}
+
 uint64_t vrrp_interval_ms(const struct lyd_node *instance)
 {
     return 10 * leaf_number(instance, "advertise-interval");

@@ -18,6 +18,10 @@ bool vrrp_has_statics(const struct schema *schema, const struct snapshot *snapsh
 /** Return whether keepalived has to run even if no instance is enabled. */
 bool vrrp_runs_without_instances(const struct schema *schema, const struct snapshot *snapshot);
 
+/** Return whether the role of a DRBD resource follows an instance. */
+bool vrrp_has_volume(const struct schema *schema, const struct snapshot *snapshot,
+                     const char *instance);
+
 /** Return an instance's advertisement interval, or 0 if `instance` is NULL. */
 uint64_t vrrp_interval_ms(const struct lyd_node *instance);
 
