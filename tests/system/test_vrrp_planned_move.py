@@ -63,7 +63,8 @@ def changes_in_fail_over(node, log):
 def test_the_addresses_stay_through_a_move_where_that_is_safe(nodes, tmp_path, more, expected):
     master = start_master(nodes, more=WITH_IPV6 + more, interval=50)
     backup = start_backup(nodes, more=WITH_IPV6 + more, interval=50)
-    assert changes_in_fail_over(master, tmp_path / "log") == {ADDRESS: expected, ADDRESS_6: expected}
+    changes = changes_in_fail_over(master, tmp_path / "log")
+    assert changes == {ADDRESS: expected, ADDRESS_6: expected}
     wait_for(backup.holds, "the new master")
 
 
