@@ -19,7 +19,6 @@
 #include <unistd.h>
 
 #include "agent/node/vrrp_addresses.h"
-#include "agent/steering/connection_table.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
@@ -279,12 +278,6 @@ static void remove_unused_copies(struct vrrp *vrrp)
     }
 }
 
-static void on_table_sent(void *arg)
-{
-    struct vrrp_kept *kept = arg;
-    kept->sends_table = false;
-}
-
 bool vrrp_leftovers_release(struct vrrp *vrrp)
 {
     bool moving = false;
@@ -297,11 +290,6 @@ bool vrrp_leftovers_release(struct vrrp *vrrp)
         moving = moving || item->kept_since;
     }
     remove_unused_copies(vrrp);
-    /* The node still gets new connections, and the kernel would send those seconds later. */
-    if (moving && !vrrp->kept.sends_table) {
-        vrrp->kept.sends_table = true;
-        connection_table_send(vrrp->backend->agent, on_table_sent, &vrrp->kept);
-    }
     return moving;
 }
 

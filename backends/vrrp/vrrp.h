@@ -55,7 +55,6 @@ struct vrrp_address_copy {
 struct vrrp_kept {
     struct vrrp_address_copy *copies; /**< Owned. */
     size_t count, room;
-    bool sends_table; /**< The IPVS connections are being sent to the other directors. */
 };
 
 /** The backend's data. */
