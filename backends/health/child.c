@@ -308,7 +308,7 @@ static bool names_file(const struct lyd_node *config)
  */
 static bool reads(const struct probe_wish *wish)
 {
-    return wish->checker->reads || child_node(wish->config, "step");
+    return !wish->checker->in_agent || child_node(wish->config, "step");
 }
 
 bool health_child_may_run(const struct probe_wish *wish)

@@ -401,6 +401,7 @@ static enum outcome bfd_parse(const struct lyd_node *config, struct check_target
 
 const struct checker bfd_checker = {
     .name = "bfd",
+    .in_agent = true,
     .portless = true,
     .begin = bfd_begin,
     .end = bfd_end,

@@ -142,6 +142,7 @@ static enum outcome command_parse(const struct lyd_node *config, struct check_ta
 
 const struct checker command_checker = {
     .name = "command",
+    .in_agent = true,
     .state = sizeof(struct command_run),
     .portless = true,
     .alone = true,

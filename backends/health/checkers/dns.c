@@ -230,7 +230,6 @@ const struct checker dns_checker = {
     .state = sizeof(struct dns_run),
     .parse = dns_parse,
     .free_parameters = dns_free,
-    .reads = true,
     .start = dns_start,
     .cancel = close_run,
 };

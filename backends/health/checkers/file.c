@@ -248,6 +248,7 @@ static enum outcome file_parse(const struct lyd_node *config, struct check_targe
 
 const struct checker file_checker = {
     .name = "file",
+    .in_agent = true,
     .portless = true,
     .begin = followers_begin,
     .end = followers_end,

@@ -20,6 +20,7 @@ static void cancel(struct check_job *job)
 
 const struct checker on_checker = {
     .name = "on",
+    .in_agent = true,
     .portless = true,
     .start = on_start,
     .cancel = cancel,
@@ -27,6 +28,7 @@ const struct checker on_checker = {
 
 const struct checker off_checker = {
     .name = "off",
+    .in_agent = true,
     .portless = true,
     .start = off_start,
     .cancel = cancel,

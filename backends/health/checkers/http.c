@@ -140,7 +140,6 @@ const struct checker http_checker = {
     .end = http_end,
     .parse = parse_http,
     .free_parameters = http_free,
-    .reads = true,
     .start = http_start,
     .cancel = http_cancel,
 };
@@ -151,7 +150,6 @@ const struct checker https_checker = {
     .end = http_end,
     .parse = parse_https,
     .free_parameters = http_free,
-    .reads = true,
     .start = http_start,
     .cancel = http_cancel,
 };

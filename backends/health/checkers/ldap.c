@@ -371,7 +371,6 @@ const struct checker ldap_checker = {
     .state = sizeof(struct ldap_run),
     .parse = ldap_parse,
     .free_parameters = ldap_free,
-    .reads = true,
     .start = ldap_start,
     .cancel = close_run,
 };

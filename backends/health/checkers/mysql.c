@@ -343,7 +343,6 @@ const struct checker mysql_checker = {
     .end = end,
     .parse = mysql_parse,
     .free_parameters = mysql_free,
-    .reads = true,
     .start = mysql_start,
     .cancel = close_run,
 };

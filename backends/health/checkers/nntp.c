@@ -77,7 +77,6 @@ const struct checker nntp_checker = {
     .state = sizeof(struct dialogue_run),
     .parse = nntp_parse,
     .free_parameters = dialogue_free,
-    .reads = true,
     .start = dialogue_start,
     .cancel = dialogue_cancel,
 };

@@ -255,6 +255,7 @@ static enum outcome ping_parse(const struct lyd_node *config, struct check_targe
 
 const struct checker ping_checker = {
     .name = "ping",
+    .in_agent = true,
     .state = sizeof(struct ping_run),
     .portless = true,
     .begin = ping_begin,

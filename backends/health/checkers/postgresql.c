@@ -277,7 +277,6 @@ const struct checker postgresql_checker = {
     .state = sizeof(struct postgresql_run),
     .parse = postgresql_parse,
     .free_parameters = postgresql_free,
-    .reads = true,
     .start = postgresql_start,
     .cancel = close_run,
 };

@@ -234,6 +234,7 @@ static enum outcome process_parse(const struct lyd_node *config, struct check_ta
 
 const struct checker process_checker = {
     .name = "process",
+    .in_agent = true,
     .state = sizeof(struct process_run),
     .portless = true,
     .begin = scanner_begin,

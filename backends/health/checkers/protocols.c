@@ -161,7 +161,6 @@ static enum outcome parse(const struct lyd_node *config, struct check_target *ta
         .end = transfers_end,                                                                      \
         .parse = parse,                                                                            \
         .free_parameters = session_free,                                                           \
-        .reads = true,                                                                             \
         .start = session_start,                                                                    \
         .cancel = session_cancel,                                                                  \
     }

@@ -151,7 +151,6 @@ const struct checker radius_checker = {
     .state = sizeof(struct radius_run),
     .parse = radius_parse,
     .free_parameters = radius_free,
-    .reads = true,
     .start = radius_start,
     .cancel = close_run,
 };

@@ -106,26 +106,18 @@ static bool make_request(struct check_job *job)
 
 /* TCP. */
 
+/* Read only once for each event, since a server may send provisional answers without end. */
 static void receive(struct check_job *job)
 {
     struct sip_run *run = job->state;
-    while (true) {
-        ssize_t size = recv(run->watch.fd, run->answer + run->got, ANSWER_MAX - run->got, 0);
-        if (size < 0 && errno == EINTR)
-            continue;
-        if (size < 0 && errno == EAGAIN)
-            return;
-        if (size < 0) {
-            check_abort_network(job, "receive", errno);
-            return;
-        }
-        if (!size) {
-            check_abort(job, "the connection was closed before the answer came");
-            return;
-        }
+    ssize_t size = recv(run->watch.fd, run->answer + run->got, ANSWER_MAX - run->got, 0);
+    if (size > 0) {
         run->got += (size_t)size;
-        if (!judge(job))
-            return;
+        judge(job);
+    } else if (!size) {
+        check_abort(job, "the connection was closed before the answer came");
+    } else if (errno != EAGAIN && errno != EINTR) {
+        check_abort_network(job, "receive", errno);
     }
 }
 
@@ -255,7 +247,6 @@ const struct checker sip_checker = {
     .state = sizeof(struct sip_run),
     .parse = sip_parse,
     .free_parameters = sip_free,
-    .reads = true,
     .start = sip_start,
     .cancel = close_run,
 };

@@ -84,6 +84,7 @@ static void tcp_end(void *connections)
 
 const struct checker tcp_checker = {
     .name = "tcp",
+    .in_agent = true,
     .state = sizeof(struct dialogue_run),
     .begin = tcp_begin,
     .end = tcp_end,

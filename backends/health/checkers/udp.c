@@ -198,6 +198,7 @@ static enum outcome udp_parse(const struct lyd_node *config, struct check_target
 
 const struct checker udp_checker = {
     .name = "udp",
+    .in_agent = true,
     .parse = udp_parse,
     .free_parameters = udp_free,
     .start = udp_start,

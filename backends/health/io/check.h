@@ -78,7 +78,11 @@ struct checker {
     bool straight;
     /** A shared library that the checker needs and that is loaded on demand, or NULL. */
     struct library *library;
-    bool reads; /**< The check parses data from servers, so noria-checks runs it (child.h). */
+    /**
+     * The check runs in the agent, as root, and not in the sandbox of noria-checks (child.h). Set it
+     * only if the check needs the agent's rights or state, or reads no reply.
+     */
+    bool in_agent;
 
     /**
      * Create what all runs of the checker share, such as a raw socket. Called before the checker's

@@ -73,6 +73,7 @@ void credentials_set_tls(CURL *easy, const struct lyd_node *config)
     long verify = leaf_flag(config, "verify");
     libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
     libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify * 2);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
     set_text(easy, CURLOPT_CAINFO, config, "ca-file");
     set_text(easy, CURLOPT_SSLCERT, config, "certificate-file");
     set_text(easy, CURLOPT_SSLKEY, config, "key-file");
