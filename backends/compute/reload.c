@@ -26,6 +26,7 @@
 #include "base/file.h"
 #include "base/path_probe.h"
 #include "base/string_match.h"
+#include "base/systemd.h"
 #include "distribution.h"
 
 #define LIMIT_MS 30000
@@ -115,7 +116,7 @@ static bool is_in_container(long pid)
 static pid_t find_in_unit(void)
 {
     /* If this node does not run systemd, any slurmctld.service belongs to a container. */
-    AUTO_CLOSEDIR DIR *processes = access("/run/systemd/system", F_OK) ? NULL : opendir("/proc");
+    AUTO_CLOSEDIR DIR *processes = has_systemd() ? opendir("/proc") : NULL;
     struct dirent *entry;
     while (processes && (entry = readdir(processes))) {
         long pid = strtol(entry->d_name, NULL, 10);
@@ -357,7 +358,7 @@ static void restart(struct reloading *reloading)
     pid_t pid = find_process(reloading->file);
     reloading->restarted = true;
     note_log_size(reloading);
-    if (!access("/run/systemd/system", F_OK)) {
+    if (has_systemd()) {
         char *verb = reloading->demand == COMPUTE_END ? "stop" : "restart";
         char *arguments[] = {"systemctl", verb, "slurmctld.service", NULL};
         run(reloading, arguments, on_started);

@@ -11,6 +11,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "backends/storage/storage.h"
+#include "base/systemd.h"
 
 #define WDMD_PID "/run/wdmd/wdmd.pid"
 #define SANLOCK_PID "/run/sanlock/sanlock.pid"
@@ -131,11 +132,6 @@ static bool wait_until(const struct storage *storage, bool (*runs)(void))
     for (int i = 0; i < TRIES && !runs() && !atomic_load(&storage->ending); i++)
         usleep(TRY_MS * 1000);
     return runs();
-}
-
-static bool has_systemd(void)
-{
-    return !access("/run/systemd/system", F_OK);
 }
 
 static bool start(struct storage *storage, const char *const *service, const char *const *program,

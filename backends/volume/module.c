@@ -9,6 +9,7 @@
 #include "backends/volume/volume.h"
 #include "base/file.h"
 #include "base/string_match.h"
+#include "base/systemd.h"
 
 #define VERSION_FILE "/sys/module/drbd/version"
 
@@ -25,7 +26,7 @@ bool volume_module_look(struct volume *volume)
 
 void volume_module_load(struct command_queue *commands)
 {
-    if (access("/run/systemd/system", F_OK))
+    if (!has_systemd())
         command_queue_add(commands, "drbd", ARGUMENTS("modprobe", "drbd"));
     else /* The unit's sandbox forbids loading modules. */
         command_queue_add(commands, "drbd", ARGUMENTS("systemctl", "start", "modprobe@drbd"));
