@@ -256,10 +256,9 @@ static enum outcome check_part(struct storage *storage, struct storage_part *par
         judge_volumes(storage, of, part->after);
     }
     const enum outcome outcome = storage_check(of, err);
-    const bool destroys = of->there && part->before && !part->after &&
-                          part->before->removal == STORAGE_DESTROY && !part->terms.keeps_data;
     char text[512];
-    if (outcome == DONE && destroys && !storage_can_destroy_group(storage, part->before, text))
+    if (outcome == DONE && storage_destroys_group(of) &&
+        !storage_can_destroy_group(storage, part->before, text))
         return refuse(err, TAG_OPERATION_FAILED, STORAGE_TOP, "%s", text);
     return outcome == DONE && !of->there && !part->before && !part->terms.ends_unconfirmed
                ? check_name(storage, part->after, err)

@@ -118,6 +118,9 @@ const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
 bool storage_wants_file_system(const struct storage_volume *before,
                                const struct storage_volume *after);
 
+/** Return whether the change destroys a volume group that LVM has. */
+bool storage_destroys_group(const struct storage_case *of);
+
 /**
  * Refuse impossible changes, and those that would destroy data without consent. A rollback is
  * refused only if the whole group would be unusable.

@@ -78,10 +78,16 @@ static enum outcome check_destroyed_group(const struct storage_case *of, struct 
                      of->before->name, names, count > named ? " and more" : "");
 }
 
+bool storage_destroys_group(const struct storage_case *of)
+{
+    return of->there && !of->after && of->before->removal == STORAGE_DESTROY &&
+           !of->terms.keeps_data;
+}
+
 static enum outcome check_removed_group(const struct storage_case *of, struct error *err)
 {
     char text[400];
-    if (of->before->removal == STORAGE_DESTROY && of->there && !of->terms.keeps_data)
+    if (storage_destroys_group(of))
         return check_destroyed_group(of, err);
     if (of->before->removal != STORAGE_REFUSE || !of->there || !of->there->volume_count)
         return DONE;
