@@ -1,19 +1,37 @@
 /*
- * Lets other parts have the IPVS connection table sent to the other directors, before a planned
- * move of addresses. The IPVS backend does the sending. Core thread.
+ * Lets VRRP have the IPVS connection table sent between the directors: to a standby that has
+ * started, and before a planned move of addresses. backends/ipvs/sync does the work. Core thread.
  */
 #ifndef NORIA_STEERING_CONNECTION_TABLE_H
 #define NORIA_STEERING_CONNECTION_TABLE_H
+
+#include <stdbool.h>
 
 struct agent;
 
 /** The longest wait of connection_table_send(). The sending itself goes on after that time. */
 #define CONNECTION_TABLE_LIMIT_MS 20000
 
-/** The part that sends the table. */
+/**
+ * A kind of standing (standing.h). While the named VRRP instance is about to displace a master, it
+ * is the instance's preemption delay in milliseconds. Otherwise it is -1.
+ */
+#define STANDING_PREEMPTS "vrrp-preempts"
+
+/** What has come of this node's last request for the master's table. */
+enum connection_table_progress {
+    CONNECTION_TABLE_UNUSED,     /**< This node exchanges no tables. */
+    CONNECTION_TABLE_UNANSWERED, /**< For example, the master has an earlier version. */
+    CONNECTION_TABLE_COMING,
+    CONNECTION_TABLE_RECEIVED,
+};
+
+/** The part that exchanges the table. It carries out the functions below. */
 struct connection_table_sender {
-    /** Has the contract of connection_table_send(). */
-    void (*send)(void *self, void (*done)(void *arg), void *arg);
+    /** Returns false, and does not call `done`, if there is nothing to send. */
+    bool (*send)(void *self, void (*done)(void *arg), void *arg);
+    void (*ask)(void *self);
+    enum connection_table_progress (*get_progress)(const void *self);
     void *self;
 };
 
@@ -21,10 +39,17 @@ struct connection_table_sender {
 void connection_table_set_sender(struct agent *agent, const struct connection_table_sender *sender);
 
 /**
- * Send this node's connections to the sync daemons of the other directors. A failure is logged.
- * @param done Called exactly once, within CONNECTION_TABLE_LIMIT_MS. If no master sync daemon runs,
- *     it is called before this function returns. It is not called once the agent is ending.
+ * Send a master's connections to the sync daemons of the other directors. New connections then
+ * follow at once, until the addresses have moved or ten seconds have passed. A failure is logged.
+ * @param done May be NULL. It is called once, within CONNECTION_TABLE_LIMIT_MS, and perhaps before
+ *     this function returns. A call that is pending when the agent ends is dropped.
  */
 void connection_table_send(struct agent *agent, void (*done)(void *arg), void *arg);
+
+/** Ask the master for its table. The request is repeated until it is answered. */
+void connection_table_ask(struct agent *agent);
+
+/** Return what has come of the last request. */
+enum connection_table_progress connection_table_get_progress(const struct agent *agent);
 
 #endif

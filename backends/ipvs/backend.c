@@ -27,6 +27,7 @@
 #include "backends/ipvs/orders.h"
 #include "backends/ipvs/serving.h"
 #include "backends/ipvs/state.h"
+#include "backends/ipvs/sync/exchange.h"
 #include "backends/ipvs/watch.h"
 
 #define DIRECTORS "/noria-director:directors/director"
@@ -53,6 +54,7 @@ static void on_closed(uv_handle_t *handle)
 /* End work, and free what there is while the loop runs out. */
 static void close_directors(struct ipvs_directors *directors)
 {
+    sync_exchange_end(directors->exchange);
     serving_unfollow(directors->backend->agent, &directors->serving);
     ipvs_filter_end(directors);
     ipvs_family_unwatch(directors->family);
@@ -102,6 +104,7 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     directors->drains = ipvs_drains_begin(directors);
     directors->watch = ipvs_watch_begin(directors);
     add_engines(directors);
+    directors->exchange = sync_exchange_begin(directors);
     ipvs_director_drains_begin(directors);
     return directors;
 }

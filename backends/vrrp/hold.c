@@ -6,6 +6,14 @@
  */
 #define LISTENING_INTERVALS 2
 
+/* The longest wait for a master that says that it is still sending its table. */
+#define LONGEST_TABLE_MS 300000
+
+static uint64_t get_learning_limit(const struct vrrp_hold_facts *facts)
+{
+    return facts->table == CONNECTION_TABLE_COMING ? LONGEST_TABLE_MS : facts->learning_ms;
+}
+
 /*
  * Return whether the instance has finished receiving the master's IPVS connections from the sync
  * daemon. If no master is advertising, there is nothing to wait for: a later master synchronises
@@ -15,10 +23,12 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
 {
     const struct vrrp_hold *hold = &item->hold;
     const uint64_t passed = facts->now - hold->learning_since;
+    if (facts->table == CONNECTION_TABLE_RECEIVED)
+        return true;
     if (!hold->master_priority)
         return passed >= LISTENING_INTERVALS * facts->interval_ms;
     /* A master that lowers its priority wants another node to take over. */
-    return passed >= facts->learning_ms || item->heard_priority < hold->master_priority;
+    return passed >= get_learning_limit(facts) || item->heard_priority < hold->master_priority;
 }
 
 static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
@@ -47,7 +57,7 @@ static bool would_preempt_too_soon(const struct vrrp_hold *hold,
 {
     const uint64_t passed = hold->learning_since ? facts->now - hold->learning_since : 0;
     return facts->preempts && facts->priority > hold->master_priority &&
-           passed + facts->preempt_ms < facts->learning_ms;
+           passed + facts->preempt_ms < get_learning_limit(facts);
 }
 
 /*

@@ -9,6 +9,7 @@
 #define NORIA_VRRP_HOLD_H
 
 #include "agent/readiness/readiness.h"
+#include "agent/steering/connection_table.h"
 #include "backends/vrrp/keepalived/states.h"
 
 /**
@@ -27,10 +28,11 @@ struct vrrp_hold_facts {
     bool tracks; /**< The setting track-readiness. */
     uint64_t preempt_ms, interval_ms;
     /**
-     * How long a backup needs to receive the master's IPVS connection table, from
-     * vrrp_sync_learning_ms().
+     * How long a backup listens to a master that does not answer the request for its IPVS
+     * connection table, from vrrp_sync_learning_ms().
      */
     uint64_t learning_ms;
+    enum connection_table_progress table; /**< What has come of that request. */
     uint64_t now;
 };
 

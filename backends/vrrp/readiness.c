@@ -5,6 +5,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/replica/peers.h"
+#include "agent/steering/standing.h"
 #include "backends/vrrp/hold.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
@@ -38,6 +39,8 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
         .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
         .interval_ms = vrrp_interval_ms(node),
         .learning_ms = item->hold.learning ? vrrp_sync_learning_ms(agent->schema, newest(vrrp)) : 0,
+        .table = item->hold.learning_since ? connection_table_get_progress(agent)
+                                           : CONNECTION_TABLE_UNANSWERED,
         .now = uv_now(&agent->loop)};
     if (!replica_in_group(agent))
         return facts;
@@ -63,6 +66,8 @@ static bool update(struct vrrp *vrrp, struct vrrp_item *item)
     const struct vrrp_hold before = item->hold;
     const struct vrrp_hold_facts facts = gather(vrrp, item);
     const bool unsettled = vrrp_hold_update(item, &facts);
+    if (item->hold.learning_since && !before.learning_since)
+        connection_table_ask(vrrp->backend->agent);
     item->due |= before.learning != item->hold.learning || before.stranger != item->hold.stranger;
     if (item->hold.barred && !before.barred && facts.readiness == READINESS_NOT &&
         item->order.kind != VRRP_ORDER_FAIL_OVER)
@@ -90,6 +95,26 @@ static void on_again(uv_timer_t *timer)
     on_changed(timer->data);
 }
 
+static bool exchanges_tables(const struct vrrp *vrrp)
+{
+    return connection_table_get_progress(vrrp->backend->agent) != CONNECTION_TABLE_UNUSED;
+}
+
+/* Publish whether an instance is about to preempt, so that the master sends its connections. */
+static void publish_preemption(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    const int priority = item->order.kind == VRRP_ORDER_PRIORITY
+                             ? item->order.value
+                             : (int)leaf_number(node, "priority");
+    const bool preempts = item->state == VRRP_BACKUP && !item->hold.held &&
+                          item->order.kind != VRRP_ORDER_FAIL_OVER &&
+                          item->heard_priority < priority && leaf_flag(node, "preempt/enabled");
+    standing_set(vrrp->backend->agent, STANDING_PREEMPTS, item->name,
+                 preempts ? (int)(vrrp_microseconds(node, "preempt/hold-time") / 1000) : -1);
+}
+
 void vrrp_holds_write(struct vrrp *vrrp)
 {
     const bool in_group = replica_in_group(vrrp->backend->agent);
@@ -98,6 +123,8 @@ void vrrp_holds_write(struct vrrp *vrrp)
         struct vrrp_item *item = &vrrp->states.items[i];
         if (!item->group && !item->disabled && (in_group || item->hold.held || item->hold.learning))
             unsettled |= update(vrrp, item);
+        if (!item->group && exchanges_tables(vrrp))
+            publish_preemption(vrrp, item);
     }
     vrrp_orders_write(vrrp);
     if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->holds))
@@ -133,7 +160,7 @@ void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char 
         leaf_is(lookup_node(schema, vrrp->running, VRRP_INSTANCE, item->name), "interface", link))
         vrrp_hold_begin_learning(item);
     readiness_review(vrrp->backend->agent);
-    if (item->hold.learning || item->hold.held || item->hold.inherited)
+    if (item->hold.learning || item->hold.held || item->hold.inherited || exchanges_tables(vrrp))
         uv_timer_start(&vrrp->holds, on_again, 0, 0);
 }
 

@@ -60,7 +60,7 @@ static void check_backup_only(struct diagnosis *diagnosis, const struct lyd_node
 }
 
 /*
- * Warn if a director that comes back would not receive the open connections. The kernel
+ * Warn if a standby would miss connections that have few packets. The kernel
  * synchronises connections at fixed intervals only if synchronisation by packet count is off
  * (sync-threshold and sync-period are 0).
  */
@@ -74,8 +74,8 @@ static void check_return(struct diagnosis *diagnosis, const struct lyd_node *ins
         return;
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "synchronisation");
     table_cell(diagnosis->table, PLAIN,
-               "a director that comes back after a boot takes the address before it knows the open "
-               "connections");
+               "the kernel copies a connection by its number of packets, so a standby may miss "
+               "quiet connections");
     table_cell(diagnosis->table, PLAIN,
                "noria set director main "
                "parameters sync-refresh-period %ds sync-threshold 0 sync-period 0; noria commit",
@@ -122,8 +122,7 @@ static void compare_standby(struct diagnosis *diagnosis, const char *master, con
             return;
         if (readings == READINGS) {
             SAY(diagnosis, STATUS_WARNING, "synchronisation",
-                "let the sync daemons' multicast (UDP port 8848) pass between the members; idle "
-                "connections from before a boot are never sent",
+                "let the sync daemons' multicast (UDP port 8848) pass between the members",
                 "%s knows %" PRIu64 " connections, and %s has %" PRIu64 " open", standby, known.all,
                 master, open);
             return;

@@ -7,6 +7,7 @@ import pytest
 from bridge_hosts import REAL
 from group import Namespaces
 from netconf import stays, wait_for
+from sync_table import peer_answers
 from test_failover_recipes import (commit, fixture_ask, host,  # noqa: F401 - fixtures
                                    runs_daemon, serving, wait_for_master)
 from test_readiness import ADDRESS, SERVICE, directors, instance, refusal
@@ -38,8 +39,10 @@ def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge,
         wait_for(lambda: runs_daemon(second, "master"), "the first master", pause=0.5)
         assert ask("connect 30") == 8
         stays(lambda: ask("count") == 8, "the connections", 4, 1)  # their start has been sent
+        second.daemon.stop()  # nobody answers the request for the table, as with version 0.3.0
         commit(first, SYNCHRONISED, "set vrrp instance web priority 150 initial-state master\n")
         stays(lambda: not first.holds(), "the master", 15, 1)
+        second.daemon.start()
         wait_for_master(first, second)
         assert ask("count") == ask("count") == 8
 
@@ -98,8 +101,10 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         client.stdout.readline()
         assert "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out
-        assert "idle and the newest connections of web" in alpha.do("group", "hand-over")
-        alpha.commit("set virtual-server web scheduler mh",
-                     "delete director main parameters sloppy-tcp")
+        wait_for(lambda: not peer_answers(alpha.daemon), "the silence", pause=0.5)
+        assert "multicast" in alpha.do("group", "hand-over")
         alpha.do("group", "take-back")
+        alpha.switch.ip(f"link set {bravo.port(1)} type bridge_slave mcast_flood on")
+        wait_for(lambda: peer_answers(alpha.daemon), "an answer", pause=0.5)
+        assert "bravo knows" not in alpha.noria("diagnose", "web", COLUMNS="400").out
         assert "may reset" not in alpha.do("group", "hand-over")

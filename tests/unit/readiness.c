@@ -276,6 +276,11 @@ static void a_backup_is_held_no_longer_than_needed(void **state)
     assert_int_equal(seconds_held(learning, facts, 100), 30);
     assert_int_equal(seconds_held(learning, facts, 200), 0);
     assert_int_equal(seconds_held(learning, facts, 0), 2);
+    facts.table = CONNECTION_TABLE_RECEIVED;
+    assert_int_equal(seconds_held(learning, facts, 100), 0);
+    facts.table = CONNECTION_TABLE_COMING;
+    assert_int_equal(seconds_held(learning, facts, 100), 100);
+    facts.table = CONNECTION_TABLE_UNANSWERED;
     facts.preempt_ms = 12000;
     assert_int_equal(seconds_held(learning, facts, 100), 18);
     facts.peers.away = 1;

@@ -34,6 +34,8 @@ struct ipvs_directors {
     struct orders *orders;
     /** Waits until drained directors get no more packets. Owned. */
     struct ipvs_director_drains *director_drains;
+    /** Exchanges the connection table with the other directors. Owned. */
+    struct sync_exchange *exchange;
     struct ipvs_filter *filter; /**< The rules in nftables. Owned. */
     /** Reports when the kernel's IPVS module comes or goes. Owned. */
     struct ipvs_family_watch *family;

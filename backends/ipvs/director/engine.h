@@ -83,6 +83,10 @@ struct ipvs_engine {
      * milliseconds_now(). Any thread.
      */
     _Atomic int64_t learnt_at;
+    /** Until this time, another agent is known to hear the sync daemons' group. Any thread. */
+    _Atomic int64_t peer_until;
+    /** The node has just become VRRP master, and keeps its backup sync daemon for a moment. */
+    bool overlaps;
     uv_mutex_t lock; /**< Guards the fields below. */
     struct ipvs_status status;
     struct ipvs_drift_counts drift_counts;

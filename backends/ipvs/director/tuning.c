@@ -216,13 +216,23 @@ void ipvs_tuning_clear(struct ipvs_tuning *tuning)
     *tuning = (struct ipvs_tuning){0};
 }
 
-static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const char *instance)
+/* With backup-only, the kernel forwards nothing while its backup daemon runs. */
+static bool is_backup_only(const struct ipvs_settings *held)
+{
+    for (size_t i = 0; i < IPVS_PARAMETERS; i++)
+        if (held->parameters[i] && strcmp(ipvs_parameters[i].name, "backup-only") == 0)
+            return strcmp(held->parameters[i], "0") != 0;
+    return false;
+}
+
+static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const char *instance,
+                                  const struct ipvs_settings *held)
 {
     if (!instance)
         return IPVS_FOLLOW_NONE;
     switch (standing_get(engine->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN)) {
     case STANDING_MASTER:
-        return IPVS_FOLLOW_MASTER;
+        return engine->overlaps && !is_backup_only(held) ? IPVS_FOLLOW_HELD : IPVS_FOLLOW_MASTER;
     case STANDING_BACKUP:
         return IPVS_FOLLOW_BACKUP;
     default:
@@ -243,8 +253,9 @@ enum outcome ipvs_tuning_plan(struct ipvs_tuning *tuning, struct ipvs_engine *en
         return fail(err, TAG_RESOURCE_DENIED, NULL,
                     "The settings of the director %s cannot be read: %s", engine->name,
                     ipvs_explain_down(error));
-    enum outcome outcome = ipvs_settings_target(
-        &tuning->held, before, after, follow_of(engine, after->followed), &tuning->target, err);
+    enum outcome outcome = ipvs_settings_target(&tuning->held, before, after,
+                                                follow_of(engine, after->followed, &tuning->held),
+                                                &tuning->target, err);
     tuning->planned = outcome == DONE;
     return outcome;
 }
@@ -498,5 +509,7 @@ int ipvs_tuning_state(struct ipvs_engine *engine, struct ipvs_socket *sock,
             add_implied_daemon(&wanted.daemons[role], role, node);
         add_daemon(&settings.daemons[role], role, node);
     }
+    if (!engine->path && (setup.keeper || setup.followed))
+        state_add_flag(node, "sync-daemon/peer-answers", milliseconds_now() < engine->peer_until);
     return 0;
 }

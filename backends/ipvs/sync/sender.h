@@ -1,0 +1,42 @@
+/*
+ * The master's side of the exchange: runs one transfer at a time, and tells those who wait for it.
+ * Core thread.
+ */
+#ifndef NORIA_IPVS_SYNC_SENDER_H
+#define NORIA_IPVS_SYNC_SENDER_H
+
+#include "backends/ipvs/sync/transfer.h"
+
+struct sync_sender;
+
+/**
+ * Make an idle sender. End it with sync_sender_end().
+ * @param cache That of the director "main". Borrowed.
+ * @param channel Borrowed. Its descriptor is negative while nothing can be sent.
+ */
+struct sync_sender *sync_sender_begin(struct agent *agent, struct ipvs_cache *cache,
+                                      const struct sync_channel *channel);
+
+/** Give a running transfer up to a second, and free the sender. No callback is called. */
+void sync_sender_end(struct sync_sender *sender);
+
+/** Have the whole table sent from its start. */
+void sync_sender_send_table(struct sync_sender *sender);
+
+/** The same for the request of another agent, which gets answers. A repeated request is harmless.
+ */
+void sync_sender_answer_request(struct sync_sender *sender, uint32_t token);
+
+/**
+ * Have the table sent, and then its changes for some seconds.
+ * @param done As for connection_table_send().
+ */
+void sync_sender_prepare_move(struct sync_sender *sender, void (*done)(void *arg), void *arg);
+
+/** Let a running transfer send the last changes, and then end: addresses have left this node. */
+void sync_sender_finish_move(struct sync_sender *sender);
+
+/** End a running transfer, whose channel or whose addresses are out of date. */
+void sync_sender_cancel_transfer(struct sync_sender *sender);
+
+#endif
