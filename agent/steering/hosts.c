@@ -26,14 +26,6 @@
 #define SECOND INT64_C(1000000000)
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 
-enum { HOST_NONE, HOST_DRAIN };
-
-/*
- * A bit in order.marks: the drain also waits for clients that IPVS persistence ties to a real
- * server.
- */
-#define TIES 1
-
 static struct host *find(const struct steering *steering, const char *address)
 {
     for (size_t i = 0; i < steering->hosts.count; i++)
@@ -47,7 +39,7 @@ static struct steering_order order_from(const struct order *host)
     struct steering_order order = {.kind = STEERING_ORDER_DRAIN,
                                    .since = host->since,
                                    .until = host->until,
-                                   .ties = host->marks & TIES,
+                                   .ties = host->marks & HOST_TIES,
                                    .host = true};
     memcpy(order.owner, host->owner, sizeof(order.owner));
     memcpy(order.reason, host->reason, sizeof(order.reason));
@@ -364,7 +356,7 @@ void hosts_drain(struct backend *backend, struct backend_call *call)
     }
     if (timeout)
         order.until = order.since + (int64_t)timeout * SECOND;
-    order.marks = steering_waits_for_ties(call->request) ? TIES : 0;
+    order.marks = steering_waits_for_ties(call->request) ? HOST_TIES : 0;
     give(call, address, &order);
 }
 

@@ -48,6 +48,15 @@ void standing_clear(struct standing *standing);
  */
 void standing_rename_instance(struct steering *steering, const struct rename *rename);
 
+/** The kinds of a host's order. */
+enum { HOST_NONE, HOST_DRAIN };
+
+/** The bits in the marks of a host's order. Files and the group's messages have them. */
+enum host_mark {
+    HOST_TIES = 1, /**< The drain also waits for clients that persistence ties to a real server. */
+    HOST_MAINTENANCE = 2, /**< The maintenance of a member has ordered the drain. */
+};
+
 /** A host that an operator has ordered to drain. */
 struct host {
     char address[STEERING_ADDRESS_SIZE];
@@ -108,6 +117,7 @@ struct steering {
     struct ways *ways;     /**< Owned. */
     struct orders *orders; /**< The stored operators' orders on real servers, such as drains. */
     struct hosts hosts;
+    struct member_drain *member_drain; /**< The drains of this member's maintenance. Owned. */
     struct replies replies;
     /**
      * The operators' orders on real servers and hosts, as shared with the device group. NULL until
