@@ -10,7 +10,7 @@ from cli import noria
 from netconf import stays, wait_for
 from sync_table import (INACTIVE, count_connections, entered, fill_table, list_connections,
                         make_entry, peer_answers)
-from test_failover_recipes import KEEPING, commit, host, inside, runs_daemon, wait_for_master
+from test_failover_recipes import KEEPING, commit, host, inside, runs_daemon
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, run
 
@@ -27,7 +27,8 @@ KINDS = WEB + "".join(f"set virtual-server {words}\n" for words in (
     f"all address {ADDRESS} port 0 protocol udp forwarding-method dr real-server 192.0.2.2:0",
     f"six address [{ADDRESS6}]:53 protocol udp real-server [2001:db8:7::1]:53",
     "mark firewall-mark 7 forwarding-method dr real-server 192.0.2.3:0",
-    "port firewall-mark 8 real-server 192.0.2.3:8080",
+    "port firewall-mark 8 real-server 192.0.2.4:8080",
+    "twin firewall-mark 9 real-server 192.0.2.3:8080",
     "mark6 firewall-mark 7 address-family ipv6 real-server [2001:db8:7::2]:0",
     *(f"{name} persistence" for name in ("udp", "all", "six", "mark", "port", "mark6"))))
 
@@ -46,13 +47,14 @@ def test_failover_table_reaches_a_standby_with_every_kind_of_entry(nodes):
                             make_entry(601, ADDRESS, REAL, socket.IPPROTO_SCTP, state=8)])
     wait_for(first.holds, "the master", pause=0.5)
     for address, port, mark in ((ADDRESS, 53, 0), (ADDRESS, 54, 0), (ADDRESS6, 53, 0),
-                                (ADDRESS, 55, 7), (ADDRESS, 56, 8), (ADDRESS6, 55, 7)):
+                                (ADDRESS, 55, 7), (ADDRESS, 56, 8), (ADDRESS, 57, 9),
+                                (ADDRESS6, 55, 7)):
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         with entered(first.name), socket.socket(family, socket.SOCK_DGRAM) as client:
             client.setsockopt(socket.SOL_SOCKET, socket.SO_MARK, mark)
             client.sendto(b"?", (address, port))
     table = list_connections(first.name)
-    assert len(table) == 602 + 2 * 6
+    assert len(table) == 602 + 7 + 6, "with six templates"
     commit(first, KEEPING)
     commit(second, INSTANCE, KINDS, KEEPING)
     wait_for(lambda: len(list_connections(second.name)) == len(table), "the table", pause=0.5)
@@ -129,7 +131,7 @@ def test_failover_table_keeps_waiting_clients_through_each_planned_move(nodes, w
         if command:
             done = noria(first.daemon, *command)
             assert done.status == 0 and "may reset" not in done.out, done
-        wait_for_master(master, backup)
+        wait_for(lambda: master.holds() and not backup.holds(), "the move", pause=0.5)
         waiting.hear_the_server()
         wait_for(lambda: runs_daemon(master, "master") and peer_answers(master.daemon),
                  "the sync daemon", pause=0.5)

@@ -28,7 +28,7 @@ void sync_owners_make(struct sync_owners *owners, const struct ipvs_index *servi
 
 /**
  * Complete an entry from sync_begin_entry(). If several of the operator's own firewall marks have
- * the same real server and port, the connection is given to one of those marks.
+ * the same real server, only its port can tell them apart. Otherwise one of them is chosen.
  * @return false if the table has no destination for the connection.
  */
 bool sync_complete_entry(const struct sync_owners *owners, const struct ipvs_connection *connection,
