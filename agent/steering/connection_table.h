@@ -9,8 +9,11 @@
 
 struct agent;
 
-/** The longest wait of connection_table_send(). The sending itself goes on after that time. */
-#define CONNECTION_TABLE_LIMIT_MS 20000
+/**
+ * The longest wait of connection_table_send(). A client waits for its reply meanwhile. A ready
+ * standby has had the table once, and the sending goes on after that time.
+ */
+#define CONNECTION_TABLE_LIMIT_MS 5000
 
 /**
  * A kind of standing (standing.h). While the named VRRP instance is about to displace a master, it

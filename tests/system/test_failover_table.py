@@ -47,7 +47,7 @@ def test_failover_table_reaches_a_standby_with_every_kind_of_entry(nodes):
                             make_entry(601, ADDRESS, REAL, socket.IPPROTO_SCTP, state=8)])
     wait_for(first.holds, "the master", pause=0.5)
     for address, port, mark in ((ADDRESS, 53, 0), (ADDRESS, 54, 0), (ADDRESS6, 53, 0),
-                                (ADDRESS, 55, 7), (ADDRESS, 56, 8), (ADDRESS, 57, 9),
+                                (ADDRESS, 55, 7), (ADDRESS, 8080, 8), (ADDRESS, 57, 9),
                                 (ADDRESS6, 55, 7)):
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         with entered(first.name), socket.socket(family, socket.SOCK_DGRAM) as client:

@@ -101,10 +101,10 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         client.stdout.readline()
         assert "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out
-        wait_for(lambda: not peer_answers(alpha.daemon), "the silence", pause=0.5)
+        wait_for(lambda: not peer_answers(alpha), "the silence", pause=0.5)
         assert "multicast" in alpha.do("group", "hand-over")
         alpha.do("group", "take-back")
         alpha.switch.ip(f"link set {bravo.port(1)} type bridge_slave mcast_flood on")
-        wait_for(lambda: peer_answers(alpha.daemon), "an answer", pause=0.5)
+        wait_for(lambda: peer_answers(alpha), "an answer", pause=0.5)
         assert "bravo knows" not in alpha.noria("diagnose", "web", COLUMNS="400").out
         assert "may reset" not in alpha.do("group", "hand-over")

@@ -124,9 +124,12 @@ bool sync_complete_entry(const struct sync_owners *owners, const struct ipvs_con
     if (!owner.destination)
         return false;
     entry->mark = owner.service->id.mark;
-    entry->flags |= owner.destination->method;
+    /*
+     * A receiver takes the method from its own destination, and uses this one only without it.
+     * Never name a tunnel: ip_vs_tunnel_xmit() reads the destination without a check.
+     */
     if (owner.destination->method != IP_VS_CONN_F_MASQ)
-        entry->flags |= IP_VS_CONN_F_NOOUTPUT;
+        entry->flags |= IP_VS_CONN_F_DROUTE | IP_VS_CONN_F_NOOUTPUT;
     if (!(entry->flags & IP_VS_CONN_F_TEMPLATE))
         return true;
     /* The receiver finds the destination by this port, and renews the template by this time. */

@@ -126,7 +126,7 @@ static void on_changed(uv_async_t *changed)
 
 static void on_limit(uv_timer_t *timer)
 {
-    log_warning(AREA_IPVS, "the move begins before all connections have been sent once more");
+    log_notice(AREA_IPVS, "the move begins before all connections have been sent once more");
     release_waiters(timer->data);
 }
 
