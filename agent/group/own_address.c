@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/group/fixed_addresses.h"
 #include "agent/group/internal.h"
 #include "base/ip_address.h"
 #include "base/string_match.h"
@@ -81,4 +82,20 @@ void group_add_own_addresses(json_t *owners, const char *name)
             !uv_ip_name(entry->ifa_addr, text, sizeof(text)))
             json_object_set_new(owners, text, json_string(name));
     freeifaddrs(all);
+}
+
+json_t *group_fixed_addresses(const struct snapshot *configuration)
+{
+    struct ifaddrs *all;
+    char text[GROUP_ADDRESS_SIZE];
+    if (getifaddrs(&all))
+        return NULL;
+    json_auto_t *moving = group_moving_addresses(configuration);
+    json_t *fixed = json_object();
+    for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next)
+        if (rank_of(entry, "") &&
+            !json_object_get(moving, ip_text(ip_of_socket(entry->ifa_addr), text)))
+            json_object_set_new(fixed, text, json_true());
+    freeifaddrs(all);
+    return fixed;
 }

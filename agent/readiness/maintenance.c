@@ -116,6 +116,7 @@ static void finish(struct move *move, enum duty duty)
     struct order order;
     if (move->outcome == DONE)
         move->outcome = order_of_call(move->call, duty, &order);
+    order.marks = duty == DUTY_MAINTENANCE ? READINESS_DRAINS : 0;
     if (move->outcome != DONE || leaf_flag(move->call->request, "dry-run"))
         call_done(move->call, move->outcome);
     else
@@ -136,6 +137,13 @@ static void check_giving(void *arg, enum service_kind kind, const char *name)
                                  service_nouns[kind], name);
 }
 
+static void ask_followers(struct move *move)
+{
+    for (const struct readiness_follower *at = move->agent->services->followers; at; at = at->next)
+        if (move->outcome == DONE && at->check_maintenance)
+            move->outcome = at->check_maintenance(at->arg, &move->call->error);
+}
+
 static void begin_when_assessed(void *arg)
 {
     struct backend_call *call = arg;
@@ -149,6 +157,8 @@ static void begin_when_assessed(void *arg)
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
         if (duty_withholds(duty, kind) && !leaf_flag(call->request, "force"))
             reports_each_service(&move.agent->services->reports, kind, check_giving, &move);
+    if (duty == DUTY_MAINTENANCE && !leaf_flag(call->request, "force"))
+        ask_followers(&move);
     finish(&move, duty);
 }
 

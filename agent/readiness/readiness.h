@@ -141,6 +141,12 @@ void readiness_refresh(struct agent *agent, void (*done)(void *arg), void *arg);
 bool readiness_in_maintenance(const struct agent *agent);
 
 /**
+ * A mark of the order of a maintenance: the member's own real servers are to drain. An order of
+ * 0.3.0 lacks the mark, so an upgrade drains nothing that no check has allowed.
+ */
+#define READINESS_DRAINS 1
+
+/**
  * Return the operator's order that has put this member into maintenance or handed its services
  * over, or NULL if the member is in service. The order is borrowed.
  */
@@ -190,6 +196,8 @@ struct readiness_follower {
      * says that the backend's conditions are fresh. May be NULL.
      */
     bool (*refresh)(void *arg, const struct readiness_question *question);
+    /** Refuse a maintenance of this member, unless the maintenance is forced. May be NULL. */
+    enum outcome (*check_maintenance)(void *arg, struct error *err);
     void *arg;
     struct readiness_follower *next; /**< Private to agent/readiness. */
 };

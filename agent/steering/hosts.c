@@ -18,6 +18,7 @@
 #include "agent/group/group.h"
 #include "agent/orders/term.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/member_drain.h"
 #include "agent/steering/notices.h"
 #include "agent/transaction/operations.h"
 #include "base/array.h"
@@ -159,6 +160,7 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
     if (cause != ORDER_STORED)
         each_real(steering->agent, steering->agent->running, address, renew, steering);
     workplaces_announce_drain_change(steering);
+    member_drain_review(steering);
     progress_soon(steering);
     return true;
 }
@@ -370,6 +372,8 @@ void hosts_resume(struct backend *backend, struct backend_call *call)
         !orders_is_coming(steering->hosts.orders, address))
         outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
                          "There is no order for the host %s that could be taken back.", address);
+    if (outcome == DONE)
+        outcome = member_drain_check_resume(steering, address, &call->error);
     if (outcome == DONE)
         give(call, address, &order);
     else

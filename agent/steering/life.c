@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "agent/steering/internal.h"
+#include "agent/steering/member_drain.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -87,6 +88,7 @@ void steering_start(struct agent *agent)
     transactions_follow(agent->transactions, &steering->transactions);
     steering->renames = (struct rename_follower){.told = steering_renamed, .arg = steering};
     renames_follow(agent->transactions, &steering->renames);
+    member_drain_open(steering);
     steering_soon(steering);
     if (steering->table.records.count)
         log_info(AREA_STEERING, "restored check results and orders of %zu real servers",
@@ -99,6 +101,7 @@ void steering_stop(struct agent *agent)
     if (!steering)
         return;
     steering->stopping = true;
+    member_drain_close(steering);
     replies_send(steering);
     serving_close(steering);
     orders_close(steering->orders);

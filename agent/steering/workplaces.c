@@ -58,8 +58,11 @@ void steering_work_ended(struct agent *agent)
 bool steering_host_drains(const struct agent *agent, const char *address,
                           char reason[STEERING_REASON_SIZE])
 {
-    struct steering_order order = {0};
-    if (!agent->steering || !hosts_order(agent->steering, address, &order))
+    struct order order = {0};
+    if (agent->steering && address)
+        orders_read(agent->steering->hosts.orders, address, &order);
+    /* The backends follow a member's maintenance by themselves. */
+    if (!order.kind || order.marks & HOST_MAINTENANCE)
         return false;
     memcpy(reason, order.reason, STEERING_REASON_SIZE);
     return true;

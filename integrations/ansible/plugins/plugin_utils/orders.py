@@ -16,6 +16,7 @@ from .yang import descend
 
 ORDER = noria("operations", "order")
 CHECKS = noria("health", "health", "<status><state/><check><runs/><failures/></check></status>")
+MAINTENANCE = "noria group maintenance "  # begins the reason of a maintenance's drain
 GROUP_PROGRESS = "2026-12-30"  # from this revision of noria-operations, a drain answers for all
 
 
@@ -150,13 +151,18 @@ def wait_until_healthy(members: list[Session], target: Target, seconds: int) -> 
                   f"{waiting[0][1]} on {waiting[0][0]}. Its order stays.")
 
 
+def ends_with_maintenance(order: Element | None) -> bool:
+    """Whether a member's take-back would end a drain. It then cannot stand for the task's own."""
+    return order is not None and order.findtext("reason", "").startswith(MAINTENANCE)
+
+
 def is_needed(real: Element, options: dict[str, Any]) -> bool:
     kind, held = options["order"], real.findtext("order/kind", "none")
     if kind == "resume":
         return held != "none" and real.findtext("order/configured") != "true"
     if kind == "override-weight" and real.findtext("order/weight") != str(options["weight"]):
         return True
-    return bool(held != kind or options["duration"]
+    return bool(held != kind or options["duration"] or ends_with_maintenance(real.find("order"))
                 or options["cut"] and real.findtext("order/drained") != "true")
 
 
@@ -199,6 +205,8 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
     with group.everybody(session) as members:
         reals = target.look(members, f"<oper-status/>{ORDER}")
         held = None if target.server else host_order(session, target)
+        if kind == "drain" and ends_with_maintenance(held):
+            held = None
         if not reals and (held is None or kind != "resume"):
             raise Failure(f"There is no real server {target}.")
         ports = {key[3] for key in reals}

@@ -1,0 +1,17 @@
+/*
+ * The addresses by which the other members know this node. Defined in own_address.c. Any thread.
+ */
+#ifndef NORIA_GROUP_FIXED_ADDRESSES_H
+#define NORIA_GROUP_FIXED_ADDRESSES_H
+
+#include <jansson.h>
+
+struct snapshot;
+
+/**
+ * Return a new JSON object whose keys are the node's addresses, or NULL with errno. It lacks the
+ * addresses of the loopback, link-local ones, and those that `configuration` moves between nodes.
+ */
+json_t *group_fixed_addresses(const struct snapshot *configuration);
+
+#endif

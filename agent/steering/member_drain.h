@@ -1,0 +1,35 @@
+/*
+ * Drains the real servers that are on this node while it is in maintenance.
+ *
+ * The member orders a drain of the host for each of its addresses that a real server has. Such an
+ * order is stored and shared like an operator's, so it holds while the member is off, and on
+ * members of earlier releases. It has no deadline, and so ends no connection. A mark and the
+ * member's name in the reason tell it from an operator's order, which is never replaced or ended
+ * here.
+ *
+ * Core thread.
+ */
+#ifndef NORIA_STEERING_MEMBER_DRAIN_H
+#define NORIA_STEERING_MEMBER_DRAIN_H
+
+#include "base/outcome.h"
+
+struct steering;
+
+/** Follow this member's maintenance from now on, and set steering->member_drain. */
+void member_drain_open(struct steering *steering);
+
+/** Stop following, and free steering->member_drain. The drains stay. */
+void member_drain_close(struct steering *steering);
+
+/** Look at the drains again soon, because the order of a host has changed. */
+void member_drain_review(struct steering *steering);
+
+/**
+ * Check that an operator may end the drain of a host.
+ * @return REFUSED if the maintenance of a present member would order the drain again.
+ */
+enum outcome member_drain_check_resume(const struct steering *steering, const char *address,
+                                       struct error *err);
+
+#endif
