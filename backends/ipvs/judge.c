@@ -93,6 +93,10 @@ static bool judge_address(const struct ipvs_observation *observation, struct jud
     if (interface)
         judgement_add_for(judgement, ADDRESS_ABSENT, server->node,
                           "%s could not be placed on the interface %s.", server->absent, interface);
+    else if (leaf_flag(server->node, "local-real-server"))
+        judgement_add_for(judgement, ADDRESS_ABSENT, server->node,
+                          "%s is in no VRRP instance, which local-real-server needs.",
+                          server->absent);
     else if (server->elsewhere)
         judgement_add_for(judgement, ADDRESS_ABSENT, server->node,
                           "%s is on no interface of the director %s.", server->absent,

@@ -280,13 +280,17 @@ static bool is_elsewhere(const struct survey *survey, const struct ip_address *a
 }
 
 /*
- * Return whether an address is neither local nor managed by VRRP. VRRP addresses count only for a
+ * Return whether an address is in no VRRP instance. VRRP addresses count only for a
  * director in the agent's own namespace, since VRRP runs only there.
  */
+static bool lacks_instance(const struct survey *survey, const struct ip_address *address)
+{
+    return survey->engine->path || !ipvs_prefixes_have(&survey->moving->all, address);
+}
+
 static bool is_absent(const struct survey *survey, const struct ip_address *address)
 {
-    return !is_local(survey, address) &&
-           (survey->engine->path || !ipvs_prefixes_have(&survey->moving->all, address));
+    return !is_local(survey, address) && lacks_instance(survey, address);
 }
 
 static bool is_unlinked(const struct survey *survey, const struct ip_address *address)
@@ -330,6 +334,8 @@ static void observe_addresses(const struct survey *survey, struct ipvs_server_ob
         if (server->offer_floats)
             server->absent = NULL;
     }
+    if (leaf_flag(node, "local-real-server")) /* The address on the loopback draws no client. */
+        server->absent = find_address(survey, node, lacks_instance);
     if (survey->reach.unlinked.count) {
         server->cut_off = find_address(survey, node, is_cut_off);
         server->unlinked = find_address(survey, node, is_unlinked);
@@ -365,7 +371,7 @@ static void observe_offer(const struct survey *survey, const char *name,
 
 static bool draws_clients(const struct entry *entry)
 {
-    return ipvs_announce_of(entry->node) || ipvs_places(entry);
+    return ipvs_announce_of(entry->node) || child_node(entry->node, "bind-address");
 }
 
 static void observe_server(struct survey *survey, const struct entry *entry, bool serves)

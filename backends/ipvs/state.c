@@ -208,7 +208,7 @@ static void fill_service(const struct reading *reading, const struct entry *entr
     state_add(node, "oper-status", status);
     if (service)
         add_statistics(reading, node, &service->id, NULL, &service->statistics);
-    if (ipvs_places(entry))
+    if (child_node(entry->node, "bind-address"))
         state_add(node, "bind-address/oper-status", placed_name(reading, entry, enabled));
     ipvs_announce_server_state(reading->engine, node, status);
     bool lost = steering_quorum_lost(reading->agent, leaf_value(entry->node, "name"));

@@ -46,7 +46,9 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
     const char *bound = data_text(diagnosis->server, "bind-address/oper-status");
     const char *state = data_text(instance, "state"), *name = data_text(instance, "name");
     char interface[NODE_INTERFACE_SIZE];
-    if (node_has_address(address, interface)) {
+    /* A node that is also a real server has the address on its loopback in any role. */
+    const bool hidden = data_is(diagnosis->server, "local-real-server", "true");
+    if (node_has_address(address, interface) && !(hidden && !strcmp(interface, "lo"))) {
         diagnosis->holds_address = true;
         if (!strchr(address, ':'))
             snprintf(diagnosis->interface, sizeof(diagnosis->interface), "%s", interface);

@@ -461,7 +461,7 @@ bool diagnosis_print_direct_routing(const struct diagnosis *diagnosis)
     size_t count = 0;
     DATA_FOR(server, "real-server", real)
         direct |= diagnosis_forwards_by(diagnosis, real, "dr");
-    if (!direct)
+    if (!direct || data_is(server, "local-real-server", "true"))
         return false;
     print_address(data_text(server, "address"), NULL, &count, &arp);
     DATA_FOR(server, "member", member)

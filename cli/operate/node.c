@@ -88,7 +88,8 @@ bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
         return false;
     if (getifaddrs(&all))
         all = NULL;
-    for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
+    for (const struct ifaddrs *at = all; at && (!*interface || !strcmp(interface, "lo"));
+         at = at->ifa_next)
         if (ip_equal(ip_of_socket(at->ifa_addr), ip_of_socket(wanted->ai_addr)))
             name_interface(at, interface);
     bool has = *interface || has_local_route(wanted->ai_addr);

@@ -52,9 +52,9 @@ static const struct {
 const size_t usual_part_count = COUNT(parts);
 
 /* The commonest comes first. */
-static const char *const examples[] = {"proxy.conf",         "two-masters.conf",
-                                       "directors-nat.conf", "directors-dr.conf",
-                                       "directors-bgp.conf", "database.conf"};
+static const char *const examples[] = {
+    "proxy.conf",        "proxies.conf",       "two-masters.conf", "directors-nat.conf",
+    "directors-dr.conf", "directors-bgp.conf", "database.conf"};
 
 size_t usual_rank(const char *part)
 {

@@ -65,7 +65,7 @@ def test_the_reference_of_settings_has_contents_and_paragraphs():
 def test_the_reference_has_the_examples_and_the_usual_settings_of_each_part(node):
     page = read_page("noria.conf.5").replace("\\(aq", "'")
     examples = list((SOURCE / "examples").iterdir())
-    assert len(examples) == 6 and all(file.read_text() in page for file in examples)
+    assert len(examples) == 7 and all(file.read_text() in page for file in examples)
     parts = re.split(r"^\.SH ", page.split(".SH SYNTAX")[1], flags=re.M)[1:-1]
     assert all("Most users need" in part.split(".TP")[0] for part in parts)
     usual = "".join(re.findall(r"^set .*\n", "".join(parts), re.M))
@@ -78,12 +78,12 @@ def test_the_recipes_of_the_manual_are_the_examples_and_are_short():
     """The twin plays the examples. A recipe also has an invitation, a join and a commit."""
     def settings(text):
         return re.findall(r"^(?:(?:alpha# )?noria )?(set .*)", text, re.M)
-    proxy, nat, direct = (settings(block.text) for block in manual.blocks("docs/getting-started.md")
-                          if settings(block.text))
-    assert [proxy, nat, direct] == [settings((SOURCE / "examples" / f"{name}.conf").read_text())
-                                    for name in ("proxy", "directors-nat", "directors-dr")]
+    proxy, *others = (settings(block.text) for block in manual.blocks("docs/getting-started.md")
+                      if settings(block.text))
+    assert [proxy, *others] == [settings((SOURCE / "examples" / f"{name}.conf").read_text())
+                                for name in ("proxy", "proxies", "directors-nat", "directors-dr")]
     assert [settings(block.text) for block in manual.blocks("README.md")][-1] == proxy
-    assert len(proxy) + 3 <= 6 and len(nat) + 3 <= 8 and len(direct) + 3 <= 8
+    assert len(proxy) + 3 <= 6 and all(len(recipe) + 3 <= 8 for recipe in others)
 
 
 def test_both_sides_of_the_comparison_with_keepalived_are_the_same(node, tmp_path):

@@ -26,14 +26,16 @@ struct ipvs_address ipvs_address_bound(const struct lyd_node *server,
     const char *label = leaf_value(server, "bind-address/label");
     struct ipvs_address address = {.family = id->family};
     snprintf(address.interface, sizeof address.interface, "%s",
-             leaf_value(server, "bind-address/interface"));
+             leaf_value_or(server, "bind-address/interface", "lo"));
     memcpy(address.address, id->address, sizeof address.address);
     address.prefix_length = (uint8_t)leaf_number_or(server, "bind-address/prefix-length",
                                                     id->family == AF_INET6 ? 128 : 32);
     address.no_prefix_route = leaf_flag(server, "bind-address/no-prefix-route");
     if (id->family == AF_INET6)
         return address;
-    address.scope = scope_of(leaf_value(server, "bind-address/scope"));
+    /* With the scope host, the address on the loopback is never the source of the node's traffic.
+     */
+    address.scope = scope_of(leaf_value_or(server, "bind-address/scope", "host"));
     if (label && strcmp(label, address.interface) != 0)
         snprintf(address.label, sizeof address.label, "%s", label);
     return address;

@@ -11,7 +11,10 @@
 struct agent;
 struct snapshot;
 
-/** Return the address that a virtual server's "bind-address" wants for a service. Any thread. */
+/**
+ * Return the address that a virtual server's "bind-address" or "local-real-server" wants for a
+ * service. Any thread.
+ */
 struct ipvs_address ipvs_address_bound(const struct lyd_node *server,
                                        const struct ipvs_service_id *id);
 

@@ -11,6 +11,7 @@
 #include "backends/ipvs/addresses/configured.h"
 #include "backends/ipvs/addresses/election.h"
 #include "backends/ipvs/addresses/source.h"
+#include "backends/ipvs/director/arp.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/model/desired.h"
@@ -24,6 +25,7 @@
 struct wish {
     struct ipvs_address address;
     enum ipvs_placed state;
+    bool hidden;                 /* It is for "local-real-server". */
     bool linked;                 /* Its interface has a carrier. */
     const struct lyd_node *node; /* Its virtual server; valid while the list is made. */
     char name[65];               /* That one's name. */
@@ -57,7 +59,8 @@ struct ipvs_placement {
 
 bool ipvs_places(const struct entry *entry)
 {
-    return leaf_value(entry->node, "bind-address/interface");
+    return leaf_value(entry->node, "bind-address/interface") ||
+           leaf_flag(entry->node, "local-real-server");
 }
 
 /* -- What is wanted --------------------------------------------------------------------------- */
@@ -93,15 +96,22 @@ static void add_wishes(const struct lyd_node *node, struct wishes *wishes)
         array_grow(&wishes->list, wishes->count, &wishes->room, sizeof(*wishes->list));
         struct wish *wish = &wishes->list[wishes->count++];
         *wish = (struct wish){.address = ipvs_address_bound(node, &ids.list[i]), .node = node};
+        wish->hidden = leaf_flag(node, "local-real-server");
         snprintf(wish->name, sizeof wish->name, "%s", leaf_value(node, "name"));
     }
     ipvs_ids_clear(&ids);
 }
 
+/* Return the path of the setting that wants an address. The caller frees it. */
+static char *make_path(const struct wish *wish)
+{
+    return ipvs_path(wish->node, wish->hidden ? "/local-real-server" : "/bind-address");
+}
+
 static enum outcome refuse_difference(const struct wish *one, const struct wish *other,
                                       struct error *err)
 {
-    AUTO_FREE char *path = ipvs_path(other->node, "/bind-address");
+    AUTO_FREE char *path = make_path(other);
     return refuse(err, TAG_INVALID_VALUE, path,
                   "The virtual server '%s' places the same address on %s with other settings: make "
                   "prefix-length, label, scope and no-prefix-route of the two agree.",
@@ -228,7 +238,7 @@ static void clear_unwanted(struct ipvs_placement *placement, const struct wishes
 
 static enum outcome fail_wish(const struct wish *wish, int error, struct error *err)
 {
-    char text[IPVS_TEXT_SIZE], *path = ipvs_path(wish->node, "/bind-address");
+    char text[IPVS_TEXT_SIZE], *path = make_path(wish);
     const char *why = strerrordesc_np(error);
     if (error == EPERM)
         why = "no CAP_NET_ADMIN: run noriad as root, or give its service the capability";
@@ -465,17 +475,41 @@ static void elect(struct ipvs_placement *placement, struct wishes *wishes,
         struct ipvs_address_facts facts = {.flags = (unsigned)flags};
         facts.placed = find_held(held, &wish->address, &facts.foreign) || facts.foreign;
         wish->linked = facts.flags & IFF_RUNNING;
-        if (flags >= 0)
+        if (flags >= 0 && !wish->hidden)
             ipvs_election_enter(placement->election, &wish->address, wish->node, facts);
     }
     ipvs_election_decide(placement->election);
+}
+
+static bool needs_arp_settings(const struct wish *wish)
+{
+    return wish->hidden && wish->address.family == AF_INET;
+}
+
+/* Set the parameters of ARP if an address needs them, or else restore them. */
+static enum outcome adjust_arp(const struct ipvs_placement *placement, const struct wishes *wishes,
+                               struct error *err)
+{
+    for (size_t i = 0; i < wishes->count; i++) {
+        if (!needs_arp_settings(&wishes->list[i]))
+            continue;
+        const int error = ipvs_arp_hide_loopback(placement->engine);
+        if (!error)
+            return DONE;
+        AUTO_FREE char *path = make_path(&wishes->list[i]);
+        return fail(err, TAG_OPERATION_FAILED, path,
+                    "Cannot keep the virtual address out of ARP: %s. Set the sysctls "
+                    "net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2.",
+                    strerrordesc_np(error));
+    }
+    ipvs_arp_restore(placement->engine, placement->requests);
+    return DONE;
 }
 
 static enum outcome bring_about(struct ipvs_placement *placement, struct wishes *wishes,
                                 struct error *err)
 {
     struct ipvs_addresses held = {0};
-    enum outcome outcome = DONE;
     int error = open_sockets(placement, wishes->count != 0);
     if (!error)
         error = ipvs_route_addresses(placement->requests, &held);
@@ -497,9 +531,13 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
         drop_monitor(placement);
     else if (!placement->monitor && !start_monitor(placement))
         on_decision(placement); /* news since the reading may have been missed */
+    const enum outcome arp = adjust_arp(placement, wishes, err);
+    enum outcome outcome = arp;
     for (size_t i = 0; i < wishes->count; i++) {
         struct wish *wish = &wishes->list[i];
-        if (place(placement, wish, &held, err) != DONE)
+        if (arp != DONE && needs_arp_settings(wish))
+            wish->state = IPVS_FAILED;
+        else if (place(placement, wish, &held, err) != DONE)
             outcome = FAILED;
         ipvs_election_placed(placement->election, &wish->address, wish->state <= IPVS_PRESENT);
     }

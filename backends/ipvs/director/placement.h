@@ -1,6 +1,7 @@
 /*
  * Puts the configured virtual addresses ("bind-address") on the interfaces of a director's
- * namespace, and keeps them there.
+ * namespace, and keeps them there. The addresses of "local-real-server" go on the loopback of every
+ * member, without an election.
  *
  * The agent's addresses are marked in the kernel (rtnetlink.h), so nothing needs to be stored. A
  * marked address that is not wanted is removed, unless VRRP takes it over. All others are left
@@ -28,7 +29,7 @@ enum ipvs_placed {
     IPVS_UNKNOWN, /**< The director is down. */
 };
 
-/** Return whether an entry has addresses to put on interfaces ("bind-address"). */
+/** Return whether an entry has addresses to put on interfaces. */
 bool ipvs_places(const struct entry *entry);
 
 /** Create the object that puts an engine's virtual addresses on interfaces. */

@@ -139,7 +139,8 @@ lose_memory() {
     rm -rf /run/noria/*
     ipvsadm --stop-daemon master 2>/dev/null || :
     ipvsadm --stop-daemon backup 2>/dev/null || :
-    ipvsadm -C && rmmod ip_vs_wlc ip_vs && sysctl -w net.ipv4.ip_forward=0
+    ipvsadm -C && grep -o '^ip_vs[a-z_]*' /proc/modules | xargs rmmod &&
+        sysctl -w net.ipv4.ip_forward=0
 }
 
 # holds ADDRESS: whether eth0 has it.

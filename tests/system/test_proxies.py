@@ -1,0 +1,232 @@
+"""Members that are directors and real servers: local-real-server, and a maintenance's drain."""
+
+import contextlib
+import subprocess
+
+import pytest
+
+from daemon import SOURCE
+from group import fixture_group_factory  # noqa: F401 (a fixture)
+from group_sync import in_sync
+from netconf import wait_for
+from test_readiness import ADDRESS, directors, refusal
+from vrrp import run
+
+# It answers each message with the node's name.
+PROXY = """
+import select, socket
+listener = socket.create_server(("", 80), family=socket.AF_INET6, dualstack_ipv6=True)
+watched = [listener]
+print(flush=True)
+while True:
+    for ready in select.select(watched, [], [])[0]:
+        try:
+            if ready is listener:
+                watched.append(listener.accept()[0])
+                continue
+            if ready.recv(64) and ready.send(socket.gethostname().encode()):
+                continue
+        except OSError:
+            pass
+        watched.remove(ready)
+        ready.close()
+"""
+
+# 'open' adds 24 connections, and 'close NAME' ends those to a node. Each line is answered with the
+# node of each connection.
+CLIENTS = """
+import socket, sys
+def ask(client):
+    client.send(b"?")
+    return client.recv(64).decode()
+clients = []
+for line in sys.stdin:
+    if line == "open\\n":
+        clients += [socket.create_connection((sys.argv[1], 80), 30) for _ in range(24)]
+    clients = [client for client in clients if line != f"close {ask(client)}\\n"]
+    print(*map(ask, clients), flush=True)
+"""
+
+NETWORK6 = "2001:db8::"
+
+
+def start_python(node, text, *arguments):
+    return subprocess.Popen([*node.prefix, "/usr/bin/python3", "-Sc", text, *arguments],
+                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+
+def start_proxy(member):
+    member.service = start_python(member.node, PROXY)
+    member.service.stdout.readline()
+
+
+@contextlib.contextmanager
+def clients(node, address):
+    with start_python(node, CLIENTS, address) as process:
+        def ask(line=""):
+            print(line, file=process.stdin, flush=True)
+            answer = process.stdout.readline()
+            assert answer, "a connection has failed"
+            return answer.split()
+        yield ask
+
+
+def commit_example(alpha, bravo, family):
+    """Return the virtual address. The checks get the time that a busy machine needs."""
+    text = (SOURCE / "examples" / "proxies.conf").read_text().replace("timeout 1s", "timeout 9s")
+    if family == "ipv4":
+        alpha.commit(text.replace("192.0.2.11", alpha.address).replace("192.0.2.12", bravo.address)
+                     .replace("192.0.2.80", ADDRESS))
+        return ADDRESS
+    alpha.switch.ip(f"address add {NETWORK6}200/64 dev switch0 nodad")
+    for member, host in ((alpha, 11), (bravo, 12)):
+        member.node.ip(f"address add {NETWORK6}{host}/64 dev eth0 nodad")
+    for host in (11, 12, 80):
+        text = text.replace(f"192.0.2.{host}:", f"[{NETWORK6}{host}]:")
+    alpha.commit(text.replace("192.0.2.80/24", f"{NETWORK6}80/64"),
+                 "set vrrp instance web address-family ipv6")
+    return f"{NETWORK6}80"
+
+
+def read_set_up(member, address=ADDRESS):
+    """Whether the loopback has the address, then arp_ignore and arp_announce."""
+    prefix = member.node.prefix
+    return (bool(run(*prefix, "ip", "address", "show", "dev", "lo", "to", address)),
+            *map(int, run(*prefix, "sysctl", "-n", "net.ipv4.conf.all.arp_ignore",
+                          "net.ipv4.conf.all.arp_announce").split()))
+
+
+def wait_for_master(master, backup):
+    wait_for(lambda: master.status().findtext(f"service/member[name='{master.name}']/serves")
+             == "true", f"{master.name} to be master", pause=0.5)
+    master.wait_until("ready")
+    backup.wait_until("ready", master)
+
+
+def read_drains(member):
+    with member.session() as session:
+        return session.get("host-orders/host/reason")
+
+
+def wait_for_drains(members, *reasons):
+    wait_for(lambda: all(read_drains(member) == list(reasons) for member in members),
+             f"the drains {reasons}", pause=0.2)
+
+
+@pytest.mark.kernel
+@pytest.mark.named("proxies")
+@pytest.mark.parametrize("family", ["ipv4", "ipv6"])
+def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
+    with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
+        start_proxy(alpha)
+        start_proxy(bravo)
+        address = commit_example(alpha, bravo, family)
+        ask = stack.enter_context(clients(alpha.switch, address))
+        wait_for_master(alpha, bravo)
+        for member, other in ((alpha, bravo), (bravo, alpha)):
+            before = ask("open")
+            assert set(before[-24:]) == {"alpha", "bravo"}
+            named = f"{before.count(member.name)} connections to the real server"
+            wait_for(lambda: named in refusal(member, "group", "maintenance", "--timeout", "2s"),
+                     "the command to name the connections")
+            assert ask("open") == before + 24 * [other.name]
+            rest = ask(f"close {member.name}")
+            member.do("group", "maintenance", "--timeout", "30s")
+
+            member.stop_service()
+            member.power_off()
+            run(*member.node.prefix, "sh", "-ec", f"ip address flush to {address}; ipvsadm -C; "
+                "sysctl -qw net.ipv4.conf.all.arp_ignore=0 net.ipv4.conf.all.arp_announce=0")
+            assert ask("open") == rest + 24 * [other.name]
+            start_proxy(member)
+            member.start()
+            assert read_set_up(member, address) == {"ipv4": (True, 1, 2),
+                                                    "ipv6": (True, 0, 0)}[family]
+            member.wait_for_present(alpha, bravo)
+            member.do("group", "take-back")
+            wait_for_master(alpha, bravo)
+            wait_for(lambda: run(*alpha.node.prefix, "ipvsadm", "-Sn").count("-w 1") == 2,
+                     "both real servers", pause=0.5)
+            assert ask() == rest + 24 * [other.name]
+        for member in (alpha, bravo):
+            with member.session() as session:
+                alarms = session.get("alarms/alarm-list/alarm/alarm-type-id")
+            assert not [alarm for alarm in alarms if "real-server" in alarm or "quorum" in alarm]
+
+
+@pytest.mark.kernel
+def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
+    with directors(tmp_path, null=False) as (alpha, bravo):
+        run(*bravo.node.prefix, "sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=2",
+            "net.ipv4.conf.all.arp_announce=1")
+        alpha.commit(f"set virtual-server web address {ADDRESS}:80 forwarding-method dr "
+                     f"local-real-server true real-server {alpha.address}:80")
+        assert (read_set_up(alpha), read_set_up(bravo)) == ((True, 1, 2), (True, 2, 2))
+        assert "is in no VRRP instance" in " ".join(alpha.noria().out.split())
+        alpha.do(*"set virtual-server web bind-address interface eth0".split())
+        assert "local-real-server" in refusal(alpha, "commit")
+        alpha.do("discard")
+
+        bravo.node.ip(f"address delete {ADDRESS}/32 dev lo")
+        wait_for(lambda: read_set_up(bravo)[0], "the address to return", pause=0.2)
+        bravo.restart()
+        in_sync(alpha, bravo)
+        alpha.commit("delete virtual-server web local-real-server")
+        assert (read_set_up(alpha), read_set_up(bravo)) == ((False, 0, 0), (False, 2, 1))
+
+
+@pytest.fixture(name="pair")
+def fixture_pair(group_factory):
+    """The loopback's address names another real server on each member, so nothing may drain it."""
+    alpha, bravo = pair = group_factory(2)
+    in_sync(*pair)
+    alpha.do("configure", text=f"set virtual-server web address {ADDRESS}:80 "
+             f"real-server {alpha.address}:80 real-server {bravo.address}:80\n"
+             f"set virtual-server own address {ADDRESS}:81 real-server 127.0.0.1:81\ncommit\n")
+    return pair
+
+
+def test_a_maintenance_ends_only_its_own_drain(pair):
+    alpha, bravo = pair
+    alpha.do("call", "begin-maintenance")
+    assert alpha.address in alpha.status().findtext("maintenance/remaining")
+    wait_for_drains(pair, "noria group maintenance alpha")
+    assert "take-back alpha" in refusal(bravo, "resume", "--host", alpha.address)
+    bravo.do("group", "take-back")
+    alpha.restart()
+    wait_for_drains(pair, "noria group maintenance alpha")
+    bravo.stop()
+    alpha.do("call", "end-maintenance")
+    bravo.start()
+    wait_for_drains(pair)
+
+    drain = ("drain", "--host", alpha.address, "--reason", "new disk")
+    for steps in ((("call", "begin-maintenance"), drain), (drain, ("call", "begin-maintenance"))):
+        for words in (*steps, ("group", "take-back")):
+            alpha.do(*words)
+        wait_for_drains(pair, "new disk")
+    alpha.do("call", "begin-maintenance")
+    bravo.do("resume", "--host", alpha.address)
+    wait_for_drains(pair, "noria group maintenance alpha")
+
+    alpha.do("drain", "web", f"{alpha.address}:80", "--reason", "new release")
+    alpha.do("group", "take-back")
+    wait_for_drains(pair)
+    assert "new release" in bravo.do("servers", "web")
+
+
+def test_only_a_forced_maintenance_drains_the_last_real_server(pair):
+    alpha, bravo = pair
+    alpha.do("configure", text="set virtual-server web health quorum 2\ncommit\n")
+    assert "quorum" in refusal(alpha, "call", "begin-maintenance")
+    alpha.do("configure", text="delete virtual-server web health\ncommit\n")
+    bravo.do("call", "begin-maintenance")
+    wait_for_drains(pair, "noria group maintenance bravo")
+    bravo.kill()
+    assert "no real server" in refusal(alpha, "call", "begin-maintenance")
+    alpha.do("call", "begin-maintenance", "hand-over", "true")
+    assert read_drains(alpha) == ["noria group maintenance bravo"]
+    alpha.do("call", "begin-maintenance", "force", "true")
+    alpha.wait_for_present(alpha)
+    alpha.do("resume", "--host", bravo.address)
+    assert read_drains(alpha) == ["noria group maintenance alpha"]
