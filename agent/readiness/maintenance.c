@@ -162,10 +162,28 @@ static void begin_when_assessed(void *arg)
     finish(&move, duty);
 }
 
+static void assess_for_beginning(void *arg)
+{
+    const struct backend_call *call = arg;
+    readiness_refresh(call->backend->agent, begin_when_assessed, arg);
+}
+
+/* Sending a large connection table takes seconds, so the members are assessed afterwards. */
+static void prepare_move(struct agent *agent, struct backend_call *call)
+{
+    const struct readiness_follower *follower = agent->services->followers;
+    while (follower && !follower->prepare_move)
+        follower = follower->next;
+    if (follower && !leaf_flag(call->request, "dry-run"))
+        follower->prepare_move(agent, assess_for_beginning, call);
+    else
+        assess_for_beginning(call);
+}
+
 void services_begin_maintenance(struct backend *backend, struct backend_call *call)
 {
     if (backend->agent->services->self)
-        readiness_refresh(backend->agent, begin_when_assessed, call);
+        prepare_move(backend->agent, call);
     else
         call_done(call, refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                                "This node is in no device group."));

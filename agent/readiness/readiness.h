@@ -198,6 +198,11 @@ struct readiness_follower {
     bool (*refresh)(void *arg, const struct readiness_question *question);
     /** Refuse a maintenance of this member, unless the maintenance is forced. May be NULL. */
     enum outcome (*check_maintenance)(void *arg, struct error *err);
+    /**
+     * Prepare a maintenance or a hand-over before the members are assessed, and then call `done`.
+     * Only one subscriber may have this callback.
+     */
+    void (*prepare_move)(struct agent *agent, void (*done)(void *arg), void *arg);
     void *arg;
     struct readiness_follower *next; /**< Private to agent/readiness. */
 };

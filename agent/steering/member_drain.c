@@ -9,6 +9,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
 #include "agent/readiness/readiness.h"
+#include "agent/steering/connection_table.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "base/clock.h"
@@ -307,11 +308,13 @@ void member_drain_review(struct steering *steering)
 void member_drain_open(struct steering *steering)
 {
     struct member_drain *drain = xmalloc(sizeof *drain);
-    *drain = (struct member_drain){
-        .steering = steering,
-        .duty = {.changed = on_duty, .check_maintenance = check_maintenance, .arg = drain},
-        .commits = {.ended = on_commit, .arg = drain},
-        .look = timer_new(&steering->agent->loop, drain)};
+    *drain = (struct member_drain){.steering = steering,
+                                   .duty = {.changed = on_duty,
+                                            .check_maintenance = check_maintenance,
+                                            .prepare_move = connection_table_send,
+                                            .arg = drain},
+                                   .commits = {.ended = on_commit, .arg = drain},
+                                   .look = timer_new(&steering->agent->loop, drain)};
     readiness_follow(steering->agent, &drain->duty);
     transactions_follow(steering->agent->transactions, &drain->commits);
     steering->member_drain = drain;
