@@ -103,6 +103,11 @@ def wait_for_master(master, backup):
     backup.wait_until("ready", master)
 
 
+def describe_tables(*members):
+    return "".join(run(*member.node.prefix, "sh", "-c", "hostname; ipvsadm -Ln; ipvsadm -Lnc; ss -tn")
+                   for member in members)
+
+
 def read_drains(member):
     with member.session() as session:
         return session.get("host-orders/host/reason")
@@ -131,7 +136,8 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
                      "the command to name the connections")
             assert ask("open") == before + 24 * [other.name]
             rest = ask(f"close {member.name}")
-            member.do("group", "maintenance", "--timeout", "30s")
+            done = member.noria("group", "maintenance", "--timeout", "30s")
+            assert done.status == 0, describe_tables(alpha, bravo)
 
             member.stop_service()
             member.power_off()
