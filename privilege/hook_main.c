@@ -7,21 +7,37 @@
  *
  * TMPDIR names the folder of the FIFO. The report is one line, 'HOOK "HOOK" REASON'. The reason is
  * empty if the hook has succeeded.
+ *
+ * It also runs the tracked scripts. keepalived acts on their exit status, so the report only says
+ * why a script cannot run as configured (hook.h).
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
 #include <limits.h>
 #include <pwd.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define REASON_SIZE 128
+#include "privilege/hook.h"
+
+#define UNSAFE "others than root can change it"
+#define NOBODY 65534
+
+/* A command to run. The strings are arguments of this program. */
+struct hook {
+    char *owner;
+    char **command;
+    bool tracked; /* It is a tracked script. */
+    bool bound;   /* It must not outlive keepalived. */
+};
 
 /*
  * Return whether a user other than root can change a file or folder. This is keepalived's rule for
@@ -58,68 +74,103 @@ static bool is_safe(const char *file)
 }
 
 /*
- * In the child process, switch to the user and group, and execute the command. Return only on
- * failure, with the reason.
+ * In the child process, switch to the user and group, and execute the command. Write each obstacle
+ * to the pipe `faults`. Return only on failure.
+ *
+ * A deployment can make a tracked script unsafe on all nodes at once. A refusal would then leave
+ * the addresses without a master, so such a script runs without rights.
  */
-static const char *become(char *owner, char **command)
+static void become(struct hook hook, int faults)
 {
-    const char *name = strsep(&owner, ":");
+    const char *name = strsep(&hook.owner, ":");
     const struct passwd *user = getpwnam(name);
-    const struct group *group = owner ? getgrnam(owner) : NULL;
-    if (!user || (owner && !group))
-        return "this node does not have its user or group";
-    const gid_t gid = group ? group->gr_gid : user->pw_gid;
-    if ((!user->pw_uid || !gid) && !is_safe(command[0]))
-        return "others than root can change it";
-    if (!setgroups(1, &gid) && !setgid(gid) && !setuid(user->pw_uid))
-        execvp(command[0], command);
-    return strerror(errno);
+    const struct group *group = hook.owner ? getgrnam(hook.owner) : NULL;
+    if (!user || (hook.owner && !group)) {
+        dprintf(faults, "cannot be run: this node does not have its user or group");
+        return;
+    }
+    uid_t uid = user->pw_uid;
+    gid_t gid = group ? group->gr_gid : user->pw_gid;
+    const bool unsafe = (!uid || !gid) && !is_safe(hook.command[0]);
+    if (unsafe && !hook.tracked) {
+        dprintf(faults, "cannot be run: " UNSAFE);
+        return;
+    }
+    if (unsafe) {
+        dprintf(faults, "is started as nobody, because " UNSAFE);
+        uid = gid = NOBODY;
+    }
+    if (!setgroups(1, &gid) && !setgid(gid) && !setuid(uid) &&
+        !prctl(PR_SET_PDEATHSIG, hook.bound ? SIGTERM : 0))
+        execvp(hook.command[0], hook.command);
+    dprintf(faults, "%scannot be run: %s", unsafe ? ", and " : "", strerror(errno));
 }
 
 /*
- * Run the hook and wait for it. If it fails, write the cause into `reason`.
+ * Run the hook and wait for it. Write what is to be reported into `reason`, which is all zero.
  * @return The exit status to pass on to keepalived.
  */
-static int run(char *owner, char **command, char reason[REASON_SIZE])
+static int run(struct hook hook, char reason[HOOK_REASON_SIZE])
 {
-    char fault[64] = "";
     int ends[2], status = 0;
     const pid_t pid = pipe2(ends, O_CLOEXEC) ? -1 : fork();
     if (pid < 0) {
-        snprintf(reason, REASON_SIZE, "cannot be run: %s", strerror(errno));
+        snprintf(reason, HOOK_REASON_SIZE, "cannot be run: %s", strerror(errno));
         return 126;
     }
     if (!pid) {
-        dprintf(ends[1], "%s", become(owner, command));
+        become(hook, ends[1]);
         _exit(127);
     }
     close(ends[1]);
-    const bool started = read(ends[0], fault, sizeof(fault) - 1) <= 0;
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         continue;
-    if (!started)
-        snprintf(reason, REASON_SIZE, "cannot be run: %s", fault);
-    else if (WIFSIGNALED(status))
-        snprintf(reason, REASON_SIZE, "was ended by signal %d", WTERMSIG(status));
-    else if (WEXITSTATUS(status))
-        snprintf(reason, REASON_SIZE, "ended with exit status %d", WEXITSTATUS(status));
+    const bool tells_end = read(ends[0], reason, HOOK_REASON_SIZE - 1) <= 0 && !hook.tracked;
+    if (tells_end && WIFSIGNALED(status))
+        snprintf(reason, HOOK_REASON_SIZE, "was ended by signal %d", WTERMSIG(status));
+    else if (tells_end && WEXITSTATUS(status))
+        snprintf(reason, HOOK_REASON_SIZE, "ended with exit status %d", WEXITSTATUS(status));
     return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+}
+
+/* A script runs every second, so its reports would fill the FIFO while the agent is stopped. */
+static void report_by_link(const char *path, const char *reason)
+{
+    char known[HOOK_REASON_SIZE] = "";
+    if (readlink(path, known, sizeof(known) - 1) > 0 && strcmp(known, reason) != 0)
+        unlink(path);
+    if (*reason && symlink(reason, path) && errno != EEXIST)
+        perror(path);
+}
+
+static void report_by_fifo(const char *path, const char *name, const char *reason)
+{
+    /* With O_RDWR, opening and writing the FIFO works even while it has no reader. */
+    const int fifo = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
+    if (fifo >= 0)
+        dprintf(fifo, "HOOK \"%s\" %s\n", name, reason);
 }
 
 int main(int argc, char **argv)
 {
-    char path[PATH_MAX], reason[REASON_SIZE] = "";
+    char path[PATH_MAX], reason[HOOK_REASON_SIZE] = "";
     const char *folder = getenv("TMPDIR");
     if (argc < 4 || !folder) {
         fprintf(stderr, "noria-hook is started by the keepalived of noriad.\n");
         return 2;
     }
-    snprintf(path, sizeof(path), "%s/notify", folder);
+    const char *name = argv[2];
+    const bool tracked = !strncmp(name, HOOK_SCRIPT, strlen(HOOK_SCRIPT));
+    const struct hook hook = {.owner = argv[1],
+                              .command = argv + 3,
+                              .tracked = tracked,
+                              .bound = tracked || !strcmp(name, "notify-fifo-script::")};
+    snprintf(path, sizeof(path), "%s/%s", folder, tracked ? name : "notify");
     unsetenv("TMPDIR");
-    const int status = run(argv[1], argv + 3, reason);
-    /* With O_RDWR, opening and writing the FIFO works even while it has no reader. */
-    const int fifo = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
-    if (fifo >= 0)
-        dprintf(fifo, "HOOK \"%s\" %s\n", argv[2], reason);
+    const int status = run(hook, reason);
+    if (tracked)
+        report_by_link(path, reason);
+    else
+        report_by_fifo(path, name, reason);
     return status;
 }

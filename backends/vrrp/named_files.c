@@ -5,7 +5,7 @@
 
 static const struct named_leaf leaves[] = {
     {"script", "command", NAMED_COMMAND},
-    {NULL, "notify-fifo-script", NAMED_COMMAND},
+    {NULL, "notify-fifo-script", NAMED_HOOK},
     {NULL, "notify-master", NAMED_HOOK},
     {NULL, "notify-backup", NAMED_HOOK},
     {NULL, "notify-fault", NAMED_HOOK},

@@ -44,10 +44,11 @@ IGNORED = re.compile(r"noria\.|Notify priority changes|smtp|Tracked files|Using 
                      r"receive higher priority advert|  Path = ")
 # Words that make no difference, and what only decides on the source of own traffic.
 NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(?=.* no_track)|"
-                   r"(?<=Sync Group = G), \w+| set$|'/usr/bin/env' '-u' 'TMPDIR' |"
+                   r"(?<=Sync Group = G), \w+| set$|"
                    r" deprecated| preferred_lft \w+")
 HOOK = re.compile(r"'/usr/bin/env' '[^']*noria-hook' '([^':]+):?([^']*)' \S+ (?:'/usr/bin/setpriv' "
-                  r"'--reuid=(\S+)' '--regid=(\S+)' '--clear-groups' )?(.*), uid:gid 0:0")
+                  r"'--reuid=(\S+)' '--regid=(\S+)' '--clear-groups' )?(.*)"
+                  r"(, uid:gid |(?:\n   .*)*?\n   Script uid:gid = )0:0")
 GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_delay|rx_bufs|prefix|"
                     r"Max auto priority = [1-9]|Router ID|states on reload")
 
@@ -55,6 +56,14 @@ GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_dela
 def seeds(count):
     first, last = os.environ.get("NORIA_SEEDS", f"1-{count}").split("-")
     return range(int(first), int(last) + 1)
+
+
+def read_log(stream):
+    """Debian 13 writes a long line in pieces, so the parent's line can cut one of the child."""
+    for line in stream:
+        if cut := re.fullmatch(r"(.+)\w{3} \w{3} [ \d:]{16}: Startup complete\n", line):
+            line = cut[1] + next(stream, "")
+        yield line.partition(": ")[2].rstrip()
 
 
 @contextlib.contextmanager
@@ -68,22 +77,23 @@ def keepalived(text, folder, *options, prefix=()):
                            "-r", folder / "vrrp.pid", "-c", folder / "check.pid"],
                           stderr=subprocess.PIPE, text=True, start_new_session=True) as process:
         try:
-            yield (line.partition(": ")[2].rstrip() for line in process.stderr)
+            yield read_log(process.stderr)
         finally:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGKILL)
 
 
 def as_its_user(hook):
-    """A hook without the programs that give it its user."""
+    """A hook or a script without the programs that give it its user."""
     user, group = hook.group(3, 4) if hook[3] else hook.group(1, 2)
     gid = grp.getgrnam(group).gr_gid if group else pwd.getpwnam(user).pw_gid
-    return f"{hook[5]}, uid:gid {pwd.getpwnam(user).pw_uid}:{gid}"
+    return f"{hook[5]}{hook[6]}{pwd.getpwnam(user).pw_uid}:{gid}"
 
 
 def effective(dump):
     """A dump with the defaults filled in that keepalived applies while it runs."""
     dump = re.sub(r"'[/\w]*/sh' '-c' '(<.*)'", r"\1", HOOK.sub(as_its_user, dump))
+    dump = dump.replace("'/bin/", "'/usr/bin/")  # keepalived resolves only a command's first word
     dump = re.sub(r"(Interval = (\d+) sec\n +Timeout = )0", r"\1\2", dump)
     dump = re.sub(r"BACKUP(?=(\n  .*)*?\n +Priority = 255)", "MASTER", dump)
     if "VRRP check unicast_src = true" in dump:
@@ -127,6 +137,7 @@ def settings(text, folder):
             if section.startswith("Static") or (re.match(r" *(prepend|append) ", line)
                                                 and " dev " not in line.split("nexthop")[0]):
                 line = re.sub(r" no_track| proto(col)? 18| weight 1\b", "", line)
+            line = line.replace(" metric 1024", "")  # the default of IPv6
             if not IGNORED.search(subject + line):
                 found.append(f"{subject}: {line.strip()}")
     return sorted(found)

@@ -40,8 +40,8 @@ char *vrrp_version_complaint(const char *said)
 const char *vrrp_version_config_id(const char *said)
 {
     const char *version = strstr(said, "Keepalived v");
-    return version && strverscmp(version, "Keepalived v2.3.2") >= 0 ? VRRP_ESCAPES_ONCE
-                                                                    : "escapes.twice";
+    return version && strverscmp(version, "Keepalived v2.3.2") >= 0 ? VRRP_SINCE_2_3_2
+                                                                    : VRRP_BEFORE_2_3_2;
 }
 
 char *vrrp_version_judge(const struct program_result *result)

@@ -11,10 +11,15 @@
 #define VRRP_CONFIGURATION "keepalived.conf"
 
 /**
- * The --config-id of a keepalived that resolves the backslashes of a command once. It selects
- * conditional lines of the configuration. The default ID is a short host name, which has no dot.
+ * The --config-id for each range of keepalived's versions. It selects conditional lines of the
+ * configuration. The default ID is a short host name, which has no dot. Keep the values: an agent
+ * takes over the keepalived that an earlier release has started.
  */
-#define VRRP_ESCAPES_ONCE "escapes.once"
+#define VRRP_SINCE_2_3_2 "escapes.once"
+#define VRRP_BEFORE_2_3_2 "escapes.twice"
+
+/** The start of a line that only keepalived since 2.3.2 reads, or only an older one. */
+#define VRRP_CONDITION(SINCE) ((SINCE) ? "@" VRRP_SINCE_2_3_2 " " : "@^" VRRP_SINCE_2_3_2 " ")
 
 /** keepalived's PID files, for the parent process and for its VRRP and BFD children. */
 #define VRRP_PID "keepalived.pid"

@@ -21,7 +21,7 @@ static void write_scripts(const struct generation *generation, const struct lyd_
         vrrp_write_word(generation, "shutdown_script_timeout", top, "shutdown-script-timeout");
     }
     vrrp_write_quoted(generation, "notify_fifo", top, "notify-fifo");
-    vrrp_write_command(generation, "notify_fifo_script", top, "notify-fifo-script");
+    vrrp_write_hook(generation, "notify_fifo_script", top, "notify-fifo-script");
     vrrp_write_flag(generation, "fifo_write_vrrp_states_on_reload", top, "states-on-reload");
 }
 
@@ -153,15 +153,15 @@ static void write_delay(const struct generation *generation, const struct lyd_no
 }
 
 /*
- * At a reload, keepalived 2.3 forgets the result of a script whose program is a symbolic link,
- * unless it is told to leave links unresolved. Version 2.2.7 lacks that keyword. A dry run resolves
- * the links, and so checks who may change their targets.
+ * At a reload, keepalived 2.3 forgets the result of a script whose program is a symbolic link, as
+ * /usr/bin/env may be, unless it is told to leave links unresolved. Version 2.2.7 lacks that
+ * keyword. A dry run resolves the links, and so checks who may change their targets.
  */
 static void write_link_policy(const struct generation *generation)
 {
     if (!generation->tried &&
         lookup_list(generation->schema, generation->snapshot, VRRP_TOP "/script").count)
-        fputs("@" VRRP_ESCAPES_ONCE " use_symlink_paths\n", generation->out);
+        fputs("@" VRRP_SINCE_2_3_2 " use_symlink_paths\n", generation->out);
 }
 
 void vrrp_write_globals(const struct generation *generation)

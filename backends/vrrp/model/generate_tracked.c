@@ -15,12 +15,9 @@ static void write_script(const struct generation *generation, const struct lyd_n
 {
     static const struct vrrp_keyword words[] = {
         {"interval", "interval"}, {"timeout", "timeout"}, {"rise", "rise"}, {"fall", "fall"}, {0}};
-    const char *user = leaf_value(node, "user"), *group = leaf_value(node, "group");
     fprintf(generation->out, "vrrp_script \"%s\" {\n", leaf_value(node, "name"));
-    vrrp_write_command(generation, "script", node, "command");
+    vrrp_write_script(generation, node);
     vrrp_write_words(generation, node, words);
-    if (user)
-        fprintf(generation->out, "    user %s %s\n", user, group ? group : "");
     vrrp_write_flag(generation, "init_fail", node, "initially-failed");
     fputs("}\n", generation->out);
 }

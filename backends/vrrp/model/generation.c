@@ -136,7 +136,9 @@ static void write_escaped(FILE *out, const char *text, bool once)
     }
 }
 
-/* Return a command with the symbolic links in its program's folder resolved. The caller frees it.
+/*
+ * Return a command with the symbolic links in its program's folder resolved. The caller frees it.
+ * The dry run of keepalived 2.3 calls a path through a link insecure, such as /bin/true.
  */
 static char *resolve_folder(const char *command)
 {
@@ -158,11 +160,10 @@ static char *resolve_folder(const char *command)
 static void write_command(const struct generation *generation, const char *keyword,
                           const char *wrapper, const char *command, const char *account)
 {
-    static const char *const conditions[] = {"@^" VRRP_ESCAPES_ONCE " ", "@" VRRP_ESCAPES_ONCE " "};
-    AUTO_FREE char *resolved = resolve_folder(command);
+    AUTO_FREE char *resolved = generation->tried ? resolve_folder(command) : xstrdup(command);
     const bool both = !generation->tried && strchr(resolved, '\\');
     for (int once = 0; once <= both; once++) {
-        fprintf(generation->out, "    %s%s \"", both ? conditions[once] : "", keyword);
+        fprintf(generation->out, "    %s%s \"", both ? VRRP_CONDITION(once) : "", keyword);
         write_escaped(generation->out, wrapper, once);
         write_escaped(generation->out, resolved, once);
         fprintf(generation->out, "\"%s\n", account);
@@ -175,45 +176,49 @@ static const struct lyd_node *find_top(const struct generation *generation)
     return lookup_container(generation->schema, generation->snapshot, VRRP_TOP);
 }
 
-/* keepalived's TMPDIR is the agent's folder, in which root alone can make files. */
-static bool lacks_temporary_folder(const struct generation *generation, const struct lyd_node *node)
-{
-    const bool own = child_node(node, "user");
-    const struct lyd_node *owner = own ? node : find_top(generation);
-    return owner && !leaf_is(owner, own ? "user" : "script-user", "root") &&
-           !leaf_is(owner, own ? "group" : "script-group", "root");
-}
-
-void vrrp_write_command(const struct generation *generation, const char *keyword,
-                        const struct lyd_node *node, const char *leaf)
-{
-    const char *command = leaf_value(node, leaf);
-    if (!command)
-        return;
-    vrrp_mark(generation, node, leaf);
-    const bool wrapped = !generation->tried && lacks_temporary_folder(generation, node);
-    write_command(generation, keyword, wrapped ? "/usr/bin/env -u TMPDIR " : "", command, "");
-}
-
-/* keepalived looks at the owners of the first word's path alone; noria-hook does so for the hook.
+/*
+ * keepalived checks a program and its user only when it reads the file, and drops what fails the
+ * check. It also takes a script that it cannot execute for a success. So only a dry run gets the
+ * bare command. Otherwise noria-hook runs the command, and checks at each run.
  */
-void vrrp_write_hook(const struct generation *generation, const char *keyword,
-                     const struct lyd_node *node, const char *leaf)
+static void write_wrapped(const struct generation *generation, const char *keyword,
+                          const struct lyd_node *node, const char *leaf, const char *account)
 {
     const char *command = leaf_value(node, leaf), *name = leaf_value(node, "name");
     char program[PATH_MAX];
-    if (!command || generation->tried) {
-        vrrp_write_command(generation, keyword, node, leaf);
+    if (!command)
+        return;
+    if (generation->tried) {
+        vrrp_mark(generation, node, leaf);
+        write_command(generation, keyword, "", command, "");
         return;
     }
     const struct lyd_node *top = find_top(generation);
-    const char *user = top ? leaf_value(top, "script-user") : "root";
-    const char *group = top ? leaf_value(top, "script-group") : NULL;
+    const char *own = leaf_value(node, "user");
+    const char *user = own ? own : leaf_value_or(top, "script-user", "root");
+    const char *group = own ? leaf_value(node, "group") : leaf_value(top, "script-group");
     privilege_find_companion("noria-hook", program);
     AUTO_FREE char *wrapper =
         xformat("/usr/bin/env '%s' %s%s%s %s:%s:%s ", program, user, group ? ":" : "",
                 group ? group : "", leaf, name ? LYD_NAME(node) : "", name ? name : "");
-    write_command(generation, keyword, wrapper, command, " root root");
+    write_command(generation, keyword, wrapper, command, account);
+}
+
+void vrrp_write_script(const struct generation *generation, const struct lyd_node *node)
+{
+    const char *user = leaf_value(node, "user");
+    write_wrapped(generation, "script", node, "command", "");
+    if (!generation->tried)
+        fputs("    user root root\n", generation->out);
+    else if (user)
+        vrrp_write_line(generation, node, "user", "user %s %s", user,
+                        leaf_value_or(node, "group", ""));
+}
+
+void vrrp_write_hook(const struct generation *generation, const char *keyword,
+                     const struct lyd_node *node, const char *leaf)
+{
+    write_wrapped(generation, keyword, node, leaf, " root root");
 }
 
 void vrrp_write_flag(const struct generation *generation, const char *keyword,

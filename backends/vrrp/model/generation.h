@@ -85,16 +85,11 @@ void vrrp_write_seconds(const struct generation *generation, const char *keyword
 void vrrp_write_quoted(const struct generation *generation, const char *keyword,
                        const struct lyd_node *node, const char *leaf);
 
-/**
- * Like vrrp_write_quoted(), but for a command, in which quotes and backslashes are special.
- * Symbolic links in the program's folder are resolved, because keepalived 2.3 treats a program as
- * insecure if its path goes through a link. That affects /bin/true on systems where /bin is a link.
- */
-void vrrp_write_command(const struct generation *generation, const char *keyword,
-                        const struct lyd_node *node, const char *leaf);
+/** Write the command and the user of a tracked script. The helper noria-hook runs the command. */
+void vrrp_write_script(const struct generation *generation, const struct lyd_node *node);
 
 /**
- * Like vrrp_write_command(), but for a notify command, whose exit status keepalived ignores. The
+ * Like vrrp_write_quoted(), but for a notify command, whose exit status keepalived ignores. The
  * command is wrapped in the helper noria-hook, which runs it and reports the result.
  */
 void vrrp_write_hook(const struct generation *generation, const char *keyword,
