@@ -14,6 +14,7 @@
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/own.h"
+#include "backends/vrrp/static_routes.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/file.h"
 
@@ -161,6 +162,8 @@ bool vrrp_obey(struct vrrp *vrrp, const struct snapshot *running, const struct v
     bool news = !is_written(vrrp, text);
     if (news && !write_configuration(vrrp, text))
         return false;
+    if (news || !text->needed)
+        vrrp_static_routes_withdraw(vrrp, text->needed ? running : NULL);
     set_running(vrrp, running);
     if (!changes || is_about_which(changes))
         vrrp_note_configured(vrrp);

@@ -11,7 +11,7 @@ from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from test_vrrp_status import ALARMS, pid_of
 from test_vrrp_tracking import with_path
 from verdict import Verdict, wait_until_well
-from vrrp import instance
+from vrrp import instance, run
 
 OWN = "192.0.2.80"
 STATIC = f"<static-address><address>{OWN}</address><interface>lo</interface></static-address>"
@@ -95,3 +95,28 @@ def test_a_keepalived_that_hangs_is_not_well(nodes):
         os.kill(pid, signal.SIGCONT)
     for node in both:
         wait_until_placed(node)
+
+
+@pytest.mark.parametrize("kind", ["static-route", "virtual-route"])
+def test_routes_go_with_their_settings(nodes, kind):
+    """keepalived 2.3.3 by itself leaves each of these routes behind."""
+    node = nodes(1)
+    routes = {"10.1.0.0/16": "<gateway>10.9.0.254</gateway><table>default</table>",
+              "10.2.0.0/16": "<type>blackhole</type><metric>7</metric>",
+              "2001:db8:1::/48": "<interface>eth0</interface>"}
+
+    def change(content):
+        node.set(instance() + content if kind == "static-route" else instance(more=content))
+
+    def wait_for_routes(*wanted):
+        def find_placed():
+            shown = run("ip", "-n", node.name, "route", "show", "table", "all")
+            return tuple(destination for destination in routes if destination in shown)
+        wait_for(lambda: find_placed() == wanted, f"the routes {wanted}", pause=0.2)
+    change("".join(f"<{kind}><destination>{destination}</destination>{more}</{kind}>"
+                   for destination, more in routes.items()))
+    wait_for_routes(*routes)
+    change(f'<{kind} nc:operation="delete"><destination>10.2.0.0/16</destination></{kind}>')
+    wait_for_routes("10.1.0.0/16", "2001:db8:1::/48")
+    node.set(instance(more="<enabled>false</enabled>"))
+    wait_for_routes()

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/model/owners.h"
 
@@ -167,8 +168,14 @@ static void write_untracked(const struct generation *generation, const struct ly
         fputs(" no_track", generation->out);
 }
 
-static void write_route(const struct generation *generation, const struct lyd_node *node,
-                        const char *destination)
+static bool lacks_metric(const struct lyd_node *route, const char *destination)
+{
+    return strchr(destination, ':') && !child_node(route, "metric");
+}
+
+/* @param recent Write a virtual route for keepalived since 2.3.2. */
+static void write_route_line(const struct generation *generation, const struct lyd_node *node,
+                             const char *destination, bool recent)
 {
     static const struct vrrp_keyword parts[] = {{"alternative-gateway", "or"},
                                                 {"preferred-source", "src"},
@@ -208,10 +215,29 @@ static void write_route(const struct generation *generation, const struct lyd_no
     if (leaf_flag(node, "explicit-congestion"))
         fputs(" features ecn", generation->out);
     vrrp_write_flags(generation, node, flags);
-    if (!leaf_value(node, "interface") || leaf_value(node, "protocol"))
+    if (recent && lacks_metric(node, destination))
+        fputs(" metric 1024", generation->out); /* the kernel's default */
+    if ((!recent && !leaf_value(node, "interface")) || leaf_value(node, "protocol"))
         write_untracked(generation, node);
     write_hops(generation, node); /* the last: what follows a hop would be the hop's */
     fputc('\n', generation->out);
+}
+
+/*
+ * Since 2.3.2, keepalived removes only a route that it tracks, and that the kernel has reported
+ * with the configured metric. Older versions cannot track a route without an interface. So such a
+ * virtual route gets a line for each.
+ */
+static void write_route(const struct generation *generation, const struct lyd_node *node,
+                        const struct lyd_node *entry)
+{
+    const char *destination = leaf_value(entry, "destination");
+    const bool both = !generation->tried && vrrp_is_child(entry, "virtual-route") &&
+                      (!child_node(node, "interface") || lacks_metric(node, destination));
+    for (int recent = 0; recent <= both; recent++) {
+        fputs(both ? VRRP_CONDITION(recent) : "", generation->out);
+        write_route_line(generation, node, destination, recent);
+    }
 }
 
 /*
@@ -224,10 +250,10 @@ static void write_in_round(const struct generation *generation, const struct lyd
     if ((child_node(node, "gateway") || child_node(node, "next-hop")) != second)
         return;
     vrrp_mark(generation, node, NULL);
-    write_route(generation, node, leaf_value(node, "destination"));
+    write_route(generation, node, node);
     CHILDREN(node, "further-route", further) {
         vrrp_mark(generation, further, NULL);
-        write_route(generation, further, leaf_value(node, "destination"));
+        write_route(generation, further, node);
     }
 }
 
