@@ -147,7 +147,8 @@ static bool find_interfaces(const struct finding *finding, const struct lyd_node
         find_interface(finding, own, addressed))
         return true;
     CHILDREN(node, "track-interface", child)
-        if (find_interface(finding, leaf_value(child, "interface"), false))
+        if ((finding->item->state != VRRP_FAULT || leaf_is(child, "weight", "0")) &&
+            find_interface(finding, leaf_value(child, "interface"), false))
             return true;
     return false;
 }
@@ -206,7 +207,19 @@ static bool find_own(const struct finding *finding, const struct lyd_node *node)
     return false;
 }
 
-/* Something that keepalived looks after; which of them, it does not say. */
+/* Name the objects that have failed, as of keepalived's last record. */
+static bool find_recorded_fault(const struct finding *finding, const struct lyd_node *node)
+{
+    struct vrrp_tracked tracked = {0};
+    vrrp_tracked_add(finding->vrrp, NULL, node, &tracked);
+    if (!*tracked.faults.text)
+        return false;
+    snprintf(finding->cause->detail, sizeof(finding->cause->detail), "the tracked %.200s %s",
+             tracked.faults.text, tracked.fault_count > 1 ? "fail" : "fails");
+    return found(finding, "tracked");
+}
+
+/* Name all candidates, since keepalived's FIFO does not say which object has changed. */
 static bool find_tracked(const struct finding *finding, const struct lyd_node *node,
                          bool weightless)
 {
@@ -249,11 +262,13 @@ static bool find_tracked_weight(const struct finding *finding, const struct lyd_
 
 /* The states. */
 
-static void find_fault(const struct finding *finding, int64_t since)
+/* @param lasts The fault is not new, so the last record may cover it. */
+static void find_fault(const struct finding *finding, int64_t since, bool lasts)
 {
     if (!find_order(finding, true) && !find_unready(finding) &&
         !find_among(finding, find_interfaces) && !find_among(finding, find_used_interfaces) &&
         !find_among(finding, find_own) && !find_guard(finding) &&
+        !(lasts && find_among(finding, find_recorded_fault)) &&
         !find_among(finding, find_tracked_fault))
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
                  has_order_ended(finding, since)
@@ -318,7 +333,7 @@ void vrrp_cause_find(const struct vrrp *vrrp, const struct vrrp_item *item, enum
     if (item->state == VRRP_INITIALIZE)
         found(&finding, vrrp->process.pid ? "configuration" : "keepalived-ended");
     else if (item->state == VRRP_FAULT)
-        find_fault(&finding, begin_of(&finding));
+        find_fault(&finding, begin_of(&finding), before == VRRP_FAULT);
     else if (before == VRRP_INITIALIZE)
         found(&finding, "startup");
     else if (before == VRRP_FAULT)

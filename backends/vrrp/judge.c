@@ -253,14 +253,30 @@ static void hold_unknown(const struct vrrp_observation *seen, struct judgement *
     free(path);
 }
 
-/* The election by weights is keepalived's, so a failed object only counts against planned moves. */
+/* Return whether the instance may take the addresses from the master when its fail-over ends. */
+static bool may_preempt(const struct vrrp_observation *seen)
+{
+    const int64_t priority = (int64_t)leaf_number(seen->node, "priority") + seen->tracked.weight;
+    return !*seen->tracked.faults.text && leaf_flag(seen->node, "preempt/enabled") &&
+           priority > seen->item->heard_priority;
+}
+
+/*
+ * The election by weights is keepalived's, so a failed object only counts against planned moves.
+ * The end of a fail-over is no move if the instance will not preempt. A database's replica depends
+ * on that: its script succeeds only on the leader.
+ */
 static void judge_tracked(const struct vrrp_observation *seen, struct judgement *judgement)
 {
     const bool is_fault = seen->item->state == VRRP_FAULT && !seen->fail_over;
-    if (*seen->failures.text && !is_fault)
-        judgement_add_for(judgement, seen->fail_over ? TRACKED_FAILED_OFF_DUTY : TRACKED_FAILED,
-                          seen->node, "A tracked object has failed: %s.", seen->failures.text)
-            ->advisory = true;
+    if (!*seen->tracked.failures.text || is_fault)
+        return;
+    struct condition *failed = judgement_add_for(
+        judgement, seen->fail_over ? TRACKED_FAILED_OFF_DUTY : TRACKED_FAILED, seen->node,
+        "A tracked object has failed: %s.", seen->tracked.failures.text);
+    failed->advisory = true;
+    if (seen->fail_over && !may_preempt(seen))
+        failed->readiness = READINESS_READY;
 }
 
 static void judge_item(const struct vrrp_observation *seen, struct judgement *judgement)

@@ -54,7 +54,7 @@ struct vrrp_observation {
      * group. NULL if there is none.
      */
     const struct order *fail_over;
-    struct vrrp_failures failures; /**< The instance's tracked objects that have failed. */
+    struct vrrp_tracked tracked; /**< What the instance and its sync group track. */
     bool successor_silent; /**< The node that took the addresses over has stopped advertising. */
     /**
      * The agent has not yet listened to advertisements for long enough to rule out a second master.

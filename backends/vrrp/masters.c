@@ -61,7 +61,7 @@ static void tell_error(struct vrrp *vrrp, const struct vrrp_item *item, const ch
 void vrrp_masters_changed(struct vrrp *vrrp, struct vrrp_item *item)
 {
     item->reason_due = item->state == VRRP_MASTER;
-    if (item->state == VRRP_MASTER || item->state == VRRP_BACKUP)
+    if (item->state != VRRP_INITIALIZE)
         vrrp_process_account(&vrrp->process);
 }
 

@@ -99,8 +99,8 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
     if (!item->group) {
         const struct lyd_node *group =
             lookup_node(vrrp->backend->schema, vrrp->running, VRRP_GROUP, item->member_of);
-        vrrp_tracked_add_failures(&vrrp->states, seen.links, seen.node, &seen.failures);
-        vrrp_tracked_add_failures(&vrrp->states, seen.links, group, &seen.failures);
+        vrrp_tracked_add(vrrp, seen.links, seen.node, &seen.tracked);
+        vrrp_tracked_add(vrrp, seen.links, group, &seen.tracked);
     }
     if (*item->rival && now - item->rival_heard >= RIVAL_MS) {
         *item->rival = '\0';

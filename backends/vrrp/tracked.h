@@ -14,14 +14,25 @@ struct vrrp_failures {
     char text[256];
 };
 
+struct vrrp;
+
+/** What the objects that an instance tracks amount to. Begin with {0}. */
+struct vrrp_tracked {
+    /** The objects that have failed, or that keepalived cannot track as configured. */
+    struct vrrp_failures failures;
+    struct vrrp_failures faults; /**< The failed objects that cause the fault state. */
+    unsigned fault_count;        /**< The number of those objects. */
+    int64_t weight;              /**< What the other objects add to the priority. */
+};
+
 /**
- * Add the failed scripts, files, processes, BFD sessions and interfaces of an instance or a sync
- * group to a list. An object on which keepalived has not reported yet is left out.
+ * Add the scripts, files, processes, BFD sessions and interfaces of an instance or a sync group to
+ * `tracked`. An object on which keepalived has not reported yet counts as working.
  * @param node The configuration of the instance or group. May be NULL.
  * @param links The node's interfaces, or NULL if they are unknown.
  */
-void vrrp_tracked_add_failures(const struct vrrp_states *states, const struct ifaddrs *links,
-                               const struct lyd_node *node, struct vrrp_failures *failures);
+void vrrp_tracked_add(const struct vrrp *vrrp, const struct ifaddrs *links,
+                      const struct lyd_node *node, struct vrrp_tracked *tracked);
 
 /**
  * List the scripts, files, processes and BFD sessions of an instance or a sync group as

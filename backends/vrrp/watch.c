@@ -11,6 +11,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/keepalived/record.h"
+#include "backends/vrrp/lost_files.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
@@ -27,6 +28,9 @@
 
 /* An account that is no older was asked for because of a change that goes on. */
 #define RECENT_NS (UINT64_C(2) * 1000000000)
+
+/* For so long after a reload, a record may still show the former configuration. */
+#define RELOAD_MS 5000
 
 /*
  * What was counted before. An account of just now may have been in the middle of what is to be
@@ -102,6 +106,9 @@ static void take_record(struct vrrp *vrrp)
     char *data = read_own(vrrp, VRRP_RECORD, &size);
     if (data) {
         vrrp_states_take_record(&vrrp->states, data, size);
+        vrrp->process.recorded = vrrp_record_is_whole(data, size) && vrrp->process.pid &&
+                                 !vrrp->process.reload_due &&
+                                 uv_now(vrrp->backend->loop) > vrrp->process.settled + RELOAD_MS;
         remove_own(vrrp, VRRP_RECORD);
     }
     free(data);
@@ -115,7 +122,12 @@ static void note_answer(struct vrrp *vrrp)
     vrrp->awaited = 0;
     vrrp->answered = milliseconds_now();
     vrrp->has_answered = true;
+    for (size_t i = 0; i < vrrp->states.count; i++) { /* the record names what has failed */
+        struct vrrp_item *item = &vrrp->states.items[i];
+        vrrp_note_fault(vrrp, item, item->fault_may_pass);
+    }
     vrrp_observe_all(vrrp);
+    vrrp_lost_files_recover(vrrp);
 }
 
 /*

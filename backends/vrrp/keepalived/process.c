@@ -125,6 +125,7 @@ static void on_ended(void *arg, const struct program_result *result)
     char reason[192], ending[PROGRAM_ENDING_SIZE];
     process->program = NULL;
     process->pid = 0;
+    process->recorded = false;
     uv_timer_stop(&process->again); /* what waited for a signal */
     process->reload_due = process->account_due = false;
     if (process->ending || !process->wanted) {
@@ -347,6 +348,7 @@ static void signal_when_ready(struct vrrp_process *process)
 
 void vrrp_process_reload(struct vrrp_process *process)
 {
+    process->recorded = false;
     process->reload_due = process->pid != 0; /* one that is to be started reads it anyway */
     signal_when_ready(process);
 }

@@ -47,12 +47,16 @@ struct vrrp_process {
      * is over.
      */
     bool account_due;
-    bool refused;            /**< The last signal could not be sent. */
-    uint64_t settled;        /**< When the last reload counts as finished, on the loop's clock. */
-    struct program *program; /**< NULL if keepalived is not running. */
-    struct program *version; /**< The running `keepalived -v`, or NULL. */
-    bool usable;             /**< The installed keepalived is new enough. */
-    const char *config_id;   /**< See vrrp_version_config_id(). Set if `usable` is. */
+    bool refused;     /**< The last signal could not be sent. */
+    uint64_t settled; /**< When the last reload counts as finished, on the loop's clock. */
+    /** The last record is whole, and shows the present configuration. */
+    bool recorded;
+    uint64_t lost_files; /**< A hash of the tracked files that it has lost (lost_files.h), or 0. */
+    bool lost_files_reloaded; /**< It has been reloaded for those files. */
+    struct program *program;  /**< NULL if keepalived is not running. */
+    struct program *version;  /**< The running `keepalived -v`, or NULL. */
+    bool usable;              /**< The installed keepalived is new enough. */
+    const char *config_id;    /**< See vrrp_version_config_id(). Set if `usable` is. */
     uv_timer_t again; /**< The timer for the next attempt to start keepalived or to signal it. */
     void (*closed)(void *arg); /**< See vrrp_process_close(). */
 
