@@ -52,7 +52,6 @@ static const struct condition_kind kinds[] = {
                           ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
     [KIND_MANAGER_DOWN] = {"noria-cluster:cluster-manager-down", "no manager", UNKNOWN,
                            ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
-    [KIND_SAMPLE] = {"cluster-sample", "unused", .severity = ALARM_WARNING},
     [KIND_MANAGER_STUCK] = {"noria-cluster:cluster-manager-stuck", "not ready", UNKNOWN,
                             ALARM(ALARM_MAJOR), PENDING(JOINING_S)},
     [KIND_NODES_DIFFER] = {"noria-cluster:cluster-nodes-differ", "unknown", ALARM(ALARM_MINOR),
@@ -420,13 +419,10 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
                       "A cluster is configured, but does not run on this node. Start it: "
                       "'systemctl start %s'.",
                       engine);
-    if (!state || !state->engine) {
+    /* A device group needs the package corosync, whose sample cluster nobody has asked for. */
+    if (!state || !state->engine || (state->sample && !configured)) {
         if (!configured && device_of(facts)) /* A quorum device has no effect without nodes. */
             judgement_saw(judgement, device_of(facts));
-    } else if (state->sample && !configured) {
-        judgement_add(judgement, KIND_SAMPLE, CLUSTER_TOP,
-                      "corosync runs its sample cluster, which a device group does not need. "
-                      "Configure a cluster, or run: systemctl disable --now corosync");
     } else if (state->membership == CLUSTER_SERVICE_RUNNING) {
         judge_membership(facts, judgement);
         if (configured || !state->manager_missing)

@@ -26,7 +26,6 @@ enum cluster_kind {
     KIND_DEVICE_DOWN,
     /* The kinds from here to KIND_DRIFT can be evaluated only if the resource manager responds. */
     KIND_MANAGER_DOWN,
-    KIND_SAMPLE,
     KIND_MANAGER_STUCK,
     KIND_NODES_DIFFER,
     KIND_NODE_OFFLINE,

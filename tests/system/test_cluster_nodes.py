@@ -322,7 +322,8 @@ def test_the_sample_cluster_of_corosync_is_in_nobody_s_way(tmp_path, daemon_fact
         node.run("corosync")
         agent = daemon_factory(prefix=node.prefix)
         with agent.session() as session:
-            wait_for(lambda: Verdict(session).find("cluster-sample"), "the sample to be seen")
+            wait_for(lambda: look(agent, "name") == "debian", "the sample to be seen")
+            wait_for(lambda: Verdict(session).summary.startswith("All is well"), "the status")
             session.set(nodes(1))
         wait_for(lambda: look(agent, "coordinator"), "the cluster", 90)
         assert look(agent, "name") == "shop"
