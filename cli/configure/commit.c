@@ -13,6 +13,7 @@
 #include "base/cleanup_tree.h"
 #include "base/string_match.h"
 #include "cli/configure/configure.h"
+#include "cli/configure/elections.h"
 #include "cli/configure/misspelt.h"
 #include "cli/configure/needs.h"
 #include "cli/configure/preview.h"
@@ -262,8 +263,8 @@ static void print_commit(const struct company *company, const struct terms *term
 }
 
 /*
- * Read what a rollback has left behind on the disks, which group members have applied the commit,
- * and whether the sample cluster runs. An older agent lacks the first two.
+ * Read what a rollback has left behind on the disks, and which group members have applied the
+ * commit. An older agent lacks both.
  */
 static struct lyd_node *read_effects(struct session *session)
 {
@@ -271,7 +272,7 @@ static struct lyd_node *read_effects(struct session *session)
     session_get(session,
                 "<last-rollback xmlns=\"urn:noria:yang:noria-history\"/><group-sync "
                 "xmlns=\"" GROUP_SYNC_NAMESPACE "\"><status><committed-on/><not-committed-on/>"
-                "</status></group-sync>" NEEDS_FILTER,
+                "</status></group-sync>",
                 &data, NULL);
     return data;
 }
@@ -295,6 +296,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     company_read(session, &company);
     snprintf(token, sizeof(token), "noria %s", company.self ? company.self : "");
     const struct needs_methods methods = needs_read_methods(session);
+    const bool elections = !terms.cancel && elections_will_change(session);
     enum outcome outcome;
     if (terms.cancel)
         outcome = cancel(session, token, &err);
@@ -315,7 +317,9 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     DATA_FOR(data_sibling(effects, "last-rollback"), "note", note)
         terminal_print(PLAIN, "%s\n", lyd_get_value(note));
     if (outcome == DONE && changed)
-        needs_tell(session, methods, effects);
+        needs_tell(session, methods);
+    if (outcome == DONE && elections)
+        elections_warn(session, !terms.alone && !terms.without_count);
     lyd_free_all(effects);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : misspelt_failed(session, &err);

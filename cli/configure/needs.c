@@ -14,9 +14,6 @@
 /* The bytes of the kernel's list for about 250 real servers. A commit reads no more of it. */
 #define TABLE_MOST 16384
 
-/* The kinds of conditions whose text ends with the command that mends them. */
-static const char *const kinds[] = {"forwarding-off", "cluster-sample"};
-
 struct needs_methods needs_read_methods(struct session *session)
 {
     char table[TABLE_MOST + 1];
@@ -30,12 +27,6 @@ struct needs_methods needs_read_methods(struct session *session)
                                   .unknown = length == TABLE_MOST};
 }
 
-static bool may_run_sample_cluster(const struct lyd_node *data)
-{
-    const struct lyd_node *status = data_find(data_sibling(data, "cluster"), "status");
-    return data_is(status, "name", "debian");
-}
-
 static enum status tell_member(struct session *session, const void *unused)
 {
     AUTO_TREE struct lyd_node *data = NULL;
@@ -44,13 +35,12 @@ static enum status tell_member(struct session *session, const void *unused)
                 "</device-group><verdict xmlns=\"urn:noria:yang:noria-alarms\"><reason/></verdict>",
                 &data, NULL);
     const char *name = data_text(data_sibling(data, "device-group"), "status/node-name");
-    for (size_t i = 0; i < COUNT(kinds); i++)
-        DATA_FOR(data_sibling(data, "verdict"), "reason", reason)
-            if (data_is(reason, "kind", kinds[i])) {
-                terminal_print(WARNING, "On %s: %s\n", *name ? name : "this node",
-                               data_text(reason, "text"));
-                break;
-            }
+    DATA_FOR(data_sibling(data, "verdict"), "reason", reason)
+        if (data_is(reason, "kind", "forwarding-off")) { /* its text ends with the command */
+            terminal_print(WARNING, "On %s: %s\n", *name ? name : "this node",
+                           data_text(reason, "text"));
+            break;
+        }
     return STATUS_WELL;
 }
 
@@ -99,12 +89,11 @@ static void tell_real_servers(struct session *session, struct needs_methods new)
     }
 }
 
-void needs_tell(struct session *session, struct needs_methods before,
-                const struct lyd_node *effects)
+void needs_tell(struct session *session, struct needs_methods before)
 {
     const struct needs_methods now = before.unknown ? before : needs_read_methods(session);
     const struct needs_methods new = {.nat = now.nat && !before.nat, .dr = now.dr && !before.dr};
-    if (new.nat || may_run_sample_cluster(effects))
+    if (new.nat)
         needs_tell_members(session);
     if (!now.unknown && (new.nat || new.dr))
         tell_real_servers(session, new);

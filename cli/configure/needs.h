@@ -7,10 +7,6 @@
 
 #include "cli/session.h"
 
-/** A subtree filter for what needs_tell() reads. */
-#define NEEDS_FILTER                                                                               \
-    "<cluster xmlns=\"urn:noria:yang:noria-cluster\"><status><name/><manager/></status></cluster>"
-
 /** The forwarding methods that this node's IPVS table uses. */
 struct needs_methods {
     bool nat, dr;
@@ -23,11 +19,7 @@ struct needs_methods needs_read_methods(struct session *session);
 /** Print what each present member needs, such as IP forwarding. */
 void needs_tell_members(struct session *session);
 
-/**
- * After a commit, print what is needed for each method that the table has begun to use.
- * @param effects Data that were read with NEEDS_FILTER after the commit. May be NULL.
- */
-void needs_tell(struct session *session, struct needs_methods before,
-                const struct lyd_node *effects);
+/** After a commit, print what is needed for each method that the table has begun to use. */
+void needs_tell(struct session *session, struct needs_methods before);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived_correct.h"
 
 /* A VRRP instance, as an entry in a search tree by name. */
@@ -157,6 +158,33 @@ static void correct_weights(struct import *import, struct statement *instance,
                     statement_drop(at);
 }
 
+/*
+ * Report the weights that cannot move the addresses of an instance.
+ * @param tracking The instance, or its sync group.
+ */
+static void report_idle_weights(struct import *import, const struct statement *instance,
+                                const struct statement *tracking, bool owner)
+{
+    const struct statement *last = statement_find(instance->child, "nopreempt", "preempt");
+    if (!owner && (!last || strcmp(last->words[0], "nopreempt") != 0))
+        return;
+    for (const struct statement *block = tracking->child; block; block = block->next) {
+        if (!starts_with(block->words[0], "track_"))
+            continue;
+        const bool file = !strcmp(block->words[0], "track_file");
+        for (const struct statement *line = block->child; line; line = line->next) {
+            const long weight = line->count > 2 ? strtol(line->words[2], NULL, 10) : file;
+            if (weight && !(file && labs(weight) == 254))
+                import_same(
+                    import, line->place,
+                    "%s %s: %s has %s, so this failure will move nothing, as with keepalived; %s",
+                    block->words[0], line->words[0], instance->words[1],
+                    owner ? "priority 255" : "nopreempt",
+                    file ? "set the weight to 0" : "leave the weight out");
+        }
+    }
+}
+
 void correct_groups(struct import *import, struct statement **all)
 {
     void *instances = collect(*all);
@@ -184,6 +212,10 @@ void correct_groups(struct import *import, struct statement **all)
             correct_weights(import, one, OWNER);
         if (owner && member->group)
             correct_weights(import, member->group, GROUP_OF_OWNER);
+        if (member && !member->left)
+            report_idle_weights(import, one, one, owner);
+        if (member && member->group)
+            report_idle_weights(import, one, member->group, owner);
     }
     tdestroy(instances, free);
 }

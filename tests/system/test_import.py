@@ -221,7 +221,8 @@ def fixture_full(tmp_path):
 
 def test_a_whole_keepalived_conf_reaches_a_running_agent(full, daemon_factory):
     done = run("-i", "here", "keepalived", full)
-    assert (done.returncode, done.stderr) == (0, "")
+    assert done.returncode == 0
+    assert ["VI has nopreempt" in line for line in done.stderr.splitlines()[1:]] == [True] * 3
     daemon = daemon_factory(null="all", configuration=PERMIT_ADMIN)
     with daemon.session() as session:
         vrrp = re.search(r"<vrrp .*</vrrp>", done.stdout, re.S)[0]
