@@ -312,7 +312,7 @@ static void every_option_finds_its_keyword(void **state)
         "dont_track_primary",
         "eth1 weight -10 reverse",
         "\"p\" weight -5",
-        "/noria-hook' root notify-any:instance:web /usr/bin/tell me\" root root",
+        "/noria-hook' root notify-any:instance:web /bin/tell me\" root root",
     };
     for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
         assert_has(text, parts[i]);
