@@ -2,14 +2,15 @@
 
 import contextlib
 import socket
+import struct
 
 import pytest
 
 from bridge_hosts import REAL
 from cli import noria
 from netconf import stays, wait_for
-from sync_table import (INACTIVE, count_connections, entered, fill_table, list_connections,
-                        make_entry, peer_answers)
+from sync_table import (INACTIVE, SYNC_GROUP, count_connections, entered, fill_table,
+                        list_connections, make_entry, peer_answers)
 from test_failover_recipes import KEEPING, commit, host, inside, runs_daemon
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, run
@@ -86,6 +87,36 @@ def test_failover_table_has_no_copies_of_another_master(nodes):
 
     wait_for(each_has_got_one, "the tables", pause=0.5)
     stays(each_has_got_one, "the tables", 2, 0.5)
+
+
+@pytest.mark.named("failover_table")
+def test_failover_table_is_not_sent_without_end(nodes, bridge):
+    """A host sends bad notes, and then one new request after each answer."""
+    ask, sending, sent = 2, 3, 4
+
+    def make_note(kind, token):
+        return struct.pack("!BBHBBH4sII", 0, 51, 20, 0, 1, 0, b"NoTb", kind, token)
+
+    def gets_table(token):
+        peer.sendto(make_note(ask, token), SYNC_GROUP)
+        answers = (peer.recv(64) for _ in range(60))  # the master also sends a note each second
+        return next(answer == make_note(sent, token) for answer in answers
+                    if answer in (make_note(sent, token), make_note(sending, token)))
+
+    node = nodes(1, null=False)
+    commit(node, INSTANCE, WEB, KEEPING)
+    wait_for(lambda: runs_daemon(node, "master"), "the master", pause=0.5)
+    with host(bridge, "peer", CLIENT) as name, entered(name), \
+            socket.socket(type=socket.SOCK_DGRAM) as peer:
+        peer.settimeout(60)
+        peer.bind(SYNC_GROUP)
+        peer.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(CLIENT))
+        peer.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP,
+                        socket.inet_aton(SYNC_GROUP[0]) + socket.inet_aton(CLIENT))
+        for bad in (b"", make_note(ask, 0)[:13], make_note(99, 0), make_note(99, 0) * 50):
+            peer.sendto(bad, SYNC_GROUP)
+        assert gets_table(1)
+        assert not all(gets_table(token) for token in range(2, 1000))
 
 
 class Waiting:

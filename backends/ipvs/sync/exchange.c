@@ -104,7 +104,7 @@ static void on_note(uv_poll_t *poll, int status, int events)
     if (kind == SYNC_ASK && can_send(exchange) && !exchange->engine->overlaps) {
         sync_sender_answer_request(exchange->sender, token);
     } else if (kind == SYNC_PREEMPTS && can_send(exchange)) {
-        sync_sender_prepare_move(exchange->sender, NULL, NULL);
+        sync_sender_expect_preemption(exchange->sender);
     } else if (kind == SYNC_SENDING && token == exchange->token) {
         exchange->sending_until = now + SILENCE_MS;
     } else if (kind == SYNC_SENT && token == exchange->token) {

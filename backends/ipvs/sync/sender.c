@@ -17,6 +17,14 @@
 #define AFTER_MOVE_MS 1000
 #define NEVER INT64_MAX
 
+/*
+ * Anybody on the link can send notes. So each transfer runs up a debt of three times its duration
+ * and a second, and notes start no work while the debt is above the limit.
+ */
+#define DEBT_FACTOR 3
+#define LEAST_DEBT_MS 1000
+#define DEBT_LIMIT_MS 300000
+
 /* The tokens of requests. A standby that finds no room asks again. */
 struct tokens {
     uint32_t list[16];
@@ -36,6 +44,8 @@ struct sync_sender {
     bool due;                       /* another transfer is wanted */
     struct tokens current, next;    /* the requests that these two transfers answer */
     int64_t move_until;             /* until then, a move is expected */
+    int64_t began;                  /* of the transfer */
+    int64_t paid_at;                /* when the debt of the earlier transfers ends */
     struct waiter *waiters;
     size_t count, room;
     uv_timer_t *limit; /* of the oldest waiter */
@@ -61,9 +71,24 @@ static void find_foreign(const struct agent *agent, struct ipvs_prefixes *foreig
     ipvs_prefixes_sort(foreign);
 }
 
+/* Return when the debt ends, with that of the running transfer. */
+static int64_t find_debt_end(const struct sync_sender *sender)
+{
+    if (!sender->transfer)
+        return sender->paid_at;
+    return (sender->paid_at > sender->began ? sender->paid_at : sender->began) + LEAST_DEBT_MS +
+           DEBT_FACTOR * (milliseconds_now() - sender->began);
+}
+
+static bool needs_rest(const struct sync_sender *sender)
+{
+    return find_debt_end(sender) - milliseconds_now() > DEBT_LIMIT_MS;
+}
+
 static void start_transfer(struct sync_sender *sender)
 {
     sender->due = false;
+    sender->began = milliseconds_now();
     sender->current = sender->next;
     sender->next.count = 0;
     if (sender->channel->fd < 0)
@@ -109,8 +134,10 @@ static void review_transfer(struct sync_sender *sender)
         if (sender->due && transfer->deadline == NEVER)
             transfer->deadline = 0;
     }
-    if (ended)
+    if (ended) {
+        sender->paid_at = find_debt_end(sender);
         sync_transfer_finish(TAKE(sender->transfer));
+    }
     if (!sender->transfer && sender->due)
         start_transfer(sender);
     if (!sender->transfer)
@@ -146,7 +173,8 @@ static bool has_token(const struct tokens *tokens, uint32_t token)
 
 void sync_sender_answer_request(struct sync_sender *sender, uint32_t token)
 {
-    if (has_token(&sender->current, token) || has_token(&sender->next, token)) {
+    if (has_token(&sender->current, token) || has_token(&sender->next, token) ||
+        needs_rest(sender)) {
         sync_send_note(sender->channel, SYNC_SENDING, token);
     } else if (sender->next.count < COUNT(sender->next.list)) {
         sender->next.list[sender->next.count++] = token;
@@ -166,6 +194,12 @@ void sync_sender_prepare_move(struct sync_sender *sender, void (*done)(void *arg
     if (done)
         ARRAY_APPEND(sender->waiters, sender->count, sender->room, (struct waiter){done, arg});
     review_transfer(sender);
+}
+
+void sync_sender_expect_preemption(struct sync_sender *sender)
+{
+    if (!needs_rest(sender))
+        sync_sender_prepare_move(sender, NULL, NULL);
 }
 
 void sync_sender_finish_move(struct sync_sender *sender)

@@ -33,6 +33,9 @@ void sync_sender_answer_request(struct sync_sender *sender, uint32_t token);
  */
 void sync_sender_prepare_move(struct sync_sender *sender, void (*done)(void *arg), void *arg);
 
+/** The same for the note of another agent. In the long run, notes get a third of the time. */
+void sync_sender_expect_preemption(struct sync_sender *sender);
+
 /** Let a running transfer send the last changes, and then end: addresses have left this node. */
 void sync_sender_finish_move(struct sync_sender *sender);
 
