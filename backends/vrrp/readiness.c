@@ -79,6 +79,9 @@ static void on_changed(void *arg)
 {
     struct vrrp *vrrp = arg;
     bool due = false;
+    /* A client may begin a maintenance without a fail-over before it. */
+    if (readiness_off_duty(vrrp->backend->agent) && !vrrp->off_duty_since)
+        connection_table_send(vrrp->backend->agent, NULL, NULL);
     vrrp_orders_follow_duty(vrrp);
     vrrp_holds_write(vrrp);
     for (size_t i = 0; i < vrrp->states.count; i++)
