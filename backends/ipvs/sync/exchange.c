@@ -128,7 +128,8 @@ static void close_channel(struct sync_exchange *exchange)
         close(exchange->channel.fd);
     }
     exchange->channel.fd = -1;
-    exchange->hears_until = exchange->engine->peer_until = 0;
+    exchange->hears_until = 0;
+    exchange->engine->peer_until = 0;
     exchange->received = false;
 }
 

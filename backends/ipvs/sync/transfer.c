@@ -174,7 +174,7 @@ static void run_transfer(void *arg)
     struct sync_transfer *transfer = arg;
     struct snapshot *running = agent_running(transfer->agent);
     struct ipvs_reading *reading = NULL;
-    AUTO_FREE struct work *work = calloc(1, sizeof *work);
+    struct work *work = calloc(1, sizeof *work);
     int error =
         work ? ipvs_cache_read(transfer->cache, uv_hrtime(), READING_AGE_NS, &reading) : ENOMEM;
     if (!error) {
@@ -186,6 +186,7 @@ static void run_transfer(void *arg)
     }
     if (error && error != ECANCELED)
         log_failure(error);
+    free(work);
     ipvs_reading_unref(reading);
     snapshot_unref(running);
     transfer->ended = true;
