@@ -22,7 +22,7 @@ from daemon import Daemon  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
 from sync_table import count_connections, fill_table, make_entry  # noqa: E402
-from usage import memory  # noqa: E402
+from usage import memory, processor_time  # noqa: E402
 from vrrp import ADDRESS, Node, instance, run  # noqa: E402
 
 SIZE = int(os.environ.get("SIZE", 500_000))
@@ -53,18 +53,20 @@ def time_standby(master: Node, size: int) -> float:
     time.sleep(3)  # The kernel frees the last standby's table.
     with run_director("standby", master.name, 2) as standby, master.daemon.session() as session:
         standby.set(instance(more=KEEPING, interval=300))
+        used = processor_time(master.daemon.process.pid)
         began = looked = time.perf_counter()
         while (known := count_connections(standby.name)) < size:
             assert time.perf_counter() < began + LIMIT_SECONDS, f"{known} of {size} have come"
-            time.sleep(0.02)
+            time.sleep(0.05)
             if time.perf_counter() > looked:
-                looked += 1
-                note = f"<description>{known} have come</description>"
-                slowest = max(slowest, timed(session.set, servers(server("web", note, ADDRESS, 80))))
+                looked = time.perf_counter() + 1
+                edit = server("web", f"<description>{known} have come</description>", ADDRESS, 80)
+                slowest = max(slowest, timed(session.set, servers(edit)))
                 largest = max(largest, memory(master.daemon.process.pid)[0][1])
         took = time.perf_counter() - began
-    print(f"{known} of {size} in {took:.2f} s; meanwhile the master's agent had {largest:.0f} MB, "
-          f"and a commit took up to {slowest * 1000:.0f} ms", flush=True)
+        used = processor_time(master.daemon.process.pid) - used
+    print(f"{known} of {size} in {took:.2f} s; the master's agent used {used:.2f} s of processor "
+          f"time and {largest:.0f} MB, and a commit took up to {slowest * 1000:.0f} ms", flush=True)
     return took
 
 
