@@ -18,7 +18,7 @@
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
-/* The member's name follows. This file and the Ansible collection recognise orders by the text. */
+/* The member's name follows. This file, the command and Ansible recognise orders by the text. */
 #define REASON "noria group maintenance "
 
 #define LOOK_MS 1000
@@ -166,7 +166,7 @@ static void end_drains(struct steering *steering)
         !group_self(steering->agent->group) && !group_is_unreadable(steering->agent->group);
     for (size_t i = steering->hosts.count; i--;) {
         const struct host host = steering->hosts.hosts[i]; /* The end overwrites the element. */
-        const struct order end = {.since = clock_now()};
+        const struct order end = {.since = clock_now(), .owner = "take-back"};
         if (alone && host.order.marks & HOST_MAINTENANCE)
             orders_set(steering->hosts.orders, host.address, &end, NULL, NULL);
         else if (is_ordered_by(&host.order, self))

@@ -14,10 +14,14 @@
 #include "base/string_match.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
+#include "cli/operate/gateway.h"
 #include "cli/operate/operate.h"
 #include "view/agent_phrases.h"
 #include "view/data.h"
 #include "view/format.h"
+
+/* With the member's name, this is the reason of a drain that a maintenance has ordered. */
+#define MAINTENANCE_REASON "noria group maintenance "
 
 /*
  * This many connections without any reply indicate a fault rather than chance. The agent uses the
@@ -157,6 +161,15 @@ static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *re
                diagnosis->name, data_text(real, "address"), data_text(real, "port"), words);
 }
 
+/* A VRRP backup that is a real server itself gives the other real servers weight 0. */
+static bool is_left_to_master(const struct diagnosis *diagnosis, const struct lyd_node *real)
+{
+    const struct lyd_node *instance =
+        gateway_find_owner(diagnosis->vrrp, diagnosis_first_address(diagnosis));
+    return data_is(diagnosis->server, "local-real-server", "true") && instance &&
+           !data_is(instance, "state", "master") && !data_is(real, "weight", "0");
+}
+
 /* Add a line that says why a real server takes no clients, as far as the agent knows. */
 static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
 {
@@ -189,11 +202,17 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
         table_cell(diagnosis->table, PLAIN, "gets no clients by an order of %s: %s %s",
                    data_text(real, "order/owner"), data_text(real, "order/kind"),
                    data_text(real, "order/reason"));
-        if (is_of_host(diagnosis->session, data_text(real, "address")))
+        const char *reason = data_text(real, "order/reason");
+        if (starts_with(reason, MAINTENANCE_REASON))
+            table_cell(diagnosis->table, PLAIN, "noria group take-back %s",
+                       reason + strlen(MAINTENANCE_REASON));
+        else if (is_of_host(diagnosis->session, data_text(real, "address")))
             table_cell(diagnosis->table, PLAIN, "noria resume --host %s",
                        data_text(real, "address"));
         else
             table_cell(diagnosis->table, PLAIN, "noria resume %s %s", diagnosis->name, where.text);
+    } else if (!strcmp(state, "drained") && is_left_to_master(diagnosis, real)) {
+        SAY(diagnosis, STATUS_WELL, where.text, "", "gets its clients from the master");
     } else if (!strcmp(state, "drained")) {
         diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
         table_cell(diagnosis->table, PLAIN, "gets no clients: its weight is 0");
@@ -282,7 +301,7 @@ static void check_ways(struct diagnosis *diagnosis, bool local)
     size_t unknown = 0;
     DATA_FOR(diagnosis->server, "real-server", real)
         unknown += !check_way_there(diagnosis, real);
-    if (!unknown)
+    if (!unknown || data_is(diagnosis->server, "local-real-server", "true"))
         return;
     diagnosis_begin_line(diagnosis, STATUS_WARNING, "health checks");
     table_cell(diagnosis->table, PLAIN,
