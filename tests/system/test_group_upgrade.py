@@ -184,6 +184,22 @@ def work_together(new, old, release):
         assert "value old" in new.do("config", "null", "item", way[0])
 
 
+@NAMED
+@pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM)], ids=[LAST])
+def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair):
+    new, old = pair
+    new.commit(f"set virtual-server web real-server {new.address}:80")
+    new.do("call", "begin-maintenance")
+    upgrade(new, old, OWN_SYSTEM)
+    agree(pair, {})
+    new.do("call", "begin-maintenance")
+    agree(pair, {new.address: "drain"})
+    in_sync(old.restart(), new)
+    agree(pair, {new.address: "drain"})
+    new.do("group", "take-back")
+    agree(pair, {})
+
+
 @pytest.mark.parametrize("first", ["standby", "master"])
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id=LAST, marks=BOTH),

@@ -1,5 +1,6 @@
 """Members that are directors and real servers: local-real-server, and a maintenance's drain."""
 
+import collections
 import contextlib
 import subprocess
 
@@ -9,8 +10,12 @@ from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync
 from netconf import wait_for
+from test_ansible_config import Node
 from test_readiness import ADDRESS, directors, refusal
 from vrrp import run
+
+from plugins.plugin_utils import duty, orders
+from plugins.plugin_utils.session import Failure
 
 # It answers each message with the node's name.
 PROXY = """
@@ -104,8 +109,8 @@ def wait_for_master(master, backup):
 
 
 def describe_tables(*members):
-    return "".join(run(*member.node.prefix, "sh", "-c", "hostname; ipvsadm -Ln; ipvsadm -Lnc; ss -tn")
-                   for member in members)
+    script = "hostname; ipvsadm -Ln; ipvsadm -Lnc; ss -tn"
+    return "".join(run(*member.node.prefix, "sh", "-c", script) for member in members)
 
 
 def read_drains(member):
@@ -219,6 +224,19 @@ def test_a_maintenance_ends_only_its_own_drain(pair):
     alpha.do("group", "take-back")
     wait_for_drains(pair)
     assert "new release" in bravo.do("servers", "web")
+
+
+def test_ansible_waits_for_the_drain_of_a_maintenance_and_keeps_its_own(pair):
+    """No IPVS counts the connections here, so the drain never ends."""
+    alpha, _ = pair
+    task = {"reason": "patch", "timeout": 1, "force": False}
+    with Node(alpha).session() as session:
+        with pytest.raises(Failure, match=f"the real server {alpha.address} port 80 of web"):
+            duty.change(session, {**task, "state": "maintenance"}, False)
+        drain = collections.defaultdict(lambda: None, task, order="drain", address=alpha.address)
+        assert orders.give(session, drain, False)["changed"]
+        duty.change(session, {**task, "state": "in-service"}, False)
+    wait_for_drains(pair, "patch")
 
 
 def test_only_a_forced_maintenance_drains_the_last_real_server(pair):
