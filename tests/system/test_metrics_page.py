@@ -14,6 +14,7 @@ import time
 
 import pytest
 
+import restconf
 from daemon import AGENT, free_port, make_certificate, nacm
 from health import QUICK, Listener, check, checked
 from netconf import RpcError, real, server, servers, wait_for
@@ -167,6 +168,23 @@ def test_metrics_page_by_tls(session, certificates):
     with socket.create_connection(("127.0.0.1", port)) as plain:
         plain.sendall(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
         assert not plain.recv(100).startswith(b"HTTP/1.1 200")
+
+
+def test_both_http_servers_refuse_tls_below_1_2(session, certificates):
+    def shakes_hands(port, version):
+        return not subprocess.run(
+            ["openssl", "s_client", "-connect", f"127.0.0.1:{port}", f"-{version}", "-cipher",
+             "DEFAULT@SECLEVEL=0"], input=b"", capture_output=True, timeout=60,
+            check=False).returncode
+
+    ports = free_port(), free_port()
+    tls = (f"<tls><certificate>{certificates}/certificate</certificate>"
+           f"<key>{certificates}/key</key></tls>")
+    session.set(settings(ports[0], tls) + restconf.settings(
+        f"<enabled>true</enabled><address>127.0.0.1</address><port>{ports[1]}</port>{tls}"))
+    for port in ports:
+        assert [version for version in ("tls1", "tls1_1", "tls1_2", "tls1_3")
+                if shakes_hands(port, version)] == ["tls1_2", "tls1_3"]
 
 
 def test_metrics_page_takes_a_renewed_certificate(session, certificates, tmp_path):

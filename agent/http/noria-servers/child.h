@@ -9,6 +9,9 @@
 
 #include "base/ipc.h"
 
+/** GnuTLS's priorities for both servers. RFC 8996 forbids the versions below TLS 1.2. */
+#define HTTP_TLS_PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
+
 /** Prepare the process for many clients, and give up its rights. Exit if that fails. */
 void http_child_begin(void);
 

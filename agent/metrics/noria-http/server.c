@@ -129,9 +129,11 @@ static char *read_identity(int file, size_t *size)
 
 static struct MHD_Daemon *start_library(struct server *server, char *certificate, char *key)
 {
-    struct MHD_OptionItem options[] = {
+    struct MHD_OptionItem plain[] = {{MHD_OPTION_END, 0, NULL}};
+    struct MHD_OptionItem tls[] = {
         {MHD_OPTION_HTTPS_MEM_CERT, 0, certificate},
         {MHD_OPTION_HTTPS_MEM_KEY, 0, key},
+        {MHD_OPTION_HTTPS_PRIORITIES, 0, HTTP_TLS_PRIORITIES},
         {MHD_OPTION_END, 0, NULL},
     };
     return MHD_start_daemon(
@@ -141,7 +143,7 @@ static struct MHD_Daemon *start_library(struct server *server, char *certificate
         MHD_OPTION_PER_IP_CONNECTION_LIMIT, CLIENTS_OF_ADDRESS_MAX, MHD_OPTION_NOTIFY_CONNECTION,
         on_connection, server, MHD_OPTION_NOTIFY_COMPLETED, on_end, server,
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)REQUEST_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
-        SILENCE_SECONDS, MHD_OPTION_ARRAY, key ? options : options + 2, MHD_OPTION_END);
+        SILENCE_SECONDS, MHD_OPTION_ARRAY, key ? tls : plain, MHD_OPTION_END);
 }
 
 static void begin_server(int agent, struct ipc_message *message)

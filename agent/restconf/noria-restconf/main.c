@@ -27,7 +27,6 @@
 /* The most new clients, or messages, that are handled in one pass of the loop. */
 #define TURN_MAX 32
 #define SWEEP_MS 1000 /* how often deadlines are checked */
-#define PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
 static struct {
     struct MHD_Daemon *daemon; /* NULL until the agent has sent the first TLS certificate. */
@@ -91,11 +90,11 @@ static struct MHD_Daemon *start_library(const struct identity *identity)
     return MHD_start_daemon(
         MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_TLS, 0, NULL,
         NULL, on_request, NULL, MHD_OPTION_HTTPS_MEM_CERT, identity->text, MHD_OPTION_HTTPS_MEM_KEY,
-        identity->key, MHD_OPTION_HTTPS_PRIORITIES, PRIORITIES, MHD_OPTION_CONNECTION_LIMIT,
-        SOCKETS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEAD_MAX,
-        MHD_OPTION_CONNECTION_TIMEOUT, CLIENT_IDLE_SECONDS, MHD_OPTION_NOTIFY_CONNECTION,
-        on_connection, NULL, MHD_OPTION_URI_LOG_CALLBACK, on_uri, NULL, MHD_OPTION_NOTIFY_COMPLETED,
-        on_end, NULL, MHD_OPTION_END);
+        identity->key, MHD_OPTION_HTTPS_PRIORITIES, HTTP_TLS_PRIORITIES,
+        MHD_OPTION_CONNECTION_LIMIT, SOCKETS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        (size_t)HEAD_MAX, MHD_OPTION_CONNECTION_TIMEOUT, CLIENT_IDLE_SECONDS,
+        MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL, MHD_OPTION_URI_LOG_CALLBACK, on_uri,
+        NULL, MHD_OPTION_NOTIFY_COMPLETED, on_end, NULL, MHD_OPTION_END);
 }
 
 /* Messages from the agent. */
