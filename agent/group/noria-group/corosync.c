@@ -102,6 +102,8 @@ static pid_t start(char *const *arguments)
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
+    /* With padding in the heap, calloc() touches 20 MiB of libknet's idle receive buffers. */
+    setenv("GLIBC_TUNABLES", "glibc.malloc.top_pad=0", 1);
     /*
      * The child must not outlive noria-group. It must also not inherit stdin, which is the socket
      * to the agent, because that socket must close when noria-group exits.
