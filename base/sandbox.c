@@ -1,8 +1,10 @@
 #include "base/sandbox.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/capability.h>
 #include <linux/landlock.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <seccomp.h>
 #include <stddef.h>
@@ -66,6 +68,7 @@ static const int allowed[] = {
     SCMP_SYS(gettimeofday),
     SCMP_SYS(time), /* This is a real system call only where the vDSO lacks it. */
     SCMP_SYS(nanosleep),
+    SCMP_SYS(clock_nanosleep),
     SCMP_SYS(rt_sigaction),
     SCMP_SYS(rt_sigprocmask),
     SCMP_SYS(rt_sigreturn),
@@ -83,20 +86,20 @@ static const int copies[] = {SCMP_SYS(fork), SCMP_SYS(vfork), SCMP_SYS(clone), S
 
 /* The system calls for SANDBOX_CONNECTIONS: for connections, libuv, and loading libraries. */
 static const int connecting[] = {
-    SCMP_SYS(socket),      SCMP_SYS(connect),         SCMP_SYS(bind),
-    SCMP_SYS(socketpair),  SCMP_SYS(epoll_create1),   SCMP_SYS(epoll_ctl),
-    SCMP_SYS(epoll_wait),  SCMP_SYS(epoll_pwait),     SCMP_SYS(eventfd2),
-    SCMP_SYS(pipe2),       SCMP_SYS(ioctl),           SCMP_SYS(sendmmsg),
-    SCMP_SYS(recvmmsg),    SCMP_SYS(openat),          SCMP_SYS(open),
-    SCMP_SYS(access),      SCMP_SYS(faccessat),       SCMP_SYS(faccessat2),
-    SCMP_SYS(stat),        SCMP_SYS(fstat),           SCMP_SYS(newfstatat),
-    SCMP_SYS(statx),       SCMP_SYS(lseek),           SCMP_SYS(pread64),
-    SCMP_SYS(getdents64),  SCMP_SYS(readlink),        SCMP_SYS(readlinkat),
-    SCMP_SYS(getuid),      SCMP_SYS(geteuid),         SCMP_SYS(getgid),
-    SCMP_SYS(getegid),     SCMP_SYS(uname),           SCMP_SYS(sysinfo),
-    SCMP_SYS(prlimit64),   SCMP_SYS(getrlimit),       SCMP_SYS(sched_getaffinity),
-    SCMP_SYS(sched_yield), SCMP_SYS(clock_nanosleep), SCMP_SYS(select),
-    SCMP_SYS(pselect6),    SCMP_SYS(timerfd_create),  SCMP_SYS(timerfd_settime),
+    SCMP_SYS(socket),         SCMP_SYS(connect),         SCMP_SYS(bind),
+    SCMP_SYS(socketpair),     SCMP_SYS(epoll_create1),   SCMP_SYS(epoll_ctl),
+    SCMP_SYS(epoll_wait),     SCMP_SYS(epoll_pwait),     SCMP_SYS(eventfd2),
+    SCMP_SYS(pipe2),          SCMP_SYS(ioctl),           SCMP_SYS(sendmmsg),
+    SCMP_SYS(recvmmsg),       SCMP_SYS(openat),          SCMP_SYS(open),
+    SCMP_SYS(access),         SCMP_SYS(faccessat),       SCMP_SYS(faccessat2),
+    SCMP_SYS(stat),           SCMP_SYS(fstat),           SCMP_SYS(newfstatat),
+    SCMP_SYS(statx),          SCMP_SYS(lseek),           SCMP_SYS(pread64),
+    SCMP_SYS(getdents64),     SCMP_SYS(readlink),        SCMP_SYS(readlinkat),
+    SCMP_SYS(getuid),         SCMP_SYS(geteuid),         SCMP_SYS(getgid),
+    SCMP_SYS(getegid),        SCMP_SYS(uname),           SCMP_SYS(sysinfo),
+    SCMP_SYS(prlimit64),      SCMP_SYS(getrlimit),       SCMP_SYS(sched_getaffinity),
+    SCMP_SYS(sched_yield),    SCMP_SYS(select),          SCMP_SYS(pselect6),
+    SCMP_SYS(timerfd_create), SCMP_SYS(timerfd_settime),
 };
 
 /* The system calls for SANDBOX_CLIENTS: for a server on sockets that it is given. */
@@ -210,14 +213,37 @@ static int allow_threads(scmp_filter_ctx filter)
     return error ? error : seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0);
 }
 
-static int allow_datagrams(scmp_filter_ctx filter)
+/* Allow socket(2) with exactly the arguments that `needs` asks for. */
+static int allow_sockets(scmp_filter_ctx filter, unsigned needs)
 {
-    static const unsigned families[] = {AF_INET, AF_INET6};
+    static const struct {
+        unsigned need, family, type, protocol;
+    } kinds[] = {
+        {SANDBOX_DATAGRAMS, AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0},
+        {SANDBOX_DATAGRAMS, AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0},
+        {SANDBOX_RAW_UDP, AF_INET, SOCK_RAW | SOCK_NONBLOCK, IPPROTO_UDP},
+        {SANDBOX_RAW_UDP, AF_INET6, SOCK_RAW | SOCK_NONBLOCK, IPPROTO_UDP},
+        {SANDBOX_SYSLOG, AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0},
+    };
     int error = 0;
-    for (size_t i = 0; i < COUNT(families) && !error; i++)
-        error = seccomp_rule_add(
-            filter, SCMP_ACT_ALLOW, SCMP_SYS(socket), 3, SCMP_A0(SCMP_CMP_EQ, families[i]),
-            SCMP_A1(SCMP_CMP_EQ, SOCK_DGRAM | SOCK_CLOEXEC), SCMP_A2(SCMP_CMP_EQ, 0));
+    for (size_t i = 0; i < COUNT(kinds) && !error; i++)
+        if (needs & kinds[i].need)
+            error = seccomp_rule_add(
+                filter, SCMP_ACT_ALLOW, SCMP_SYS(socket), 3, SCMP_A0(SCMP_CMP_EQ, kinds[i].family),
+                SCMP_A1(SCMP_CMP_EQ, kinds[i].type), SCMP_A2(SCMP_CMP_EQ, kinds[i].protocol));
+    return error;
+}
+
+/* Allow reading and overwriting files, but not creating them. Landlock decides which files. */
+static int allow_files(scmp_filter_ctx filter)
+{
+    static const int calls[] = {SCMP_SYS(fstat), SCMP_SYS(newfstatat), SCMP_SYS(lseek)};
+    static const unsigned modes[] = {O_RDONLY, O_WRONLY | O_TRUNC};
+    int error = allow_all(filter, calls, COUNT(calls));
+    for (size_t i = 0; i < COUNT(modes) && !error; i++)
+        error =
+            seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(openat), 1,
+                             SCMP_A2(SCMP_CMP_MASKED_EQ, O_ACCMODE | O_TRUNC | O_CREAT, modes[i]));
     return error;
 }
 
@@ -248,21 +274,37 @@ static bool load_filter(scmp_filter_ctx filter, int error)
     return !error || error == -EINVAL || error == -ENOSYS;
 }
 
-/*
- * Use Landlock to forbid writing, running and creating files, and also reading them unless
- * `reading` is set. Kernels before 5.13 have no Landlock.
- */
-static void close_files(bool reading)
+static bool allow_working_folder(int rules)
 {
+    const struct landlock_path_beneath_attr folder = {
+        .allowed_access = LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE,
+        .parent_fd = open(".", O_PATH | O_CLOEXEC)};
+    if (folder.parent_fd < 0)
+        return false;
+    const bool added =
+        !syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &folder, 0);
+    close(folder.parent_fd);
+    return added;
+}
+
+/*
+ * Use Landlock to forbid each use of files that `needs` does not name. Kernels before 5.13 have no
+ * Landlock. Return false, with errno set, if a needed use cannot be allowed.
+ */
+static bool restrict_files(unsigned needs)
+{
+    const bool reading = needs & SANDBOX_CONNECTIONS;
     const uint64_t every = (LANDLOCK_ACCESS_FS_MAKE_SYM << 1) - 1;
     const uint64_t read = LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
     const struct landlock_ruleset_attr refused = {.handled_access_fs =
                                                       reading ? every & ~read : every};
     int rules = (int)syscall(SYS_landlock_create_ruleset, &refused, sizeof(refused), 0);
     if (rules < 0)
-        return;
+        return true;
+    const bool complete = !(needs & SANDBOX_FOLDER) || allow_working_folder(rules);
     syscall(SYS_landlock_restrict_self, rules, 0);
     close(rules);
+    return complete;
 }
 
 bool sandbox_enter(unsigned needs)
@@ -274,7 +316,8 @@ bool sandbox_enter(unsigned needs)
     setrlimit(RLIMIT_CORE, &nothing); /* A core dump might contain host keys and passwords. */
     if (SANITIZED)
         return true;
-    close_files(connections);
+    if (!restrict_files(needs))
+        return false;
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
     if (!filter) {
         errno = ENOMEM;
@@ -287,8 +330,10 @@ bool sandbox_enter(unsigned needs)
         error = allow_all(filter, connecting, COUNT(connecting));
     if (!error && connections)
         error = allow_threads(filter);
-    if (!error && needs & SANDBOX_DATAGRAMS)
-        error = allow_datagrams(filter);
+    if (!error)
+        error = allow_sockets(filter, needs);
+    if (!error && needs & SANDBOX_FOLDER)
+        error = allow_files(filter);
     if (!error && needs & SANDBOX_CLIENTS)
         error = allow_all(filter, serving, COUNT(serving));
     if (!error && needs & SANDBOX_COPIES)
@@ -319,7 +364,7 @@ bool sandbox_alone(void)
     return deny(deny_copies);
 }
 
-static bool keep_capabilities(uint64_t kept)
+bool sandbox_keep_capabilities(uint64_t kept)
 {
     struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];
@@ -356,5 +401,5 @@ static int deny_powers(scmp_filter_ctx filter)
 bool sandbox_leave_power(uint64_t kept)
 {
     prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-    return keep_capabilities(kept) && deny(deny_powers);
+    return sandbox_keep_capabilities(kept) && deny(deny_powers);
 }

@@ -3,8 +3,8 @@
  * calls that it does not need. It does so before it reads any outside input, and before it starts
  * threads.
  *
- * sandbox_enter() is for the child programs (folders noria-NAME), which the agent starts as an
- * unprivileged user. sandbox_leave_power() is for the agent itself.
+ * sandbox_enter() is for the child programs (folders noria-NAME). The agent starts them as an
+ * unprivileged user, except noria-guard. sandbox_leave_power() is for the agent itself.
  */
 #ifndef NORIA_SANDBOX_H
 #define NORIA_SANDBOX_H
@@ -29,13 +29,17 @@ enum sandbox_need {
      * to send them to clients.
      */
     SANDBOX_CLIENTS = 8,
+    /** The process may read and overwrite the files below its working folder. */
+    SANDBOX_FOLDER = 16,
+    SANDBOX_RAW_UDP = 32, /**< The process may open raw sockets for UDP. */
+    SANDBOX_SYSLOG = 64,  /**< The process may open local datagram sockets, as for the log. */
 };
 
 /**
  * Give up everything except what `needs` names. A forbidden system call fails with EPERM. A kernel
  * without Landlock or seccomp is not an error: only the user's normal permissions apply then.
  * @param needs A bit mask of enum sandbox_need.
- * @return false, with errno set, if the kernel has seccomp(2) and rejects the filter.
+ * @return false, with errno set, if the kernel has seccomp(2) or Landlock and rejects a rule.
  */
 bool sandbox_enter(unsigned needs);
 
@@ -43,11 +47,16 @@ bool sandbox_enter(unsigned needs);
 bool sandbox_alone(void);
 
 /**
- * Drop all capabilities except `kept`. Also forbid, for good, the system calls that start programs,
- * signal or inspect other processes, mount, enter namespaces and change the kernel.
+ * Drop all capabilities except `kept`.
  * @param kept A mask with the bit 1 << CAP_* for each capability to keep. Capabilities that the
  *     process lacks are not gained.
  * @return false on failure, with errno set.
+ */
+bool sandbox_keep_capabilities(uint64_t kept);
+
+/**
+ * Like sandbox_keep_capabilities(). Also forbid, for good, the system calls that start programs,
+ * signal or inspect other processes, mount, enter namespaces and change the kernel.
  */
 bool sandbox_leave_power(uint64_t kept);
 

@@ -21,6 +21,12 @@ uint64_t group_datagram_cookie(const struct group *group)
     return cookie;
 }
 
+void group_datagram_get_ports(const struct group *group, uint16_t *first, uint16_t *last)
+{
+    *first = group->membership.port;
+    *last = (uint16_t)(*first + group->membership.roster.links - 1);
+}
+
 void group_send_datagram(const struct group *group, uint32_t member, const void *data, size_t size)
 {
     const struct membership *membership = &group->membership;

@@ -18,6 +18,9 @@ struct group;
  */
 uint64_t group_datagram_cookie(const struct group *group);
 
+/** Get the range of UDP ports to which members send datagrams. Each link has one port. */
+void group_datagram_get_ports(const struct group *group, uint16_t *first, uint16_t *last);
+
 /**
  * Send a datagram to a member over each link, without blocking. A failure is treated as a lost
  * packet.

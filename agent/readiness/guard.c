@@ -28,7 +28,7 @@ struct guard {
      * for replacing that file. Owned.
      */
     char *folder, *path, *temporary;
-    uint64_t token;
+    struct guard_head head;    /* The header of that file. */
     struct program *program;   /* The noria-guard process, or NULL. */
     struct child_watch *watch; /* Created when the first process starts. */
     uv_timer_t *timer;         /* Runs while noria-guard's input file exists or needs writing. */
@@ -82,7 +82,7 @@ static void start_process(struct guard *guard, const char *namespace)
         note_failure(guard, "netlink", strerror(errno));
         return;
     }
-    snprintf(token, sizeof(token), "%" PRIu64, guard->token);
+    snprintf(token, sizeof(token), "%" PRIu64, guard->head.token);
     char *arguments[] = {"noria-guard", guard->path, token, NULL};
     const struct program_options options = {.arguments = arguments,
                                             .folder = guard->folder,
@@ -96,19 +96,30 @@ static void start_process(struct guard *guard, const char *namespace)
             &(struct child_watch_options){.name = "noria-guard", .program = &guard->program});
 }
 
+/* Copy the group's cookie and ports into the header. Return whether they have changed. */
+static bool update_head(struct guard *guard)
+{
+    const struct group *group = guard->owner.agent->group;
+    const struct guard_head before = guard->head;
+    if (!is_in_group(guard))
+        return false;
+    guard->head.cookie = group_datagram_cookie(group);
+    group_datagram_get_ports(group, &guard->head.first_port, &guard->head.last_port);
+    return memcmp(&before, &guard->head, sizeof(before)) != 0;
+}
+
 /*
  * Write noria-guard's input file. The file need not survive a reboot, so it is not synced, which
  * would block the core thread.
  */
 
-static bool write_file(const struct guard *guard, const struct guard_list *list)
+static bool write_file(struct guard *guard, const struct guard_list *list)
 {
-    const struct guard_head head = {guard->token, group_datagram_cookie(guard->owner.agent->group),
-                                    MAX(list->seconds, GUARD_SECONDS)};
+    guard->head.seconds = MAX(list->seconds, GUARD_SECONDS);
     const int fd = open(guard->temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0)
         return false;
-    const bool whole = file_write(fd, (const char *)&head, sizeof(head)) &&
+    const bool whole = file_write(fd, (const char *)&guard->head, sizeof(guard->head)) &&
                        file_write(fd, list->items.data, list->items.length);
     return !close(fd) && whole && !rename(guard->temporary, guard->path);
 }
@@ -137,6 +148,7 @@ static bool instruct(struct guard *guard)
 static void on_timer(uv_timer_t *timer)
 {
     struct guard *guard = timer->data;
+    guard->due |= update_head(guard);
     if ((guard->due || !guard->program || utimensat(AT_FDCWD, guard->path, NULL, 0)) &&
         !instruct(guard))
         uv_timer_stop(timer);
@@ -163,7 +175,7 @@ struct guard *guard_begin(const struct guard_owner *owner, const char *file)
                             .folder = folder,
                             .path = xformat("%s/%s", folder, file),
                             .temporary = xformat("%s/new-%s", folder, file),
-                            .token = uv_hrtime(),
+                            .head.token = uv_hrtime(),
                             .timer = timer_new(&owner->agent->loop, guard)};
     unlink(guard->path);
     return guard;

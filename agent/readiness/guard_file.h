@@ -15,14 +15,19 @@
 /** An agent that shows no sign of life for this many seconds counts as dead or hung. */
 #define GUARD_SECONDS 5
 
-/** The header of noria-guard's input file. */
+/**
+ * The header of noria-guard's input file. Keep its size: during an upgrade, the old agent may start
+ * the new program.
+ */
 struct guard_head {
     /** noria-guard exits if this number differs from the one on its command line. */
     uint64_t token;
     /** noria-guard accepts only datagrams (struct guard_beacon) with this cookie. */
     uint64_t cookie;
     /** How long noria-guard waits before it gives up a service, and before it resumes one. */
-    uint64_t seconds;
+    uint32_t seconds;
+    /** noria-guard accepts only datagrams to these UDP ports, which are the ring's. */
+    uint16_t first_port, last_port;
 };
 
 /** An rtnetlink request. A length of 0 means no request. */

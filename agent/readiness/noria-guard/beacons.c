@@ -28,7 +28,7 @@ static const struct family {
 
 static struct {
     struct pollfd sockets[2]; /* One for each of families[]. */
-    uint64_t cookie;
+    struct guard_head head;
     uint64_t services[SERVICES_MAX];
     size_t count;
 } heard;
@@ -40,7 +40,7 @@ static struct {
 static int open_socket(const struct family *family)
 {
     uint32_t word;
-    memcpy(&word, &heard.cookie, sizeof(word));
+    memcpy(&word, &heard.head.cookie, sizeof(word));
     struct sock_filter code[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, family->headers),
                                  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ntohl(word), 0, 1),
                                  BPF_STMT(BPF_RET | BPF_K, IP_MAXPACKET),
@@ -54,9 +54,9 @@ static int open_socket(const struct family *family)
     return fd;
 }
 
-bool beacons_open(uint64_t cookie)
+bool beacons_open(const struct guard_head *head)
 {
-    heard.cookie = cookie;
+    heard.head = *head;
     for (size_t i = 0; i < 2; i++)
         heard.sockets[i] = (struct pollfd){.fd = open_socket(&families[i]), .events = POLLIN};
     return heard.sockets[0].fd >= 0; /* a node may lack IPv6 */
@@ -70,16 +70,31 @@ void beacons_close(void)
 }
 
 /*
+ * Return whether a packet goes to a port of the ring, so that a firewall for these ports also stops
+ * forged beacons. The sender is not checked: a member's routes choose its source address.
+ */
+static bool is_for_ring(const char *headers, const struct family *family)
+{
+    struct iphdr ip;
+    struct udphdr udp;
+    memcpy(&ip, headers, sizeof(ip));
+    memcpy(&udp, headers + family->headers - sizeof(udp), sizeof(udp));
+    if (family->number == AF_INET && ip.ihl != sizeof(ip) / 4)
+        return false; /* IP options lie where the port is expected. */
+    return ntohs(udp.dest) >= heard.head.first_port && ntohs(udp.dest) <= heard.head.last_port;
+}
+
+/*
  * Receive one packet. If it is a beacon (another member's list of the services that it can take
  * over), record those services and return true.
  */
 static bool receive_packet(int fd, const struct family *family)
 {
-    char headers[HEADERS_MAX];
+    char headers[HEADERS_MAX] = {0};
     struct guard_beacon beacon = {0};
     struct iovec parts[] = {{headers, family->headers}, {&beacon, sizeof(beacon)}};
     if (recvmsg(fd, &(struct msghdr){.msg_iov = parts, .msg_iovlen = 2}, 0) < 0 ||
-        beacon.cookie != heard.cookie)
+        beacon.cookie != heard.head.cookie || !is_for_ring(headers, family))
         return false;
     for (size_t i = 0; i < GUARD_BEACON_SERVICES && heard.count < SERVICES_MAX; i++)
         if (beacon.services[i])

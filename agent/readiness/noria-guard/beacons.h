@@ -9,11 +9,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct guard_head;
+
 /**
- * Start receiving the other members' beacon datagrams that carry the given cookie. On failure,
- * return false with errno set.
+ * Start receiving the other members' beacon datagrams that have the cookie and a port of `head`. On
+ * failure, return false with errno set.
  */
-bool beacons_open(uint64_t cookie);
+bool beacons_open(const struct guard_head *head);
 
 /** Stop receiving. */
 void beacons_close(void);

@@ -11,6 +11,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,6 +25,7 @@
 #include "agent/readiness/guard_file.h"
 #include "agent/readiness/noria-guard/beacons.h"
 #include "base/file.h"
+#include "base/sandbox.h"
 
 #define FILE_MAX (64 << 20)
 
@@ -181,7 +183,7 @@ static void follow_beacons(bool heard)
  */
 static bool stand_in(void)
 {
-    if (!read_items() || !beacons_open(guard.head.cookie)) {
+    if (!read_items() || !beacons_open(&guard.head)) {
         report(LOG_ERR, "noriad is dead or hangs, and all services stay: %s", strerror(errno));
         return false;
     }
@@ -195,13 +197,31 @@ static bool stand_in(void)
     return true;
 }
 
+/*
+ * Keep CAP_NET_RAW for beacons, and CAP_NET_ADMIN for netlink requests. The files are root's, but
+ * --run-dir may name a folder of another user. On failure, return false with errno set.
+ */
+static bool give_up_rights(void)
+{
+    uint64_t kept = 1 << CAP_NET_RAW | 1 << CAP_NET_ADMIN;
+    struct stat folder;
+    if (!stat(".", &folder) && folder.st_uid != geteuid())
+        kept |= 1 << CAP_DAC_OVERRIDE;
+    return sandbox_keep_capabilities(kept) &&
+           sandbox_enter(SANDBOX_FOLDER | SANDBOX_RAW_UDP | SANDBOX_SYSLOG);
+}
+
 int main(int argc, char **argv)
 {
     if (argc != 3) {
         fprintf(stderr, "noria-guard is started by noriad.\n");
         return 2;
     }
-    guard.path = argv[1];
+    if (!give_up_rights()) {
+        report(LOG_ERR, "cannot give up its rights: %s", strerror(errno));
+        return 1;
+    }
+    guard.path = basename(argv[1]); /* The folders above may be closed to this process now. */
     guard.token = strtoull(argv[2], NULL, 10);
     for (uint64_t silent = 0;; sleep(1)) {
         const enum agent_state state = look_at_file();
