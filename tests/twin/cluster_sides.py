@@ -3,16 +3,21 @@
 import base64
 import os
 import re
+import runpy
 import shlex
 import subprocess
 import time
 
 from cluster_nodes import DISK, KIND, MOUNT_POINT
+from rigs import TESTS
 from waiting import need
 
 # Guests are paused at times, so both sides get longer times than the defaults.
 TOKEN_MS, PING_TENTHS = 8000, 30
 POWER = "pcmk_host_list=alpha,bravo"
+# DRBD's scripts misread pacemaker 3, and wait for 90 s. So the stock side gets Noria's remedy.
+WITH_STATES_AS_WORDS = runpy.run_path(
+    TESTS.parent / "integrations/resource-agents/drbd_handler.py")["WITH_STATES_AS_WORDS"]
 
 
 class Side:
@@ -64,13 +69,15 @@ constraint order promote data then start service"""
         nodes = "".join(f"  on {one.name} {{ address {one.address_on('inside')}:7788; }}\n"
                         for one in self.cluster.nodes)
         node.write("/etc/drbd.d/global_common.conf", "global { usage-count no; }\n")
+        node.write("/etc/drbd.d/run-script",
+                   f'exec bash -c {shlex.quote(WITH_STATES_AS_WORDS)} "$1"')
         node.write("/etc/drbd.d/data.res", f"""resource data {{
   device /dev/drbd0; disk {node.device(DISK.name)}; meta-disk internal;
   disk {{ fencing resource-and-stonith; c-min-rate 20M; c-plan-ahead 0; resync-rate 20M; }}
   net {{ ping-timeout {PING_TENTHS}; }}
   handlers {{
-    fence-peer "/usr/lib/drbd/crm-fence-peer.sh";
-    after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";
+    fence-peer "sh /etc/drbd.d/run-script /usr/lib/drbd/crm-fence-peer.sh";
+    after-resync-target "sh /etc/drbd.d/run-script /usr/lib/drbd/crm-unfence-peer.sh";
   }}
 {nodes}}}
 """)
