@@ -1,11 +1,13 @@
 """A compute pool when commits fail, programs hang, and the controller or the agent restarts."""
 
 import contextlib
+import fcntl
 import os
 import pathlib
 import signal
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -193,12 +195,27 @@ def test_a_controller_that_does_not_end_is_ended(pool, agent):
     """It writes its state to a disk that does not answer."""
     commit(agent, pool.configuration())
     hanging = pool.folder / "state" / "node_state.new"
-    hanging.unlink(missing_ok=True)
-    os.mkfifo(hanging)
+    full = hanging.with_name("full")
+    os.mkfifo(full)
     before = pool.head.pids("slurmctld")
-    # The disk answers the next controller, which saves its state at once in Slurm 24.11.
-    threading.Timer(15, hanging.unlink).start()
-    commit(agent, pool.configuration(nodes="<node><name>m1</name></node>"))
+
+    def is_writing():
+        with contextlib.suppress(FileNotFoundError):
+            return any(file.readlink() == hanging for pid in before
+                       for file in pathlib.Path(f"/proc/{pid}/fd").iterdir())
+        return False
+
+    def mend_disk():
+        """For the next controller, which saves its state at once in Slurm 24.11."""
+        wait_for(is_writing, "the controller to hang")
+        hanging.unlink()
+
+    with open(full, "r+b", buffering=0) as pipe, ThreadPoolExecutor() as threads:
+        pipe.write(bytes(fcntl.fcntl(pipe, fcntl.F_GETPIPE_SZ)))
+        full.rename(hanging)
+        mending = threads.submit(mend_disk)
+        commit(agent, pool.configuration(nodes="<node><name>m1</name></node>"))
+        mending.result()
     assert not set(before) & set(pool.head.pids("slurmctld"))
 
 
