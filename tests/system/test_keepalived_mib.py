@@ -489,9 +489,14 @@ def settled(port, dead):
         up = sum(int(value.split()[1]) for value in columns.get("3.3.1.21", {}).values())
         return down == dead and up + down == len(states) and columns
 
-    def used():  # by the first of the counters: those that are walked after it are no older
+    def used():
+        """By the first counter of each table: those that are walked after it are no older.
+
+        Since Linux 6.2, IPVS sums up a service and its destinations at different times.
+        """
         columns = checked()
-        return columns and "Gauge32: 3" in columns["3.3.1.27"].values() and columns
+        return columns and all("Gauge32: 3" in columns[first].values()
+                               for first in ("3.3.1.27", "3.4.1.14")) and columns
 
     wait_for(checked, "the dead real servers", 90)
     use(3)
