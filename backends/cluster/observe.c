@@ -111,6 +111,8 @@ void cluster_observe(struct cluster *cluster)
     cluster_judge(&facts, &judgement);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
     cluster_takeover_publish(cluster->backend->agent, &facts);
+    /* The storage backend starts no locks in a sample that a commit is about to replace. */
+    standing_set(cluster->backend->agent, "cluster-sample", "", runs && state->sample);
     if (!runs)
         uv_timer_stop(&cluster->due);
     else if (!uv_is_active((uv_handle_t *)&cluster->due))

@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/replica/peers.h"
+#include "agent/steering/standing.h"
 #include "agent/transaction/confirmed.h"
 #include "backends/storage/storage.h"
 
@@ -196,6 +198,24 @@ static void add_parts(struct plan *plan, struct storage *storage)
     }
 }
 
+/*
+ * Refuse the first group under dlm in a commit that also replaces corosync's sample cluster. The
+ * group would belong to the sample, and its locks would keep the sample from stopping.
+ */
+static enum outcome check_cluster(struct backend_step *step)
+{
+    const struct backend *backend = step->backend;
+    if (step->rollback || replica_joins(backend->agent) ||
+        !standing_get(backend->agent, "cluster-sample", "", false) ||
+        !lookup_list(backend->schema, step->changes->after, STORAGE_CLUSTER "/node").count ||
+        storage_is_shared(backend->schema, step->changes->before) ||
+        !storage_is_shared(backend->schema, step->changes->after))
+        return DONE;
+    return refuse(&step->error, TAG_OPERATION_FAILED, STORAGE_TOP,
+                  "corosync still runs its sample cluster. Commit the cluster first, and then the "
+                  "shared volume group.");
+}
+
 void storage_prepare(struct backend *backend, struct backend_step *step)
 {
     struct plan *plan = xcalloc(1, sizeof(*plan));
@@ -205,6 +225,8 @@ void storage_prepare(struct backend *backend, struct backend_step *step)
     plan->outcome = storage_check_fencing(backend->schema, step->changes->after, &step->error);
     if (plan->outcome == DONE)
         plan->outcome = storage_check_owners(backend->schema, step->changes->after, &step->error);
+    if (plan->outcome == DONE)
+        plan->outcome = check_cluster(step);
     if (plan->outcome == DONE)
         add_parts(plan, backend->data);
     if (plan->outcome == DONE && (plan->count || lends_groups(step)))

@@ -9,6 +9,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/replica/peers.h"
 #include "backends/storage/storage.h"
 #include "base/array.h"
 #include "base/clock.h"
@@ -272,11 +273,20 @@ static void look_at_locks(struct storage *storage, bool used, bool sanlock)
 
 /* Repairing groups that differ from their configuration. */
 
+/*
+ * Repairs wait for the end of a join. Until then corosync may run its sample cluster, and a
+ * lockspace would keep that cluster from stopping.
+ */
+static bool may_repair(const struct storage *storage)
+{
+    return storage && !storage->background_jobs && !replica_joins(storage->backend->agent);
+}
+
 static void reconcile_all(void *arg)
 {
     const struct backend *backend = arg;
     struct storage *storage = backend->data;
-    if (!storage || storage->background_jobs)
+    if (!may_repair(storage))
         return;
     /*
      * First retry the unmounts that a rollback has left undone, because they may free mount points
@@ -297,7 +307,7 @@ static void reconcile_daemons(void *arg)
 {
     const struct backend *backend = arg;
     struct storage *storage = backend->data;
-    if (storage && !storage->background_jobs)
+    if (may_repair(storage))
         storage_reconcile_daemons(storage);
 }
 
