@@ -24,7 +24,8 @@ DEAD = 8 * IO_TIMEOUT + 60  # and the time of its watchdog
 def start_sanlock():
     """Returns this guest, which has sanlock and no cluster."""
     node = StorageNode(shared=True, replicated=False)
-    run("modprobe", "softdog")
+    # wdmd 3.9 opens the watchdog at its start, and must be able to stop it again.
+    run("modprobe", "softdog", "nowayout=0")
     for folder in ("/run/sanlock", "/run/wdmd"):
         pathlib.Path(folder).mkdir()
     run("wdmd")

@@ -18,7 +18,7 @@ HOSTS = ("<lock-manager><host><name>node-1</name><id>1</id></host><host><name>no
 
 
 def test_sanlock_keeps_a_volume_for_one_node(tmp_path):
-    run("modprobe", "softdog")  # sanlock resets a node by its watchdog
+    run("modprobe", "softdog", "nowayout=0")  # sanlock resets a node by its watchdog
     for folder in ("/run/sanlock", "/run/wdmd"):
         pathlib.Path(folder).mkdir(exist_ok=True)
     node = StorageNode(tmp_path, replicated=False)  # as in Debian, lvm.conf has no use_lvmlockd

@@ -45,8 +45,8 @@ while ls "{folder}" | grep -qx "fence.$node"; do sleep 0.5; done
 # What a boot starts. sanlock's io_timeout is 2 seconds in place of 10.
 BOOT = {"dlm": "modprobe gfs2; ln -s . /dev/misc; mkdir -p /var/lib/corosync; ulimit -l unlimited; "
                "corosync",
-        "sanlock": "modprobe softdog; mkdir /run/sanlock /run/wdmd; wdmd; sanlock daemon; "
-                   "lvmlockd --gl-type sanlock --adopt 1 --sanlock-timeout 2"}
+        "sanlock": "modprobe softdog nowayout=0; mkdir /run/sanlock /run/wdmd; wdmd; "
+                   "sanlock daemon; lvmlockd --gl-type sanlock --adopt 1 --sanlock-timeout 2"}
 
 
 def path_of(volume: str) -> str:
