@@ -15,27 +15,18 @@
 /* libcurl defines these names as macros, which would clash with the fields of struct libcurl. */
 #undef curl_easy_getinfo
 #undef curl_easy_setopt
-#undef curl_multi_setopt
 
 #define LIBCURL_FUNCTIONS(X)                                                                       \
     X(libcurl, curl_easy_cleanup)                                                                  \
+    X(libcurl, curl_easy_duphandle)                                                                \
     X(libcurl, curl_easy_escape)                                                                   \
     X(libcurl, curl_easy_getinfo)                                                                  \
     X(libcurl, curl_easy_init)                                                                     \
-    X(libcurl, curl_easy_pause)                                                                    \
     X(libcurl, curl_easy_perform)                                                                  \
     X(libcurl, curl_easy_setopt)                                                                   \
     X(libcurl, curl_easy_strerror)                                                                 \
     X(libcurl, curl_free)                                                                          \
     X(libcurl, curl_global_init)                                                                   \
-    X(libcurl, curl_multi_add_handle)                                                              \
-    X(libcurl, curl_multi_assign)                                                                  \
-    X(libcurl, curl_multi_cleanup)                                                                 \
-    X(libcurl, curl_multi_info_read)                                                               \
-    X(libcurl, curl_multi_init)                                                                    \
-    X(libcurl, curl_multi_remove_handle)                                                           \
-    X(libcurl, curl_multi_setopt)                                                                  \
-    X(libcurl, curl_multi_socket_action)                                                           \
     X(libcurl, curl_slist_append)                                                                  \
     X(libcurl, curl_slist_free_all)                                                                \
     X(libcurl, curl_url)                                                                           \

@@ -11,17 +11,16 @@
 #include "agent/program/companion.h"
 #include "backends/health/io/area.h"
 #include "backends/health/io/child_messages.h"
-#include "backends/health/probe.h"
+#include "backends/health/io/pem_file.h"
 #include "backends/health/service.h"
 #include "base/array.h"
 #include "base/ipc.h"
-#include "base/string_match.h"
 
 /* The lowest port that an unprivileged process can bind. */
 #define FIRST_FREE_PORT 1024
 
-/* The longest XML of a check that fits into one message, beside its addresses and numbers. */
-#define CONFIG_MAX (IPC_TEXT_MAX - 512)
+/* The longest XML of a check that fits into one message, beside its addresses and secrets. */
+#define CONFIG_MAX (IPC_TEXT_MAX - 2048)
 
 /* A queued message that has not been sent to the child process yet. */
 struct waiting {
@@ -136,10 +135,47 @@ static void write_check(struct health_child *child, const struct child_check *ch
                            target->interface,
                            numbers[2],
                            numbers[3],
-                           config};
+                           config,
+                           job->secrets ? job->secrets : ""};
     ipc_begin(&child->message, CHILD_CHECK, check->number);
     for (size_t i = 0; i < COUNT(texts); i++)
         ipc_add(&child->message, texts[i]);
+}
+
+static void send_about_file(const struct child_file *file, enum child_message kind,
+                            const char *text)
+{
+    struct ipc_message *message = &file->child->message;
+    send_runs(file->child);
+    ipc_begin(message, kind, file->content->error);
+    ipc_add(message, file->content->path);
+    ipc_add(message, text);
+    send_message(file->child, message);
+    explicit_bzero(message->texts, message->length); /* the file may hold a key */
+}
+
+void health_child_send_file(struct health_child *child, struct child_file *file)
+{
+    const struct pem_file *content = file->content;
+    char digits[2 * CHILD_PART_MAX + 1];
+    if (file->known == child->life + 1)
+        return;
+    file->known = child->life + 1;
+    file->child = child;
+    send_about_file(file, CHILD_FILE, "");
+    for (size_t sent = 0; sent < content->size; sent += CHILD_PART_MAX) {
+        const size_t left = content->size - sent;
+        OPENSSL_buf2hexstr_ex(digits, sizeof(digits), NULL, content->data + sent,
+                              left < CHILD_PART_MAX ? left : CHILD_PART_MAX, '\0');
+        send_about_file(file, CHILD_FILE_PART, digits);
+    }
+    explicit_bzero(digits, sizeof(digits));
+}
+
+void health_child_forget_file(const struct child_file *file)
+{
+    if (file->child)
+        send_about_file(file, CHILD_FILE_FORGET, "");
 }
 
 /* Receiving results from the child process. */
@@ -169,8 +205,9 @@ static void take_result(struct health_child *child, const char *text, const char
     unsigned number, run;
     int ending, weight, adjust, flags;
     unsigned long long microseconds;
-    if (sscanf(text, CHILD_RESULT_FORMAT, &number, &run, &ending, &weight, &adjust, &microseconds,
-               &flags) != CHILD_RESULT_FIELDS ||
+    long long begin = 0, end = 0;
+    if (sscanf(text, CHILD_RESULT_FORMAT CHILD_CERTIFICATE_FORMAT, &number, &run, &ending, &weight,
+               &adjust, &microseconds, &flags, &begin, &end) < CHILD_RESULT_FIELDS ||
         !number || number >= child->count || ending < CHECK_PASSED || ending > CHECK_UNABLE ||
         weight < CHECK_WEIGHT_NONE || weight > HEALTH_WEIGHT_MAX)
         return;
@@ -181,6 +218,7 @@ static void take_result(struct health_child *child, const char *text, const char
                                         flags & CHILD_HAS_ERROR ? error : NULL};
     check->job->unheard = flags & CHILD_UNHEARD;
     check->job->refused = flags & CHILD_REFUSED;
+    check->job->certificate = (struct check_certificate){begin, end};
     check->latency = (microseconds ? microseconds : 1) * 1000;
     if (flags & CHILD_CROWDED)
         check_crowded(check->job);
@@ -290,34 +328,14 @@ void health_child_free(struct health_child *child)
 
 /* Adding, starting and removing checks. */
 
-static bool names_file(const struct lyd_node *config)
+bool health_child_may_run(const struct check_job *job, const struct lyd_node *config)
 {
-    const struct lyd_node *node;
-    LYD_TREE_DFS_BEGIN(config, node)
-    {
-        if (ends_with(LYD_NAME(node), "-file"))
-            return true;
-        LYD_TREE_DFS_END(config, node);
-    }
-    return false;
-}
-
-/*
- * Return whether a check parses data from the server. A TCP check does so only if it is configured
- * with a dialogue (the list "step").
- */
-static bool reads(const struct probe_wish *wish)
-{
-    return !wish->checker->in_agent || child_node(wish->config, "step");
-}
-
-bool health_child_may_run(const struct probe_wish *wish)
-{
-    const struct check_target *target = &wish->target;
-    uint16_t port = socket_address_port(&target->source);
-    return reads(wish) && !target->mark && !target->director &&
-           target->toward.any.sa_family == AF_UNSPEC && (!port || port >= FIRST_FREE_PORT) &&
-           !names_file(wish->config);
+    const struct check_target *target = job->target;
+    const uint16_t port = socket_address_port(&target->source);
+    /* A TCP check reads replies only if it has steps. */
+    return (!job->checker->in_agent || child_node(config, "step")) && !target->mark &&
+           !target->director && target->toward.any.sa_family == AF_UNSPEC &&
+           (!port || port >= FIRST_FREE_PORT);
 }
 
 static void give_number(struct health_child *child, struct child_check *check)

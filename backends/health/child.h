@@ -4,8 +4,9 @@
  *
  * The agent does the scheduling. It sends the checks that are due in batches, and receives the
  * results in batches. The process is started for the first such check, and restarted when it exits.
- * A check stays in the agent if it needs privileges or local files: firewall marks, other network
- * namespaces, low source ports, or files with passwords and certificates. Core thread.
+ * A check stays in the agent if it needs privileges: firewall marks, other network namespaces, or
+ * low source ports. The agent reads the files with passwords and certificates, and sends their
+ * content. Core thread.
  */
 #ifndef NORIA_HEALTH_CHILD_H
 #define NORIA_HEALTH_CHILD_H
@@ -18,7 +19,8 @@
 struct health_child;
 struct backend;
 struct check_job;
-struct probe_wish;
+struct lyd_node;
+struct pem_file;
 
 /** How much longer than a check's time-out the agent waits for its result, in nanoseconds. */
 #define CHILD_PATIENCE HEALTH_SECOND
@@ -59,6 +61,13 @@ struct child_check {
     struct check_job *job; /**< Of the last run. Borrowed while that is running. */
 };
 
+/** The agent's record of a file whose content the child process needs. */
+struct child_file {
+    struct pem_file *content;
+    uint32_t known; /**< As in struct child_check. Set it to 0 when the content changes. */
+    struct health_child *child; /**< NULL until the file is first sent. */
+};
+
 /** Create the object, but do not start the process yet. */
 struct health_child *health_child_new(struct backend *backend);
 
@@ -66,10 +75,16 @@ struct health_child *health_child_new(struct backend *backend);
 void health_child_free(struct health_child *child);
 
 /**
- * Return whether a check should run in the child process. That is the case if it parses the
- * server's replies, and needs no privileges or local files.
+ * Return whether a check should run in the child process. That is the case unless its checker
+ * says otherwise, or its target needs privileges.
  */
-bool health_child_may_run(const struct probe_wish *wish);
+bool health_child_may_run(const struct check_job *job, const struct lyd_node *config);
+
+/** Send a file's content, unless the process has it. A check must have been added before. */
+void health_child_send_file(struct health_child *child, struct child_file *file);
+
+/** Have the process drop a file's content. Does nothing if the file was never sent. */
+void health_child_forget_file(const struct child_file *file);
 
 /**
  * Register a check to run in the child.

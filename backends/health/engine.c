@@ -11,6 +11,7 @@
 #include "backends/health/drops.h"
 #include "backends/health/fifo.h"
 #include "backends/health/io/area.h"
+#include "backends/health/io/blocking.h"
 #include "backends/health/io/silence.h"
 #include "backends/health/probe.h"
 #include "backends/health/source.h"
@@ -79,6 +80,7 @@ struct health_engine *health_engine_new(struct backend *backend)
 
 void health_engine_free(struct health_engine *engine)
 {
+    blocking_end_threads();
     health_shares_end(&engine->shares);
     address_watch_free(engine->addresses);
     announcements_free(engine->announcements);

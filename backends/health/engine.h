@@ -14,7 +14,7 @@
  * back (revert). Whatever is unchanged is carried over, so a probe that both the old and the new
  * service use keeps running.
  *
- * The core thread does all the work and never blocks. There is no thread or process per check.
+ * The core thread schedules all checks and never blocks. Libraries run on threads (blocking.h).
  * Readers (state.c) access services, servers and results under the lock, on any thread. The core
  * thread takes the lock only to change what they read.
  */

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
+
 #define SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
 
 /*
@@ -14,6 +16,10 @@
 
 /* How long the checks of a resumed real server may take to call it up, if none of them fails. */
 #define RESUME_SECONDS 300
+
+/* How long before its end a certificate raises the warning, and the part of a shorter life. */
+#define EXPIRY_SECONDS ((int64_t)14 * 24 * 3600)
+#define EXPIRY_PART 6
 
 static const struct condition_kind kinds[] = {
     [HEALTH_KIND_DOWN] = {"real-server-down", "down", .severity = ALARM_MAJOR, .alarm = true,
@@ -33,6 +39,10 @@ static const struct condition_kind kinds[] = {
     [HEALTH_KIND_UNKNOWN] = {"unknown", "unknown", .nature = CONDITION_UNKNOWN,
                              .severity = ALARM_WARNING, .topic = HEALTH_TOPIC_RESULTS,
                              .readiness = READINESS_NOT},
+    [HEALTH_KIND_EXPIRING] = {"noria-health:server-certificate-expires", "certificate expires",
+                              .severity = ALARM_WARNING, .alarm = true,
+                              .advice = "Renew it on the real server.",
+                              .over = "The certificate was renewed, or is not checked any more."},
 };
 
 const struct condition_table health_conditions = CONDITION_TABLE(kinds);
@@ -87,6 +97,28 @@ static void judge_state(const struct health_observation *observation, struct jud
     if (real->flapping)
         add(observation, judgement, HEALTH_KIND_FLAPPING,
             "It goes up and down, and is kept down until its checks are steady.");
+}
+
+bool health_certificate_ends_soon(int64_t begin, int64_t end, int64_t now)
+{
+    const bool short_lived = begin > end - EXPIRY_SECONDS && begin <= end;
+    return now >= end - (short_lived ? (end - begin) / EXPIRY_PART : EXPIRY_SECONDS);
+}
+
+static void judge_certificate(const struct health_observation *observation,
+                              struct judgement *judgement)
+{
+    const struct health_real_observation *real = &observation->real;
+    char resource[HEALTH_RESOURCE_SIZE], end[CLOCK_TEXT_SIZE];
+    if (observation->suspended)
+        return;
+    if (real->expiring)
+        judgement_add(judgement, HEALTH_KIND_EXPIRING, health_resource(observation, resource),
+                      "The certificate that the check %s sees is valid only until %.19sZ.",
+                      real->expiring, clock_text(real->expiry, end));
+    else if (real->warned)
+        add(observation, judgement, HEALTH_KIND_EXPIRING,
+            "Its certificate was near its end, and no check has seen a new one.");
 }
 
 static void judge_results(const struct health_observation *observation, struct judgement *judgement)
@@ -146,6 +178,7 @@ void health_judge(const struct health_observation *observation, struct judgement
     switch (observation->topic) {
     case HEALTH_TOPIC_STATE:
         judge_state(observation, judgement);
+        judge_certificate(observation, judgement);
         break;
     case HEALTH_TOPIC_QUORUM:
         judge_quorum(observation, judgement);

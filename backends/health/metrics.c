@@ -63,6 +63,18 @@ static void set_latencies(double *row, const struct health_server *server)
     }
 }
 
+/* Return the first end of the certificates that a real server's checks have seen. */
+static double find_expiry(const struct health_server *server)
+{
+    int64_t first = 0;
+    for (size_t i = 0; i < server->check_count; i++) {
+        const int64_t end = probe_status(server->checks[i].subscriber.probe)->certificate_end;
+        if (end && (!first || end < first))
+            first = end;
+    }
+    return first ? metric_whole((uint64_t)first / HEALTH_SECOND) : METRIC_ABSENT;
+}
+
 static void add_reals(struct metric_table *table, const struct health_service *service)
 {
     for (size_t i = 0; i < service->server_count; i++) {
@@ -76,6 +88,7 @@ static void add_reals(struct metric_table *table, const struct health_service *s
         set_latencies(row + 1, server);
         if (server_is_out(server))
             row[3] = 1;
+        row[4] = find_expiry(server);
     }
 }
 
@@ -154,6 +167,8 @@ static const struct metric real_metrics[] = {
     {"check-p99-seconds", "seconds", METRIC_GAUGE, "The same of 99 in 100 runs.", false},
     {"taken-out", NULL, METRIC_GAUGE,
      "1 while the real server is drained or forced down; else absent.", false},
+    {"certificate-expiry-seconds", "seconds", METRIC_GAUGE,
+     "When its certificate ends, in seconds since 1970; absent without a verified check.", false},
     {0},
 };
 

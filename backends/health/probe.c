@@ -8,9 +8,10 @@
 #include <string.h>
 
 #include "backends/health/drops.h"
-#include "backends/health/io/tls_files.h"
+#include "backends/health/io/credentials.h"
 #include "backends/health/judge.h"
 #include "backends/health/probe_internal.h"
+#include "backends/health/tls_files.h"
 #include "backends/health/virtual_way.h"
 #include "base/clock.h"
 
@@ -54,6 +55,25 @@ static void note_result(struct health_probe *probe, const struct probe_result *r
         status->error = error;
     }
     uv_mutex_unlock(&engine->lock);
+}
+
+/* Keep the dates of a certificate that a run has seen. @return Whether readers see a change. */
+static bool note_certificate(struct health_probe *probe, const struct check_certificate *seen)
+{
+    const int64_t second = HEALTH_SECOND, latest = INT64_MAX / second;
+    struct probe_status *status = &probe->status;
+    if (seen->end <= 0 || !status->verifies)
+        return false;
+    const int64_t end = (seen->end < latest ? seen->end : latest) * second;
+    const bool expiring =
+        health_certificate_ends_soon(seen->begin, seen->end, clock_now() / second);
+    if (end == status->certificate_end && expiring == status->expiring)
+        return false;
+    uv_mutex_lock(&probe->settings->engine->lock);
+    status->certificate_end = end;
+    status->expiring = expiring;
+    uv_mutex_unlock(&probe->settings->engine->lock);
+    return true;
 }
 
 /* The time of the next run: the beat goes on, whatever this one took; what was missed is left. */
@@ -179,9 +199,11 @@ static void finish(struct health_probe *probe, struct probe_result result)
     probe->known_at = result.ending == CHECK_PASSED ? now : run->started;
     note_result(probe, &result, took - result.latency);
     tell_lack(run, &result);
-    if (result.ending == CHECK_PASSED || result.ending == CHECK_FAILED)
+    if (result.ending == CHECK_PASSED || result.ending == CHECK_FAILED) {
+        result.certificate_changed = note_certificate(probe, &run->job.certificate);
         LIST_FOREACH(one, &probe->subscribers, link)
             soon = one->noted(one, &result) || soon;
+    }
     probe->due = next_due(probe, now, soon);
     probe->decided |= result.ending == CHECK_PASSED || result.ending == CHECK_FAILED;
     if (probe->decided && result.ending != CHECK_UNABLE) /* an undecided run confirms the last */
@@ -263,6 +285,18 @@ bool probe_has_library(const struct checker *checker, char missing[CHECK_ERROR_S
     return !checker->library || library_open(checker->library, missing, CHECK_ERROR_SIZE);
 }
 
+void probe_move_to_child(struct health_probe *probe, const struct lyd_node *config)
+{
+    const struct probe_settings *settings = probe->settings;
+    struct check_job *job = &probe->run->job;
+    if (health_child_may_run(job, config) &&
+        health_child_add(settings->engine->child, &probe->child, settings->xml) &&
+        job->parameters) {
+        job->checker->free_parameters(job->parameters); /* it was to find faults in them */
+        job->parameters = NULL;
+    }
+}
+
 /* @param missing What the node still lacks, if this fails. */
 static bool parse_again(struct probe_run *run, char missing[CHECK_ERROR_SIZE])
 {
@@ -271,13 +305,14 @@ static bool parse_again(struct probe_run *run, char missing[CHECK_ERROR_SIZE])
     if (run->job.parameters)
         checker->free_parameters(run->job.parameters);
     run->job.parameters = NULL;
-    if (checker->parse(run->unparsed, &run->target, &run->job.parameters, &err) != DONE) {
+    if (credentials_parse(&run->job, run->unparsed, &run->target, &err) != DONE) {
         snprintf(missing, CHECK_ERROR_SIZE, "%s", error_message(&err));
         if (*missing && missing[strlen(missing) - 1] == '.') /* it becomes part of a sentence */
             missing[strlen(missing) - 1] = '\0';
         error_clear(&err);
         return false;
     }
+    probe_move_to_child(run->probe, run->unparsed);
     lyd_free_all(run->unparsed);
     run->unparsed = NULL;
     return true;
@@ -328,6 +363,29 @@ void probe_begin_run(struct health_probe *probe)
     probe->run = run;
 }
 
+static void set_time_out(struct health_probe *probe, uint64_t now)
+{
+    probe->timer.early = 0;
+    health_timer_set(probe->settings->engine->timers, &probe->timer,
+                     now + probe->settings->timing.timeout +
+                         (probe->child.number ? CHILD_PATIENCE : 0));
+}
+
+static void start_checker(struct check_job *job)
+{
+    struct health_probe *probe = probe_of(job);
+    if (probe->run->files) { /* The wait for the files does not count against the server. */
+        probe->run->started = uv_hrtime();
+        set_time_out(probe, probe->run->started);
+    }
+    if (!probe->child.number) {
+        job->checker->start(job);
+        return;
+    }
+    tls_files_send(probe->run->files, probe->child.child);
+    health_child_start(&probe->child, job, probe->settings->timing.interval, probe->settings->xml);
+}
+
 /* @param lost Whether the check's way to its virtual address is missing. */
 static void start(struct health_probe *probe, uint64_t now, bool lost)
 {
@@ -339,6 +397,7 @@ static void start(struct health_probe *probe, uint64_t now, bool lost)
     run->job.phase = "connecting";
     run->job.silence = CHECK_FAILED;
     run->job.unheard = run->job.refused = run->job.extended = false;
+    run->job.certificate = (struct check_certificate){0};
     if (lost) {
         check_end(&run->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", virtual_way_lack(run->way));
         return;
@@ -349,15 +408,8 @@ static void start(struct health_probe *probe, uint64_t now, bool lost)
         return;
     }
     memset(run->state, 0, run->job.checker->state);
-    probe->timer.early = 0;
-    health_timer_set(probe->settings->engine->timers, &probe->timer,
-                     now + probe->settings->timing.timeout +
-                         (probe->child.number ? CHILD_PATIENCE : 0));
-    if (probe->child.number)
-        health_child_start(&probe->child, &run->job, probe->settings->timing.interval,
-                           probe->settings->xml);
-    else
-        tls_files_start(run->files, &run->job);
+    set_time_out(probe, now);
+    tls_files_read(run->files, &run->job, start_checker);
 }
 
 static struct virtual_way *way_of(const struct health_probe *probe)
@@ -439,7 +491,7 @@ static void stop(struct health_probe *probe)
     health_timer_unset(engine->timers, &probe->timer);
     leave_queue(probe);
     if (probe->running) {
-        if (probe->child.number)
+        if (probe->child.running)
             health_child_cancel(&probe->child);
         else if (!tls_files_cancel(probe->run->files))
             probe->run->job.checker->cancel(&probe->run->job);

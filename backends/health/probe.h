@@ -43,6 +43,7 @@ struct probe_result {
     uint64_t latency;  /**< Nanoseconds. */
     const char *error; /**< The error message, or NULL. Borrowed for the call. */
     enum probe_silence silence;
+    bool certificate_changed; /**< The status has another `certificate_end` or `expiring`. */
 };
 
 /** A subscription to the results of a probe. The subscriber embeds this struct. */
@@ -66,6 +67,10 @@ struct probe_status {
     /** When `runs` and `failures` began to count, in nanoseconds since 1970 UTC. */
     int64_t counting_since;
     char *error; /**< The message of the last failure, or NULL. Owned. */
+    /** When the last certificate that a run saw ends, in nanoseconds since 1970 UTC, or 0. */
+    int64_t certificate_end;
+    bool verifies; /**< The check verifies its server's certificate. */
+    bool expiring; /**< The certificate was near its end, or past it, in that run. */
     /**
      * The uv_hrtime() after which the next result is long overdue. Valid while the probe has
      * subscribers. It needs no lock.

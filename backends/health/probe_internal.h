@@ -75,10 +75,13 @@ void probe_init(struct health_probe *probe);
 /** Give a probe a new `run`, which has no parameters. */
 void probe_begin_run(struct health_probe *probe);
 
+/** Have noria-checks run a probe whose configuration has been parsed, if it may run there. */
+void probe_move_to_child(struct health_probe *probe, const struct lyd_node *config);
+
 /** Whether a run holds parameters or anything else that the next run needs. */
 static inline bool probe_run_lasts(const struct probe_run *run)
 {
-    return run->job.parameters || run->unparsed || run->files || run->way;
+    return run->job.parameters || run->job.secrets || run->unparsed || run->files || run->way;
 }
 
 /** Return whether a checker's library is installed. If not, `missing` says what to install. */

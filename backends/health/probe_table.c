@@ -4,9 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/health/io/credentials.h"
-#include "backends/health/io/tls_files.h"
 #include "backends/health/probe_internal.h"
+#include "backends/health/tls_files.h"
 #include "backends/health/virtual_way.h"
 #include "base/text.h"
 
@@ -112,6 +113,7 @@ static void free_probe(struct health_probe *probe)
     if (run) {
         if (run->job.parameters)
             run->job.checker->free_parameters(run->job.parameters);
+        credentials_free(run->job.secrets);
         virtual_way_free(run->way);
         tls_files_free(run->files);
         lyd_free_all(run->unparsed);
@@ -143,8 +145,7 @@ static enum outcome need_library(const struct health_engine *engine, const struc
 static enum outcome parse(const struct health_engine *engine, struct probe_run *run,
                           const struct lyd_node *config, struct error *err)
 {
-    const enum outcome outcome =
-        run->job.checker->parse(config, &run->target, &run->job.parameters, err);
+    const enum outcome outcome = credentials_parse(&run->job, config, &run->target, err);
     if (outcome != REFUSED || engine->begun || !credentials_need_node(config) ||
         lyd_dup_single(config, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS,
                        &run->unparsed))
@@ -164,17 +165,15 @@ static enum outcome set_up(struct health_probe *probe, const struct probe_wish *
     probe_begin_run(probe);
     struct probe_run *run = probe->run;
     run->files = tls_files_new(wish->config);
+    probe->status.verifies = run->files && leaf_flag(wish->config, "verify");
     if (wish->checker->parse)
         outcome = parse(engine, run, wish->config, err);
     if (outcome == DONE && by_way(wish))
         outcome = virtual_way_new(engine, wish, &run->way, err);
     if (outcome != DONE)
         return outcome;
-    if (!run->unparsed && health_child_may_run(wish) &&
-        health_child_add(engine->child, &probe->child, wish->xml) && run->job.parameters) {
-        wish->checker->free_parameters(run->job.parameters); /* it was to find faults in them */
-        run->job.parameters = NULL;
-    }
+    if (!run->unparsed)
+        probe_move_to_child(probe, wish->config);
     if (!probe_run_lasts(run)) {
         free(run);
         probe->run = NULL;

@@ -219,6 +219,8 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     struct verdict_check verdict = check->verdict;
     if (!passed && check->log_failures && verdict.state != STEERING_DOWN)
         notice_failure(check, result);
+    if (result->certificate_changed)
+        publish_server_conditions(check->server);
     if (!passed && check->server->resumed) {
         check->server->resumed = false;
         publish_server_conditions(check->server);

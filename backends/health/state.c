@@ -5,6 +5,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
+#include "base/clock.h"
 
 /* The container health of a node, which configuration may have left out. */
 static struct lyd_node *health_of(struct lyd_node *node)
@@ -35,6 +36,7 @@ static void add_check(struct lyd_node *status, const struct health_check *check)
 {
     const struct probe_status *probe = probe_status(check->subscriber.probe);
     struct lyd_node *node = state_add_row(status, "check", check->name, NULL);
+    char end[CLOCK_TEXT_SIZE];
     if (check->number)
         state_add_number(node, "number", check->number);
     state_add(node, "state", health_state_name(check->verdict.state));
@@ -43,6 +45,8 @@ static void add_check(struct lyd_node *status, const struct health_check *check)
     state_add_time(node, "last-run", probe->last_run);
     add_latency(node, probe->latency);
     state_add(node, "last-error", probe->error);
+    if (probe->certificate_end) /* a date that does not move with this node's clock */
+        state_add(node, "certificate-expiry", clock_text(probe->certificate_end, end));
     state_add_time(node, "since", check->since);
     state_add_time(node, "discontinuity-time", probe->counting_since);
     state_add_number(node, "runs", probe->runs);

@@ -56,6 +56,24 @@ static const char *find_error(const struct health_server *server)
     return NULL;
 }
 
+static void observe_certificates(const struct health_server *server,
+                                 struct health_observation *observation)
+{
+    struct health_real_observation *real = &observation->real;
+    char resource[HEALTH_RESOURCE_SIZE];
+    for (size_t i = 0; i < server->check_count; i++) {
+        const struct probe_status *status = probe_status(server->checks[i].subscriber.probe);
+        if (status->verifies && !status->certificate_end)
+            real->warned = condition_has_alarm(server->service->engine->backend->agent,
+                                               &health_conditions.kinds[HEALTH_KIND_EXPIRING],
+                                               health_resource(observation, resource), NULL, NULL);
+        if (status->expiring && (!real->expiring || status->certificate_end < real->expiry)) {
+            real->expiring = server->checks[i].name;
+            real->expiry = status->certificate_end;
+        }
+    }
+}
+
 void publish_server_conditions(const struct health_server *server)
 {
     const struct health_engine *engine = server->service->engine;
@@ -67,6 +85,7 @@ void publish_server_conditions(const struct health_server *server)
     real->out = server_is_out(server);
     real->resumed = server->resumed;
     real->flapping = server->flap && server->flap->flapping;
+    observe_certificates(server, &observation);
     if (server->health == STEERING_DOWN) {
         real->untried = is_untried(server);
         real->inherited = server->since && !server->history;

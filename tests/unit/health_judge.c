@@ -93,12 +93,28 @@ static void orders_are_shown_and_are_no_faults(void **state)
     }
 }
 
+static void a_certificate_warns_for_14_days_or_a_sixth_of_a_short_life(void **state)
+{
+    const int64_t day = 86400, end = 1000 * day;
+    const struct {
+        int64_t life, warning;
+    } cases[] = {{90 * day, 14 * day}, {14 * day, 14 * day}, {12 * day, 2 * day}, {60, 10}};
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const int64_t begin = end - cases[i].life;
+        assert_false(health_certificate_ends_soon(begin, end, end - cases[i].warning - 1));
+        assert_true(health_certificate_ends_soon(begin, end, end - cases[i].warning));
+        assert_true(health_certificate_ends_soon(begin, end, end + day));
+    }
+    assert_false(health_certificate_ends_soon(INT64_MIN, INT64_MAX, end));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_fresh_result_that_is_up_is_well),
         cmocka_unit_test(real_servers_without_running_checks_are_counted),
         cmocka_unit_test(each_cause_of_a_lost_quorum_has_its_sentence),
+        cmocka_unit_test(a_certificate_warns_for_14_days_or_a_sixth_of_a_short_life),
         cmocka_unit_test(orders_are_shown_and_are_no_faults),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

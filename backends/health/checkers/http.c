@@ -4,26 +4,14 @@
 
 #include "backends/health/checkers/checkers.h"
 
-/* What follows an answer may be to ask for the next path. */
-static void answered(struct request *request, unsigned status, const char *fault);
-static void transferred(struct transfer *transfer, CURLcode result);
-
-static void ask(struct http *http)
+/* Return the request whose turn it is, or NULL if the run has ended. */
+static struct request *begin_request(struct http *http)
 {
     struct request *request = &http->requests[http->at];
-    const struct http_shared *shared = http->job->shared;
-    if (request->digest && EVP_DigestInit_ex(request->hash, request->digest, NULL) != 1) {
-        check_end(http->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "libcrypto does not make the digest");
-        return;
-    }
-    if (!request->transfer) {
-        http_plain_ask(request, answered);
-        return;
-    }
-    request->transfer->done = transferred;
-    request->transfer->arg = request;
-    if (!transfer_start(shared->transfers, request->transfer))
-        check_end(http->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "no memory for a transfer");
+    if (!request->digest || EVP_DigestInit_ex(request->hash, request->digest, NULL) == 1)
+        return request;
+    check_end(http->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "libcrypto does not make the digest");
+    return NULL;
 }
 
 static void end_failed(struct request *request, const char *fault)
@@ -37,15 +25,18 @@ static void end_failed(struct request *request, const char *fault)
         check_fail(job, "%s: %s", request->url, fault);
 }
 
-/* @param url That of the answer, after redirections. */
-static void judge(struct request *request, unsigned status, const char *url)
+/*
+ * @param url That of the answer, after redirections.
+ * @return The next request, or NULL if the run has ended.
+ */
+static struct request *judge(struct request *request, unsigned status, const char *url)
 {
     struct http *http = request->http;
     bool expected = status_ranges_hold(&request->statuses, status);
     const char *fault = expected ? http_body_fault(request) : NULL;
     if (request->no_memory) {
         end_failed(request, NULL);
-        return;
+        return NULL;
     }
     http_forget_body(request);
     if (!expected)
@@ -53,84 +44,106 @@ static void judge(struct request *request, unsigned status, const char *url)
     else if (fault)
         check_fail(http->job, "%s: %s", url, fault);
     else if (++http->at < http->count)
-        ask(http);
+        return begin_request(http);
     else
         check_pass(http->job);
+    return NULL;
 }
 
 static void answered(struct request *request, unsigned status, const char *fault)
 {
     if (fault || request->no_memory)
         end_failed(request, fault);
-    else
-        judge(request, status, request->url);
+    else if ((request = judge(request, status, request->url)))
+        http_plain_ask(request, answered);
 }
 
-static void transferred(struct transfer *transfer, CURLcode result)
+/* @return As judge(). */
+static struct request *ask_by_libcurl(struct request *request)
 {
-    struct request *request = transfer->arg;
+    struct check_job *job = request->http->job;
+    struct request *next = NULL;
+    struct transfer transfer;
     const char *url = NULL;
     long status = 0;
-    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
-    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_EFFECTIVE_URL, &url);
+    const CURLcode result = transfer_run(&transfer, request->options, job->target);
+    libcurl.curl_easy_getinfo(transfer.easy, CURLINFO_RESPONSE_CODE, &status);
+    libcurl.curl_easy_getinfo(transfer.easy, CURLINFO_EFFECTIVE_URL, &url);
     if (result == CURLE_OK || (result == CURLE_WRITE_ERROR && request->cut)) {
-        judge(request, (unsigned)status, url);
+        next = judge(request, (unsigned)status, url);
     } else if (request->no_memory) {
         end_failed(request, NULL);
     } else {
         http_forget_body(request);
-        transfer_end_check(request->http->job, transfer, result);
+        transfer_end_check(job, &transfer, result);
     }
+    transfer_close(&transfer);
+    return next;
 }
 
-static void http_start(struct check_job *job)
+static struct request *begin_run(struct check_job *job)
 {
     struct http *http = job->parameters;
     http->job = job;
     http->at = 0;
-    ask(http);
+    return begin_request(http);
+}
+
+static void talk(struct check_job *job)
+{
+    for (struct request *request = begin_run(job); request;)
+        request = ask_by_libcurl(request);
+}
+
+static void http_start(struct check_job *job)
+{
+    const struct http *http = job->parameters;
+    struct request *request;
+    if (http->blocking)
+        blocking_start(job);
+    else if ((request = begin_run(job)))
+        http_plain_ask(request, answered);
 }
 
 static void http_cancel(struct check_job *job)
 {
-    struct http *http = job->parameters;
-    const struct http_shared *shared = job->shared;
-    struct request *request = &http->requests[http->at];
-    if (request->transfer) {
-        job->phase = transfer_phase(request->transfer);
-        transfer_cancel(shared->transfers, request->transfer);
-    } else {
-        http_plain_cancel(request);
+    const struct http *http = job->parameters;
+    if (http->blocking) {
+        blocking_cancel(job);
+        return;
     }
-    http_forget_body(request);
+    http_plain_cancel(&http->requests[http->at]);
+    http_forget_body(&http->requests[http->at]);
 }
 
 static void *http_begin(struct health_poller *poller, uv_loop_t *loop)
 {
-    struct http_shared *shared = xmalloc(sizeof(*shared));
-    shared->connections = connections_new(poller);
-    shared->transfers = transfers_begin(poller, loop);
-    return shared;
+    return connections_new(poller);
 }
 
-static void http_end(void *arg)
+static void http_end(void *connections)
 {
-    struct http_shared *shared = arg;
-    transfers_end(shared->transfers);
-    connections_free(shared->connections);
-    free(shared);
+    connections_free(connections);
 }
 
-static enum outcome parse_http(const struct lyd_node *config, struct check_target *target,
-                               void **parameters, struct error *err)
+static enum outcome parse(const struct lyd_node *config, struct check_target *target,
+                          void **parameters, struct error *err)
 {
-    return http_parse(config, target, false, parameters, err);
+    struct http *http = *parameters = xcalloc(1, sizeof(*http));
+    const enum outcome outcome = http_parse(http, config, target, err);
+    if (outcome == DONE && http->requests->options)
+        http->blocking =
+            blocking_new(talk, http_free, http->secure ? tls_settings_new(config, true) : NULL);
+    return outcome;
 }
 
-static enum outcome parse_https(const struct lyd_node *config, struct check_target *target,
-                                void **parameters, struct error *err)
+static void free_parameters(void *parameters)
 {
-    return http_parse(config, target, true, parameters, err);
+    const struct http *http = parameters;
+    if (http->blocking)
+        blocking_free(parameters);
+    else
+        http_free(parameters);
 }
 
 const struct checker http_checker = {
@@ -138,18 +151,16 @@ const struct checker http_checker = {
     .state = sizeof(struct http_run),
     .begin = http_begin,
     .end = http_end,
-    .parse = parse_http,
-    .free_parameters = http_free,
+    .parse = parse,
+    .free_parameters = free_parameters,
     .start = http_start,
     .cancel = http_cancel,
 };
 
 const struct checker https_checker = {
     .name = "https",
-    .begin = http_begin,
-    .end = http_end,
-    .parse = parse_https,
-    .free_parameters = http_free,
-    .start = http_start,
-    .cancel = http_cancel,
+    .parse = parse,
+    .free_parameters = free_parameters,
+    .start = blocking_start,
+    .cancel = blocking_cancel,
 };

@@ -9,13 +9,15 @@
  *     transfers.c     makes all other requests with libcurl
  *     http_answer.c   parses responses for http_plain.c
  *
- * Most checks are plain requests, which cost a quarter of a libcurl transfer. Core thread.
+ * Most checks are plain requests, which cost a quarter of a libcurl transfer. They run on the
+ * event loop, and the others on a thread (blocking.h).
  */
 #ifndef NORIA_HEALTH_HTTP_H
 #define NORIA_HEALTH_HTTP_H
 
 #include <openssl/evp.h>
 
+#include "backends/health/io/blocking.h"
 #include "backends/health/io/connection.h"
 #include "backends/health/io/pattern.h"
 #include "backends/health/io/transfers.h"
@@ -25,10 +27,10 @@
 /** The request for one path, and what is expected of the response. */
 struct request {
     struct http *http;
-    char *url;                 /**< Used in messages. */
-    char *text;                /**< The request text if http_plain.c sends it, otherwise NULL. */
-    size_t text_size;          /**< Excludes the terminating NUL. */
-    struct transfer *transfer; /**< The libcurl transfer, or NULL for a plain request. */
+    char *url;        /**< Used in messages. */
+    char *text;       /**< The request text if http_plain.c sends it, otherwise NULL. */
+    size_t text_size; /**< Excludes the terminating NUL. */
+    CURL *options;    /**< For the libcurl transfer, or NULL for a plain request. */
     struct curl_slist *connect_to, *headers; /**< Options of the libcurl transfer. */
     struct status_ranges statuses;
     struct pattern *regex;
@@ -46,17 +48,12 @@ struct request {
 
 /** One configured HTTP or HTTPS check. */
 struct http {
-    struct check_job *job; /**< Set while the check runs. */
+    struct blocking *blocking; /**< The first field. NULL if the requests are plain. */
+    struct check_job *job;     /**< Set while the check runs. */
     bool secure, to_head;
     uint32_t max_body;
     size_t count, at;
     struct request *requests;
-};
-
-/** The resources that all HTTP checks share. */
-struct http_shared {
-    struct transfers *transfers;
-    struct connections *connections;
 };
 
 /**
@@ -73,11 +70,14 @@ struct http_run {
     http_answered *answered;
 };
 
-/** Implements checker.parse() for HTTP and HTTPS. */
-enum outcome http_parse(const struct lyd_node *config, struct check_target *target, bool secure,
-                        void **parameters, struct error *err);
+/**
+ * Read the requests of a check. Either all of them have a `text`, or all have `options`.
+ * @param http Zeroed memory, for http_free() even after a failure.
+ */
+enum outcome http_parse(struct http *http, const struct lyd_node *config,
+                        const struct check_target *target, struct error *err);
 
-/** Implements checker.free_parameters(). */
+/** Free a struct http, except for its `blocking`. */
 void http_free(void *parameters);
 
 /** Consume a chunk of a response body. Return less than `size` if no more data is wanted. */

@@ -104,10 +104,9 @@ static void goes_on(struct check_job *job, uint32_t events)
 void http_plain_ask(struct request *request, http_answered *answered)
 {
     struct check_job *job = request->http->job;
-    const struct http_shared *shared = job->shared;
     struct http_run *run = job->state;
     *run = (struct http_run){.answer = {.to_head = request->http->to_head}, .answered = answered};
-    connection_open(shared->connections, job, goes_on);
+    connection_open(job->shared, job, goes_on);
 }
 
 void http_plain_cancel(struct request *request)

@@ -1,6 +1,6 @@
 /*
  * What is configured of HTTP: requests. Each path that is not plain has a handle of libcurl of its
- * own, whose options are set once; a run adds it to the transfers, and takes it out again.
+ * own, whose options are set once; a run works with a copy.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -10,7 +10,6 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/http.h"
-#include "backends/health/io/credentials.h"
 #include "base/ip_address.h"
 #include "base/string_match.h"
 #include "base/text.h"
@@ -222,7 +221,7 @@ static void set_method(CURL *easy, const char *method)
         libcurl.curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
 }
 
-static void set_options(CURL *easy, const struct http *http, const struct lyd_node *config)
+static void set_options(CURL *easy, const struct lyd_node *config)
 {
     set_version(easy, leaf_value_or(config, "version", "1.1"));
     set_method(easy, leaf_value_or(config, "method", "GET"));
@@ -235,13 +234,8 @@ static void set_options(CURL *easy, const struct http *http, const struct lyd_no
                              (long)leaf_number(config, "low-speed-limit"));
     libcurl.curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME,
                              (long)leaf_number(config, "low-speed-time"));
-    if (http->secure) {
-        credentials_set_tls(easy, config);
-        return;
-    }
-    /* A redirection may lead to HTTPS. */
-    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
-    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+    /* A redirection gets a new connection, so that the time-out knows the socket in use. */
+    libcurl.curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 }
 
 static void add_header(struct request *request, const char *name, const char *value)
@@ -259,7 +253,7 @@ static void set_headers(struct request *request, const struct place *place,
     for (const struct lyd_node *leaf = lyd_child(config); leaf; leaf = leaf->next)
         if (header_of(leaf, line))
             add_header(request, line, "");
-    libcurl.curl_easy_setopt(request->transfer->easy, CURLOPT_HTTPHEADER, request->headers);
+    libcurl.curl_easy_setopt(request->options, CURLOPT_HTTPHEADER, request->headers);
 }
 
 /* The connection goes to the target, whatever the name. */
@@ -269,7 +263,7 @@ static void set_connection(struct request *request, const struct place *place)
     AUTO_FREE char *elsewhere = xformat("::%s:", place->address);
     request->connect_to = allocated(libcurl.curl_slist_append(NULL, to));
     allocated(libcurl.curl_slist_append(request->connect_to, elsewhere));
-    libcurl.curl_easy_setopt(request->transfer->easy, CURLOPT_CONNECT_TO, request->connect_to);
+    libcurl.curl_easy_setopt(request->options, CURLOPT_CONNECT_TO, request->connect_to);
 }
 
 static size_t take_body(char *data, size_t size, size_t count, void *request)
@@ -278,23 +272,21 @@ static size_t take_body(char *data, size_t size, size_t count, void *request)
 }
 
 static enum outcome set_transfer(struct request *request, const struct place *place,
-                                 const struct check_target *target, const struct lyd_node *config,
-                                 struct error *err)
+                                 const struct lyd_node *config, struct error *err)
 {
-    request->transfer = xcalloc(1, sizeof(*request->transfer));
-    if (transfer_prepare(request->transfer, err) != DONE)
-        return FAILED;
-    CURL *easy = request->transfer->easy;
-    request->transfer->target = target;
+    const enum outcome outcome = transfer_make_options(config, &request->options, err);
+    if (outcome != DONE)
+        return outcome;
+    CURL *easy = request->options;
     libcurl.curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_body);
     libcurl.curl_easy_setopt(easy, CURLOPT_WRITEDATA, request);
-    set_options(easy, request->http, config);
+    set_options(easy, config);
     libcurl.curl_easy_setopt(easy, CURLOPT_URL, request->url);
     if (place->target)
         libcurl.curl_easy_setopt(easy, CURLOPT_REQUEST_TARGET, place->target);
     set_connection(request, place);
     set_headers(request, place, config);
-    return credentials_set_login(easy, config, err);
+    return DONE;
 }
 
 /* What is expected. */
@@ -329,28 +321,24 @@ static enum outcome set_expected(struct request *request, const struct lyd_node 
 /* @param url The list's instance, or NULL where there is none. */
 static enum outcome set_request(struct request *request, const struct check_target *target,
                                 const struct lyd_node *config, const struct lyd_node *url,
-                                struct error *err)
+                                bool plain, struct error *err)
 {
     struct place place = {0};
-    enum outcome outcome = DONE;
     find_place(&place, target, config, url);
     set_url(request, &place, config);
-    if (is_plain(request->http, config))
-        outcome = set_text(request, &place, config, err);
-    if (outcome == DONE && !request->text)
-        outcome = set_transfer(request, &place, target, config, err);
+    const enum outcome outcome =
+        plain ? set_text(request, &place, config, err) : set_transfer(request, &place, config, err);
     free(place.own);
     return outcome == DONE ? set_expected(request, url, err) : outcome;
 }
 
 static void free_request(struct request *request)
 {
-    if (request->transfer && request->transfer->easy) {
-        libcurl.curl_easy_cleanup(request->transfer->easy);
+    if (request->options) {
+        libcurl.curl_easy_cleanup(request->options);
         libcurl.curl_slist_free_all(request->connect_to);
         libcurl.curl_slist_free_all(request->headers);
     }
-    free(request->transfer);
     if (request->text)
         explicit_bzero(request->text, request->text_size); /* a header may be a secret */
     free(request->text);
@@ -370,21 +358,32 @@ void http_free(void *parameters)
     free(http);
 }
 
-enum outcome http_parse(const struct lyd_node *config, struct check_target *target, bool secure,
-                        void **parameters, struct error *err)
+static enum outcome set_requests(struct http *http, const struct lyd_node *config,
+                                 const struct check_target *target, bool plain, struct error *err)
 {
     const struct lyd_node *url = child_node(config, "url");
     enum outcome outcome = DONE;
-    struct http *http = *parameters = xcalloc(1, sizeof(*http));
-    http->count = url ? lookup_count(config, "url") : 1;
-    http->requests = xcalloc(http->count, sizeof(*http->requests));
-    http->secure = secure;
-    http->to_head = leaf_is(config, "method", "HEAD");
-    http->max_body = (uint32_t)leaf_number(config, "max-body");
     for (size_t i = 0; i < http->count && outcome == DONE; i++) {
-        http->requests[i].http = http;
-        outcome = set_request(&http->requests[i], target, config, url, err);
+        free_request(&http->requests[i]);
+        http->requests[i] = (struct request){.http = http};
+        outcome = set_request(&http->requests[i], target, config, url, plain, err);
         url = url ? next_of_name(url) : NULL;
     }
+    return outcome;
+}
+
+enum outcome http_parse(struct http *http, const struct lyd_node *config,
+                        const struct check_target *target, struct error *err)
+{
+    http->count = child_node(config, "url") ? lookup_count(config, "url") : 1;
+    http->requests = xcalloc(http->count, sizeof(*http->requests));
+    http->secure = !strcmp(LYD_NAME(config), "https");
+    http->to_head = leaf_is(config, "method", "HEAD");
+    http->max_body = (uint32_t)leaf_number(config, "max-body");
+    const bool plain = is_plain(http, config);
+    const enum outcome outcome = set_requests(http, config, target, plain, err);
+    for (size_t i = 0; plain && outcome == DONE && i < http->count; i++)
+        if (!http->requests[i].text)
+            return set_requests(http, config, target, false, err);
     return outcome;
 }

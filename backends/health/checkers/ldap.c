@@ -29,8 +29,8 @@
 enum stage { CONNECT, STARTTLS, LOGIN, SEARCH, SECURE };
 
 struct ldap {
-    struct tls_settings *tls; /* NULL: none is spoken */
-    bool starttls;            /* it is begun by StartTLS, not with the first octet */
+    struct tls_client *tls; /* NULL: none is spoken */
+    bool starttls;          /* it is begun by StartTLS, not with the first octet */
     unsigned char *requests[SECURE];
     size_t sizes[SECURE];
     struct pattern *expect;
@@ -50,7 +50,11 @@ struct ldap_run {
 
 static void close_run(struct check_job *job)
 {
+    static const unsigned char unbind[] = {0x30,       5,    0x02, 1,
+                                           SEARCH + 1, 0x42, 0}; /* RFC 4511, 4.3 */
     struct ldap_run *run = job->state;
+    if (run->stage == LOGIN || run->stage == SEARCH)
+        stream_send_farewell(&run->stream, unbind, sizeof(unbind));
     stream_close(&run->stream, job);
     free(run->answer);
     free(run->found);
@@ -137,9 +141,9 @@ static bool take_entry(struct check_job *job, const struct ldap_message *message
     }
     run->entries++;
     run->found_size += size < room ? size : room;
-    if (ldap->expect && size < room)
+    if (ldap->expect ? size < room : run->total < FOUND_MAX)
         return true;
-    end_found(job); /* the first one is enough, or there is no room for more */
+    end_found(job); /* the rest is not worth the wait */
     return false;
 }
 
@@ -296,7 +300,7 @@ static void ldap_free(void *parameters)
             explicit_bzero(ldap->requests[i], ldap->sizes[i]); /* there is a password in one */
         free(ldap->requests[i]);
     }
-    tls_settings_free(ldap->tls);
+    tls_client_free(ldap->tls);
     pattern_free(ldap->expect);
     free(ldap);
 }
@@ -347,7 +351,7 @@ static enum outcome parse_tls(struct ldap *ldap, const struct lyd_node *config,
     ldap->starttls = !strcmp(tls, "starttls");
     if (!strcmp(tls, "none"))
         return DONE;
-    ldap->tls = tls_settings_new(config, target);
+    ldap->tls = tls_client_new(config, target);
     if (!ldap_request_starttls(&request, STARTTLS))
         return fail_memory(err);
     keep(ldap, STARTTLS, &request);

@@ -65,7 +65,7 @@ static enum outcome nntp_parse(const struct lyd_node *config, struct check_targe
         outcome = check_refuse(config, "password", err, "The password must be one line.");
     dialogue->tls_first = leaf_is(config, "tls", "implicit");
     if (!leaf_is(config, "tls", "none"))
-        dialogue->tls = tls_settings_new(config, target);
+        dialogue->tls = tls_client_new(config, target);
     if (outcome == DONE)
         add_steps(dialogue, config, password);
     explicit_bzero(password, sizeof(password));

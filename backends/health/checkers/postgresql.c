@@ -1,17 +1,19 @@
 /*
- * PostgreSQL: a login by libpq, which never blocks, and a query.
+ * PostgreSQL: a login by libpq, and a query. The dialogue runs on a thread. It still uses the
+ * calls that return for each wait, to learn the socket and to limit what the server sends.
  */
 #include <errno.h>
 #include <libpq-fe.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 
 #include "agent/datastore/entry.h"
 #include "backends/health/checkers/checkers.h"
 #include "backends/health/checkers/sql_login.h"
-#include "backends/health/io/poller.h"
 #include "backends/health/io/received.h"
 #include "base/ip_address.h"
 #include "base/library.h"
@@ -25,10 +27,9 @@
     X(libpq, PQsocket)                                                                             \
     X(libpq, PQerrorMessage)                                                                       \
     X(libpq, PQsetNoticeReceiver)                                                                  \
-    X(libpq, PQsetnonblocking)                                                                     \
+    X(libpq, PQsslStruct)                                                                          \
     X(libpq, PQsendQuery)                                                                          \
     X(libpq, PQsetSingleRowMode)                                                                   \
-    X(libpq, PQflush)                                                                              \
     X(libpq, PQconsumeInput)                                                                       \
     X(libpq, PQisBusy)                                                                             \
     X(libpq, PQgetResult)                                                                          \
@@ -45,31 +46,14 @@ static const struct library_function functions[] = {LIBPQ_FUNCTIONS(LIBRARY_FUNC
 static struct library library = {
     .file = "libpq.so.5", .package = NORIA_PACKAGE_LIBPQ, .functions = functions};
 
-/* A file that libpq would look for in the home folder is looked for here, where none can be. */
-#define NO_FILE "/dev/null/none"
-#define SETTINGS 20
-
-/* libpq keeps a message in memory until it is whole, however long the server says it is. */
-#define RECEIVED_MAX_MIB 16
-
-struct postgresql {
-    struct sql_login login;
-    char address[INET6_ADDRSTRLEN], port[8];
-    const char *names[SETTINGS], *values[SETTINGS]; /* ended by NULL */
-};
-
-struct postgresql_run {
-    struct health_watch watch;
-    PGconn *connection;
-    bool connected;
-};
-
-static void close_run(struct check_job *job)
+static bool has_too_much(const PGconn *connection)
 {
-    struct postgresql_run *run = job->state;
-    health_watch_stop(job->poller, &run->watch);
-    libpq.PQfinish(run->connection); /* closes the descriptor */
-    run->connection = NULL;
+    return health_bytes_received(libpq.PQsocket(connection)) > SQL_RECEIVED_MAX_MIB << 20;
+}
+
+static bool wait_for_server(const PGconn *connection, short events)
+{
+    return blocking_wait(events) && !has_too_much(connection);
 }
 
 /* What libpq says of connect(2) is the text of an errno, and no more. @return 0 if it is none. */
@@ -82,201 +66,160 @@ static int errno_of(const char *text)
 }
 
 /* Its messages begin with the address, which is known, and end with a new line. */
-static void end_with_its_error(struct check_job *job)
+static void end_with_its_error(struct check_job *job, const PGconn *connection)
 {
-    const struct postgresql_run *run = job->state;
     char error[CHECK_ERROR_SIZE];
-    const char *message = libpq.PQerrorMessage(run->connection),
-               *begin = strstr(message, " failed: ");
+    const char *message = libpq.PQerrorMessage(connection), *begin = strstr(message, " failed: ");
     bool ours = strstr(message, "could not create socket") || strstr(message, "out of memory");
     snprintf(error, sizeof(error), "%s", begin ? begin + strlen(" failed: ") : message);
     error[strcspn(error, "\n")] = '\0';
-    close_run(job);
     int network = errno_of(error);
-    if (network)
+    if (has_too_much(connection))
+        check_fail(job, "the server's answer is longer than %d MiB", SQL_RECEIVED_MAX_MIB);
+    else if (network)
         check_end_network(job, "connect", network);
     else
         check_end(job, ours ? CHECK_UNABLE : CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", error);
 }
 
-static void go_on(struct check_job *job);
-
-static void ready(struct health_watch *watch, uint32_t events)
+/* Wait for the next result. @return Its status; PGRES_FATAL_ERROR also if there is none. */
+static ExecStatusType read_result(PGconn *connection)
 {
-    go_on(watch->arg);
-}
-
-/* libpq may have closed the descriptor and opened another one, so it is watched anew each time. */
-static void wait_for(struct check_job *job, uint32_t events)
-{
-    struct postgresql_run *run = job->state;
-    run->watch =
-        (struct health_watch){.fd = libpq.PQsocket(run->connection), .ready = ready, .arg = job};
-    int error = health_watch_start(job->poller, &run->watch, events);
-    if (!error)
-        return;
-    run->watch.fd = -1;
-    check_abort_errno(job, "poll", error);
-}
-
-/* Look at the first result: one row is enough, and what follows is not read. */
-static void judge(struct check_job *job)
-{
-    struct postgresql_run *run = job->state;
-    PGresult *result = libpq.PQgetResult(run->connection);
-    ExecStatusType status = libpq.PQresultStatus(result);
+    while (libpq.PQisBusy(connection))
+        if (!wait_for_server(connection, POLLIN) || !libpq.PQconsumeInput(connection))
+            return PGRES_FATAL_ERROR;
+    PGresult *result = libpq.PQgetResult(connection);
+    const ExecStatusType status = libpq.PQresultStatus(result);
     libpq.PQclear(result);
-    if (status == PGRES_SINGLE_TUPLE) {
-        close_run(job);
+    return status;
+}
+
+static void run_query(struct check_job *job, PGconn *connection, const char *query)
+{
+    blocking_set_phase("waiting for the query's answer");
+    const bool sent = libpq.PQsendQuery(connection, query) && libpq.PQsetSingleRowMode(connection);
+    const ExecStatusType status = sent ? read_result(connection) : PGRES_FATAL_ERROR;
+    if (status == PGRES_SINGLE_TUPLE)
         check_pass(job);
-    } else if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK) {
-        check_abort(job, "the query gives no row");
-    } else {
-        end_with_its_error(job);
-    }
-}
-
-static void query(struct check_job *job)
-{
-    struct postgresql_run *run = job->state;
-    int left = libpq.PQflush(run->connection);
-    if (left < 0 || (!left && !libpq.PQconsumeInput(run->connection)))
-        end_with_its_error(job);
-    else if (left)
-        wait_for(job, EPOLLIN | EPOLLOUT);
-    else if (libpq.PQisBusy(run->connection))
-        wait_for(job, EPOLLIN);
+    else if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK)
+        check_fail(job, "the query gives no row");
     else
-        judge(job);
+        end_with_its_error(job, connection);
+    for (int i = 0; i < SQL_ROWS_MAX && read_result(connection) != PGRES_FATAL_ERROR; i++)
+        continue;
 }
 
-static void begin_query(struct check_job *job)
+/* libpq compares the name only if it has read the authorities itself. */
+static bool is_verified(PGconn *connection, const char *host)
 {
-    const struct postgresql *postgresql = job->parameters;
-    struct postgresql_run *run = job->state;
-    run->connected = true;
-    job->phase = "waiting for the query's answer";
-    if (!postgresql->login.query) {
-        close_run(job);
-        check_pass(job);
-    } else if (libpq.PQsetnonblocking(run->connection, 1) ||
-               !libpq.PQsendQuery(run->connection, postgresql->login.query) ||
-               !libpq.PQsetSingleRowMode(run->connection)) {
-        end_with_its_error(job);
-    } else {
-        query(job);
+    const SSL *ssl = libpq.PQsslStruct(connection, "OpenSSL");
+    X509 *certificate = ssl ? SSL_get0_peer_certificate(ssl) : NULL;
+    return certificate && SSL_get_verify_result(ssl) == X509_V_OK &&
+           (X509_check_ip_asc(certificate, host, 0) == 1 ||
+            X509_check_host(certificate, host, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) == 1);
+}
+
+/* @return Whether the login has succeeded; if not, the run has ended. */
+static bool log_in(struct check_job *job, PGconn *connection, const char *host)
+{
+    const struct sql_login *login = job->parameters;
+    PostgresPollingStatusType status = PGRES_POLLING_WRITING;
+    blocking_set_phase("logging in");
+    if (!blocking_set_socket(libpq.PQsocket(connection))) {
+        check_end_errno(job, "socket", errno);
+        return false;
     }
-}
-
-static void go_on(struct check_job *job)
-{
-    struct postgresql_run *run = job->state;
-    health_watch_stop(job->poller, &run->watch);
-    run->watch.fd = -1;
-    if (health_bytes_received(libpq.PQsocket(run->connection)) > RECEIVED_MAX_MIB << 20) {
-        check_abort(job, "the server's answer is longer than %d MiB", RECEIVED_MAX_MIB);
-        return;
+    while (status != PGRES_POLLING_OK) {
+        if (libpq.PQstatus(connection) == CONNECTION_BAD ||
+            !wait_for_server(connection, status == PGRES_POLLING_READING ? POLLIN : POLLOUT)) {
+            end_with_its_error(job, connection);
+            return false;
+        }
+        const bool securing = libpq.PQstatus(connection) == CONNECTION_SSL_STARTUP;
+        status = libpq.PQconnectPoll(connection);
+        /* After the handshake, libpq returns before it sends the user's name. */
+        const bool secured = securing && libpq.PQstatus(connection) == CONNECTION_MADE;
+        if (login->verify && (secured || status == PGRES_POLLING_OK) &&
+            !is_verified(connection, host)) {
+            check_fail(job, "the server's certificate does not match host name \"%s\"", host);
+            return false;
+        }
     }
-    if (run->connected) {
-        query(job);
-        return;
-    }
-    PostgresPollingStatusType status = libpq.PQconnectPoll(run->connection);
-    if (libpq.PQstatus(run->connection) != CONNECTION_STARTED)
-        job->phase = "logging in";
-    if (status == PGRES_POLLING_OK)
-        begin_query(job);
-    else if (status == PGRES_POLLING_READING)
-        wait_for(job, EPOLLIN);
-    else if (status == PGRES_POLLING_WRITING)
-        wait_for(job, EPOLLOUT);
-    else
-        end_with_its_error(job);
+    return true;
 }
 
-static void ignore(void *arg, const PGresult *result)
+/*
+ * All that libpq could otherwise take from the environment or the home folder is said. The
+ * certificates come from tls_settings.h.
+ */
+static PGconn *start_connection(const struct check_job *job, const char *address, const char *host)
 {
-}
-
-static void postgresql_start(struct check_job *job)
-{
-    const struct postgresql *postgresql = job->parameters;
-    struct postgresql_run *run = job->state;
-    run->watch.fd = -1;
-    run->connection = libpq.PQconnectStartParams(postgresql->names, postgresql->values, 0);
-    if (!run->connection) {
-        check_end_errno(job, "connect", ENOMEM);
-    } else if (libpq.PQstatus(run->connection) == CONNECTION_BAD) {
-        end_with_its_error(job);
-    } else {
-        libpq.PQsetNoticeReceiver(run->connection, ignore, NULL);
-        wait_for(job, EPOLLOUT);
-    }
-}
-
-static void postgresql_free(void *parameters)
-{
-    struct postgresql *postgresql = parameters;
-    sql_login_clear(&postgresql->login);
-    free(postgresql);
-}
-
-/* All that libpq could otherwise take from the environment or the home folder is said. */
-static void fill_settings(struct postgresql *postgresql)
-{
-    const struct sql_login *login = &postgresql->login;
-    const char *mode = !login->tls ? "disable" : login->verify ? "verify-full" : "require";
-    const char *authorities = login->ca_file ? login->ca_file : SQL_SYSTEM_AUTHORITIES;
+    const struct sql_login *login = job->parameters;
+    char port[8];
+    snprintf(port, sizeof(port), "%u", socket_address_port(&job->target->address));
     const struct {
         const char *name, *value;
     } settings[] = {
-        {"hostaddr", postgresql->address},
-        {"host", login->server_name ? login->server_name : postgresql->address},
-        {"port", postgresql->port},
+        {"hostaddr", address},
+        {"host", host},
+        {"port", port},
         {"user", login->username},
         {"password", login->password},
-        {"passfile", NO_FILE},
+        {"passfile", TLS_NO_FILE},
         {"dbname", login->database ? login->database : login->username},
         {"application_name", "noria"},
         {"client_encoding", "UTF8"},
         {"options", ""},
         {"gssencmode", "disable"},
         {"target_session_attrs", "any"},
-        {"sslmode", mode},
-        {"sslrootcert", login->verify ? authorities : NO_FILE},
-        {"sslcert", login->certificate_file ? login->certificate_file : NO_FILE},
-        {"sslkey", login->key_file ? login->key_file : NO_FILE},
-        {"sslcrl", NO_FILE},
+        {"sslmode", login->tls ? "require" : "disable"},
+        {"sslrootcert", TLS_NO_FILE},
+        {"sslcert", TLS_NO_FILE},
+        {"sslkey", TLS_NO_FILE},
+        {"sslcrl", TLS_NO_FILE},
     };
-    _Static_assert(COUNT(settings) < SETTINGS, "there is room");
+    const char *names[COUNT(settings) + 1] = {NULL}, *values[COUNT(settings) + 1] = {NULL};
     for (size_t i = 0; i < COUNT(settings); i++) {
-        postgresql->names[i] = settings[i].name;
-        postgresql->values[i] = settings[i].value;
+        names[i] = settings[i].name;
+        values[i] = settings[i].value;
     }
+    return allocated(libpq.PQconnectStartParams(names, values, 0));
+}
+
+static void ignore(void *arg, const PGresult *result)
+{
+}
+
+static void talk(struct check_job *job)
+{
+    const struct sql_login *login = job->parameters;
+    char address[INET6_ADDRSTRLEN];
+    check_address_text(&job->target->address, address);
+    const char *host = login->server_name ? login->server_name : address;
+    PGconn *connection = start_connection(job, address, host);
+    libpq.PQsetNoticeReceiver(connection, ignore, NULL);
+    if (log_in(job, connection, host)) {
+        if (login->query)
+            run_query(job, connection, login->query);
+        else
+            check_pass(job);
+    }
+    libpq.PQfinish(connection);
 }
 
 static enum outcome postgresql_parse(const struct lyd_node *config, struct check_target *target,
                                      void **parameters, struct error *err)
 {
-    struct postgresql *postgresql = *parameters = xcalloc(1, sizeof(*postgresql));
-    check_address_text(&target->address, postgresql->address);
-    snprintf(postgresql->port, sizeof(postgresql->port), "%u",
-             socket_address_port(&target->address));
-    enum outcome outcome = check_refuse_source(config, target, false, err);
-    if (outcome == DONE)
-        outcome = sql_login_read(&postgresql->login, config, err);
-    if (outcome == DONE)
-        fill_settings(postgresql);
-    return outcome;
+    const enum outcome outcome = check_refuse_source(config, target, false, err);
+    return outcome == DONE ? sql_login_parse(config, talk, parameters, err) : outcome;
 }
 
 const struct checker postgresql_checker = {
     .name = "postgresql",
     .straight = true,
     .library = &library,
-    .state = sizeof(struct postgresql_run),
     .parse = postgresql_parse,
-    .free_parameters = postgresql_free,
-    .start = postgresql_start,
-    .cancel = close_run,
+    .free_parameters = blocking_free,
+    .start = blocking_start,
+    .cancel = blocking_cancel,
 };

@@ -8,8 +8,7 @@
 #include "agent/datastore/entry.h"
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
-#include "backends/health/io/credentials.h"
-#include "backends/health/io/resend.h"
+#include "backends/health/io/blocking.h"
 #include "backends/health/io/transfers.h"
 #include "base/ip_address.h"
 
@@ -28,63 +27,31 @@ static const struct protocol protocols[] = {
     {"pop3", "pop3", "pop3s", "QUIT", "NOOP", true},
 };
 
-/* When a session is nudged for the first time. */
-#define NUDGE_MS 10
-
 struct session {
-    struct transfer transfer;
+    struct blocking *blocking; /* first */
+    CURL *options;
     struct curl_slist *connect_to;
-    struct check_job *job; /* while it runs */
-    bool nudged;           /* see transfer_nudge() */
-    struct resend *nudge;  /* or NULL */
 };
 
-static void ended(struct transfer *transfer, CURLcode result)
+static void talk(struct check_job *job)
 {
-    struct session *session = transfer->arg;
-    resend_stop(session->nudge);
+    const struct session *session = job->parameters;
+    struct transfer transfer;
+    const CURLcode result = transfer_run(&transfer, session->options, job->target);
     if (result == CURLE_OK)
-        check_pass(session->job);
+        check_pass(job);
     else
-        transfer_end_check(session->job, transfer, result);
-}
-
-static void nudge(void *arg)
-{
-    struct session *session = arg;
-    transfer_nudge(&session->transfer);
-}
-
-static void session_start(struct check_job *job)
-{
-    struct session *session = job->parameters;
-    session->job = job;
-    if (session->nudged && !session->nudge)
-        session->nudge = resend_new(job->loop, nudge, session);
-    if (session->nudge)
-        resend_start(session->nudge, NUDGE_MS);
-    if (transfer_start(job->shared, &session->transfer))
-        return;
-    resend_stop(session->nudge);
-    check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "no memory for a transfer");
-}
-
-static void session_cancel(struct check_job *job)
-{
-    struct session *session = job->parameters;
-    job->phase = transfer_phase(&session->transfer);
-    transfer_cancel(job->shared, &session->transfer);
-    resend_stop(session->nudge);
+        transfer_end_check(job, &transfer, result);
+    transfer_close(&transfer);
 }
 
 static void session_free(void *parameters)
 {
     struct session *session = parameters;
-    if (session->transfer.easy) {
-        libcurl.curl_easy_cleanup(session->transfer.easy);
+    if (session->options) {
+        libcurl.curl_easy_cleanup(session->options);
         libcurl.curl_slist_free_all(session->connect_to);
     }
-    resend_free(session->nudge);
     free(session);
 }
 
@@ -97,13 +64,12 @@ static size_t pass_over(char *data, size_t size, size_t count, void *arg)
 /* The name in the URL is what TLS asks for; the connection goes to the target, whatever the name.
  */
 static void set_url(struct session *session, const struct protocol *protocol,
-                    const struct lyd_node *config)
+                    const struct lyd_node *config, const union socket_address *address)
 {
-    const union socket_address *address = &session->transfer.target->address;
     const char *name = leaf_value(config, "server-name");
     const char *scheme =
         leaf_is(config, "tls", "implicit") ? protocol->tls_scheme : protocol->scheme;
-    CURL *easy = session->transfer.easy;
+    CURL *easy = session->options;
     char *path =
         allocated(libcurl.curl_easy_escape(easy, leaf_value_or(config, "helo-name", ""), 0));
     char host[CHECK_HOST_SIZE];
@@ -120,7 +86,7 @@ static void set_url(struct session *session, const struct protocol *protocol,
 static void set_options(struct session *session, const struct protocol *protocol,
                         const struct lyd_node *config)
 {
-    CURL *easy = session->transfer.easy;
+    CURL *easy = session->options;
     const char *command = leaf_value(config, "username") ? protocol->user : protocol->stranger;
     libcurl.curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, pass_over);
     libcurl.curl_easy_setopt(easy, CURLOPT_NOBODY, (long)protocol->no_body);
@@ -128,21 +94,20 @@ static void set_options(struct session *session, const struct protocol *protocol
         libcurl.curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, command);
     if (leaf_is(config, "tls", "starttls"))
         libcurl.curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
-    credentials_set_tls(easy, config);
 }
 
 static enum outcome session_parse(const struct protocol *protocol, const struct lyd_node *config,
                                   struct check_target *target, void **parameters, struct error *err)
 {
     struct session *session = *parameters = xcalloc(1, sizeof(*session));
-    session->transfer = (struct transfer){.target = target, .done = ended, .arg = session};
-    if (transfer_prepare(&session->transfer, err) != DONE)
-        return FAILED;
-    set_url(session, protocol, config);
-    transfer_leave_early(&session->transfer);
+    session->blocking = blocking_new(
+        talk, session_free, leaf_is(config, "tls", "none") ? NULL : tls_settings_new(config, true));
+    const enum outcome outcome = transfer_make_options(config, &session->options, err);
+    if (outcome != DONE)
+        return outcome;
+    set_url(session, protocol, config, &target->address);
     set_options(session, protocol, config);
-    session->nudged = !leaf_is(config, "tls", "none");
-    return credentials_set_login(session->transfer.easy, config, err);
+    return DONE;
 }
 
 static enum outcome parse(const struct lyd_node *config, struct check_target *target,
@@ -157,12 +122,10 @@ static enum outcome parse(const struct lyd_node *config, struct check_target *ta
 #define CHECKER(protocol)                                                                          \
     const struct checker protocol##_checker = {                                                    \
         .name = #protocol,                                                                         \
-        .begin = transfers_begin,                                                                  \
-        .end = transfers_end,                                                                      \
         .parse = parse,                                                                            \
-        .free_parameters = session_free,                                                           \
-        .start = session_start,                                                                    \
-        .cancel = session_cancel,                                                                  \
+        .free_parameters = blocking_free,                                                          \
+        .start = blocking_start,                                                                   \
+        .cancel = blocking_cancel,                                                                 \
     }
 
 CHECKER(ftp);

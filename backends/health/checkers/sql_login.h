@@ -7,27 +7,32 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-#include "base/outcome.h"
-#include "distribution.h"
+#include "backends/health/io/blocking.h"
 
-/** The CA certificates that verify a server if no ca-file is configured. */
-#define SQL_SYSTEM_AUTHORITIES NORIA_AUTHORITIES
+/**
+ * So many rows are read after the first, since a server logs a client that leaves in the middle of
+ * an answer.
+ */
+#define SQL_ROWS_MAX 10000
+
+/** The limit on a message from the server, which the libraries keep in memory until it is whole. */
+#define SQL_RECEIVED_MAX_MIB 16
 
 /**
  * A database login and a query. The strings are owned. If they are not configured, the password is
  * "" and the others are NULL.
  */
 struct sql_login {
-    char *username, *password, *database, *query;
+    struct blocking *blocking; /**< It must be the first field. */
+    char *username, *password, *database, *query, *server_name;
     bool tls, verify;
-    char *server_name, *ca_file, *certificate_file, *key_file;
 };
 
-/** Read a login from the configuration. Call sql_login_clear() afterwards, even on failure. */
-enum outcome sql_login_read(struct sql_login *login, const struct lyd_node *config,
-                            struct error *err);
-
-/** Free the login's strings. */
-void sql_login_clear(struct sql_login *login);
+/**
+ * Read a login from the configuration.
+ * @param[out] parameters A struct sql_login, for blocking_free() even after a failure.
+ */
+enum outcome sql_login_parse(const struct lyd_node *config, blocking_talk *talk, void **parameters,
+                             struct error *err);
 
 #endif

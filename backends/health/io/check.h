@@ -3,17 +3,19 @@
  * to test a server. It has its own file, and registry.c lists it.
  *
  * The engine passes a checker its configuration once (parse), and then starts runs repeatedly
- * (start). A checker works on the core thread and must never block: sockets are non-blocking and
+ * (start). A checker works on an event loop and must never block: sockets are non-blocking and
  * watched by the poller (poller.h). A run ends with exactly one call of check_end(), at once or
  * later from the event loop. Before that, the engine may end the run with cancel(), if it has timed
  * out or its result is not needed. In both cases the run must have closed all that it opened.
+ *
+ * A checker that lets a library speak its protocol does so on a thread (blocking.h).
  *
  * The engine handles the timeout. For its message, a checker keeps job->phase up to date
  * ("connecting", "waiting for the greeting"). The phase is a static string that fits after "timed
  * out while".
  *
  * A new checker needs a container of its name in the choice 'type' of noria-health.yang, a file
- * with a struct checker, a line in registry.c, and a test in tests/system/test_health.py.
+ * with a struct checker, a line in registry.c, and a row in tests/system/test_health_hangs.py.
  */
 #ifndef NORIA_HEALTH_CHECK_H
 #define NORIA_HEALTH_CHECK_H
@@ -79,8 +81,8 @@ struct checker {
     /** A shared library that the checker needs and that is loaded on demand, or NULL. */
     struct library *library;
     /**
-     * The check runs in the agent, as root, and not in the sandbox of noria-checks (child.h). Set it
-     * only if the check needs the agent's rights or state, or reads no reply.
+     * The check runs in the agent, as root, and not in the sandbox of noria-checks (child.h). Set
+     * it only if the check needs the agent's rights or state, or reads no reply.
      */
     bool in_agent;
 
@@ -116,6 +118,11 @@ struct checker {
      * between start() and check_end().
      */
     void (*cancel)(struct check_job *job);
+};
+
+/** The life of a server's certificate, in seconds since 1970 UTC. `end` is 0 if none is known. */
+struct check_certificate {
+    int64_t begin, end;
 };
 
 /** The result of one run. */
@@ -154,6 +161,8 @@ struct check_job {
     bool unheard;  /**< Nothing has been received from the server yet. */
     bool refused;  /**< Nothing listens on the port. */
     bool extended; /**< check_extension() has given the run more time. Initially false. */
+    struct check_certificate certificate; /**< What a verified handshake of this run has shown. */
+    char *secrets; /**< The lines that parse() took from files (credentials.h), or NULL. Owned. */
     /*
      * The following fields hold the configured names and addresses. They are for checkers with the
      * flag `alone`, whose checks are never shared between real servers.
@@ -166,7 +175,7 @@ struct check_job {
 };
 
 /**
- * End a run. The job must not be touched afterwards. Core thread.
+ * End a run. The job must not be touched afterwards.
  * @param weight The weight that a dynamic check requests, or CHECK_WEIGHT_NONE.
  * @param format The printf format of the error message, or NULL if there is no error. The message
  *     must not contain secrets, and is truncated to CHECK_ERROR_SIZE.

@@ -16,6 +16,7 @@ enum child_message {
      * - the timeout in milliseconds
      * - the milliseconds by which an unchanged, non-urgent result may be delayed for batching
      * - the checker's YANG container as XML
+     * - check_job.secrets, or ""
      */
     CHILD_CHECK = 1,
     CHILD_FORGET, /**< Remove the check with the message's number. */
@@ -30,6 +31,13 @@ enum child_message {
      * or "".
      */
     CHILD_RESULTS,
+    /**
+     * Begin the new content of a file (pem_file.h). The text is the path. The number is the errno
+     * of the reading, or 0.
+     */
+    CHILD_FILE,
+    CHILD_FILE_PART,   /**< The texts are a path, and more of that file's content in hexadecimal. */
+    CHILD_FILE_FORGET, /**< The text is the path of a file that no check needs any more. */
 };
 
 /**
@@ -38,6 +46,12 @@ enum child_message {
  */
 #define CHILD_RESULT_FORMAT "%u %u %d %d %d %llu %d"
 #define CHILD_RESULT_FIELDS 7
+
+/** What follows these fields after a verified handshake: a struct check_certificate. */
+#define CHILD_CERTIFICATE_FORMAT " %lld %lld"
+
+/** The most bytes of a file in one message. */
+#define CHILD_PART_MAX 16384
 
 /** The flags in the result of a run. */
 enum child_flag {

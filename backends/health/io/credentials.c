@@ -9,22 +9,39 @@
 #include "agent/datastore/entry.h"
 #include "agent/datastore/lookup.h"
 #include "agent/program/node_file.h"
-#include "backends/health/io/check.h"
 
-static void set_text(CURL *easy, CURLoption option, const struct lyd_node *config, const char *leaf)
+/* During credentials_parse(): the job whose `secrets` are used and completed. */
+static struct check_job *parsing;
+
+enum outcome credentials_parse(struct check_job *job, const struct lyd_node *config,
+                               struct check_target *target, struct error *err)
 {
-    const char *value = leaf_value(config, leaf);
-    if (value)
-        libcurl.curl_easy_setopt(easy, option, value);
+    parsing = job;
+    const enum outcome outcome = job->checker->parse(config, target, &job->parameters, err);
+    parsing = NULL;
+    if (outcome != DONE) { /* The next attempt reads the files again. */
+        credentials_free(job->secrets);
+        job->secrets = NULL;
+    }
+    return outcome;
 }
 
-/* The first line of a file. @return Whether there is one. */
-static bool read_line(const char *path, char line[SECRET_SIZE])
+/* The first line of the file that a leaf names. @return Whether there is one. */
+static bool read_line(const char *leaf, const char *path, char line[SECRET_SIZE])
 {
-    const bool read = node_file_read(path, line) > 0;
-    if (read)
-        line[strcspn(line, "\r\n")] = '\0';
-    return read;
+    AUTO_FREE char *label = xformat("\n%s ", leaf);
+    char *secrets = parsing->secrets;
+    const char *known = secrets ? strstr(secrets, label) : NULL;
+    if (known)
+        snprintf(line, SECRET_SIZE, "%s", known + strlen(label));
+    else if (node_file_read(path, line) <= 0)
+        return false;
+    line[strcspn(line, "\r\n")] = '\0';
+    if (!known) {
+        parsing->secrets = xformat("%s%s%s", secrets ? secrets : "", label, line);
+        credentials_free(secrets);
+    }
+    return true;
 }
 
 enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
@@ -34,7 +51,7 @@ enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
     secret[0] = '\0';
     if (text)
         snprintf(secret, SECRET_SIZE, "%s", text);
-    else if (path && !read_line(path, secret))
+    else if (path && !read_line(file_leaf, path, secret))
         return check_refuse(config, file_leaf, err, "No %s can be read from %s%s.", leaf, path,
                             errno == ETIMEDOUT ? ": its file system does not answer" : "");
     return DONE;
@@ -50,34 +67,11 @@ enum outcome credentials_copy(const struct lyd_node *config, const char *leaf,
     return outcome;
 }
 
-enum outcome credentials_set_login(CURL *easy, const struct lyd_node *config, struct error *err)
-{
-    char password[SECRET_SIZE];
-    enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
-    set_text(easy, CURLOPT_USERNAME, config, "username");
-    if (outcome == DONE && (leaf_value(config, "password") || leaf_value(config, "password-file")))
-        libcurl.curl_easy_setopt(easy, CURLOPT_PASSWORD, password);
-    explicit_bzero(password, sizeof(password));
-    return outcome;
-}
-
 void credentials_free(char *secret)
 {
     if (secret)
         explicit_bzero(secret, strlen(secret));
     free(secret);
-}
-
-void credentials_set_tls(CURL *easy, const struct lyd_node *config)
-{
-    long verify = leaf_flag(config, "verify");
-    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
-    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify * 2);
-    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
-    set_text(easy, CURLOPT_CAINFO, config, "ca-file");
-    set_text(easy, CURLOPT_SSLCERT, config, "certificate-file");
-    set_text(easy, CURLOPT_SSLKEY, config, "key-file");
-    set_text(easy, CURLOPT_KEYPASSWD, config, "key-password");
 }
 
 bool credentials_need_node(const struct lyd_node *config)

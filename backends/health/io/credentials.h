@@ -1,19 +1,27 @@
 /*
- * User names, passwords and certificates that checks use. Core thread.
+ * The passwords that checks use. The event loop's thread.
  */
 #ifndef NORIA_HEALTH_CREDENTIALS_H
 #define NORIA_HEALTH_CREDENTIALS_H
 
 #include <libyang/libyang.h>
 
-#include "base/libcurl.h"
+#include "backends/health/io/check.h"
 #include "base/outcome.h"
 
 /** The buffer size for a secret, including the terminating NUL. */
 #define SECRET_SIZE 256
 
 /**
+ * Call the checker's parse(), for job->parameters. A secret from a file is taken from job->secrets,
+ * or is read and added there. So the agent can pass it on to noria-checks, which may not read it.
+ */
+enum outcome credentials_parse(struct check_job *job, const struct lyd_node *config,
+                               struct check_target *target, struct error *err);
+
+/**
  * Read a secret from the leaf `leaf`, or from the first line of the file that `file_leaf` names.
+ * Only a checker's parse() may call this.
  * @param[out] secret "" if neither leaf is set. The caller must wipe it after use.
  * @return REFUSED if the file cannot be read.
  */
@@ -25,12 +33,6 @@ enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
  */
 enum outcome credentials_copy(const struct lyd_node *config, const char *leaf,
                               const char *file_leaf, char **copy, struct error *err);
-
-/** Set the user name and the password of a libcurl transfer. */
-enum outcome credentials_set_login(CURL *easy, const struct lyd_node *config, struct error *err);
-
-/** Set a transfer's server verification and client certificate from the YANG grouping "tls". */
-void credentials_set_tls(CURL *easy, const struct lyd_node *config);
 
 /** Wipe and free a secret, which may be NULL. */
 void credentials_free(char *secret);

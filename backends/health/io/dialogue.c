@@ -149,7 +149,7 @@ struct dialogue *dialogue_new(size_t room, size_t max_answer)
 void dialogue_free(void *parameters)
 {
     struct dialogue *dialogue = parameters;
-    tls_settings_free(dialogue->tls);
+    tls_client_free(dialogue->tls);
     for (size_t i = 0; i < dialogue->count; i++) {
         struct dialogue_step *step = &dialogue->steps[i];
         if (step->send)

@@ -23,9 +23,9 @@ struct dialogue_step {
 
 /** A send/expect dialogue: its settings, and its steps in the order in which they run. */
 struct dialogue {
-    size_t max_answer;        /**< How many bytes of a reply are examined. */
-    struct tls_settings *tls; /**< Owned. NULL if the dialogue does not use TLS. */
-    bool tls_first;           /**< TLS begins before the first step. */
+    size_t max_answer;      /**< How many bytes of a reply are examined. */
+    struct tls_client *tls; /**< Owned. NULL if the dialogue does not use TLS. */
+    bool tls_first;         /**< TLS begins before the first step. */
     size_t count;
     struct dialogue_step steps[];
 };

@@ -15,6 +15,10 @@
 #define MATCH_LIMIT 200000
 #define HEAP_LIMIT 1024
 
+/* PCRE2 counts that limit anew at each place where a match may begin. These steps are for all. */
+#define STEPS_MIN 2000000
+#define STEPS_PER_OCTET 16
+
 struct pattern {
     pcre2_code *code;
     pcre2_match_data *match;
@@ -28,7 +32,8 @@ static struct pattern *compile(const char *text, uint32_t options, char *error, 
     struct pattern *pattern = xcalloc(1, sizeof(*pattern));
     pattern->code =
         pcre2_compile((PCRE2_SPTR)text, PCRE2_ZERO_TERMINATED,
-                      options | PCRE2_DOTALL | PCRE2_USE_OFFSET_LIMIT, &number, &offset, NULL);
+                      options | PCRE2_DOTALL | PCRE2_USE_OFFSET_LIMIT | PCRE2_AUTO_CALLOUT, &number,
+                      &offset, NULL);
     if (!pattern->code) {
         unsigned char reason[120];
         pcre2_get_error_message(number, reason, sizeof(reason));
@@ -86,11 +91,19 @@ void pattern_free(struct pattern *pattern)
     free(pattern);
 }
 
+static int count_step(pcre2_callout_block *step, void *arg)
+{
+    size_t *left = arg;
+    return --*left ? 0 : PCRE2_ERROR_CALLOUT;
+}
+
 enum pattern_match pattern_match_within(const struct pattern *pattern, const char *data,
                                         size_t size, size_t from, size_t to)
 {
     if (from > size || from > to)
         return PATTERN_NO;
+    size_t steps = STEPS_MIN + STEPS_PER_OCTET * size;
+    pcre2_set_callout(pattern->limits, count_step, &steps);
     pcre2_set_offset_limit(pattern->limits, to < size ? to : PCRE2_UNSET);
     int result = pcre2_match(pattern->code, (PCRE2_SPTR)(size ? data : ""), size, from, 0,
                              pattern->match, pattern->limits);

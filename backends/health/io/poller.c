@@ -9,6 +9,10 @@
 
 #define BATCH 256
 
+/* So many batches cover all runs. Sockets that are always ready must not keep the timers waiting.
+ */
+#define BATCHES_MAX 128
+
 struct health_poller {
     int epoll;
     uv_poll_t handle;
@@ -27,6 +31,7 @@ void health_poller_drain(struct health_poller *poller)
 {
     if (poller->count)
         return; /* a watch's own doing */
+    unsigned batches = 0;
     do {
         int count = epoll_wait(poller->epoll, poller->events, BATCH, 0);
         poller->count = count > 0 ? count : 0;
@@ -36,7 +41,7 @@ void health_poller_drain(struct health_poller *poller)
             if (watch)
                 watch->ready(watch, event->events);
         }
-    } while (poller->count == BATCH);
+    } while (poller->count == BATCH && ++batches < BATCHES_MAX);
     poller->count = 0;
 }
 

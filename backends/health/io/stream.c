@@ -21,12 +21,12 @@ static void wait_or_end(struct stream *stream, struct check_job *job, const char
     }
 }
 
-bool stream_secure(struct stream *stream, struct check_job *job, struct tls_settings *settings)
+bool stream_secure(struct stream *stream, struct check_job *job, struct tls_client *client)
 {
     char error[CHECK_ERROR_SIZE];
     job->phase = "agreeing on TLS";
     if (!stream->tls)
-        stream->tls = tls_session_new(settings, stream->watch.fd, error);
+        stream->tls = tls_session_new(client, stream->watch.fd, &job->certificate, error);
     if (!stream->tls) {
         check_abort(job, "TLS: %s", error);
         return false;
@@ -95,14 +95,12 @@ static void connected(struct health_watch *watch, uint32_t events)
 
 void stream_connect(struct check_job *job, struct health_watch *watch)
 {
-    static const struct linger reset = {.l_onoff = 1};
     const union socket_address *address = &job->target->address;
     int fd = watch->fd = check_socket(job->target, SOCK_STREAM, 0);
     if (fd < 0) {
         check_abort_errno(job, "socket", errno);
         return;
     }
-    setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
     if (connect(fd, &address->any, socket_address_size(address)) && errno != EINPROGRESS) {
         check_abort_network(job, "connect", errno);
         return;
@@ -117,6 +115,14 @@ void stream_open(struct stream *stream, struct check_job *job, void (*ready)(str
     stream->ready = ready;
     stream->watch = (struct health_watch){.ready = connected, .arg = job};
     stream_connect(job, &stream->watch);
+}
+
+void stream_send_farewell(struct stream *stream, const void *data, size_t size)
+{
+    if (stream->tls)
+        tls_session_send(stream->tls, data, size);
+    else
+        send(stream->watch.fd, data, size, MSG_NOSIGNAL);
 }
 
 void stream_close(struct stream *stream, struct check_job *job)

@@ -4,9 +4,6 @@
  * Any failure on the connection ends the run: the checker's cancel() is called to close everything,
  * and the run then ends with the error. The job must not be touched after a function has reported
  * that the run has ended.
- *
- * The connection is closed with a reset, so that it does not linger in TIME_WAIT. At thousands of
- * checks a second, TIME_WAIT would use up the local ports.
  */
 #ifndef NORIA_HEALTH_STREAM_H
 #define NORIA_HEALTH_STREAM_H
@@ -42,6 +39,9 @@ void stream_connect(struct check_job *job, struct health_watch *watch);
  */
 bool stream_is_connected(const struct health_watch *watch, uint32_t events);
 
+/** Send a last message that has no reply. A failure is ignored, and does not end the run. */
+void stream_send_farewell(struct stream *stream, const void *data, size_t size);
+
 /** Close the connection. Does nothing if it is not open. */
 void stream_close(struct stream *stream, struct check_job *job);
 
@@ -49,7 +49,7 @@ void stream_close(struct stream *stream, struct check_job *job);
  * Start or continue the TLS handshake.
  * @return Whether the handshake is complete. If not, the run is waiting or has ended.
  */
-bool stream_secure(struct stream *stream, struct check_job *job, struct tls_settings *settings);
+bool stream_secure(struct stream *stream, struct check_job *job, struct tls_client *client);
 
 /**
  * Send the rest of a buffer.

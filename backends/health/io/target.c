@@ -70,15 +70,15 @@ bool check_find_source(const struct check_target *target, union socket_address *
     return !is_any(source) || !choose_source(target, source);
 }
 
-static int bind_socket(const struct check_target *target, int fd)
+static int bind_socket(const struct check_target *target, int fd, int type)
 {
     union socket_address source = target->source;
     int later = 1; /* else ports run out that many connections could share */
-    if (target->toward.any.sa_family != AF_UNSPEC && is_any(&source)) {
-        if (choose_source(target, &source))
-            return -1;
+    if (target->toward.any.sa_family != AF_UNSPEC && is_any(&source) &&
+        choose_source(target, &source))
+        return -1;
+    if (source.any.sa_family != AF_UNSPEC && type == SOCK_STREAM)
         setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &later, sizeof(later));
-    }
     return source.any.sa_family == AF_UNSPEC
                ? 0
                : privilege_bind(fd, &source.any, socket_address_size(&source));
@@ -93,10 +93,22 @@ bool check_address_same(const union socket_address *a, const union socket_addres
                : a->v4.sin_addr.s_addr == b->v4.sin_addr.s_addr;
 }
 
+/*
+ * A connection usually ends as a client's does, because many servers log a reset. But TIME_WAIT
+ * would block a fixed source port, and use up the ports toward a virtual address.
+ */
+static bool needs_reset(const struct check_target *target)
+{
+    return target->toward.any.sa_family != AF_UNSPEC || socket_address_port(&target->source);
+}
+
 int check_socket(const struct check_target *target, int type, int protocol)
 {
     int fd = open_socket(target, target->address.any.sa_family, type, protocol, target->mark);
-    if (fd < 0 || !bind_socket(target, fd))
+    if (fd >= 0 && type == SOCK_STREAM && needs_reset(target))
+        setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){.l_onoff = 1},
+                   sizeof(struct linger));
+    if (fd < 0 || !bind_socket(target, fd, type))
         return fd;
     int error = errno;
     close(fd);

@@ -8,62 +8,52 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/stat.h>
 
 #include "agent/datastore/entry.h"
 #include "agent/datastore/lookup.h"
+#include "backends/health/io/tls_settings.h"
 
-enum { AUTHORITIES, CERTIFICATE, KEY, FILES };
+/* How often a session may read the socket, before other checks get their turn. */
+#define READS_MAX 64
 
-struct tls_settings {
+struct tls_client {
     bool verify;
     bool named; /* by a name, not by its address */
     char *name;
-    char *files[FILES]; /* or NULL */
-    SSL_CTX *context;   /* NULL: the files are to be read */
-    struct stat read[FILES];
+    struct tls_settings *settings;
+    SSL_CTX *context; /* NULL before the first session */
 };
 
 struct tls_session {
     SSL *ssl;
-    const struct tls_settings *settings;
+    const struct tls_client *client;
     uint32_t events;
+    unsigned reads; /* since the session last waited */
     char error[CHECK_ERROR_SIZE];
 };
 
 /* Settings. */
 
-struct tls_settings *tls_settings_new(const struct lyd_node *config,
-                                      const struct check_target *target)
+struct tls_client *tls_client_new(const struct lyd_node *config, const struct check_target *target)
 {
     char address[INET6_ADDRSTRLEN];
     const char *name = leaf_value(config, "server-name");
-    struct tls_settings *settings = xcalloc(1, sizeof(*settings));
-    settings->verify = leaf_flag(config, "verify");
-    settings->named = name;
-    settings->name = xstrdup(name ? name : check_address_text(&target->address, address));
-    settings->files[AUTHORITIES] = xstrdup(leaf_value(config, "ca-file"));
-    settings->files[CERTIFICATE] = xstrdup(leaf_value(config, "certificate-file"));
-    /* As libcurl has it, the key may be in the certificate's file. */
-    settings->files[KEY] = xstrdup(leaf_value_or(config, "key-file", settings->files[CERTIFICATE]));
-    return settings;
+    struct tls_client *client = xcalloc(1, sizeof(*client));
+    client->verify = leaf_flag(config, "verify");
+    client->named = name;
+    client->name = xstrdup(name ? name : check_address_text(&target->address, address));
+    client->settings = tls_settings_new(config, false);
+    return client;
 }
 
-void tls_settings_free(struct tls_settings *settings)
+void tls_client_free(struct tls_client *client)
 {
-    if (!settings)
+    if (!client)
         return;
-    SSL_CTX_free(settings->context);
-    for (size_t i = 0; i < FILES; i++)
-        free(settings->files[i]);
-    free(settings->name);
-    free(settings);
-}
-
-/* A key that needs a password is not asked for one. */
-static int no_password(char *buffer, int size, int writing, void *arg)
-{
-    return -1;
+    SSL_CTX_free(client->context);
+    tls_settings_free(client->settings);
+    free(client->name);
+    free(client);
 }
 
 static const char *first_reason(void)
@@ -75,90 +65,60 @@ static const char *first_reason(void)
     return reason ? reason : "it is not known why";
 }
 
-static bool load(const struct tls_settings *settings, SSL_CTX *context, char *error)
-{
-    const char *file = NULL, *const *files = (const char *const *)settings->files;
-    if (settings->verify && files[AUTHORITIES] &&
-        !SSL_CTX_load_verify_locations(context, files[AUTHORITIES], NULL))
-        file = files[AUTHORITIES];
-    else if (settings->verify && !files[AUTHORITIES] && !SSL_CTX_set_default_verify_paths(context))
-        file = "the system's authorities";
-    else if (files[CERTIFICATE] &&
-             SSL_CTX_use_certificate_chain_file(context, files[CERTIFICATE]) != 1)
-        file = files[CERTIFICATE];
-    else if (files[CERTIFICATE] &&
-             SSL_CTX_use_PrivateKey_file(context, files[KEY], SSL_FILETYPE_PEM) != 1)
-        file = files[KEY];
-    if (file)
-        snprintf(error, CHECK_ERROR_SIZE, "%s: %s", file, first_reason());
-    return !file;
-}
-
-static SSL_CTX *make_context(const struct tls_settings *settings, char *error)
+static SSL_CTX *make_context(char *error)
 {
     SSL_CTX *context = SSL_CTX_new(TLS_client_method());
     if (!context) {
         snprintf(error, CHECK_ERROR_SIZE, "%s", first_reason());
         return NULL;
     }
-    SSL_CTX_set_default_passwd_cb(context, no_password);
-    SSL_CTX_set_verify(context, settings->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
     SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF | SSL_OP_NO_RENEGOTIATION);
     SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                                   SSL_MODE_RELEASE_BUFFERS);
-    if (load(settings, context, error))
-        return context;
-    SSL_CTX_free(context);
-    return NULL;
-}
-
-static bool is_same(const struct stat *a, const struct stat *b)
-{
-    return a->st_ino == b->st_ino && a->st_dev == b->st_dev && a->st_size == b->st_size &&
-           a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
-}
-
-/* The context, made anew if a file has changed. One that could not be made is tried again. */
-static SSL_CTX *context_of(struct tls_settings *settings, char *error)
-{
-    bool fresh = settings->context;
-    for (size_t i = 0; i < FILES; i++) {
-        struct stat now = {0};
-        if (settings->files[i] && stat(settings->files[i], &now))
-            now = (struct stat){0};
-        fresh = fresh && is_same(&now, &settings->read[i]);
-        settings->read[i] = now;
-    }
-    if (fresh)
-        return settings->context;
-    SSL_CTX_free(settings->context);
-    settings->context = make_context(settings, error);
-    return settings->context;
+    return context;
 }
 
 /* Sessions. */
 
 /* Whom the certificate must be for, and who is asked for (SNI). */
-static bool set_name(SSL *ssl, const struct tls_settings *settings)
+static bool set_name(SSL *ssl, const struct tls_client *client)
 {
     X509_VERIFY_PARAM *parameters = SSL_get0_param(ssl);
-    if (!settings->named)
-        return X509_VERIFY_PARAM_set1_ip_asc(parameters, settings->name);
+    if (!client->named)
+        return X509_VERIFY_PARAM_set1_ip_asc(parameters, client->name);
     X509_VERIFY_PARAM_set_hostflags(parameters, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    return SSL_set1_host(ssl, settings->name) && SSL_set_tlsext_host_name(ssl, settings->name);
+    return SSL_set1_host(ssl, client->name) && SSL_set_tlsext_host_name(ssl, client->name);
 }
 
-struct tls_session *tls_session_new(struct tls_settings *settings, int fd,
+/*
+ * OpenSSL reads on for as long as the server sends messages without data, such as session tickets.
+ * So the socket pretends to be empty. The poller then reports it again.
+ */
+static long limit_reads(BIO *socket, int operation, const char *data, size_t size, int number,
+                        long option, int result, size_t *done)
+{
+    struct tls_session *session = (void *)BIO_get_callback_arg(socket);
+    if (operation != BIO_CB_READ || ++session->reads <= READS_MAX)
+        return result;
+    BIO_set_retry_read(socket);
+    return -1;
+}
+
+struct tls_session *tls_session_new(struct tls_client *client, int fd,
+                                    struct check_certificate *certificate,
                                     char error[CHECK_ERROR_SIZE])
 {
-    ERR_clear_error();
-    SSL_CTX *context = context_of(settings, error);
-    if (!context)
+    if (!tls_settings_prepare(client->settings, certificate, error))
+        return NULL;
+    if (!client->context && !(client->context = make_context(error)))
         return NULL;
     struct tls_session *session = xcalloc(1, sizeof(*session));
-    session->ssl = SSL_new(context);
-    if (session->ssl && set_name(session->ssl, settings) && SSL_set_fd(session->ssl, fd)) {
-        session->settings = settings;
+    session->ssl = SSL_new(client->context);
+    if (session->ssl && set_name(session->ssl, client) && SSL_set_fd(session->ssl, fd)) {
+        BIO_set_callback_arg(SSL_get_rbio(session->ssl), (char *)session);
+        BIO_set_callback_ex(SSL_get_rbio(session->ssl), limit_reads);
+        tls_settings_apply(client->settings, session->ssl);
+        session->client = client;
         SSL_set_connect_state(session->ssl);
         return session;
     }
@@ -171,18 +131,21 @@ void tls_session_free(struct tls_session *session)
 {
     if (!session)
         return;
+    if (session->ssl && SSL_is_init_finished(session->ssl))
+        SSL_shutdown(session->ssl);
     SSL_free(session->ssl);
+    ERR_clear_error();
     free(session);
 }
 
 static void describe(struct tls_session *session)
 {
     long verdict = SSL_get_verify_result(session->ssl);
-    if (session->settings->verify &&
+    if (session->client->verify &&
         (verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH))
         snprintf(session->error, sizeof(session->error), "the certificate is not for %s",
-                 session->settings->name);
-    else if (session->settings->verify && verdict != X509_V_OK)
+                 session->client->name);
+    else if (session->client->verify && verdict != X509_V_OK)
         snprintf(session->error, sizeof(session->error), "the certificate is refused: %s",
                  X509_verify_cert_error_string(verdict));
     else
@@ -198,6 +161,7 @@ static int settle(struct tls_session *session, int result)
         return result;
     switch (SSL_get_error(session->ssl, result)) {
     case SSL_ERROR_WANT_READ:
+        session->reads = 0;
         session->events = EPOLLIN;
         errno = EAGAIN;
         return -1;

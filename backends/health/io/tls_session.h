@@ -1,8 +1,6 @@
 /*
- * TLS with OpenSSL, for checkers that implement their protocol themselves. Checkers that use
- * libcurl also use its TLS (credentials.h). Core thread.
- *
- * Certificate files are read for the first session, and again when they have changed.
+ * TLS with OpenSSL, for checkers that implement their protocol themselves. No session is resumed.
+ * The event loop's thread.
  */
 #ifndef NORIA_HEALTH_TLS_SESSION_H
 #define NORIA_HEALTH_TLS_SESSION_H
@@ -14,8 +12,8 @@
 
 #include "backends/health/io/check.h"
 
-/** The TLS settings of one check. */
-struct tls_settings;
+/** What the sessions of one check share. */
+struct tls_client;
 
 /** A TLS session on a connection. */
 struct tls_session;
@@ -24,20 +22,21 @@ struct tls_session;
  * Read the TLS settings (the grouping "tls" of noria-health.yang).
  * @param target If no server name is configured, the certificate must match this address.
  */
-struct tls_settings *tls_settings_new(const struct lyd_node *config,
-                                      const struct check_target *target);
+struct tls_client *tls_client_new(const struct lyd_node *config, const struct check_target *target);
 
-/** Free the settings, which may be NULL. All their sessions must have been freed. */
-void tls_settings_free(struct tls_settings *settings);
+/** Free a client, which may be NULL. All its sessions must have been freed. */
+void tls_client_free(struct tls_client *client);
 
 /**
  * Start a session on a connected, non-blocking socket. The caller keeps ownership of the socket.
+ * @param certificate As for tls_settings_prepare().
  * @param[out] error The error message, if NULL is returned.
  */
-struct tls_session *tls_session_new(struct tls_settings *settings, int fd,
+struct tls_session *tls_session_new(struct tls_client *client, int fd,
+                                    struct check_certificate *certificate,
                                     char error[CHECK_ERROR_SIZE]);
 
-/** Free a session, which may be NULL, without sending a TLS shutdown. */
+/** Tell the server of the end, without waiting, and free the session. It may be NULL. */
 void tls_session_free(struct tls_session *session);
 
 /**

@@ -1,13 +1,12 @@
 #include "backends/health/io/transfers.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
-#include <sys/socket.h>
+#include <unistd.h>
 
-#include "backends/health/io/poller.h"
-#include "base/timer.h"
+#include "agent/datastore/lookup.h"
+#include "backends/health/io/blocking.h"
+#include "backends/health/io/credentials.h"
 
 /*
  * Octets of headers and replies that a server may send in one transfer. libcurl 8 reads replies of
@@ -16,160 +15,17 @@
  */
 #define HEARD_MAX ((size_t)128 * 1024)
 
-struct transfers {
-    CURLM *multi;
-    struct health_poller *poller;
-    uv_timer_t *timer;
-    struct socket_watch *spare;
-};
-
-/* A socket that libcurl wants to have watched. */
-struct socket_watch {
-    struct health_watch watch; /* first */
-    struct transfers *transfers;
-    struct socket_watch *next; /* while it is spare */
-};
-
-/* Tell whoever waits for a transfer that has ended. */
-static void collect(struct transfers *transfers)
-{
-    CURLMsg *message;
-    int left;
-    while ((message = libcurl.curl_multi_info_read(transfers->multi, &left))) {
-        struct transfer *transfer = NULL;
-        CURLcode result = message->data.result;
-        if (message->msg != CURLMSG_DONE)
-            continue;
-        libcurl.curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
-        libcurl.curl_multi_remove_handle(transfers->multi, transfer->easy);
-        transfer->running = false;
-        transfer->done(transfer, result);
-    }
-}
-
-static void socket_ready(struct health_watch *watch, uint32_t events)
-{
-    struct transfers *transfers = ((struct socket_watch *)watch)->transfers;
-    int running, flags = 0;
-    if (events & EPOLLIN)
-        flags |= CURL_CSELECT_IN;
-    if (events & EPOLLOUT)
-        flags |= CURL_CSELECT_OUT;
-    if (events & (EPOLLERR | EPOLLHUP))
-        flags |= CURL_CSELECT_ERR;
-    libcurl.curl_multi_socket_action(transfers->multi, watch->fd, flags, &running);
-    collect(transfers);
-}
-
-static uint32_t events_of(int what)
-{
-    switch (what) {
-    case CURL_POLL_IN:
-        return EPOLLIN;
-    case CURL_POLL_OUT:
-        return EPOLLOUT;
-    default:
-        return EPOLLIN | EPOLLOUT;
-    }
-}
-
-static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *socket_arg)
-{
-    struct transfers *transfers = arg;
-    struct socket_watch *watch = socket_arg;
-    if (what == CURL_POLL_REMOVE) {
-        if (!watch)
-            return 0;
-        health_watch_stop(transfers->poller, &watch->watch);
-        watch->next = transfers->spare;
-        transfers->spare = watch;
-        libcurl.curl_multi_assign(transfers->multi, fd, NULL);
-        return 0;
-    }
-    if (watch)
-        return health_watch_change(transfers->poller, &watch->watch, events_of(what)) ? -1 : 0;
-    watch = transfers->spare;
-    if (watch)
-        transfers->spare = watch->next;
-    else
-        watch = xmalloc(sizeof(*watch));
-    *watch =
-        (struct socket_watch){.watch = {.fd = fd, .ready = socket_ready}, .transfers = transfers};
-    if (health_watch_start(transfers->poller, &watch->watch, events_of(what))) {
-        free(watch);
-        return -1;
-    }
-    libcurl.curl_multi_assign(transfers->multi, fd, watch);
-    return 0;
-}
-
-static void timer_due(uv_timer_t *timer)
-{
-    struct transfers *transfers = timer->data;
-    int running;
-    libcurl.curl_multi_socket_action(transfers->multi, CURL_SOCKET_TIMEOUT, 0, &running);
-    collect(transfers);
-}
-
-static int set_timer(CURLM *multi, long milliseconds, void *arg)
-{
-    struct transfers *transfers = arg;
-    if (milliseconds < 0)
-        uv_timer_stop(transfers->timer);
-    else
-        uv_timer_start(transfers->timer, timer_due, (uint64_t)milliseconds, 0);
-    return 0;
-}
-
-void *transfers_begin(struct health_poller *poller, uv_loop_t *loop)
-{
-    struct transfers *transfers = xcalloc(1, sizeof(*transfers));
-    transfers->poller = poller;
-    transfers->timer = timer_new(loop, transfers);
-    return transfers;
-}
-
-/* With the first transfer, which has opened libcurl. */
-static bool make_multi(struct transfers *transfers)
-{
-    CURLM *multi = transfers->multi = libcurl.curl_multi_init();
-    if (!multi)
-        return false;
-    libcurl.curl_multi_setopt(multi, CURLMOPT_SOCKETFUNCTION, watch_socket);
-    libcurl.curl_multi_setopt(multi, CURLMOPT_SOCKETDATA, transfers);
-    libcurl.curl_multi_setopt(multi, CURLMOPT_TIMERFUNCTION, set_timer);
-    libcurl.curl_multi_setopt(multi, CURLMOPT_TIMERDATA, transfers);
-    libcurl.curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, 1L);
-    return true;
-}
-
-void transfers_end(void *arg)
-{
-    struct transfers *transfers = arg;
-    if (transfers->multi)
-        libcurl.curl_multi_cleanup(transfers->multi);
-    for (struct socket_watch *next, *watch = transfers->spare; watch; watch = next) {
-        next = watch->next;
-        free(watch);
-    }
-    timer_free(transfers->timer);
-    free(transfers);
-}
-
 static curl_socket_t open_socket(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    static const struct linger reset = {.l_onoff = 1};
     struct transfer *transfer = arg;
-    struct check_target target = *transfer->target;
-    target.address.any.sa_family = (sa_family_t)address->family;
-    int fd = check_socket(&target, address->socktype, address->protocol);
-    transfer->fd = fd;
-    transfer->socket_error = fd < 0 ? errno : 0;
-    if (fd < 0)
-        return CURL_SOCKET_BAD;
-    /* As in tcp.c: nothing of ours stays in TIME_WAIT. */
-    setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    return fd;
+    blocking_set_socket(-1); /* After a redirection, the last socket may have the source port. */
+    const int fd = check_socket(transfer->target, address->socktype, address->protocol);
+    if (fd >= 0 && blocking_set_socket(fd))
+        return fd;
+    transfer->socket_error = errno;
+    if (fd >= 0)
+        close(fd);
+    return CURL_SOCKET_BAD;
 }
 
 static size_t hear(char *data, size_t size, size_t count, void *arg)
@@ -187,87 +43,64 @@ enum outcome transfers_open_library(struct error *err)
     return fail(err, TAG_OPERATION_FAILED, NULL, "For this check, %s.", missing);
 }
 
-enum outcome transfer_prepare(struct transfer *transfer, struct error *err)
-{
-    if (transfers_open_library(err) != DONE)
-        return FAILED;
-    CURL *easy = transfer->easy = libcurl.curl_easy_init();
-    if (!easy)
-        return fail_memory(err);
-    libcurl.curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
-    libcurl.curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
-    libcurl.curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    libcurl.curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* abandon a resolver that hangs */
-    libcurl.curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
-    libcurl.curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
-    libcurl.curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
-    libcurl.curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
-    libcurl.curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
-    libcurl.curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, hear);
-    libcurl.curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
-    return DONE;
-}
-
-/*
- * libcurl tells of its progress before it says farewell, too. Once the last command is answered,
- * the socket is said to be at its end: the farewell still goes out, and there is nothing to wait
- * for. A reset would come before the server's answer to it, and into the server's log.
- */
 static int on_progress(void *arg, curl_off_t download, curl_off_t downloaded, curl_off_t upload,
                        curl_off_t uploaded)
 {
-    static const struct linger none = {.l_onoff = 0};
     const struct transfer *transfer = arg;
-    curl_off_t answered = 0;
-    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &answered);
-    if (answered) {
-        setsockopt(transfer->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
-        shutdown(transfer->fd, SHUT_RD);
-    }
-    return 0;
+    curl_off_t asked = 0;
+    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &asked);
+    if (asked)
+        blocking_set_phase("waiting for the answer");
+    return blocking_is_cut();
 }
 
-void transfer_leave_early(struct transfer *transfer)
+static enum outcome set_login(CURL *easy, const struct lyd_node *config, struct error *err)
 {
-    libcurl.curl_easy_setopt(transfer->easy, CURLOPT_XFERINFOFUNCTION, on_progress);
-    libcurl.curl_easy_setopt(transfer->easy, CURLOPT_XFERINFODATA, transfer);
-    libcurl.curl_easy_setopt(transfer->easy, CURLOPT_NOPROGRESS, 0L);
+    char password[SECRET_SIZE];
+    enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
+    libcurl.curl_easy_setopt(easy, CURLOPT_USERNAME, leaf_value(config, "username"));
+    if (outcome == DONE && (leaf_value(config, "password") || leaf_value(config, "password-file")))
+        libcurl.curl_easy_setopt(easy, CURLOPT_PASSWORD, password);
+    explicit_bzero(password, sizeof(password));
+    return outcome;
 }
 
-const char *transfer_phase(const struct transfer *transfer)
+enum outcome transfer_make_options(const struct lyd_node *config, CURL **options, struct error *err)
 {
-    curl_off_t connected = 0, secured = 0;
-    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_CONNECT_TIME_T, &connected);
-    libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_PRETRANSFER_TIME_T, &secured);
-    return secured     ? "waiting for the answer"
-           : connected ? "agreeing on how to talk"
-                       : "connecting";
+    const long verify = leaf_flag(config, "verify");
+    if (transfers_open_library(err) != DONE)
+        return FAILED;
+    CURL *easy = *options = allocated(libcurl.curl_easy_init());
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
+    libcurl.curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
+    libcurl.curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, hear);
+    libcurl.curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, on_progress);
+    libcurl.curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verify);
+    libcurl.curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, verify * 2);
+    /* The authorities come from tls_settings.h. */
+    libcurl.curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+    libcurl.curl_easy_setopt(easy, CURLOPT_CAPATH, TLS_NO_FILE);
+    return set_login(easy, config, err);
 }
 
-bool transfer_start(struct transfers *transfers, struct transfer *transfer)
+CURLcode transfer_run(struct transfer *transfer, CURL *options, const struct check_target *target)
 {
-    transfer->socket_error = 0;
-    transfer->heard = 0;
-    transfer->error[0] = '\0';
-    transfer->running = (transfers->multi || make_multi(transfers)) &&
-                        libcurl.curl_multi_add_handle(transfers->multi, transfer->easy) == CURLM_OK;
-    return transfer->running;
+    CURL *easy = allocated(libcurl.curl_easy_duphandle(options));
+    *transfer = (struct transfer){.target = target, .easy = easy};
+    libcurl.curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
+    libcurl.curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
+    libcurl.curl_easy_setopt(easy, CURLOPT_HEADERDATA, transfer);
+    libcurl.curl_easy_setopt(easy, CURLOPT_XFERINFODATA, transfer);
+    blocking_set_phase("agreeing on how to talk");
+    return libcurl.curl_easy_perform(easy);
 }
 
-void transfer_nudge(struct transfer *transfer)
+void transfer_close(struct transfer *transfer)
 {
-    if (!transfer->running)
-        return;
-    libcurl.curl_easy_pause(transfer->easy, CURLPAUSE_RECV);
-    libcurl.curl_easy_pause(transfer->easy, CURLPAUSE_CONT); /* has the timer set to now */
-}
-
-void transfer_cancel(struct transfers *transfers, struct transfer *transfer)
-{
-    if (!transfer->running)
-        return;
-    transfer->running = false;
-    libcurl.curl_multi_remove_handle(transfers->multi, transfer->easy);
+    libcurl.curl_easy_cleanup(transfer->easy);
 }
 
 void transfer_end_check(struct check_job *job, const struct transfer *transfer, CURLcode result)

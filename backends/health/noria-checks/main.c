@@ -16,7 +16,10 @@
 
 #include "agent/schema/one_form.h"
 #include "agent/schema/schema.h"
+#include "backends/health/io/tls_settings.h"
 #include "backends/health/noria-checks/runner.h"
+#include "base/descriptor_limit.h"
+#include "base/memory.h"
 #include "base/sandbox.h"
 
 /* Load the YANG modules that define checks, from a colon-separated list of folders. */
@@ -50,6 +53,10 @@ int main(int argc, char **argv)
         fprintf(stderr, "cannot load the module noria-health from %s\n", argv[1]);
         return 1;
     }
+    /* libmariadb would parse the system's authorities for each connection without verification. */
+    setenv("SSL_CERT_FILE", TLS_NO_FILE, 1);
+    descriptor_limit_raise();
+    memory_set_up();
     if (!sandbox_enter(SANDBOX_CONNECTIONS)) {
         fprintf(stderr, "cannot give up its rights: %s\n", strerror(errno));
         return 1;

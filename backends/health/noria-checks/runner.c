@@ -9,8 +9,11 @@
 #include <uv.h>
 
 #include "agent/datastore/entry.h"
+#include "backends/health/io/blocking.h"
 #include "backends/health/io/check.h"
 #include "backends/health/io/child_messages.h"
+#include "backends/health/io/credentials.h"
+#include "backends/health/io/pem_file.h"
 #include "backends/health/io/poller.h"
 #include "backends/health/io/shares.h"
 #include "backends/health/io/silence.h"
@@ -33,7 +36,6 @@ struct check {
     struct health_timer timer; /* Fires when the run times out. */
     struct check_job job;
     struct check_target target;
-    void *parameters;
     uint32_t number, run;
     /* The milliseconds by which a routine pass may be delayed, to batch results. */
     uint32_t patience;
@@ -93,7 +95,7 @@ static void on_ended(struct check_job *job, const struct check_result *result)
 {
     struct check *check = (struct check *)((char *)job - offsetof(struct check, job));
     struct runner *runner = check->runner;
-    char text[128];
+    char text[192];
     int flags = (job->unheard ? CHILD_UNHEARD : 0) | (job->refused ? CHILD_REFUSED : 0) |
                 (check->crowded ? CHILD_CROWDED : 0) | (result->error ? CHILD_HAS_ERROR : 0);
     const char *error = result->error ? result->error : "";
@@ -102,6 +104,9 @@ static void on_ended(struct check_job *job, const struct check_result *result)
     snprintf(text, sizeof(text), CHILD_RESULT_FORMAT, check->number, check->run,
              (int)result->ending, (int)result->weight, (int)result->adjust,
              (unsigned long long)((uv_hrtime() - check->started) / 1000), flags);
+    if (job->certificate.end)
+        snprintf(text + strlen(text), sizeof(text) - strlen(text), CHILD_CERTIFICATE_FORMAT,
+                 (long long)job->certificate.begin, (long long)job->certificate.end);
     if (strlen(text) + strlen(error) + 2 > IPC_TEXT_MAX - runner->results.length)
         send_results(runner);
     ipc_add(&runner->results, text);
@@ -151,8 +156,9 @@ static void forget(struct runner *runner, size_t number)
     if (!check)
         return;
     cancel(check);
-    if (check->parameters)
-        check->job.checker->free_parameters(check->parameters);
+    if (check->job.parameters)
+        check->job.checker->free_parameters(check->job.parameters);
+    credentials_free(check->job.secrets);
     runner->checks[number] = NULL;
     free(check);
 }
@@ -178,9 +184,8 @@ static bool parse(struct check *check, const char *config)
                 !lyd_parse_data(runner->models, parent, in, LYD_XML,
                                 LYD_PARSE_ONLY | LYD_PARSE_STRICT, 0, &parsed);
     const struct lyd_node *node = good ? child_node(parent, check->job.checker->name) : NULL;
-    good = node &&
-           (!check->job.checker->parse ||
-            check->job.checker->parse(node, &check->target, &check->parameters, &error) == DONE);
+    good = node && (!check->job.checker->parse ||
+                    credentials_parse(&check->job, node, &check->target, &error) == DONE);
     if (!good)
         fprintf(stderr, "a check %s cannot be run: %s\n", check->job.checker->name,
                 error.message ? error.message : "its configuration is not understood");
@@ -205,6 +210,7 @@ static void take_check(struct runner *runner, const struct ipc_message *message)
 {
     const char *name = ipc_text(message, 0), *limit = ipc_text(message, 6);
     const char *patience = ipc_text(message, 7), *config = ipc_text(message, 8);
+    const char *secrets = ipc_text(message, 9);
     const struct checker *checker = name ? checker_named(name) : NULL;
     size_t number = (size_t)message->number;
     forget(runner, number);
@@ -225,12 +231,11 @@ static void take_check(struct runner *runner, const struct ipc_message *message)
                                     .loop = &runner->loop,
                                     .target = &check->target,
                                     .timeout = (uint32_t)strtoul(limit, NULL, 10),
+                                    .secrets = secrets && *secrets ? xstrdup(secrets) : NULL,
                                     .state = check->state};
     check->job.shared = health_shares_get(&runner->shares, checker, runner->poller, &runner->loop);
     if (!read_target(message, &check->target) || !parse(check, config))
         forget(runner, number);
-    else
-        check->job.parameters = check->parameters;
 }
 
 static void run(struct runner *runner, const char *text)
@@ -251,6 +256,7 @@ static void run(struct runner *runner, const char *text)
     job->phase = "connecting";
     job->silence = CHECK_FAILED;
     job->unheard = job->refused = job->extended = false;
+    job->certificate = (struct check_certificate){0};
     memset(check->state, 0, job->checker->state);
     if (job->checker->library && !library_open(job->checker->library, missing, sizeof(missing))) {
         check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", missing);
@@ -262,6 +268,24 @@ static void run(struct runner *runner, const char *text)
 
 /* Messages from the agent. */
 
+static void take_file(const struct ipc_message *message)
+{
+    struct pem_file *file = pem_file_acquire(ipc_text(message, 0));
+    unsigned char part[CHILD_PART_MAX];
+    size_t size;
+    if (message->kind == CHILD_FILE)
+        pem_file_clear(file, (int)message->number);
+    if (OPENSSL_hexstr2buf_ex(part, sizeof(part), &size, ipc_text(message, 1), '\0'))
+        pem_file_append(file, part, size);
+    explicit_bzero(part, sizeof(part));
+    /* The new reference replaces the one that was held for the agent. */
+    if (file->held)
+        pem_file_release(file);
+    file->held = message->kind != CHILD_FILE_FORGET;
+    if (!file->held)
+        pem_file_release(file);
+}
+
 static void take(struct runner *runner, const struct ipc_message *message)
 {
     size_t number = (size_t)message->number;
@@ -271,6 +295,11 @@ static void take(struct runner *runner, const struct ipc_message *message)
         break;
     case CHILD_FORGET:
         forget(runner, number);
+        break;
+    case CHILD_FILE:
+    case CHILD_FILE_PART:
+    case CHILD_FILE_FORGET:
+        take_file(message);
         break;
     case CHILD_CANCEL:
         if (number < runner->count && runner->checks[number])
@@ -324,5 +353,8 @@ int runner_run(struct ly_ctx *models, int socket)
     uv_timer_init(&runner.loop, &runner.sending);
     uv_poll_start(&runner.poll, UV_READABLE, on_ready);
     uv_run(&runner.loop, UV_RUN_DEFAULT);
+    for (size_t number = 0; number < runner.count; number++)
+        forget(&runner, number);
+    blocking_end_threads();
     return 0;
 }

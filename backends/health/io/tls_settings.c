@@ -1,0 +1,193 @@
+#include "backends/health/io/tls_settings.h"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/health/io/credentials.h"
+#include "backends/health/io/pem_file.h"
+
+struct tls_settings {
+    bool verify, partial_chain;
+    char *key_password;
+    struct pem_file *files[PEM_ROLES]; /* References, or NULL. */
+    unsigned versions; /* The sum of the files' versions, when they were last parsed well. */
+    /* What the files hold. Each is owned, and may be NULL. */
+    X509_STORE *authorities;
+    X509 *own;
+    STACK_OF(X509) * issuers;
+    EVP_PKEY *key;
+    struct check_certificate *seen;
+};
+
+struct tls_settings *tls_settings_new(const struct lyd_node *config, bool partial_chain)
+{
+    struct tls_settings *settings = xcalloc(1, sizeof(*settings));
+    settings->verify = leaf_flag(config, "verify");
+    settings->partial_chain = partial_chain;
+    settings->key_password = xstrdup(leaf_value_or(config, "key-password", ""));
+    for (enum pem_role role = 0; role < PEM_ROLES; role++)
+        settings->files[role] = pem_file_acquire(pem_file_path(config, role));
+    return settings;
+}
+
+static void free_parsed(struct tls_settings *settings)
+{
+    X509_STORE_free(settings->authorities);
+    X509_free(settings->own);
+    sk_X509_pop_free(settings->issuers, X509_free);
+    EVP_PKEY_free(settings->key);
+    settings->authorities = NULL;
+    settings->own = NULL;
+    settings->issuers = NULL;
+    settings->key = NULL;
+}
+
+void tls_settings_free(struct tls_settings *settings)
+{
+    if (!settings)
+        return;
+    free_parsed(settings);
+    for (enum pem_role role = 0; role < PEM_ROLES; role++)
+        pem_file_release(settings->files[role]);
+    credentials_free(settings->key_password);
+    free(settings);
+}
+
+/* -- The files --------------------------------------------------------------------------------- */
+
+static bool refuse_file(const struct pem_file *file, const char *fault, char *error)
+{
+    snprintf(error, CHECK_ERROR_SIZE, "%s: %s", file->path,
+             file->error ? strerror(file->error) : fault);
+    return false;
+}
+
+/* PostgreSQL's client also takes a key in DER. */
+static EVP_PKEY *parse_key(const struct pem_file *file, char *password)
+{
+    const unsigned char *data = file->data;
+    BIO *reader = pem_file_open(file);
+    EVP_PKEY *key = PEM_read_bio_PrivateKey(reader, NULL, NULL, password);
+    BIO_free(reader);
+    return key || !data ? key : d2i_AutoPrivateKey(NULL, &data, (long)file->size);
+}
+
+static bool parse_files(struct tls_settings *settings, char *error)
+{
+    struct pem_file *const *files = settings->files;
+    free_parsed(settings);
+    if (settings->verify) {
+        settings->authorities = pem_file_authorities(files[PEM_AUTHORITIES]);
+        if (!settings->authorities)
+            return refuse_file(files[PEM_AUTHORITIES], "no certificate is found", error);
+        X509_STORE_up_ref(settings->authorities);
+    }
+    if (!files[PEM_CERTIFICATE])
+        return true;
+    settings->issuers = pem_file_certificates(files[PEM_CERTIFICATE]);
+    if (!settings->issuers)
+        return refuse_file(files[PEM_CERTIFICATE], "no certificate is found", error);
+    settings->own = sk_X509_shift(settings->issuers);
+    settings->key = parse_key(files[PEM_KEY], settings->key_password);
+    if (!settings->key)
+        return refuse_file(files[PEM_KEY], "no private key is found, or its password is wrong",
+                           error);
+    return X509_check_private_key(settings->own, settings->key) ||
+           refuse_file(files[PEM_KEY], "the private key is another certificate's", error);
+}
+
+bool tls_settings_prepare(struct tls_settings *settings, struct check_certificate *certificate,
+                          char error[CHECK_ERROR_SIZE])
+{
+    unsigned versions = 1;
+    for (enum pem_role role = 0; role < PEM_ROLES; role++)
+        versions += settings->files[role] ? settings->files[role]->version : 0;
+    settings->seen = certificate;
+    if (versions != settings->versions && parse_files(settings, error))
+        settings->versions = versions;
+    ERR_clear_error();
+    return versions == settings->versions;
+}
+
+/* -- Handshakes -------------------------------------------------------------------------------- */
+
+static int64_t seconds_of(const ASN1_TIME *time)
+{
+    struct tm parts;
+    return ASN1_TIME_to_tm(time, &parts) ? timegm(&parts) : 0;
+}
+
+/* Note the certificate that ends first. The top of a longer chain is not the server's. */
+static void note_dates(struct check_certificate *seen, STACK_OF(X509) * chain)
+{
+    const int count = sk_X509_num(chain);
+    for (int i = 0; i < (count > 1 ? count - 1 : count); i++) {
+        const X509 *one = sk_X509_value(chain, i);
+        const int64_t end = seconds_of(X509_get0_notAfter(one));
+        if (!seen->end || end < seen->end)
+            *seen = (struct check_certificate){seconds_of(X509_get0_notBefore(one)), end};
+    }
+}
+
+static int verify_chain(X509_STORE_CTX *context, void *arg)
+{
+    const struct tls_settings *settings = arg;
+    if (!settings->verify)
+        return 1;
+    if (settings->partial_chain)
+        X509_STORE_CTX_set_flags(context, X509_V_FLAG_PARTIAL_CHAIN);
+    const int result = X509_verify_cert(context);
+    note_dates(settings->seen, X509_STORE_CTX_get0_chain(context));
+    /* libmariadb 3.4 has a callback that passes over each error. */
+    return result > 0 && X509_STORE_CTX_get_error(context) == X509_V_OK;
+}
+
+void tls_settings_apply(struct tls_settings *settings, SSL *ssl)
+{
+    SSL_CTX_set_cert_verify_callback(SSL_get_SSL_CTX(ssl), verify_chain, settings);
+    SSL_set_verify(ssl, settings->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
+    SSL_set1_verify_cert_store(ssl, settings->authorities);
+    SSL_set1_chain_cert_store(ssl, settings->authorities);
+    if (settings->own)
+        SSL_use_cert_and_key(ssl, settings->own, settings->key,
+                             sk_X509_num(settings->issuers) ? settings->issuers : NULL, 1);
+}
+
+/*
+ * libpq and libmariadb take only paths, and parse the files for each connection. Neither shows its
+ * session before the handshake. But OpenSSL reports each new context (CRYPTO_get_ex_new_index(3)),
+ * and a context reports the start of each handshake. A library with another TLS library finds no
+ * authority, so its verified checks fail.
+ */
+
+static _Thread_local struct tls_settings *imposed;
+
+static void on_progress(const SSL *ssl, int where, int result)
+{
+    if (where & SSL_CB_HANDSHAKE_START && imposed && SSL_in_before(ssl))
+        tls_settings_apply(imposed, (SSL *)ssl);
+}
+
+static void on_new_context(void *context, void *item, CRYPTO_EX_DATA *data, int index, long number,
+                           void *arg)
+{
+    if (imposed)
+        SSL_CTX_set_info_callback(context, on_progress);
+}
+
+static void follow_contexts(void)
+{
+    SSL_CTX_get_ex_new_index(0, NULL, on_new_context, NULL, NULL);
+}
+
+void tls_settings_impose(struct tls_settings *settings)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, follow_contexts);
+    imposed = settings;
+}
