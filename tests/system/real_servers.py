@@ -1,5 +1,6 @@
-"""Real servers of many protocols, each on ports of its own, that can be killed, hung and begun anew."""
+"""Real servers of many protocols, on their own ports, that can be killed, hung and restarted."""
 
+import contextlib
 import os
 import pathlib
 import pwd
@@ -7,6 +8,8 @@ import shutil
 import signal
 import socket
 import subprocess
+import tempfile
+import time
 from glob import glob
 
 import pytest
@@ -294,6 +297,52 @@ def make_certificates(folder):
     return folder
 
 
+AUTHORITY = """
+[ca]
+default_ca = ours
+[ours]
+database = issued
+serial = serial
+unique_subject = no
+new_certs_dir = .
+certificate = ca.pem
+private_key = ca.key
+default_md = sha256
+copy_extensions = copy
+policy = anyone
+[anyone]
+commonName = supplied
+"""
+
+
+def renew_certificate(folder, begin, end, names="DNS:mail.example,IP:127.0.0.1"):
+    """Replace server.pem by one that lives between these seconds from now. Returns its end."""
+    now = int(time.time())
+    first, last = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(now + each)) for each in (begin, end))
+    (folder / "authority").write_text(AUTHORITY)
+    (folder / "issued").touch()
+    run("openssl", "req", "-new", "-key", "server.key", "-subj", "/CN=server", "-addext",
+        f"subjectAltName={names}", "-out", "request", cwd=folder)
+    run("openssl", "ca", "-batch", "-config", "authority", "-rand_serial", "-notext", "-startdate",
+        first, "-enddate", last, "-in", "request", "-out", "server.pem", cwd=folder)
+    return now + end
+
+
+@contextlib.contextmanager
+def running(make):
+    """Start a server, such as running(nginx). Its own certificates are in the folder server.tls."""
+    with tempfile.TemporaryDirectory(prefix="noria-server.", ignore_cleanup_errors=True) as name:
+        top = pathlib.Path(name)
+        top.chmod(0o755)
+        (top / "server").mkdir()
+        server = make(top / "server", make_certificates(top / "tls"))
+        try:
+            server.start()
+            yield server
+        finally:
+            server.end()
+
+
 class Server:
     """A program in the foreground, in a process group of its own."""
 
@@ -309,6 +358,7 @@ class Server:
         self.port, self.second, self.third, self.fourth = self.ports
         self.datagrams = datagrams
         self.folder = folder
+        self.tls = tls
         self.user = user
         for name in folders:
             (folder / name).mkdir()
@@ -383,7 +433,7 @@ def postfix(folder, tls):
 
 
 def post(folder, tls):
-    """A mail server whose users log in (noria), and {folder}/box/new, where its messages come to."""
+    """A mail server whose users log in (noria), and {folder}/box/new, where its messages arrive."""
     def prepare(server):
         (folder / "config").rename(folder / "main.cf")
         (folder / "master.cf").write_text(server.fill(POST_SERVICES))

@@ -1,0 +1,110 @@
+"""The end of a server's certificate, and the files of a check that only root may read."""
+
+import datetime
+import os
+import signal
+import ssl
+
+import pytest
+
+from daemon import free_port
+from health import QUICK, Listener, check, checked, request_head, status, wait_error, wait_state
+from netconf import wait_for
+from processes import children
+from real_servers import make_certificates, renew_certificate, run
+from test_metrics import scrape, settings
+from verdict import Verdict
+
+DAY = 86400
+WARNING = "server-certificate-expires"
+
+
+class Site(Listener):
+    """An HTTPS server that gives session tickets."""
+
+    def __init__(self, tls):
+        self.tls, self.visits = tls, []
+        self.load()
+        super().__init__(self.visit)
+
+    def load(self):
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=self.tls / "ca.pem")
+        context.verify_mode, context.verify_flags = ssl.CERT_OPTIONAL, ssl.VERIFY_DEFAULT
+        context.load_cert_chain(self.tls / "server.pem", self.tls / "server.key")
+        self.context = context
+
+    def visit(self, connection):
+        with self.context.wrap_socket(connection, server_side=True) as secure:
+            if head := request_head(secure):
+                self.visits.append((head, secure.getpeercert(), secure.session_reused))
+                secure.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+
+    def checked(self, more=""):
+        kind = f"<https><verify>true</verify><ca-file>{self.tls}/ca.pem</ca-file>{more}</https>"
+        return checked(QUICK + check("it", kind), self.real())
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(daemon_factory):
+    return daemon_factory(null="all")
+
+
+@pytest.fixture(name="site")
+def fixture_site(tmp_path):
+    return Site(make_certificates(tmp_path / "tls"))
+
+
+def renew(session, site, begin, end):
+    """Give the site a new certificate, and wait until the state has its end."""
+    def stated():
+        text = status(session)[f"127.0.0.1:{site.port}"]["checks"]["it"].get("certificate-expiry")
+        return text and datetime.datetime.fromisoformat(text).timestamp()
+    end = renew_certificate(site.tls, begin, end)
+    site.load()
+    wait_for(lambda: stated() == end, "the new date")
+    return end
+
+
+def test_the_end_of_a_certificate_is_foreseen(daemon, session, site):
+    port = free_port()
+    session.set(site.checked())
+    for begin, end, warns in ((-77, 13, True), (-75, 15, False), (-11, 1, True), (-9, 3, False),
+                              (-77, 12, True)):
+        date = renew(session, site, begin * DAY, end * DAY)
+        wait_for(lambda warns=warns: bool(Verdict(session).find(WARNING)) == warns, (begin, end))
+    assert Verdict(session).status == "warning"
+    wait_state(session, site, "up")
+    session.set(settings(port))
+    wait_for(lambda: [value for name, value in scrape(port).items() if name.startswith(
+        "noria_real_server_certificate_expiry_seconds")] == [date], "the metric")
+
+    daemon.stop()
+    site.answer = "hang"
+    with daemon.start().session() as later:
+        assert Verdict(later).find(WARNING), "nothing says that it was renewed"
+        later.set(checked(check("it", "<https><verify>false</verify></https>"), site.real()))
+        wait_for(lambda: not Verdict(later).find(WARNING), "the end of the warning")
+
+
+def test_a_check_with_private_files_runs_in_the_sandbox(daemon, session, site):
+    tls = site.tls
+    tls.chmod(0o700)
+    (tls / "password").write_bytes(b"<\xff \nmore")
+    others = (tls / "client.pem").read_text() * 80  # more than one message holds
+    (tls / "ca.pem").write_text(others + (tls / "ca.pem").read_text())
+    run("openssl", "pkey", "-in", "client.key", "-aes128", "-passout", "pass:sesame", "-out",
+        "locked.key", cwd=tls)
+    session.set(site.checked(
+        f"<username>a</username><password-file>{tls}/password</password-file>"
+        f"<certificate-file>{tls}/client.pem</certificate-file>"
+        f"<key-file>{tls}/locked.key</key-file><key-password>sesame</key-password>"))
+    wait_state(session, site, "up")
+    [process] = children(daemon.process.pid, "noria-checks")
+    os.kill(process, signal.SIGKILL)
+    count = len(site.visits)
+    wait_for(lambda: len(site.visits) > count + 3, "checks by the next process")
+    for head, certificate, resumed in list(site.visits):
+        assert b"Authorization: Basic YTo8/yA=\r\n" in head and certificate and not resumed
+    assert len(wait_state(session, site, "up")["changes"]) == 1
+    (tls / "server.key").rename(tls / "locked.key")
+    wait_error(session, "locked.key: the private key is another")

@@ -1,0 +1,209 @@
+"""A check agrees with the protocol's own client after each change of a real server."""
+
+import contextlib
+import os
+import re
+import shlex
+import shutil
+import signal
+import socket
+import subprocess
+import time
+
+import pytest
+
+import real_servers
+from health import QUICK, check, checked, status, wait_state
+from netconf import real, wait_for
+from real_servers import PASSWORD, renew_certificate
+from verdict import Verdict
+
+pytestmark = pytest.mark.needs("real servers and clients of each protocol")
+
+DAY = 86400
+LOGIN = "<username>olga</username><password>{password}</password>"
+VERIFY = "<verify>true</verify><ca-file>{tls}/ca.pem</ca-file>"
+STARTTLS = "<tls>starttls</tls>" + VERIFY
+SQL = LOGIN + "<query>SELECT 1 UNION SELECT 2</query><tls>true</tls>" + VERIFY
+CURL = "curl -q -sSf --noproxy * --ssl-reqd --cacert {tls}/ca.pem "
+PSQL = ("psql -X 'host=127.0.0.1 port={port} user=olga password={password} dbname=postgres "
+        "sslmode=verify-full sslrootcert={tls}/ca.pem' -c ")
+MARIADB = ("mariadb --no-defaults -h 127.0.0.1 -P {port} -u olga -p{password} "
+           "--ssl-ca={tls}/ca.pem --ssl-verify-server-cert -e ")
+
+# For each type: the server, the number of its port, the check's settings, and the client.
+ROWS = {
+    "https": ("nginx", 1, VERIFY, CURL + "https://127.0.0.1:{second}/"),
+    "ftp": ("vsftpd", 0, STARTTLS, CURL + "-I ftp://127.0.0.1:{port}/"),
+    "smtp": ("postfix", 0, STARTTLS, CURL + "-X NOOP smtp://127.0.0.1:{port}/"),
+    "imap": ("dovecot", 0, STARTTLS + LOGIN, CURL + "-u olga:{password} imap://127.0.0.1:{port}/"),
+    "pop3": ("dovecot", 2, STARTTLS + LOGIN, CURL + "-u olga:{password} pop3://127.0.0.1:{third}/"),
+    "ldap": ("slapd", 0, STARTTLS + LOGIN.replace("olga", "cn=admin,dc=example"),
+             "ldapsearch -x -ZZ -o tls_cacert={tls}/ca.pem -H ldap://127.0.0.1:{port} "
+             "-D cn=admin,dc=example -w {password} -b '' -s base"),
+    "mysql": ("mariadbd", 0, SQL, MARIADB + "'SELECT 1'"),
+    "postgresql": ("postgresql", 0, SQL + "<database>postgres</database>", PSQL + "'SELECT 1'"),
+    "dns": ("dnsmasq", 0, "<type>A</type><name>www.example</name>",
+            "dig -r +tries=1 -p {port} @127.0.0.1 www.example"),
+}
+
+
+class Pair:
+    """A check and a client of one server."""
+
+    def __init__(self, session, kind, server):
+        self.session, self.kind, self.server = session, kind, server
+        _, number, self.settings, self.client = ROWS[kind]
+        self.address, self.port = server.address, server.ports[number]
+
+    def set_check(self, settings):
+        one = check("it", f"<{self.kind}>{self.server.fill(settings)}</{self.kind}>")
+        self.session.set(checked(QUICK.replace(">0.1<", ">0.3<") + one.replace(
+            "<check>", '<check nc:operation="replace">'), real(self.address, self.port)))
+
+    def is_served(self, command=None):
+        words = shlex.split(self.server.fill(command or self.client))
+        if not shutil.which(words[0]):
+            pytest.skip(f"{words[0]} is not installed")
+        done = subprocess.run(words, capture_output=True, text=True, timeout=60, check=False)
+        return not done.returncode and not re.search("status: (?!NOERROR)", done.stdout)
+
+    def result(self):
+        return status(self.session)[f"{self.address}:{self.port}"]["checks"]["it"]
+
+    def wait_for_runs(self, count):
+        runs = int(self.result()["runs"])
+        wait_for(lambda: int(self.result()["runs"]) >= runs + count, "new runs")
+
+    def agree(self, state, words=""):
+        wait_for(lambda: self.is_served() == (state == "up"), f"a client that finds it {state}")
+        self.wait_for_runs(2)
+        wait_state(self.session, self, state)
+        wait_for(lambda: re.search(words, self.result().get("last-error", "")), words)
+
+    def restart(self):
+        self.server.end()
+        if self.kind == "postgresql":
+            shutil.copyfile(self.server.tls / "server.pem", self.server.folder / "server.pem")
+        self.server.start()
+
+    def log(self):
+        files = (self.server.folder / name for name in ("output", "log"))
+        return "".join(each.read_text() for each in files if each.exists())
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(daemon_factory):
+    return daemon_factory(null="all")
+
+
+@pytest.fixture(name="pair")
+def fixture_pair(session, kind):
+    with real_servers.running(getattr(real_servers, ROWS[kind][0])) as server:
+        pair = Pair(session, kind, server)
+        pair.set_check(pair.settings)
+        pair.agree("up")
+        yield pair
+
+
+def assert_a_quiet_log(pair):
+    if pair.kind == "ldap":
+        pair.server.command[2] = "stats"
+        pair.restart()
+        pair.agree("up")
+    complaints = re.compile("(?i)aborted conn|connection lost|lost connection|reset by|broken pipe|"
+                            "unexpected eof|connection closed|ssl.*(error|failed)")
+
+    def is_quiet():
+        """On a busy machine, a server may be too slow for the farewell."""
+        before = len(complaints.findall(pair.log()))
+        pair.wait_for_runs(4)
+        return len(complaints.findall(pair.log())) == before
+    wait_for(is_quiet, f"a quiet log: {pair.log()[-1500:]}")
+
+
+def change_password(pair):
+    statements = {"mysql": MARIADB + "\"SET PASSWORD = PASSWORD('other')\"",
+                  "postgresql": PSQL + "\"ALTER USER olga PASSWORD 'other'\""}
+    if pair.kind in statements:
+        assert pair.is_served(statements[pair.kind])
+    else:
+        config = pair.server.folder / "config"
+        config.write_text(config.read_text().replace(PASSWORD, "other"))
+        pair.restart()
+
+
+@pytest.mark.parametrize("kind", [each for each in ROWS if each != "dns"])
+def test_certificates_and_passwords(session, pair, kind):
+    assert_a_quiet_log(pair)
+    assert not Verdict(session).find("server-certificate-expires")
+
+    renew_certificate(pair.server.tls, -90 * DAY, -1)
+    pair.restart()
+    pair.agree("down", "certificate")
+
+    end = renew_certificate(pair.server.tls, -80 * DAY, 10 * DAY)
+    pair.restart()
+    pair.agree("up")
+    assert time.strftime("%FT%TZ", time.gmtime(end)) in Verdict(session).find(
+        "server-certificate-expires").text
+
+    authority = (pair.server.tls / "ca.pem").read_text()
+    shutil.copyfile(pair.server.tls / "client.pem", pair.server.tls / "ca.pem")
+    pair.agree("down", "certificate")
+    (pair.server.tls / "ca.pem").write_text(authority)
+    pair.agree("up")
+
+    if "password" in pair.settings:
+        change_password(pair)
+        pair.agree("down", "denied|password")
+
+
+@pytest.mark.parametrize("kind", ["https"])
+def test_a_certificate_that_ends_while_the_server_runs(pair):
+    """nginx gives session tickets, and a resumed handshake would show no certificate."""
+    renew_certificate(pair.server.tls, -60, 4)
+    pair.restart()
+    pair.agree("down", "expired")
+
+
+@pytest.mark.parametrize("kind", ["mysql"])
+def test_a_certificate_for_another_address_and_a_full_table(session, pair):
+    """MariaDB's client compares no name on 127.0.0.1."""
+    pair.server.command += ["--bind-address=127.0.0.1,127.0.0.2", "--max-connections=10",
+                            "--connect-timeout=600"]
+    pair.restart()
+    pair.agree("up")
+    with contextlib.ExitStack() as stack:
+        for _ in range(20):
+            stack.enter_context(socket.create_connection((pair.address, pair.port)))
+        pair.agree("down", "Too many connections|handshake")
+    pair.agree("up")
+    pair.address, pair.client = "127.0.0.2", pair.client.replace("127.0.0.1", "127.0.0.2")
+    pair.set_check(pair.settings)
+    pair.agree("down", "certificate|verification")
+    pair.set_check(pair.settings.replace(VERIFY, ""))
+    wait_state(session, pair, "up")
+
+
+@pytest.mark.parametrize("kind", ["postgresql"])
+def test_a_full_table_and_a_recovery(pair):
+    with contextlib.ExitStack() as stack:
+        for _ in range(100):
+            stack.enter_context(socket.create_connection((pair.address, pair.port)))
+        pair.agree("down", "too many clients|error response")
+    pair.agree("up")
+    (pair.server.folder / "data/standby.signal").touch()
+    pair.server.command += ["-c", "hot_standby=off"]
+    pair.restart()
+    pair.agree("down", "the database system is")
+    (pair.server.folder / "data/promote").touch()
+    os.kill(pair.server.process.pid, signal.SIGUSR1)
+    pair.agree("up")
+
+
+@pytest.mark.parametrize("kind", ["dns"])
+def test_a_name_that_is_gone(pair):
+    pair.server.command.remove(f"--address={real_servers.DOMAIN}")
+    pair.restart()
+    pair.agree("down")
