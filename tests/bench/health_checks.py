@@ -47,6 +47,7 @@ http {{
   fastcgi_temp_path {folder}; uwsgi_temp_path {folder}; scgi_temp_path {folder};
   server {{ listen 0.0.0.0:{tcp} backlog=4096; listen 0.0.0.0:{http} backlog=4096;
             location / {{ return 200 "fine\\n"; }} }}
+  {more}
 }}
 """
 
@@ -92,10 +93,10 @@ def keepalived_configuration(tcp, http, seconds):
 
 
 @contextlib.contextmanager
-def web_server():
+def web_server(more=""):
     with tempfile.TemporaryDirectory() as folder:
         config = pathlib.Path(folder) / "nginx.conf"
-        config.write_text(NGINX.format(folder=folder, tcp=TCP_PORT, http=HTTP_PORT))
+        config.write_text(NGINX.format(folder=folder, tcp=TCP_PORT, http=HTTP_PORT, more=more))
         process = subprocess.Popen(["nginx", "-p", folder, "-c", config],
                                    stderr=subprocess.DEVNULL)
 
@@ -194,16 +195,20 @@ def print_lateness(session):
 
 
 def with_keepalived(meter, tcp, http):
+    return run_keepalived(meter, keepalived_configuration(tcp, http, 1), tcp + http)
+
+
+def run_keepalived(meter, configuration, count):
     with tempfile.TemporaryDirectory() as folder:
         config = pathlib.Path(folder) / "keepalived.conf"
-        config.write_text(keepalived_configuration(tcp, http, 1))
+        config.write_text(configuration)
         pids = [f"--{name}={folder}/{name}" for name in ("pid", "checkers_pid")]
         process = subprocess.Popen(["keepalived", "-C", "-n", "-G", "-f", config, *pids],
                                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
-            wait_for(lambda: in_table() == tcp + http, "keepalived's table", 120)
+            wait_for(lambda: in_table() == count, "keepalived's table", 120)
             figures = meter("keepalived", process.pid)
-            assert in_table() == tcp + http, "all checks of keepalived find a server that answers"
+            assert in_table() == count, "all checks of keepalived find a server that answers"
             return figures
         finally:
             process.terminate()

@@ -1,0 +1,88 @@
+"""Verified HTTPS checks with the system's authorities, every 2 s.
+
+    health_tls.py lab [COUNT]    First 500 servers, or COUNT, on one core: no result may be late.
+                                 Then the processor time of a check, over keepalived's SSL_GET.
+    health_tls.py alone [COUNT]  Only the first part, without IPVS. The ratio is the core's load.
+
+The agent sees a copy of the system's authorities that also has the servers' one. keepalived gets
+the same file, but passes a server whatever its certificate.
+"""
+
+import pathlib
+import sys
+import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+
+from daemon import Daemon  # noqa: E402
+from health import check, checked  # noqa: E402
+from health_checks import (Figures, address, measure, print_lateness, run_keepalived,  # noqa: E402
+                           web_server)
+from netconf import real  # noqa: E402
+from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
+from real_servers import make_certificates  # noqa: E402
+
+AUTHORITIES = pathlib.Path("/etc/ssl/certs/ca-certificates.crt")
+PORT, INTERVAL = 8443, 2
+COMPARED = 200  # servers
+SITE = """server {{
+    listen 0.0.0.0:{port} ssl backlog=4096; ssl_protocols TLSv1.3;
+    ssl_certificate {tls}/server.pem; ssl_certificate_key {tls}/server.key;
+    location / {{ return 200 "fine"; }}
+}}"""
+CHECK = "<https><virtual-host>mail.example</virtual-host><verify>true</verify></https>"
+SSL_GET = (f"SSL_GET {{\n url {{\n path /\n status_code 200-299\n }}\n enable_sni\n"
+           f" virtualhost mail.example\n connect_timeout {INTERVAL}\n }}\n")
+
+
+def measure_agent(bundle: pathlib.Path, count: int) -> Figures:
+    """A result that is later than the interval fails its check, and so the benchmark."""
+    prefix = ["taskset", "-c", "0", "unshare", "-m", "sh", "-ec",
+              f'mount -n --bind {bundle} {AUTHORITIES}; exec "$@"', "sh"]
+    times = f"<delay-loop>{INTERVAL}</delay-loop><timeout>{INTERVAL}</timeout>"
+    with tempfile.TemporaryDirectory() as folder:
+        daemon = Daemon(folder, null="all", prefix=prefix).start()
+        with daemon.session() as session:
+            session.set(checked(times + check("page", CHECK),
+                                *(real(address(number), PORT) for number in range(count))))
+            figures = measure("noriad", daemon.process.pid)
+            print_lateness(session)
+        daemon.stop()
+    assert figures.rate > 0.9 * count / INTERVAL, "each check runs in each interval"
+    return figures
+
+
+def measure_keepalived(bundle: pathlib.Path, count: int) -> Figures:
+    """The same servers by SSL_GET."""
+    reals = "".join(f" real_server {address(number)} {PORT} {{\n {SSL_GET} }}\n"
+                    for number in range(count))
+    return run_keepalived(
+        measure, f"SSL {{\n ca {bundle}\n}}\nvirtual_server 192.0.2.1 {PORT} {{\n"
+        f" delay_loop {INTERVAL}\n lb_algo wlc\n lb_kind NAT\n protocol TCP\n{reals}}}\n", count)
+
+
+def compare_costs(bundle: pathlib.Path, count: int) -> None:
+    """Print the ratio of the processor times."""
+    ours, theirs = in_turn({"noriad": lambda: measure_agent(bundle, count).cpu,
+                            "keepalived": lambda: measure_keepalived(bundle, count).cpu}).values()
+    print(f"health: a check of noriad: {spread(ours)}; of keepalived: {spread(theirs)}")
+    conclude("health: processor time over keepalived's", Ratio(ours, theirs), 1.5)
+
+
+def main(place: str, count: int = 500) -> None:
+    """Run the benchmark."""
+    with tempfile.TemporaryDirectory() as folder:
+        tls = make_certificates(pathlib.Path(folder) / "tls")
+        bundle = tls / "bundle"
+        bundle.write_bytes(AUTHORITIES.read_bytes() + (tls / "ca.pem").read_bytes())
+        with web_server(SITE.format(port=PORT, tls=tls)):
+            print(f"health: {count} servers on one core:")
+            figures = measure_agent(bundle, count)
+            if place == "alone":
+                print(f"ratio {figures.cpu * figures.rate:.3f}")
+            else:
+                compare_costs(bundle, min(count, COMPARED))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], *map(int, sys.argv[2:]))
