@@ -71,3 +71,21 @@ def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
             if found := find_excesses(results[f"{kind} {event} {side}"], limits):
                 excesses[f"{pair} {event}"] = found
     assert not excesses
+
+
+@pytest.mark.parametrize("kind, event, unserved, lost, breach", [
+    ("nat", "power-loss", 3.6, {}, None),
+    ("nat", "power-loss", 3.6, {"young": 1}, "the recipe loses connections (young)"),
+    ("wlc", "power-loss", 3.6, {"young": 4}, None),
+    ("wlc", "power-loss", 3.6, {"waiting": 8}, "the recipe loses connections (waiting)"),
+    ("wlc", "patch", 0, {"young": 4}, "the recipe loses connections (young)"),
+    ("proxies", "patch", 0.2, {}, None),
+    ("proxies", "patch", 0.3, {}, "planned work leaves clients unserved for over 0.2 s")])
+def test_an_equally_bad_keepalived_excuses_no_broken_promise(kind, event, unserved, lost, breach):
+    result = {"unserved": unserved, "lost": sum(lost.values()), "lost_by_sort": lost, "moves": 2}
+    results = {(kind, event, side): result for side in ("keepalived", "recipe")}
+    done = subprocess.run(
+        [sys.executable, "-c", f"import rule, sys; sys.exit(not rule.report({results}))"],
+        cwd=SOURCE / "tests/twin", stdout=subprocess.PIPE, text=True, check=False)
+    assert done.returncode == bool(breach)
+    assert not breach or f"{kind}, {event}, recipe: {breach}\n" in done.stdout

@@ -11,6 +11,7 @@ import time
 
 from farm import reset
 from kinds import WEB
+from real_servers import ASK, SUBSCRIBE
 from switch import Host
 from waiting import need
 
@@ -20,6 +21,7 @@ SLOW = 0.1  # seconds
 RECOVERED = 0.55  # seconds without a failure that end an outage
 EACH = 8  # connections of each sort
 LAST_ANSWER = 20  # seconds for the last request of a kept connection; TCP may have backed off
+MESSAGE = 8  # seconds for a server's message; TCP sends it six times by then
 
 
 @dataclasses.dataclass
@@ -33,12 +35,14 @@ class Kept:
 
 class Client(Host):
     def __init__(self, switch, kind):
-        super().__init__(switch, "client", "outside", [kind.client, kind.other_client], kind)
+        super().__init__(switch, "client", "outside",
+                         [kind.client, kind.other_client, *kind.returning_clients], kind)
         self.port = WEB
         self.failures = []  # when the failed new connections began
         self.slow = []  # when the slow ones began and ended
         self.last_served = 0
         self.pausing = False  # while True, the client opens no new connections
+        self.renewing = False
         self.kept, self.ending, self.tasks = [], asyncio.Event(), set()
         self.loop.call_soon_threadsafe(self.launch, self.keep_trying())
 
@@ -48,14 +52,14 @@ class Client(Host):
         task.add_done_callback(self.tasks.discard)
         return task
 
-    async def ask(self, connection):
+    async def ask(self, connection, request=ASK):
         """The name of the real server that answers."""
-        await self.loop.sock_sendall(connection, b"?")
+        await self.loop.sock_sendall(connection, request)
         if not (answer := await self.loop.sock_recv(connection, 16)):
             raise ConnectionResetError
         return answer.decode()
 
-    async def connect(self, source, port, seconds):
+    async def connect(self, source, port, seconds, request=ASK):
         """A connection that has had its first answer, and its real server; or None."""
         connection = socket.socket(self.family)
         connection.setblocking(False)
@@ -63,7 +67,7 @@ class Client(Host):
         try:
             async with asyncio.timeout(seconds):
                 await self.loop.sock_connect(connection, (self.kind.virtual, port))
-                return connection, await self.ask(connection)
+                return connection, await self.ask(connection, request)
         except OSError:
             reset(connection)
             return None
@@ -84,12 +88,15 @@ class Client(Host):
                 self.launch(self.try_once())
             await asyncio.sleep(PAUSE)
 
-    async def use(self, connection, sort):
-        """Keep a connection until the event's end; whether it has lasted."""
+    async def use(self, connection, sort, ending):
+        """Keep a connection until it is released; whether it has lasted."""
         try:
-            if sort == "idle":
-                await self.ending.wait()
-            while not self.ending.is_set():
+            if sort in ("idle", "waiting"):
+                await ending.wait()
+            if sort == "waiting":  # a packet of the client would let a director find it again
+                async with asyncio.timeout(MESSAGE):
+                    return bool(await self.loop.sock_recv(connection, 16))
+            while not ending.is_set():
                 await asyncio.sleep(0.5)
                 await self.ask(connection)
             return bool(await self.ask(connection))
@@ -101,7 +108,7 @@ class Client(Host):
     async def renew(self, delay):
         """Keep one connection after the other for a second each; whether all have lasted."""
         await asyncio.sleep(delay)
-        while not self.ending.is_set():
+        while self.renewing:
             opened = await self.connect(self.kind.client, self.port, LATE)
             await asyncio.sleep(1)
             if opened:
@@ -116,23 +123,53 @@ class Client(Host):
     def keep_renewing(self):
         """Have young connections at each moment of an event."""
         async def begin():
+            self.renewing = True
             self.kept += [Kept("renewed", "", self.launch(self.renew(number / EACH)))
                           for number in range(EACH)]
         self.call(begin())
 
+    async def come_back(self, source, real):
+        """Whether a client gets the same real server again at the event's end."""
+        await self.ending.wait()
+        if opened := await self.connect(source, self.port, LAST_ANSWER):
+            reset(opened[0])
+        return bool(opened) and opened[1] == real
+
+    def visit(self):
+        """Let the returning clients connect and leave. They overlap, so that wlc spreads them."""
+        async def visit_all():
+            opened = {source: await self.connect(source, self.port, 10)
+                      for source in self.kind.returning_clients}
+            need(all(opened.values()), "a returning client cannot connect")
+            for source, (connection, real) in opened.items():
+                reset(connection)
+                self.kept.append(Kept("returning", real, self.launch(self.come_back(source, real))))
+        self.call(visit_all())
+
     def open(self, sort):
         async def open_all():
-            opened = await asyncio.gather(*(self.connect(self.kind.client, self.port, 30)
+            request = SUBSCRIBE if sort == "waiting" else ASK
+            opened = await asyncio.gather(*(self.connect(self.kind.client, self.port, 30, request)
                                             for _ in range(EACH)))
-            self.kept += [Kept(sort, real, self.launch(self.use(connection, sort)))
+            self.kept += [Kept(sort, real, self.launch(self.use(connection, sort, self.ending)))
                           for connection, real in filter(None, opened)]
             return all(opened)
         need(self.call(open_all()), f"the client cannot open its {sort} connections")
 
-    def close_all(self, stopped):
-        """How many connections of each sort were lost, except those of stopped real servers."""
-        async def close():
+    def count_open(self, real):
+        return sum(one.real == real and not one.task.done() for one in self.kept)
+
+    def release(self):
+        """Let the open connections have their last answer, and end. The renewed ones go on."""
+        async def end():
             self.ending.set()
+            self.ending = asyncio.Event()
+        self.call(end())
+
+    def close_all(self, stopped):
+        """After release(): the lost connections by sort, except those of stopped real servers."""
+        async def close():
+            self.renewing = False
             lasted, hanging = await asyncio.wait([one.task for one in self.kept],
                                                  timeout=LAST_ANSWER)
             lost = collections.Counter(
@@ -140,7 +177,7 @@ class Client(Host):
                 if one.real not in stopped and not (one.task in lasted and one.task.result()))
             for task in hanging:
                 task.cancel()
-            self.kept, self.ending = [], asyncio.Event()
+            self.kept = []
             return dict(lost)
         return self.call(close())
 

@@ -2,6 +2,7 @@
 
 import dataclasses
 import re
+import threading
 import time
 from typing import Callable
 
@@ -10,6 +11,7 @@ from recipes import PROXY_SCRIPT
 from waiting import need, sleep_until, wait
 
 MINOR_PERIOD = 10  # seconds between two checks of the minor service
+REMAINING_LIFE = 15  # seconds from the start of a drain until the clients end their connections
 
 
 @dataclasses.dataclass(frozen=True)
@@ -43,7 +45,7 @@ def main_pid(node):
     return node.sh("systemctl show --value --property MainPID noriad").strip()
 
 
-@event("nat dr nat-ipv6 proxy")
+@event("nat dr nat-ipv6 wlc persistence proxy")
 def power_loss(pair):
     with pair.watched():
         pair.before_fault()
@@ -52,7 +54,7 @@ def power_loss(pair):
         pair.alpha.switch_on()
 
 
-@event("nat dr nat-ipv6 proxy proxy-unweighted")
+@event("nat dr nat-ipv6 wlc persistence proxy proxy-unweighted")
 def reboot(pair):
     with pair.watched():
         pair.before_move()
@@ -151,14 +153,27 @@ def upgrade(pair):
 def script_fails(pair):
     """HAProxy dies just after a run of the script. With a weight, advertisements count, too."""
     processes = pair.alpha.find_processes("haproxy")
-    with pair.watched():
+    with pair.watched(), pair.alpha.proxy_broken():
         pair.client.open("young")
         pair.alpha.await_run(PROXY_SCRIPT.split()[0])
         if pair.kind.script_weight:
             pair.switch.await_advertisement(pair.alpha)
         pair.alpha.kill_processes(processes)
         let_bravo_serve(pair)
-        pair.alpha.sh("systemctl start haproxy")
+
+
+@event("proxies", only_noria=True)
+def dead_proxy(pair):
+    """bravo's HAProxy dies. Once the master has noticed that, it costs only its own connections."""
+    processes = pair.bravo.find_processes("haproxy")
+    in_use = rf"{pair.kind.real('bravo')}:{WEB} .* -w [1-9]"
+    with pair.watched(), pair.bravo.proxy_broken():
+        pair.stopped.add("bravo")
+        pair.bravo.kill_processes(processes)
+        wait(lambda: not re.search(in_use, pair.alpha.sh("ipvsadm -Sn")),
+             "alpha to notice the dead proxy", seconds=30, pause=1)
+        pair.excuse()
+        time.sleep(5)
 
 
 @event("proxy", only_noria=True)
@@ -289,7 +304,7 @@ def weight(pair):
     change(WEIGHTS["a"])
 
 
-@event("nat dr nat-ipv6 proxy", planned=True)
+@event("nat dr nat-ipv6 wlc persistence proxies proxy", planned=True)
 def hand_over(pair):
     with pair.watched(planned=True):
         pair.before_move()
@@ -299,19 +314,42 @@ def hand_over(pair):
         pair.side.take_back(pair.alpha)
 
 
-@event("nat dr nat-ipv6 proxy", planned=True)
+@event("nat dr nat-ipv6 wlc persistence proxies proxy", planned=True)
 def patch(pair):
-    """Both nodes in turn: maintenance, a reboot, and the return."""
+    """Both nodes in turn: maintenance, a reboot, and the return.
+
+    No connection outlives its proxy. So the clients of a pair of proxies end their connections
+    during each drain, and open others while the node is off.
+    """
     with pair.watched(planned=True):
         for node in pair.nodes:
             pair.before_move()
+            release = threading.Timer(REMAINING_LIFE, pair.release_connections)
+            if pair.kind.balances_proxies:
+                release.start()
             pair.side.begin_maintenance(node)
             wait(lambda: pair.holders() == [one for one in pair.nodes if one is not node],
                  f"the address to leave {node.name}")
             node.shut_down()
+            if pair.kind.balances_proxies:
+                release.join()
+                pair.open_connections()
             node.switch_on()
             pair.side.take_back(node)
             pair.rest()
+
+
+@event("proxies", only_noria=True, planned=True)
+def long_connections(pair):
+    """Connections outlast the drain. The command has to name them, and the operator gives up."""
+    with pair.watched(planned=True):
+        count = pair.client.count_open("alpha")
+        answer = pair.alpha.noria("group", "maintenance", "--timeout", "15s")
+        named = [line for line in answer.text.splitlines() if pair.kind.real("alpha") in line and
+                 re.search(rf"\b{count} (\w+ )?connection", line)]
+        need(named and not answer.ok,
+             f"{count} connections remain; the command ends with {answer.status}: {answer.text}")
+        pair.side.take_back(pair.alpha)
 
 
 @event("nat nat-ipv6")

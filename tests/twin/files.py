@@ -19,18 +19,51 @@ ExecStop=/bin/sh -c 'ip link set eth0 down; ip link set eth1 down'
 GREEDY = """#!/bin/sh
 [ ! -e /run/greedy ] || exec choom -n 1000 dd if=/dev/zero of=/dev/null bs=200M count=1
 """
+# What Debian's package corosync starts.
+SAMPLE_CLUSTER = """totem {
+  version: 2
+  cluster_name: debian
+  crypto_cipher: none
+  crypto_hash: none
+}
+quorum {
+  provider: corosync_votequorum
+}
+nodelist {
+  node {
+    name: node1
+    nodeid: 1
+    ring0_addr: 127.0.0.1
+  }
+}
+"""
+TUNING = "/etc/scripts/tuning"  # runs at each boot, if it exists
 
 
 def network_script(kind, number):
     forwarding = "net.ipv6.conf.all.forwarding" if kind.ipv6 else "net.ipv4.ip_forward"
-    lines = [f"sysctl -qw {forwarding}=1"] if kind.is_director else []
+    lines = [f"sysctl -qw {forwarding}=1"] if not kind.has_proxy else []
     for index, link in enumerate(LINKS):
         lines += [f"ip link set eth{index} up",
                   f"ip address add {kind.node(number, link)}/{kind.prefix} dev eth{index}"]
     if kind.ipv6:  # as ifup does
         lines.append('while [ -n "$(ip address show tentative)" ]; do sleep 0.3; done')
     lines.append(f"ip route add default via {kind.address('outside', 254)}")
-    return "\n".join([*lines, ""])
+    return "\n".join([*lines, f"[ ! -e {TUNING} ] || sh -e {TUNING}", ""])
+
+
+def tuning_script(kind):
+    """Gives the kernel of keepalived's director the parameters that Noria's agent sets."""
+    script = """modprobe ip_vs
+sysctl -qw net.ipv4.vs.sloppy_tcp=1 net.ipv4.vs.expire_nodest_conn=1 \\
+    net.ipv4.vs.sync_refresh_period=4 net.ipv4.vs.sync_threshold='0 0'
+"""
+    if kind.has_proxy:  # with backup_only, the backup sends no connection back to the master
+        script += f"""sysctl -qw net.ipv4.vs.backup_only=1 \\
+    net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
+ip address add {kind.virtual}/32 dev lo
+"""
+    return script
 
 
 def haproxy_cfg(kind):
@@ -48,11 +81,22 @@ listen web
 {servers}"""
 
 
+def scheduling(kind, port):
+    """The web service has the kind's scheduler, and the others have Noria's default."""
+    if port != WEB:
+        return "lb_algo wlc"
+    flags = ["mh-port", "mh-fallback"] if kind.scheduler == "mh" else []
+    persistence = [f"persistence_timeout {kind.persistence}"] if kind.persistence else []
+    return "\n  ".join([f"lb_algo {kind.scheduler}", *flags, *persistence])
+
+
 def virtual_server(kind, port, weights):
     """The timers are those of Noria's side: the recipe's, and else its defaults."""
     page = "HTTP_GET {\n      url {\n        path /\n      }\n    }"
+    quick = "TCP_CHECK {\n      connect_timeout 1\n    }"
     reals, delay, check = {
-        WEB: (weights, 10, page), SHOP: (weights, 2, page),
+        WEB: (weights, 1, quick) if kind.has_proxy else (weights, 10, page),
+        SHOP: (weights, 2, page),
         MINOR: ({"c": 1}, 10, "TCP_CHECK {\n    }"),
         JOB: ({"c": 1}, 2, f"MISC_CHECK {{\n      misc_path {GREEDY_CHECK}\n    }}")}[port]
     servers = "".join(f"""  real_server {kind.real(name)} {port} {{
@@ -62,7 +106,7 @@ def virtual_server(kind, port, weights):
 """ for name, weight in reals.items())
     return f"""virtual_server {kind.virtual} {port} {{
   protocol TCP
-  lb_algo wrr
+  {scheduling(kind, port)}
   lb_kind {kind.method.upper()}
   delay_loop {delay}
   retry 1
@@ -71,24 +115,28 @@ def virtual_server(kind, port, weights):
 """
 
 
-def keepalived_conf(kind, number, ports, weights):
+def keepalived_conf(kind, priority, ports, weights):
+    """A director that has started learns connections for some seconds, before it preempts."""
     more_addresses = f"    {kind.gateway}/{kind.prefix} dev eth1\n" if kind.method == "nat" else ""
     if kind.is_director:
-        interface = f"eth{LINKS.index(kind.servers_link)}"
-        head, tracked = f"global_defs {{\n  lvs_sync_daemon {interface} inst web\n}}\n", ""
+        sync = f"  lvs_sync_daemon eth{LINKS.index(kind.sync_link)} inst web\n"
+        script, more = "", "  preempt_delay 12\n"
         tail = "".join(virtual_server(kind, port, weights) for port in ports)
     else:
         weight = f"  weight {kind.script_weight}\n" if kind.script_weight else ""
-        head = (f'vrrp_script proxy {{\n  script "{PROXY_SCRIPT}"\n'
-                f"  interval {kind.script_interval}\n  timeout 5\n{weight}}}\n")
-        tracked, tail = "  track_script {\n    proxy\n  }\n", ""
-    return f"""{head}vrrp_instance web {{
-  state {"MASTER" if number == 1 else "BACKUP"}
+        script = (f'vrrp_script proxy {{\n  script "{PROXY_SCRIPT}"\n'
+                  f"  interval {kind.script_interval}\n  timeout 5\n{weight}}}\n")
+        sync, more, tail = "", "  track_script {\n    proxy\n  }\n", ""
+    return f"""global_defs {{
+  vrrp_higher_prio_send_advert true
+{sync}}}
+{script}vrrp_instance web {{
+  state BACKUP
   interface eth0
   virtual_router_id 51
-  priority {kind.priorities[number - 1]}
+  priority {priority}
   virtual_ipaddress {{
     {kind.virtual}/{kind.prefix}
 {more_addresses}  }}
-{tracked}}}
+{more}}}
 {tail}"""

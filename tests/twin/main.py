@@ -1,4 +1,4 @@
-"""Plays the same events on a pair with plain keepalived and on pairs with Noria, and compares."""
+"""Plays the same events on a pair with tuned keepalived and on pairs with Noria, and compares."""
 
 import argparse
 import concurrent.futures
@@ -7,11 +7,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 from pathlib import Path
 
 import rule
 from events import EVENTS
 from kinds import KINDS
+from plan import plan_rigs
 from rigs import BUILD, TESTS, Run, install
 from sides import SIDES
 
@@ -31,27 +33,22 @@ def parse_arguments():
     return arguments
 
 
-def guess_length(rig):
-    """A moved director learns connections for half a minute before each of its returns."""
-    kind, side, names = rig
-    return (1 + len(names)) * (2 if side == "moved" and KINDS[kind].is_director else 1)
+class Comparison(Run):
+    """Prints each row of the table as soon as all its sides have played."""
 
+    def __init__(self, folder, rigs):
+        super().__init__(folder, "play.py")
+        self.missing = {(kind, name, side) for kind, side, names in rigs for name in names}
+        self.noting = threading.Lock()
 
-def plan_rigs(words, most):
-    """The kind, the side and the events of each rig, the longest first."""
-    def chosen(names):
-        return [name for name in names if name in words] or list(names)
-    rigs = []
-    for kind in chosen(KINDS):
-        for side in chosen(SIDES):
-            names = [name for name in chosen(EVENTS) if kind in EVENTS[name].kinds and
-                     not (EVENTS[name].only_noria and side == rule.PEER)]
-            alone = [name for name in names if EVENTS[name].from_last_release]
-            shared = [name for name in names if name not in alone]
-            count = -(-len(shared) // most)
-            rigs += [(kind, side, shared[first::count]) for first in range(count)]
-            rigs += [(kind, side, [name]) for name in alone]
-    return sorted(rigs, key=guess_length, reverse=True)
+    def note(self, words, name, result, folder):
+        kind, side = words
+        with self.noting:
+            super().note(words, name, result, folder)
+            self.save()
+            self.missing.remove((kind, name, side))
+            if not any((kind, name, other) in self.missing for other in SIDES):
+                print(rule.format_row(self.results, kind, name), flush=True)
 
 
 def play(run, kind, side, names):
@@ -69,13 +66,14 @@ def main():
     if any(EVENTS[names[0]].from_last_release for _, _, names in rigs):
         tree = subprocess.check_output([TESTS / "released" / "build", "last"], text=True).strip()
         install(Path(tree, "build", "release"), folder / "last")
-    run = Run(folder, "play.py")
+    run = Comparison(folder, rigs)
+    print(rule.format_head(), flush=True)
     # A proxy answers in the guest itself, so its clients notice each moment without a processor.
-    for of_directors, at_once in ((True, arguments.rigs), (False, max(1, arguments.rigs // 2))):
+    for has_proxy, at_once in ((False, arguments.rigs), (True, max(1, arguments.rigs // 2))):
         with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
             list(threads.map(lambda rig: play(run, *rig), [
-                rig for rig in rigs if KINDS[rig[0]].is_director == of_directors]))
-    run.save()
+                rig for rig in rigs if KINDS[rig[0]].has_proxy == has_proxy]))
+    print()
     holds = rule.report(run.results)
     if not holds:
         print(f"The logs are in {folder}.", file=sys.stderr)

@@ -8,7 +8,7 @@ from datetime import datetime
 from pathlib import Path
 
 import files
-from kinds import GREEDY_CHECK, LINKS
+from kinds import GREEDY_CHECK, LINKS, NODES
 from machines import SOURCE, Machine
 from waiting import need, wait
 
@@ -25,7 +25,7 @@ class Node(Machine):
 
     def __init__(self, folder, number, disks):
         super().__init__(folder, number, disks)
-        self.name = ("alpha", "bravo")[number - 1]
+        self.name = NODES[number - 1]
         self.kind = self.installation = self.systemd = None
         self.root = None  # the root folder of another Debian, for the next boot
         self.address_logs = []  # one for each boot
@@ -47,7 +47,7 @@ class Node(Machine):
             file.chmod(0o755 if text.startswith("#!") else 0o644)
 
     def install(self, kind, installation):
-        """Fill the disk before the first boot."""
+        """Fill the disk before the first boot. Debian enables the unit of each package."""
         self.kind, self.installation = kind, installation
         self.write(f"{UNITS}/networking.service", files.NETWORKING)
         self.write("/etc/scripts/network", files.network_script(kind, self.number))
@@ -58,10 +58,19 @@ class Node(Machine):
         (wanted / "networking.service").symlink_to(f"{UNITS}/networking.service")
         for needless in ("getty.target", "systemd-logind.service"):
             (units / needless).symlink_to("/dev/null")
-        if not kind.is_director:
+        self.enable_unit("keepalived")
+        if kind.has_proxy:
             self.write("/etc/haproxy/haproxy.cfg", files.haproxy_cfg(kind))
-            self.write(f"{UNITS}/haproxy.service.d/stay-dead.conf", "[Service]\nRestart=no\n")
-            (wanted / "haproxy.service").symlink_to("/lib/systemd/system/haproxy.service")
+            self.enable_unit("haproxy")
+
+    def install_corosync(self):
+        """Before the first boot, add the package that only a device group needs."""
+        self.write("/etc/corosync/corosync.conf", files.SAMPLE_CLUSTER)
+        self.enable_unit("corosync")
+
+    def enable_unit(self, name):
+        link = self.system / UNITS.lstrip("/") / "multi-user.target.wants" / f"{name}.service"
+        link.symlink_to(f"/lib/systemd/system/{name}.service")
 
     def must(self, *command, text=""):
         """Run a command in the guest, outside the node."""
@@ -105,7 +114,7 @@ class Node(Machine):
                    str(SOURCE / "tests/system/scenes/boot.sh"), self.name, str(self.installation),
                    str(SOURCE))
         self.systemd = self.must("sh", "-c", FIND_SYSTEMD).strip()
-        self.sh(f"sh {HERE}/start.sh {self.system}")
+        self.sh(f"sh {HERE}/start.sh {self.system} /etc/corosync")
         self.spawn("journal", "journalctl", "--directory=/run/log/journal", "--follow",
                    "--lines=all", "--output=short-precise")
 
@@ -152,6 +161,13 @@ class Node(Machine):
         """This starts a single program, so it is on time also on a busy machine."""
         self.run("kill", "-KILL", *pids)
 
+    @contextlib.contextmanager
+    def proxy_broken(self):
+        """Debian's unit restarts HAProxy at once. Here each start fails, and the end repairs it."""
+        self.sh("mount --bind /dev/null /usr/sbin/haproxy")
+        yield
+        self.sh("umount /usr/sbin/haproxy; systemctl reset-failed haproxy; systemctl start haproxy")
+
     def await_run(self, program):
         self.must("nsenter", "--target", self.systemd, "--mount", "/usr/bin/python3", "-S",
                   HERE / "next_run.py", program)
@@ -161,12 +177,15 @@ class Node(Machine):
         return journal.read_bytes().count(b"Started noriad.service")
 
     def follow_address(self):
-        """Whether the node has the virtual address, and when it has gained it, by time.time()."""
+        """Whether the node has the virtual address, and when it has gained it, by time.time().
+
+        A copy of the address on lo attracts no clients, and does not count.
+        """
         has, gains = False, []
         for log in self.address_logs:
             has = False
             for line in log.read_text().split("\n")[:-1]:
-                if f" {self.kind.virtual}/" in line:
+                if f" {self.kind.virtual}/" in line and " eth0 " in line:
                     had, has = has, "Deleted" not in line
                     if has and not had:
                         gains.append(datetime.fromisoformat(line[1:line.index("]")]).timestamp())

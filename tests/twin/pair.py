@@ -19,8 +19,9 @@ QUIET = 6  # seconds without a move or a failure that end an event
 class Pair:
     """At rest, alpha is the master, and bravo is ready."""
 
-    def __init__(self, folder, kind, side):
-        self.kind = kind
+    def __init__(self, folder, kind, side, sorts=("busy", "idle")):
+        """The client keeps connections of these sorts through each event."""
+        self.kind, self.sorts = kind, sorts
         self.rack = Rack(folder, [], 2, Node)
         self.nodes = self.alpha, self.bravo = self.rack.machines
         self.side = SIDES[side](self)
@@ -30,6 +31,8 @@ class Pair:
     def set_up(self, installation):
         for node in self.nodes:
             node.install(self.kind, installation)
+            if self.side.has_group and self.kind.sample_cluster:
+                node.install_corosync()
             node.wait_for_boot()
         self.switch = Switch(self.rack)
         self.reals = {name: RealServer(self.switch, self.kind, name) for name in PORTS}
@@ -95,13 +98,22 @@ class Pair:
         """No director could have served the new connections until now, so they do not count."""
         self.excused_until = time.monotonic()
 
+    def open_connections(self):
+        for sort in self.sorts:
+            self.client.open(sort)
+
+    def release_connections(self):
+        for real in self.reals.values():
+            real.speak()
+        self.client.release()
+
     @contextlib.contextmanager
     def watched(self, planned=False):
         """Measure an event, until the pair is at rest again."""
         self.stopped, self.excused_until = set(), 0
-        self.client.open("busy")
-        self.client.open("idle")
-        if planned and self.side.promises_planned_moves(self.kind):
+        self.client.visit()
+        self.open_connections()
+        if planned and self.kind.is_director:
             self.client.keep_renewing()
         time.sleep(AGE)
         began, earlier = time.monotonic(), len(self.moves())
@@ -113,6 +125,7 @@ class Pair:
             self.rest()
         except NoEffect as error:
             raise NoEffect(f"{error}, after {len(self.moves()) - earlier} moves") from error
+        self.release_connections()
         lost = self.client.close_all(self.stopped)
         moves = [moment - epoch for moment in self.moves()[earlier:]]
         outages = self.client.find_outages(max(began, self.excused_until), moves)

@@ -17,6 +17,7 @@ from machines import Unreachable
 from pair import Pair
 from waiting import NoEffect
 
+SORTS = ("busy", "idle", "waiting")
 LOOK = "set +e; ip -brief address; ipvsadm -Ln; noria; noria group"
 
 
@@ -29,7 +30,7 @@ def describe(pair):
 
 
 def main(folder, installation, kind, side, *names):
-    pair, is_set_up = Pair(Path(folder), KINDS[kind], side), False
+    pair, is_set_up = Pair(Path(folder), KINDS[kind], side, SORTS), False
     try:
         pair.set_up(Path(installation))
         is_set_up = True

@@ -21,12 +21,18 @@ def read_example(name, words):
 def directors(kind):
     reals = ("198.51.100.11", "198.51.100.12") if kind.method == "nat" else (
         "192.0.2.101", "192.0.2.102")
-    return read_example(f"directors-{kind.method}", {
+    lines = read_example(f"directors-{kind.method}", {
         "192.0.2.80/24": f"{kind.virtual}/{kind.prefix}",
         "198.51.100.1/24": f"{kind.gateway}/{kind.prefix}",
         "192.0.2.80:80": kind.endpoint(kind.virtual, WEB),
         **{f"{real}:80": kind.endpoint(kind.real(name), WEB) for real, name in zip(reals, "ab")},
         **({"vrid": "address-family ipv6 vrid"} if kind.ipv6 else {})})
+    if kind.scheduler != "mh":
+        lines += ["delete virtual-server web scheduler-flags",
+                  f"set virtual-server web scheduler {kind.scheduler}"]
+    if kind.persistence:
+        lines.append(f"set virtual-server web persistence timeout {kind.persistence}s")
+    return lines
 
 
 def proxy(kind):

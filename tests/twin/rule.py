@@ -8,8 +8,21 @@ from kinds import KINDS
 from sides import SIDES
 
 SLACK = 0.5  # seconds
+PLANNED_GAP = 0.2  # seconds
 NOTHING = {"unserved": 0, "lost": 0, "moves": 0}
 PEER = "keepalived"
+
+
+def find_broken_promises(own, kind, event):
+    """The manual's promises for its recipes with directors hold whatever keepalived does."""
+    broken = []
+    # After a fault, only a hash finds the real server of a connection that was not copied yet.
+    excused = set() if event.planned or kind.scheduler == "mh" else {"young"}
+    if sorts := own["lost_by_sort"].keys() - excused:
+        broken.append(f"the recipe loses connections ({', '.join(sorted(sorts))})")
+    if event.planned and own["unserved"] > PLANNED_GAP:
+        broken.append(f"planned work leaves clients unserved for over {PLANNED_GAP} s")
+    return broken
 
 
 def find_breaches(results, kind, name, side):
@@ -19,11 +32,11 @@ def find_breaches(results, kind, name, side):
         return [own["error"]]
     if side == PEER:
         return []
-    if event.only_noria:
+    if event.only_noria and not event.planned:
         return ["it costs clients something"] if any(own[key] for key in NOTHING) else []
     breaches = []
-    if event.planned and SIDES[side].promises_planned_moves(KINDS[kind]) and own["lost"]:
-        breaches.append("a planned move loses connections")
+    if side == "recipe" and KINDS[kind].is_director:
+        breaches += find_broken_promises(own, KINDS[kind], event)
     peer = results.get((kind, name, PEER))
     if peer and "error" not in peer:
         longer = round(own["unserved"] - peer["unserved"], 1)
@@ -56,18 +69,28 @@ def format_cell(result):
     return f"{result['unserved']:5.1f} s {result['lost']:3} {result['moves']:2}"
 
 
+def format_head():
+    return ("Each side has: unserved seconds, lost connections, moves. '!' breaks the rule.\n\n"
+            f"{'kind':17}{'event':18}" + "".join(f"{side:>16}  " for side in SIDES).rstrip())
+
+
+def format_row(results, kind, name):
+    row = f"{kind:17}{name:18}"
+    for side in SIDES:
+        result = results.get((kind, name, side))
+        mark = "!" if result and find_breaches(results, kind, name, side) else " "
+        row += f"{format_cell(result):>16} {mark}"
+    return row.rstrip()
+
+
 def report(results):
     """Print the table, the breaches and the ratio; whether the rule holds."""
     breaches = {key: found for key in results if (found := find_breaches(results, *key))}
-    print("Each side has: unserved seconds, lost connections, moves. '!' breaks the rule.\n")
-    print(f"{'kind':17}{'event':18}" + "".join(f"{side:>16}  " for side in SIDES).rstrip())
+    print(format_head())
     for kind in KINDS:
         for name in EVENTS:
-            keys = [(kind, name, side) for side in SIDES]
-            if any(key in results for key in keys):
-                print(f"{kind:17}{name:18}" + "".join(
-                    f"{format_cell(results.get(key)):>16} {'!' if key in breaches else ' '}"
-                    for key in keys).rstrip())
+            if any((kind, name, side) in results for side in SIDES):
+                print(format_row(results, kind, name))
     print()
     for key, found in sorted(breaches.items()):
         print(f"{', '.join(key)}: {'; '.join(found)}")

@@ -1,11 +1,14 @@
 """The three ways to build and to run a pair. Events use the same methods on each."""
 
 import re
+import time
 
 import files
 import recipes
-from kinds import GREEDY_CHECK, JOB, MINOR, SHOP, WEB, WEIGHTS
+from kinds import GREEDY_CHECK, JOB, MINOR, NODES, SHOP, WEB, WEIGHTS
 from waiting import need, wait
+
+DRAIN = 30  # seconds that keepalived's operator waits; a proxy never sees a lost connection end
 
 
 class Side:
@@ -14,14 +17,9 @@ class Side:
     def __init__(self, pair):
         self.pair, self.kind = pair, pair.kind
 
-    @staticmethod
-    def promises_planned_moves(_kind):
-        """Whether a planned move has to keep each connection."""
-        return False
-
 
 class Keepalived(Side):
-    """Plain keepalived, in Debian's unit."""
+    """keepalived in Debian's unit, as an expert tunes and operates it."""
 
     scripts_unit = "keepalived"
     has_group = False
@@ -29,12 +27,16 @@ class Keepalived(Side):
     def __init__(self, pair):
         super().__init__(pair)
         self.ports, self.weights = [WEB, MINOR], dict(WEIGHTS)
+        if self.kind.balances_proxies:
+            self.ports, self.weights = [WEB], dict.fromkeys(NODES, 1)
+        self.lowered = None  # the node that has handed its address over
 
     def write_files(self):
         """A node that is off gets its file, too, as from a configuration manager at its boot."""
         for node in self.pair.nodes:
+            priority = 1 if node is self.lowered else self.kind.priorities[node.number - 1]
             node.write("/etc/keepalived/keepalived.conf",
-                       files.keepalived_conf(self.kind, node.number, self.ports, self.weights))
+                       files.keepalived_conf(self.kind, priority, self.ports, self.weights))
 
     def reload(self):
         self.write_files()
@@ -44,8 +46,11 @@ class Keepalived(Side):
     def set_up(self):
         self.write_files()
         for node in self.pair.nodes:
-            node.sh("systemctl enable --now keepalived")
-            self.pair.await_master(self.pair.alpha)
+            if self.kind.is_director:
+                node.write(files.TUNING, files.tuning_script(self.kind))
+                node.sh(f"sh -e {files.TUNING}")
+            node.sh("systemctl start keepalived")
+        self.pair.await_master(self.pair.alpha)
 
     def is_ready(self):
         return True
@@ -63,14 +68,31 @@ class Keepalived(Side):
         self.reload()
 
     def hand_over(self, node):
-        node.sh("systemctl stop keepalived")
+        """A stop would leave a gap. With a low priority, the node serves until it is preempted."""
+        self.lowered = node
+        self.write_files()
+        node.sh("systemctl reload keepalived")
 
-    begin_maintenance = hand_over
+    def begin_maintenance(self, node):
+        if self.kind.balances_proxies:
+            self.set_weight(node.name, 0)
+            end = time.monotonic() + DRAIN
+            while time.monotonic() < end and node.sh(
+                    f"ss -Htn state established src {self.kind.virtual}"):
+                time.sleep(2)
+        self.hand_over(node)
 
     def take_back(self, node):
-        node.sh("systemctl start keepalived")
+        self.lowered = None
+        if self.kind.balances_proxies:
+            self.set_weight(node.name, 1)
+        else:
+            self.write_files()
+            node.sh("systemctl reload keepalived")
 
-    repair = take_back  # Debian's unit does not restart keepalived
+    def repair(self, node):
+        """Debian's unit does not restart keepalived."""
+        node.sh("systemctl start keepalived")
 
 
 class Noria(Side):
@@ -141,18 +163,17 @@ class Noria(Side):
 class Recipe(Noria):
     """Built by the manual's recipe."""
 
-    @staticmethod
-    def promises_planned_moves(kind):
-        return kind.is_director
-
     def set_up(self):
         alpha = self.pair.alpha
         for node in self.pair.nodes:
             node.sh("systemctl enable --now noriad")
         self.join(self.invite())
-        lines = ([*recipes.directors(self.kind), *self.service_lines(MINOR)]
-                 if self.kind.is_director else recipes.proxy(self.kind))
-        alpha.commit(lines)
+        if self.kind.balances_proxies:
+            alpha.commit(recipes.read_example("proxies", {}))
+        elif self.kind.is_director:
+            alpha.commit([*recipes.directors(self.kind), *self.service_lines(MINOR)])
+        else:
+            alpha.commit(recipes.proxy(self.kind))
         self.pair.await_master(alpha)
 
 

@@ -74,7 +74,7 @@ class Switch:
 
     def await_sync(self, node):
         """Wait until the node's sync daemon has emptied its buffer."""
-        self.await_frame(node, node.kind.servers_link, lambda frame: frame[12:14] == IPV4 and
+        self.await_frame(node, node.kind.sync_link, lambda frame: frame[12:14] == IPV4 and
                          int.from_bytes(frame[36:38]) == SYNC_PORT, "connections to its peer")
 
     def await_check(self, node, real):

@@ -1,0 +1,53 @@
+"""Chooses the events of a run, and shares them out among its rigs."""
+
+from events import EVENTS
+from kinds import KINDS
+from rule import PEER
+from sides import SIDES
+
+# Unless a run names its events, each kind plays only those that tell something new there.
+USUAL = {
+    "nat": """power-loss reboot cable cut pause keepalived-killed agent-killed agent-restarted
+              out-of-memory minor-server all-servers unanswered-client weight patch""",
+    "dr": "power-loss patch",
+    "nat-ipv6": "cut patch ring-closed",
+    "wlc": "power-loss hand-over patch",
+    "persistence": "patch",
+    "proxies": "dead-proxy patch long-connections",
+    "proxy": "script-fails dead-standby hand-over",
+    "proxy-unweighted": "reboot script-fails"}
+# A moved pair differs from the recipe only by its imported settings.
+USUAL_MOVED = {
+    "nat": "power-loss cut all-servers patch",
+    "proxy": "script-fails"}
+LENGTHS = {"patch": 3, "ring-closed": 2, "out-of-memory": 2, "minor-server": 2}  # others have 1
+
+
+def choose_events(words, kind, side):
+    if side == "moved" and KINDS[kind].balances_proxies:
+        return []  # the manual has no steps for the move of such a pair
+    usual = (USUAL_MOVED if side == "moved" else USUAL).get(kind, "").split()
+    wanted = [EVENTS[name] for name in [one for one in EVENTS if one in words] or usual]
+    return [event.name for event in wanted
+            if kind in event.kinds and not (event.only_noria and side == PEER)]
+
+
+def guess_length(rig):
+    _, side, names = rig
+    return sum(LENGTHS.get(name, 1) for name in names) + (3 if side == "moved" else 1)
+
+
+def plan_rigs(words, most):
+    """The kind, the side and the events of each rig, the longest first."""
+    def chosen(names):
+        return [name for name in names if name in words] or list(names)
+    rigs = []
+    for kind in chosen(KINDS):
+        for side in chosen(SIDES):
+            names = choose_events(words, kind, side)
+            alone = [name for name in names if EVENTS[name].from_last_release]
+            shared = [name for name in names if name not in alone]
+            count = -(-len(shared) // most)
+            rigs += [(kind, side, shared[first::count]) for first in range(count)]
+            rigs += [(kind, side, [name]) for name in alone]
+    return sorted(rigs, key=guess_length, reverse=True)
