@@ -9,7 +9,8 @@
  * empty if the hook has succeeded.
  *
  * It also runs the tracked scripts. keepalived acts on their exit status, so the report only says
- * why a script cannot run as configured (hook.h).
+ * why a script cannot run as configured (hook.h). A script replaces this process: 'pgrep -f NAME'
+ * would find a waiting parent, which has NAME among its arguments.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -29,14 +30,14 @@
 #include "privilege/hook.h"
 
 #define UNSAFE "others than root can change it"
+#define NO_ACCOUNT "this node does not have its user or group"
 #define NOBODY 65534
 
 /* A command to run. The strings are arguments of this program. */
 struct hook {
     char *owner;
     char **command;
-    bool tracked; /* It is a tracked script. */
-    bool bound;   /* It must not outlive keepalived. */
+    bool bound; /* It must not outlive keepalived. */
 };
 
 /*
@@ -73,44 +74,55 @@ static bool is_safe(const char *file)
     return is_safe_path(file) && (!realpath(file, real) || is_safe_path(real));
 }
 
-/*
- * In the child process, switch to the user and group, and execute the command. Write each obstacle
- * to the pipe `faults`. Return only on failure.
- *
- * A deployment can make a tracked script unsafe on all nodes at once. A refusal would then leave
- * the addresses without a master, so such a script runs without rights.
- */
-static void become(struct hook hook, int faults)
+/* The user and the group with which a command runs. */
+struct account {
+    uid_t uid;
+    gid_t gid;
+    bool unsafe; /* They have root's rights, and others than root can change the command. */
+};
+
+/* Return false if this node lacks the hook's user or group. */
+static bool find_account(struct hook hook, struct account *account)
 {
     const char *name = strsep(&hook.owner, ":");
     const struct passwd *user = getpwnam(name);
     const struct group *group = hook.owner ? getgrnam(hook.owner) : NULL;
-    if (!user || (hook.owner && !group)) {
-        dprintf(faults, "cannot be run: this node does not have its user or group");
-        return;
-    }
-    uid_t uid = user->pw_uid;
-    gid_t gid = group ? group->gr_gid : user->pw_gid;
-    const bool unsafe = (!uid || !gid) && !is_safe(hook.command[0]);
-    if (unsafe && !hook.tracked) {
-        dprintf(faults, "cannot be run: " UNSAFE);
-        return;
-    }
-    if (unsafe) {
-        dprintf(faults, "is started as nobody, because " UNSAFE);
-        uid = gid = NOBODY;
-    }
-    if (!setgroups(1, &gid) && !setgid(gid) && !setuid(uid) &&
+    if (!user || (hook.owner && !group))
+        return false;
+    account->uid = user->pw_uid;
+    account->gid = group ? group->gr_gid : user->pw_gid;
+    account->unsafe = (!account->uid || !account->gid) && !is_safe(hook.command[0]);
+    return true;
+}
+
+/*
+ * Switch to an account, and execute the command. Return only on failure, with the reason. The saved
+ * user ID stays, so that the failure can be reported. A successful exec overwrites that ID.
+ */
+static const char *execute_as(struct account account, struct hook hook)
+{
+    if (!setgroups(1, &account.gid) && !setgid(account.gid) &&
+        !setresuid(account.uid, account.uid, (uid_t)-1) &&
+        !prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0) &&
         !prctl(PR_SET_PDEATHSIG, hook.bound ? SIGTERM : 0))
         execvp(hook.command[0], hook.command);
-    dprintf(faults, "%scannot be run: %s", unsafe ? ", and " : "", strerror(errno));
+    return strerror(errno);
+}
+
+/* In the child process, execute a hook. Return only on failure, with the reason. */
+static const char *execute_hook(struct hook hook)
+{
+    struct account account;
+    if (!find_account(hook, &account))
+        return NO_ACCOUNT;
+    return account.unsafe ? UNSAFE : execute_as(account, hook);
 }
 
 /*
  * Run the hook and wait for it. Write what is to be reported into `reason`, which is all zero.
  * @return The exit status to pass on to keepalived.
  */
-static int run(struct hook hook, char reason[HOOK_REASON_SIZE])
+static int run_hook(struct hook hook, char reason[HOOK_REASON_SIZE])
 {
     int ends[2], status = 0;
     const pid_t pid = pipe2(ends, O_CLOEXEC) ? -1 : fork();
@@ -119,16 +131,16 @@ static int run(struct hook hook, char reason[HOOK_REASON_SIZE])
         return 126;
     }
     if (!pid) {
-        become(hook, ends[1]);
+        dprintf(ends[1], "cannot be run: %s", execute_hook(hook));
         _exit(127);
     }
     close(ends[1]);
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         continue;
-    const bool tells_end = read(ends[0], reason, HOOK_REASON_SIZE - 1) <= 0 && !hook.tracked;
-    if (tells_end && WIFSIGNALED(status))
+    const bool started = read(ends[0], reason, HOOK_REASON_SIZE - 1) <= 0;
+    if (started && WIFSIGNALED(status))
         snprintf(reason, HOOK_REASON_SIZE, "was ended by signal %d", WTERMSIG(status));
-    else if (tells_end && WEXITSTATUS(status))
+    else if (started && WEXITSTATUS(status))
         snprintf(reason, HOOK_REASON_SIZE, "ended with exit status %d", WEXITSTATUS(status));
     return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
 }
@@ -141,6 +153,31 @@ static void report_by_link(const char *path, const char *reason)
         unlink(path);
     if (*reason && symlink(reason, path) && errno != EEXIST)
         perror(path);
+}
+
+/*
+ * Execute a tracked script, and report its obstacles by the link `path`. Return only on failure.
+ *
+ * A deployment can make a script unsafe on all nodes at once. A refusal would then leave the
+ * addresses without a master, so such a script runs without rights.
+ */
+static void execute_script(struct hook hook, const char *path)
+{
+    char reason[HOOK_REASON_SIZE];
+    struct account account;
+    if (!find_account(hook, &account)) {
+        report_by_link(path, "cannot be run: " NO_ACCOUNT);
+        return;
+    }
+    const char *note = account.unsafe ? "is started as nobody, because " UNSAFE : "";
+    if (account.unsafe)
+        account.uid = account.gid = NOBODY;
+    if (!access(hook.command[0], X_OK)) /* Otherwise the last failure still holds. */
+        report_by_link(path, note);
+    snprintf(reason, sizeof(reason), "%s%scannot be run: %s", note, *note ? ", and " : "",
+             execute_as(account, hook));
+    if (!seteuid(0))
+        report_by_link(path, reason);
 }
 
 static void report_by_fifo(const char *path, const char *name, const char *reason)
@@ -163,14 +200,14 @@ int main(int argc, char **argv)
     const bool tracked = !strncmp(name, HOOK_SCRIPT, strlen(HOOK_SCRIPT));
     const struct hook hook = {.owner = argv[1],
                               .command = argv + 3,
-                              .tracked = tracked,
                               .bound = tracked || !strcmp(name, "notify-fifo-script::")};
     snprintf(path, sizeof(path), "%s/%s", folder, tracked ? name : "notify");
     unsetenv("TMPDIR");
-    const int status = run(hook, reason);
-    if (tracked)
-        report_by_link(path, reason);
-    else
-        report_by_fifo(path, name, reason);
+    if (tracked) {
+        execute_script(hook, path);
+        return 127;
+    }
+    const int status = run_hook(hook, reason);
+    report_by_fifo(path, name, reason);
     return status;
 }

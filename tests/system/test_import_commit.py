@@ -46,7 +46,8 @@ IGNORED = re.compile(r"noria\.|Notify priority changes|smtp|Tracked files|Using 
 NOISE = re.compile(r" \(using VRID\)| use_vmac| weight 1(?= no_track)| proto 18(?=.* no_track)|"
                    r"(?<=Sync Group = G), \w+| set$|"
                    r" deprecated| preferred_lft \w+")
-HOOK = re.compile(r"'/usr/bin/env' '[^']*noria-hook' '([^':]+):?([^']*)' \S+ (?:'/usr/bin/setpriv' "
+HOOK = re.compile(r"'/usr/bin/env' (?:'sh' '-c' 'test -e [^']*' )?"
+                  r"'[^']*noria-hook' '([^':]+):?([^']*)' \S+ (?:'/usr/bin/setpriv' "
                   r"'--reuid=(\S+)' '--regid=(\S+)' '--clear-groups' )?(.*)"
                   r"(, uid:gid |(?:\n   .*)*?\n   Script uid:gid = )0:0")
 GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_delay|rx_bufs|prefix|"

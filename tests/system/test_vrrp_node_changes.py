@@ -2,10 +2,11 @@
 
 import os
 import shutil
+import signal
 
 import pytest
 
-from netconf import wait_for
+from netconf import stays, wait_for
 from test_import_scripts import fixture_tell  # noqa: F401 (a fixture)
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from verdict import Verdict
@@ -48,6 +49,24 @@ def test_a_missing_script_fails_until_it_returns(nodes, tmp_path):
     wait_for_state(node, "fault")
     shutil.copy("/usr/bin/true", program)
     wait_for_state(node, "master")
+
+
+def test_a_script_that_searches_command_lines_finds_no_wrapper(nodes):
+    node = nodes(1)
+    node.set(script(f"/usr/bin/pgrep -f no-such-proxy-{os.getpid()}") + instance(more=TRACK))
+    wait_for_text(node, "vrrp-fault", "the tracked script it fails")
+
+
+def test_the_addresses_outlast_the_removal_of_the_package(nodes):
+    node = nodes(1)
+    node.set(script("/usr/bin/true") + instance(more=TRACK))
+    wait_for_state(node, "master")
+    node.daemon.stop()
+    generated = node.daemon.run / "vrrp" / "keepalived.conf"
+    assert "noria-hook" in generated.read_text()
+    generated.write_text(generated.read_text().replace("noria-hook", "removed"))
+    os.kill(node.keepalived(), signal.SIGHUP)
+    stays(node.holds, "the address", 4, 0.5)
 
 
 def test_a_script_that_others_can_change_is_tracked_without_rights(nodes, tell):

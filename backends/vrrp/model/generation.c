@@ -198,9 +198,13 @@ static void write_wrapped(const struct generation *generation, const char *keywo
     const char *user = own ? own : leaf_value_or(top, "script-user", "root");
     const char *group = own ? leaf_value(node, "group") : leaf_value(top, "script-group");
     privilege_find_companion("noria-hook", program);
-    AUTO_FREE char *wrapper =
-        xformat("/usr/bin/env '%s' %s%s%s %s:%s:%s ", program, user, group ? ":" : "",
-                group ? group : "", leaf, name ? LYD_NAME(node) : "", name ? name : "");
+    /* keepalived outlives the package, and a failing script would then cost it its addresses. */
+    const char *if_installed = strcmp(keyword, "script") != 0
+                                   ? ""
+                                   : "sh -c 'test -e \"$0\" || exit 0; exec \"$0\" \"$@\"' ";
+    AUTO_FREE char *wrapper = xformat("/usr/bin/env %s'%s' %s%s%s %s:%s:%s ", if_installed, program,
+                                      user, group ? ":" : "", group ? group : "", leaf,
+                                      name ? LYD_NAME(node) : "", name ? name : "");
     write_command(generation, keyword, wrapper, command, account);
 }
 
