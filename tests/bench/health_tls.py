@@ -9,18 +9,18 @@ the same file, but passes a server whatever its certificate.
 """
 
 import pathlib
+import re
 import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
-from health import check, checked  # noqa: E402
-from health_checks import (Figures, address, measure, print_lateness, run_keepalived,  # noqa: E402
-                           web_server)
-from netconf import real  # noqa: E402
+from health import HEALTH, check, checked, status  # noqa: E402
+from health_checks import Figures, address, measure, run_keepalived, web_server  # noqa: E402
+from netconf import Session, real, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
-from real_servers import make_certificates  # noqa: E402
+from real_servers import make_certificates, renew_certificate, run  # noqa: E402
 
 AUTHORITIES = pathlib.Path("/etc/ssl/certs/ca-certificates.crt")
 PORT, INTERVAL = 8443, 2
@@ -35,6 +35,12 @@ SSL_GET = (f"SSL_GET {{\n url {{\n path /\n status_code 200-299\n }}\n enable_sn
            f" virtualhost mail.example\n connect_timeout {INTERVAL}\n }}\n")
 
 
+def count_misses(session: Session) -> int:
+    """The runs that have failed, timed out, or given no result."""
+    reply = session.data("get", f'<filter><health-engine xmlns="{HEALTH}"/></filter>')
+    return sum(map(int, re.findall("<(?:failures|unable)>([0-9]+)<", reply)))
+
+
 def measure_agent(bundle: pathlib.Path, count: int) -> Figures:
     """A result that is later than the interval fails its check, and so the benchmark."""
     prefix = ["taskset", "-c", "0", "unshare", "-m", "sh", "-ec",
@@ -45,10 +51,14 @@ def measure_agent(bundle: pathlib.Path, count: int) -> Figures:
         with daemon.session() as session:
             session.set(checked(times + check("page", CHECK),
                                 *(real(address(number), PORT) for number in range(count))))
+            wait_for(lambda: all(one["state"] == "up" for key, one in status(session).items()
+                                 if key), "the first results", pause=INTERVAL)
+            early = count_misses(session)
             figures = measure("noriad", daemon.process.pid)
-            print_lateness(session)
+            late = count_misses(session) - early
         daemon.stop()
-    assert figures.rate > 0.9 * count / INTERVAL, "each check runs in each interval"
+    print(f"health: {late} late results; {early} before each server had passed", flush=True)
+    assert not late and figures.rate > 0.9 * count / INTERVAL, "each check is on time"
     return figures
 
 
@@ -73,6 +83,9 @@ def main(place: str, count: int = 500) -> None:
     """Run the benchmark."""
     with tempfile.TemporaryDirectory() as folder:
         tls = make_certificates(pathlib.Path(folder) / "tls")
+        # With RSA, nginx would need as much processor time as the checks.
+        run("openssl", "ecparam", "-genkey", "-name", "prime256v1", "-out", tls / "server.key")
+        renew_certificate(tls, 0, 30 * 86400)
         bundle = tls / "bundle"
         bundle.write_bytes(AUTHORITIES.read_bytes() + (tls / "ca.pem").read_bytes())
         with web_server(SITE.format(port=PORT, tls=tls)):

@@ -50,6 +50,11 @@ void pem_file_release(struct pem_file *file)
     free(file);
 }
 
+unsigned pem_file_version(const struct pem_file *file)
+{
+    return file ? file->version : 0;
+}
+
 void pem_file_clear(struct pem_file *file, int error)
 {
     OPENSSL_clear_free(file->data, file->size);

@@ -19,7 +19,7 @@ struct pem_file {
     LIST_ENTRY(pem_file) link;
     unsigned refs;
     char *path;
-    unsigned version; /**< Counts the changes of the content. 0 before the first reading. */
+    unsigned version; /**< Counts the changes of the content. */
     int error;        /**< The errno of the last reading, or 0. */
     unsigned char *data;
     size_t size;
@@ -35,6 +35,9 @@ struct pem_file *pem_file_acquire(const char *path);
 
 /** Release a reference, which may be NULL. The last release wipes the content. */
 void pem_file_release(struct pem_file *file);
+
+/** Return a number that grows with each change of the content, or 0 if `file` is NULL. */
+unsigned pem_file_version(const struct pem_file *file);
 
 /** Drop the content. @param error Why the file cannot be read, or 0 if new content follows. */
 void pem_file_clear(struct pem_file *file, int error);

@@ -106,7 +106,7 @@ bool tls_settings_prepare(struct tls_settings *settings, struct check_certificat
 {
     unsigned versions = 1;
     for (enum pem_role role = 0; role < PEM_ROLES; role++)
-        versions += settings->files[role] ? settings->files[role]->version : 0;
+        versions += pem_file_version(settings->files[role]);
     settings->seen = certificate;
     if (versions != settings->versions && parse_files(settings, error))
         settings->versions = versions;
