@@ -301,9 +301,22 @@ static enum status check_move(const struct survey *survey, const struct duty_req
     return has_duty(survey) ? duty_change(survey->sessions[0], request, true) : STATUS_WELL;
 }
 
+static bool has_local_real_server(struct session *session)
+{
+    AUTO_TREE struct lyd_node *servers = NULL;
+    session_get(session,
+                FILTER_SERVERS_BEGIN
+                "<virtual-server><name/><local-real-server/></virtual-server>" FILTER_SERVERS_END,
+                &servers, NULL);
+    DATA_FOR(servers, "virtual-server", server)
+        if (data_is(server, "local-real-server", "true"))
+            return true;
+    return false;
+}
+
 /*
- * Force the VRRP fail-over, and then take the member out of service. The fail-over comes first,
- * because it is rolled back if no other member becomes master.
+ * Force the VRRP fail-over, and then take the member out of service. The fail-over usually comes
+ * first, because it is rolled back if no other member becomes master.
  */
 static enum status give_away(const struct survey *survey, const struct duty_request *request)
 {
@@ -313,6 +326,15 @@ static enum status give_away(const struct survey *survey, const struct duty_requ
     struct duty_request checked = *request;
     enum status status = STATUS_WELL;
     checked.force = true;
+    /*
+     * A new master at first takes unknown connections for its own. So the drain has to send it the
+     * newest connections before the address moves.
+     */
+    if (request->verb == DUTY_MAINTAIN && data_find(survey->vrrp[0], "instance") &&
+        has_local_real_server(survey->sessions[0])) {
+        status = duty_change(survey->sessions[0], &checked, false);
+        return status == STATUS_WELL ? fail_over_begin(survey->sessions[0], &all) : status;
+    }
     if (data_find(survey->vrrp[0], "instance") ||
         (request->verb == DUTY_HAND_OVER && !find_announcing(survey->servers[0], NULL)))
         status = fail_over_begin(survey->sessions[0], &all);
