@@ -196,7 +196,7 @@ def test_the_request_of_the_manual_page_is_answered(shown):
 
 def test_the_manual_names_the_areas_of_the_log():
     page = (SOURCE / "dist" / "noriad.8").read_text()
-    listed = page.split("Debug lines of some areas")[1].split(".It Fl")[0]
+    listed = page.split("Fl -debug Ar areas")[1].split(".It Fl")[0]
     words = set(re.findall(r"[a-z]+", " ".join(re.findall(r"^\.Cm (.*)$", listed, re.M))))
     said = subprocess.run([BUILD / "noriad", "--help"], capture_output=True, text=True,
                           check=True).stdout
