@@ -44,8 +44,8 @@ static const struct finding *find_outage(const struct findings *findings)
 }
 
 /*
- * Whether a status item is one of the agent's minor alarms, such as mail-failed. These alarms do
- * not mean that anything is down.
+ * Whether a status item is one of the agent's minor alarms, such as mail-failed, or warns of a
+ * certificate's end. These alarms do not mean that anything is down.
  */
 static bool is_minor(const struct finding *finding)
 {
@@ -55,7 +55,7 @@ static bool is_minor(const struct finding *finding)
         if (!strcmp(finding->kind, colon ? colon + 1 : kind->name))
             return finding->alarm && kind->severity < ALARM_MAJOR;
     }
-    return false;
+    return !strcmp(finding->kind, "server-certificate-expires");
 }
 
 /*

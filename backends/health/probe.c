@@ -305,16 +305,19 @@ static bool parse_again(struct probe_run *run, char missing[CHECK_ERROR_SIZE])
     if (run->job.parameters)
         checker->free_parameters(run->job.parameters);
     run->job.parameters = NULL;
-    if (credentials_parse(&run->job, run->unparsed, &run->target, &err) != DONE) {
+    credentials_free(run->job.secrets);
+    run->job.secrets = NULL;
+    health_child_remove(&run->probe->child);
+    run->unparsed = true;
+    if (credentials_parse(&run->job, run->config, &run->target, &err) != DONE) {
         snprintf(missing, CHECK_ERROR_SIZE, "%s", error_message(&err));
         if (*missing && missing[strlen(missing) - 1] == '.') /* it becomes part of a sentence */
             missing[strlen(missing) - 1] = '\0';
         error_clear(&err);
         return false;
     }
-    probe_move_to_child(run->probe, run->unparsed);
-    lyd_free_all(run->unparsed);
-    run->unparsed = NULL;
+    probe_move_to_child(run->probe, run->config);
+    run->unparsed = false;
     return true;
 }
 
@@ -374,6 +377,12 @@ static void set_time_out(struct health_probe *probe, uint64_t now)
 static void start_checker(struct check_job *job)
 {
     struct health_probe *probe = probe_of(job);
+    char missing[CHECK_ERROR_SIZE];
+    if (probe->run->files && tls_files_have_new_secret(probe->run->files) &&
+        !parse_again(probe->run, missing)) {
+        check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "%s", missing);
+        return;
+    }
     if (probe->run->files) { /* The wait for the files does not count against the server. */
         probe->run->started = uv_hrtime();
         set_time_out(probe, probe->run->started);

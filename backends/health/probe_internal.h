@@ -39,8 +39,9 @@ struct probe_run {
     struct check_job job; /**< It must be the first member. It owns `parameters`. */
     struct health_probe *probe;
     struct check_target target;
-    /** A copy of the check's configuration, while that lacks a file or a user. Owned. */
-    struct lyd_node *unparsed;
+    /** A copy of the check's configuration, if it may have to be parsed again. Owned. */
+    struct lyd_node *config;
+    bool unparsed;           /**< That configuration lacks a file or a user, or has a new secret. */
     struct tls_files *files; /**< Owned, or NULL. */
     struct virtual_way *way; /**< Owned. NULL if the check goes straight to its server. */
     uint64_t started;
@@ -81,7 +82,7 @@ void probe_move_to_child(struct health_probe *probe, const struct lyd_node *conf
 /** Whether a run holds parameters or anything else that the next run needs. */
 static inline bool probe_run_lasts(const struct probe_run *run)
 {
-    return run->job.parameters || run->job.secrets || run->unparsed || run->files || run->way;
+    return run->job.parameters || run->config || run->files || run->way;
 }
 
 /** Return whether a checker's library is installed. If not, `missing` says what to install. */

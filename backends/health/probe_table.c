@@ -6,6 +6,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/health/io/credentials.h"
+#include "backends/health/io/pem_file.h"
 #include "backends/health/probe_internal.h"
 #include "backends/health/tls_files.h"
 #include "backends/health/virtual_way.h"
@@ -116,7 +117,7 @@ static void free_probe(struct health_probe *probe)
         credentials_free(run->job.secrets);
         virtual_way_free(run->way);
         tls_files_free(run->files);
-        lyd_free_all(run->unparsed);
+        lyd_free_all(run->config);
         free(run);
     }
     health_child_remove(&probe->child);
@@ -146,9 +147,12 @@ static enum outcome parse(const struct health_engine *engine, struct probe_run *
                           const struct lyd_node *config, struct error *err)
 {
     const enum outcome outcome = credentials_parse(&run->job, config, &run->target, err);
-    if (outcome != REFUSED || engine->begun || !credentials_need_node(config) ||
+    run->unparsed = outcome == REFUSED && !engine->begun && credentials_need_node(config);
+    if ((run->unparsed || run->job.secrets) &&
         lyd_dup_single(config, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS,
-                       &run->unparsed))
+                       &run->config))
+        return run->unparsed ? outcome : fail_memory(err);
+    if (!run->unparsed)
         return outcome;
     error_clear(err);
     return DONE;
@@ -165,7 +169,8 @@ static enum outcome set_up(struct health_probe *probe, const struct probe_wish *
     probe_begin_run(probe);
     struct probe_run *run = probe->run;
     run->files = tls_files_new(wish->config);
-    probe->status.verifies = run->files && leaf_flag(wish->config, "verify");
+    probe->status.verifies = run->files && leaf_flag(wish->config, "verify") &&
+                             pem_file_path(wish->config, PEM_AUTHORITIES);
     if (wish->checker->parse)
         outcome = parse(engine, run, wish->config, err);
     if (outcome == DONE && by_way(wish))

@@ -8,16 +8,21 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/health/io/credentials.h"
 #include "backends/health/io/pem_file.h"
 #include "base/offload.h"
+#include "privilege/privilege.h"
 
 #define FRESH_FOR HEALTH_SECOND
 #define FILE_MAX (16 << 20)
+
+static const char *const secret_leaves[] = {"password-file", "secret-file"};
 
 /* A file that some checks name. */
 struct source {
     LIST_ENTRY(source) link;
     unsigned refs;
+    bool on_node;           /* A secret's file may lie outside the agent's sandbox. */
     struct child_file file; /* It holds a reference to the content. */
     uint64_t fresh_until;   /* In uv_hrtime() time. */
     size_t room;            /* The size that the next reading expects. */
@@ -26,7 +31,9 @@ struct source {
 };
 
 struct tls_files {
-    struct source *sources[PEM_ROLES];
+    struct source *sources[PEM_ROLES + COUNT(secret_leaves)];
+    const char *leaves[COUNT(secret_leaves)]; /* Those that name the first `secrets` sources. */
+    size_t secrets;
     size_t count, read;
     LIST_ENTRY(tls_files) link; /* In sources[read]->waiting, while `waits` is set. */
     bool waits;
@@ -37,6 +44,7 @@ struct tls_files {
 /* The data of a helper thread. If `size` exceeds `room`, nothing was read. */
 struct reading {
     size_t room, size;
+    bool on_node;
     int error;
     char data[];
 };
@@ -71,9 +79,15 @@ static void release_source(struct source *source)
 struct tls_files *tls_files_new(const struct lyd_node *config)
 {
     struct tls_files files = {0};
-    if (!leaf_value(config, "verify"))
-        return NULL;
-    for (enum pem_role role = 0; role < PEM_ROLES; role++) {
+    for (size_t i = 0; i < COUNT(secret_leaves); i++) {
+        const char *path = leaf_value(config, secret_leaves[i]);
+        if (!path)
+            continue;
+        files.leaves[files.secrets++] = secret_leaves[i];
+        files.sources[files.count] = acquire_source(path);
+        files.sources[files.count++]->on_node = true;
+    }
+    for (enum pem_role role = 0; role < PEM_ROLES && leaf_value(config, "verify"); role++) {
         const char *path = pem_file_path(config, role);
         if (path)
             files.sources[files.count++] = acquire_source(path);
@@ -93,7 +107,9 @@ static void read_file(const char *path, void *data)
 {
     struct reading *reading = data;
     struct stat status;
-    AUTO_CLOSE const int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    AUTO_CLOSE const int fd = reading->on_node
+                                  ? privilege_open_file(path)
+                                  : open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
     ssize_t size = fd < 0 || fstat(fd, &status) ? -1 : status.st_size;
     if (size > 0 && (size_t)size <= reading->room)
         size = read(fd, reading->data, (size_t)size);
@@ -141,6 +157,7 @@ static bool start_reading(struct source *source, uv_loop_t *loop)
     const size_t size = sizeof(struct reading) + source->room;
     AUTO_FREE struct reading *reading = xcalloc(1, size);
     reading->room = source->room;
+    reading->on_node = source->on_node;
     const struct offload_call call = {source->file.content->path, read_file, reading, size};
     source->reading = offload_start(loop, &call, on_read, source);
     return source->reading;
@@ -175,9 +192,20 @@ void tls_files_read(struct tls_files *files, struct check_job *job,
     read_next(files);
 }
 
+bool tls_files_have_new_secret(const struct tls_files *files)
+{
+    for (size_t i = 0; i < files->secrets; i++) {
+        const struct pem_file *content = files->sources[i]->file.content;
+        if (content->size &&
+            !credentials_match(files->job, files->leaves[i], content->data, content->size))
+            return true;
+    }
+    return false;
+}
+
 void tls_files_send(struct tls_files *files, struct health_child *child)
 {
-    for (size_t i = 0; files && i < files->count; i++)
+    for (size_t i = files ? files->secrets : 0; files && i < files->count; i++)
         health_child_send_file(child, &files->sources[i]->file);
 }
 

@@ -1,7 +1,8 @@
 /*
- * Reads the certificate and key files of health checks, before their runs. A helper thread does the
- * reading, since a file system may hang. A file is read once a second at most, however many checks
- * name it. Its content goes to io/pem_file.h, here and in noria-checks. Core thread.
+ * Reads the certificate, key and password files of health checks, before their runs. A helper
+ * thread does the reading, since a file system may hang. A file is read once a second at most,
+ * however many checks name it. Its content goes to io/pem_file.h, here and in noria-checks. Core
+ * thread.
  */
 #ifndef NORIA_HEALTH_TLS_FILES_H
 #define NORIA_HEALTH_TLS_FILES_H
@@ -11,7 +12,7 @@
 
 struct tls_files;
 
-/** Collect the TLS files that a check needs. Return NULL if it needs none. */
+/** Collect the files that a check needs. Return NULL if it needs none. */
 struct tls_files *tls_files_new(const struct lyd_node *config);
 
 /**
@@ -20,6 +21,9 @@ struct tls_files *tls_files_new(const struct lyd_node *config);
  */
 void tls_files_read(struct tls_files *files, struct check_job *job,
                     void (*ready)(struct check_job *job));
+
+/** After tls_files_read(): whether a file has another secret than the job has parsed. */
+bool tls_files_have_new_secret(const struct tls_files *files);
 
 /** Send noria-checks the content that it does not have yet. `files` may be NULL. */
 void tls_files_send(struct tls_files *files, struct health_child *child);

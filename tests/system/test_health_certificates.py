@@ -8,7 +8,7 @@ import ssl
 import pytest
 
 from daemon import free_port
-from health import QUICK, Listener, check, checked, request_head, status, wait_error, wait_state
+from health import QUICK, Listener, check, checked, request_head, status, wait_state
 from netconf import wait_for
 from processes import children
 from real_servers import make_certificates, renew_certificate, run
@@ -73,6 +73,7 @@ def test_the_end_of_a_certificate_is_foreseen(daemon, session, site):
         date = renew(session, site, begin * DAY, end * DAY)
         wait_for(lambda warns=warns: bool(Verdict(session).find(WARNING)) == warns, (begin, end))
     assert Verdict(session).status == "warning"
+    assert "is down" not in Verdict(session).summary
     wait_state(session, site, "up")
     session.set(settings(port))
     wait_for(lambda: [value for name, value in scrape(port).items() if name.startswith(
@@ -106,5 +107,10 @@ def test_a_check_with_private_files_runs_in_the_sandbox(daemon, session, site):
     for head, certificate, resumed in list(site.visits):
         assert b"Authorization: Basic YTo8/yA=\r\n" in head and certificate and not resumed
     assert len(wait_state(session, site, "up")["changes"]) == 1
+    (tls / "password").write_text("new")
+    wait_for(lambda: b"Basic YTpuZXc=\r\n" in site.visits[-1][0], "the new password")
     (tls / "server.key").rename(tls / "locked.key")
-    wait_error(session, "locked.key: the private key is another")
+    wait_for(lambda: "locked.key: the private key is another" in wait_state(session, site, "up")[
+        "checks"]["it"].get("last-error", ""), "the fault of the key")
+    assert Verdict(session).find("check-degraded")
+    assert len(wait_state(session, site, "up")["changes"]) == 1

@@ -8,6 +8,7 @@ import pytest
 from health import (HASTY, Listener, check, checked, hear_and_say, lines, set_check, status,
                     wait_error, wait_state)
 from netconf import RpcError, wait_for
+from verdict import Verdict
 
 
 @pytest.fixture(name="daemon")
@@ -250,6 +251,12 @@ def test_nntp_with_starttls(session, context):
     wait_error(session, "TLS: the connection was closed in the handshake")
 
 
+def wait_unable(session, words):
+    wait_for(lambda: any(words in one["checks"]["it"].get("last-error", "")
+                         for key, one in status(session).items() if key), words)
+    assert Verdict(session).find("check-degraded")
+
+
 def test_certificates_of_news_servers(session, context, certificates, tmp_path):
     listener = Listener(news(context))
     ours = tmp_path / "ca.pem"
@@ -258,9 +265,9 @@ def test_certificates_of_news_servers(session, context, certificates, tmp_path):
     (tmp_path / "none").touch()
     set_check(session, listener, starttls(verify.format(f"<ca-file>{ours}</ca-file>")))
     ours.unlink()
-    wait_error(session, f"TLS: {ours}: No such file")
+    wait_unable(session, f"TLS: {ours}: No such file")
     ours.write_text("no certificate\n")
-    wait_error(session, f"TLS: {ours}: ")
+    wait_unable(session, f"TLS: {ours}: ")
     ours.write_text((certificates / "certificate").read_text())
     wait_state(session, listener, "up")
     set_check(session, listener, starttls(verify.format("")))
@@ -269,4 +276,4 @@ def test_certificates_of_news_servers(session, context, certificates, tmp_path):
     wait_error(session, "TLS: the certificate is not for 127.0.0.1")
     set_check(session, listener, starttls(f"<certificate-file>{ours}</certificate-file>"
                                           f"<key-file>{tmp_path}/none</key-file>"))
-    wait_error(session, f"TLS: {tmp_path}/none: ")
+    wait_unable(session, f"TLS: {tmp_path}/none: ")

@@ -299,7 +299,7 @@ void blocking_start(struct check_job *job)
     blocking->phase = job->phase = "connecting";
     blocking->cut = blocking->crowded = false;
     if (blocking->tls && !tls_settings_prepare(blocking->tls, &blocking->copy.certificate, error)) {
-        check_fail(job, "TLS: %s", error);
+        check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "TLS: %s", error);
     } else if (submit_work(blocking, job->loop)) {
         blocking->job = job;
         blocking->busy = true;

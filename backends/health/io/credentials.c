@@ -26,19 +26,35 @@ enum outcome credentials_parse(struct check_job *job, const struct lyd_node *con
     return outcome;
 }
 
+/* Return the rest of `secrets` from a leaf's line on, or NULL. */
+static const char *find_line(const char *secrets, const char *leaf)
+{
+    AUTO_FREE char *label = xformat("\n%s ", leaf);
+    const char *found = secrets ? strstr(secrets, label) : NULL;
+    return found ? found + strlen(label) : NULL;
+}
+
+bool credentials_match(const struct check_job *job, const char *file_leaf, const void *data,
+                       size_t size)
+{
+    const char *known = find_line(job->secrets, file_leaf), *text = data;
+    const size_t length = known ? strcspn(known, "\n") : 0;
+    return known && length <= size && !memcmp(known, text, length) &&
+           (length == size || length == SECRET_SIZE - 1 || strchr("\r\n", text[length]));
+}
+
 /* The first line of the file that a leaf names. @return Whether there is one. */
 static bool read_line(const char *leaf, const char *path, char line[SECRET_SIZE])
 {
-    AUTO_FREE char *label = xformat("\n%s ", leaf);
     char *secrets = parsing->secrets;
-    const char *known = secrets ? strstr(secrets, label) : NULL;
+    const char *known = find_line(secrets, leaf);
     if (known)
-        snprintf(line, SECRET_SIZE, "%s", known + strlen(label));
+        snprintf(line, SECRET_SIZE, "%s", known);
     else if (node_file_read(path, line) <= 0)
         return false;
     line[strcspn(line, "\r\n")] = '\0';
     if (!known) {
-        parsing->secrets = xformat("%s%s%s", secrets ? secrets : "", label, line);
+        parsing->secrets = xformat("%s\n%s %s", secrets ? secrets : "", leaf, line);
         credentials_free(secrets);
     }
     return true;

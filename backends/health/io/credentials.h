@@ -34,6 +34,10 @@ enum outcome credentials_secret(const struct lyd_node *config, const char *leaf,
 enum outcome credentials_copy(const struct lyd_node *config, const char *leaf,
                               const char *file_leaf, char **copy, struct error *err);
 
+/** Return whether job->secrets has the first line of `data` for the leaf `file_leaf`. */
+bool credentials_match(const struct check_job *job, const char *file_leaf, const void *data,
+                       size_t size);
+
 /** Wipe and free a secret, which may be NULL. */
 void credentials_free(char *secret);
 

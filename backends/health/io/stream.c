@@ -28,7 +28,8 @@ bool stream_secure(struct stream *stream, struct check_job *job, struct tls_clie
     if (!stream->tls)
         stream->tls = tls_session_new(client, stream->watch.fd, &job->certificate, error);
     if (!stream->tls) {
-        check_abort(job, "TLS: %s", error);
+        job->checker->cancel(job);
+        check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "TLS: %s", error);
         return false;
     }
     if (!tls_session_handshake(stream->tls))
