@@ -87,6 +87,18 @@ def test_the_end_of_a_certificate_is_foreseen(daemon, session, site):
         wait_for(lambda: not Verdict(later).find(WARNING), "the end of the warning")
 
 
+def test_a_check_in_the_agent_follows_its_password_file(session, tmp_path):
+    heads, password = [], tmp_path / "password"
+    listener = Listener(lambda connection: heads.append(request_head(connection) or b""))
+    password.write_text("newer\n")
+    kind = f"<http><username>a</username><password-file>{password}</password-file></http>"
+    session.set(checked(QUICK + check("it", kind, "<firewall-mark>1</firewall-mark>"),
+                        listener.real()))
+    wait_for(lambda: heads, "a request")
+    password.write_text("new\n")
+    wait_for(lambda: b"Basic YTpuZXc=\r\n" in heads[-1], "the new password")
+
+
 def test_a_check_with_private_files_runs_in_the_sandbox(daemon, session, site):
     tls = site.tls
     tls.chmod(0o700)
