@@ -64,7 +64,8 @@ def test_the_addresses_stay_through_a_move_where_that_is_safe(nodes, tmp_path, m
     master = start_master(nodes, more=WITH_IPV6 + more, interval=50)
     backup = start_backup(nodes, more=WITH_IPV6 + more, interval=50)
     changes = changes_in_fail_over(master, tmp_path / "log")
-    assert changes == {ADDRESS: expected, ADDRESS_6: expected}
+    assert changes[ADDRESS] == expected
+    assert sorted(changes[ADDRESS_6]) == sorted(expected), "the kernel reports a new one later"
     wait_for(backup.holds, "the new master")
 
 
