@@ -7,8 +7,10 @@
 
 #include "agent/core/agent.h"
 #include "agent/steering/steering.h"
+#include "backends/ipvs/director/backup.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/kernel/area.h"
+#include "backends/ipvs/kernel/tcp_sockets.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/explain.h"
 #include "backends/ipvs/model/group.h"
@@ -38,6 +40,7 @@ struct counted {
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
     bool ties; /* clients that persistence ties to it count, too */
+    bool own;  /* the real server is this node, which has a socket for each connection */
     uint64_t connections;
     int error; /* of the reading */
 };
@@ -71,6 +74,22 @@ static uint64_t connections_of(const struct ipvs_service_id *service,
            (ties ? destination->persistent : 0);
 }
 
+/*
+ * A copy from another director can overwrite the end of a connection, which IPVS then counts until
+ * its time-out. For a real server on this node, the sockets tell better.
+ */
+static void drop_closed_connections(struct counted *counted)
+{
+    const struct ipvs_service_id *service = &counted->service;
+    if (!counted->own || !counted->connections || counted->ties || service->mark ||
+        service->protocol != IPPROTO_TCP || !service->port)
+        return;
+    const uint64_t open =
+        ipvs_count_tcp_sockets(ip_of_octets(service->family, service->address), service->port);
+    if (open < counted->connections)
+        counted->connections = open;
+}
+
 /* Count those from the first on that are of one service. @return How many these are. */
 static size_t count_service(struct ipvs_socket *sock, struct counted *first, size_t rest,
                             int *error)
@@ -85,6 +104,7 @@ static size_t count_service(struct ipvs_socket *sock, struct counted *first, siz
             ipvs_service_find(&service, &first[count].destination);
         first[count].connections =
             found ? connections_of(&service.id, found, first[count].ties) : 0;
+        drop_closed_connections(&first[count]);
         count++;
     }
     free(service.destinations);
@@ -160,16 +180,21 @@ static void counted_all(uv_work_t *work, int status)
 
 /* -- What is to be counted -------------------------------------------------------------------- */
 
-/* Those from the first on that drain, in one service. */
+/*
+ * Those from the first on that drain, in one service.
+ * @param own The real server that is this node, or NULL.
+ */
 static void add_service(struct ipvs_drains *drains, size_t first, struct ipvs_engine *engine,
-                        const struct ipvs_service_id *service)
+                        const struct ipvs_service_id *service, const struct lyd_node *own)
 {
     for (size_t i = first; i < drains->draining_count; i++) {
         const struct steering_row *row = &drains->draining[i].row;
         array_grow(&drains->counted, drains->count, &drains->room, sizeof *drains->counted);
         struct counted *counted = &drains->counted[drains->count];
-        *counted =
-            (struct counted){.draining = i, .service = *service, .ties = row->server.order.ties};
+        *counted = (struct counted){.draining = i,
+                                    .service = *service,
+                                    .ties = row->server.order.ties,
+                                    .own = leaf_is(own, "address", row->address)};
         if (!ipvs_destination_id_parse(row->address, row->port, service, &counted->destination))
             continue;
         if (engine && engine->sock)
@@ -183,10 +208,13 @@ static void add_services(struct ipvs_drains *drains, size_t first, const struct 
 {
     struct ipvs_engine *engine =
         ipvs_directors_find(drains->directors, ipvs_desired_director(node));
+    const struct lyd_node *own = engine && leaf_is(node, "local-real-server", "true")
+                                     ? ipvs_backup_own_real(engine, node)
+                                     : NULL;
     struct ipvs_ids ids;
     const bool valid = ipvs_ids_of(node, &ids, NULL) == DONE;
     for (size_t i = 0; i < ids.count; i++)
-        add_service(drains, first, engine, &ids.list[i]);
+        add_service(drains, first, engine, &ids.list[i], own);
     for (size_t i = first; i < drains->draining_count && !valid; i++)
         drains->draining[i].error = EINVAL;
     ipvs_ids_clear(&ids);
