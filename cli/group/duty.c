@@ -188,14 +188,17 @@ static void list_remaining(const struct lyd_node *status, char *text, size_t roo
 }
 
 enum status duty_wait_until_idle(struct session *session, const struct duty_request *request,
-                                 int64_t deadline)
+                                 const struct lyd_node *before, int64_t deadline)
 {
     const char *member = request->member;
+    const struct watch watch = {.giver = member, .before = before};
     for (char told[1024] = "";; progress_pause(2 * PAUSE_US)) {
         char remaining[sizeof(told)] = "";
         struct lyd_node *data = NULL;
         const struct lyd_node *status = group_read(session, &data);
         const bool read = status, ended = data_is(status, "duty", "in-service");
+        const struct lyd_node *lost = request->force ? NULL : find_lost(&watch, status);
+        const bool unserved = data_is(lost, "kind", "vrrp-instance") && has_failed(lost, member);
         list_remaining(status, remaining, sizeof(remaining));
         lyd_free_all(data);
         if (ended)
@@ -204,6 +207,10 @@ enum status duty_wait_until_idle(struct session *session, const struct duty_requ
             return !read ? STATUS_UNKNOWN : ended ? STATUS_WARNING : STATUS_WELL;
         if (!request->force && giver_read(session, NULL) == GIVER_STUCK)
             return STATUS_WARNING; /* duty_check_takers() reports the reason. */
+        if (unserved) {
+            terminal_error("the new master has failed, while %s still has: %s", member, remaining);
+            return STATUS_WARNING;
+        }
         if (milliseconds_now() > deadline) {
             terminal_error("%s stays in maintenance, and still has: %s", member, remaining);
             return STATUS_WARNING;

@@ -34,11 +34,13 @@ enum status duty_check_takers(struct session *session, const struct duty_request
                               const struct lyd_node *before);
 
 /**
- * Wait until a member in maintenance has no work left. On a timeout, print what remains.
+ * Wait until a member in maintenance has no work left. On a timeout, print what remains. The
+ * wait also ends if the member that has taken a VRRP instance over can no longer serve it.
+ * @param before The group's status before the move.
  * @param deadline A time by milliseconds_now().
  */
 enum status duty_wait_until_idle(struct session *session, const struct duty_request *request,
-                                 int64_t deadline);
+                                 const struct lyd_node *before, int64_t deadline);
 
 /**
  * After a member has returned to service, wait until it is master of a VRRP instance, and serves

@@ -418,9 +418,12 @@ static enum status hand_over(const struct survey *survey, const struct duty_requ
         status = drain_directors(survey, request->reason, deadline);
     if (request->verb == DUTY_HAND_OVER)
         return status;
-    status = look_worse(status, duty_wait_until_idle(survey->sessions[0], request, deadline));
-    if (!is_taken_over(survey, request))
+    status = look_worse(
+        status, duty_wait_until_idle(survey->sessions[0], request, survey->status, deadline));
+    if (!is_taken_over(survey, request)) {
+        terminal_error("the maintenance is taken back: do not switch %s off", request->member);
         return go_back(survey, true);
+    }
     if (status == STATUS_WELL)
         terminal_print(
             GOOD,

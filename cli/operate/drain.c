@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "cli/configure/candidate.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/endpoint.h"
@@ -389,7 +390,9 @@ static void mention_single_drains(struct session *session, const char *host)
     session_get(session, filter, &data, NULL);
     DATA_FOR(data, "virtual-server", server)
         DATA_FOR(server, "real-server", real)
-            if (data_is(real, "order/kind", "drain") && !data_is(real, "order/configured", "true"))
+            if (data_is(real, "order/kind", "drain") &&
+                !data_is(real, "order/configured", "true") &&
+                !starts_with(data_text(real, "order/reason"), "noria group maintenance "))
                 terminal_error("it is drained in %s: 'noria resume %s %s %s' takes that back",
                                data_text(server, "name"), data_text(server, "name"), host,
                                data_text(real, "port"));

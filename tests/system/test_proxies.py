@@ -1,15 +1,19 @@
 """Members that are directors and real servers: local-real-server, and a maintenance's drain."""
 
 import collections
+import concurrent.futures
 import contextlib
+import struct
 import subprocess
+import sys
 
 import pytest
 
 from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync
-from netconf import wait_for
+from netconf import stays, wait_for
+from sync_table import SYNC_GROUP, make_entry
 from test_ansible_config import Node
 from test_readiness import ADDRESS, directors, refusal
 from vrrp import run
@@ -165,6 +169,41 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
             assert not [alarm for alarm in alarms if "real-server" in alarm or "quorum" in alarm]
 
 
+def send_stale_connection(sender, receiver):
+    """Give a backup's IPVS an open connection to its own proxy, for which no socket exists."""
+    entry = make_entry(0, ADDRESS, receiver.address, flags=3)  # direct routing
+    run(*sender.node.prefix, sys.executable, "-c", f"""
+import socket
+out = socket.socket(type=socket.SOCK_DGRAM)
+out.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton({sender.address!r}))
+out.sendto({struct.pack("!BBHBBH", 0, 51, 8 + len(entry), 1, 1, 0) + entry!r}, {SYNC_GROUP})""")
+    return "198.18.0.0:1024" in describe_tables(receiver)
+
+
+@pytest.mark.kernel
+@pytest.mark.named("proxies")
+def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp_path):
+    with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
+        start_proxy(alpha)
+        start_proxy(bravo)
+        ask = stack.enter_context(clients(alpha.switch, commit_example(alpha, bravo, "ipv4")))
+        wait_for_master(alpha, bravo)
+        wait_for(lambda: send_stale_connection(alpha, bravo), "the stale connection", pause=0.5)
+        bravo.do("group", "maintenance", "--timeout", "20s")
+        bravo.do("group", "take-back")
+        wait_for_master(alpha, bravo)
+
+        assert "alpha" in ask("open")
+        command = stack.enter_context(concurrent.futures.ThreadPoolExecutor()).submit(
+            refusal, alpha, "group", "maintenance")
+        wait_for(lambda: "connections" in (alpha.status().findtext("maintenance/remaining") or ""),
+                 "the drain", pause=0.5)
+        stays(command.running, "the command's wait", 5, 0.5)
+        bravo.stop_service()
+        assert "do not switch alpha off" in command.result()
+        wait_for_drains((alpha, bravo))
+
+
 @pytest.mark.kernel
 def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo):
@@ -202,7 +241,8 @@ def test_a_maintenance_ends_only_its_own_drain(pair):
     alpha.do("call", "begin-maintenance")
     assert alpha.address in alpha.status().findtext("maintenance/remaining")
     wait_for_drains(pair, "noria group maintenance alpha")
-    assert "take-back alpha" in refusal(bravo, "resume", "--host", alpha.address)
+    advice = refusal(bravo, "resume", "--host", alpha.address)
+    assert "take-back alpha" in advice and "noria resume web" not in advice
     bravo.do("group", "take-back")
     alpha.restart()
     wait_for_drains(pair, "noria group maintenance alpha")
