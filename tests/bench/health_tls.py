@@ -1,8 +1,8 @@
 """Verified HTTPS checks with the system's authorities, every 2 s.
 
-    health_tls.py lab [COUNT]    First 500 servers, or COUNT, on one core: no result may be late.
-                                 Then the processor time of a check, over keepalived's SSL_GET.
-    health_tls.py alone [COUNT]  Only the first part, without IPVS. The ratio is the core's load.
+    health_tls.py lab [COUNT]    The processor time of a check, over keepalived's SSL_GET.
+    health_tls.py alone [COUNT]  500 servers on one core: no result may be late. The ratio is that
+                                 core's load. In the lab, the web server would share the core.
 
 The agent sees a copy of the system's authorities that also has the servers' one. keepalived gets
 the same file, but passes a server whatever its certificate.
@@ -24,7 +24,7 @@ from real_servers import make_certificates, renew_certificate, run  # noqa: E402
 
 AUTHORITIES = pathlib.Path("/etc/ssl/certs/ca-certificates.crt")
 PORT, INTERVAL = 8443, 2
-COMPARED = 200  # servers
+COMPARED = 100  # servers
 SITE = """server {{
     listen 0.0.0.0:{port} ssl backlog=4096; ssl_protocols TLSv1.3;
     ssl_certificate {tls}/server.pem; ssl_certificate_key {tls}/server.key;
@@ -89,9 +89,9 @@ def main(place: str, count: int = 500) -> None:
         bundle = tls / "bundle"
         bundle.write_bytes(AUTHORITIES.read_bytes() + (tls / "ca.pem").read_bytes())
         with web_server(SITE.format(port=PORT, tls=tls)):
-            print(f"health: {count} servers on one core:")
-            figures = measure_agent(bundle, count)
             if place == "alone":
+                print(f"health: {count} servers on one core:")
+                figures = measure_agent(bundle, count)
                 print(f"ratio {figures.cpu * figures.rate:.3f}")
             else:
                 compare_costs(bundle, min(count, COMPARED))
