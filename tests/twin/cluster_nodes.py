@@ -24,24 +24,6 @@ ExecStart=/bin/sh -c 'test ! -e {ENDS_AT_ONCE} && exec python3 -S {HERE}/records
 {MOUNT_POINT}/records'
 """
 
-SAMPLE_CLUSTER = """totem {
-  version: 2
-  cluster_name: debian
-  crypto_cipher: none
-  crypto_hash: none
-}
-quorum {
-  provider: corosync_votequorum
-}
-nodelist {
-  node {
-    name: node1
-    nodeid: 1
-    ring0_addr: 127.0.0.1
-  }
-}
-"""
-
 # It asks the host to switch a node off. A guest caches the host's files, but not its listings.
 FENCE_AGENT = """#!/bin/sh
 while IFS== read -r key value; do
@@ -100,7 +82,7 @@ class ClusterNode(Node):
             f"ip address add {self.address_on(link)}/24 dev vec{index}\n"
             for index, link in enumerate(LINKS, 1)))
         self.write(f"{UNITS}/records.service", SERVICE)
-        self.write("/etc/corosync/corosync.conf", SAMPLE_CLUSTER)
+        self.write("/etc/corosync/corosync.conf", files.SAMPLE_CLUSTER)
         units = self.system / UNITS.lstrip("/")
         wanted = units / "multi-user.target.wants"
         wanted.mkdir()
