@@ -45,6 +45,7 @@ def test_resilience_unit_restarts_the_agent_and_keeps_serving(node, name):
 
     before, agent, process = served(), agent_of(node), node("pgrep", "-x", name)
     assert "203.0.113.1/24" in before and "203.0.113.11:80" in before
+    node("truncate", "--size=0", "/run/noria/crashes")  # three cases would raise agent-crashing
     node("kill", "-STOP", process)
     wait_for(restarted, "the next agent", 120, 3)
     wait_for(lambda: "All is well" in noria(SOCKET).out, "a well agent", pause=2)
