@@ -75,7 +75,7 @@ def state(node, name):
 def test_dlm_controld_learns_how_nodes_are_fenced(node):
     """It is begun by its package, before the agent is told; and when it has locks, by a restart."""
     def configured():
-        return run("dlm_tool", "dump_config")
+        return run("dlm_tool", "dump_config", check=False)  # fails while the daemon restarts
     wait_for(lambda: look(node.daemon, "node", "node-1", "state") == "online", "pacemaker", 120)
     run("modprobe", "dlm")
     run("mount", "-t", "configfs", "none", "/sys/kernel/config")
