@@ -59,6 +59,9 @@ def gfs2(name, journals, more=""):
 @pytest.fixture(name="node", scope="module")
 def fixture_node(tmp_path_factory):
     prepare_cluster()
+    # For GFS2, Debian 13's agent Filesystem would create SYSTEMD, though this guest has no systemd.
+    with open("/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs", "a", encoding="ascii") as functions:
+        functions.write("systemd_drop_in() { :; }\n")
     node = StorageNode(tmp_path_factory.mktemp("node"), shared=True, replicated=False)
     (node.folder / "tools").mkdir()
     os.environ["PATH"] = f"{node.folder}/tools:{os.environ['PATH']}"
