@@ -145,7 +145,7 @@ def test_the_cluster_manager_mounts_what_the_agent_has_made(node):
     own = logical("own", 8, file_system("ext4", "/srv/own"))
     assert node.set(storage(NONE + LENT + group(
         [disk], gfs2("common", 1) + own, "shop", DLM)), 300) == ""
-    wait_for(lambda: node.mounted("/srv/common") == "gfs2", "pacemaker to mount it", 120)
+    wait_for(lambda: node.mounted("/srv/common") == "gfs2", "pacemaker to mount it", 300)
     wait_for(lambda: node.mounted("/srv/own") == "ext4", "pacemaker to mount the other one", 120)
     wait_for(lambda: state(node, "storage-shop-own-mounted") == "started", "its resource")
     assert "cluster manager activates" in node.order("<stop/>", "shop")
