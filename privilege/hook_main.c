@@ -27,6 +27,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/string_match.h"
 #include "privilege/hook.h"
 
 #define UNSAFE "others than root can change it"
@@ -197,7 +198,7 @@ int main(int argc, char **argv)
         return 2;
     }
     const char *name = argv[2];
-    const bool tracked = !strncmp(name, HOOK_SCRIPT, strlen(HOOK_SCRIPT));
+    const bool tracked = starts_with(name, HOOK_SCRIPT);
     const struct hook hook = {.owner = argv[1],
                               .command = argv + 3,
                               .bound = tracked || !strcmp(name, "notify-fifo-script::")};

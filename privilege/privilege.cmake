@@ -24,7 +24,7 @@ add_executable(noria-commands privilege/commands_main.c)
 target_link_libraries(noria-commands PRIVATE noria_privilege)
 
 # keepalived runs the operator's hooks by it.
-add_executable(noria-hook privilege/hook_main.c)
+add_executable(noria-hook privilege/hook_main.c base/string_match.c)
 target_include_directories(noria-hook PRIVATE ${CMAKE_SOURCE_DIR})
 target_compile_definitions(noria-hook PRIVATE _GNU_SOURCE)
 install(TARGETS noria-root noria-commands noria-hook DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/noria)

@@ -174,9 +174,8 @@ static void run_transfer(void *arg)
     struct sync_transfer *transfer = arg;
     struct snapshot *running = agent_running(transfer->agent);
     struct ipvs_reading *reading = NULL;
-    struct work *work = calloc(1, sizeof *work);
-    int error =
-        work ? ipvs_cache_read(transfer->cache, uv_hrtime(), READING_AGE_NS, &reading) : ENOMEM;
+    struct work *work = xcalloc(1, sizeof *work);
+    int error = ipvs_cache_read(transfer->cache, uv_hrtime(), READING_AGE_NS, &reading);
     if (!error) {
         work->transfer = transfer;
         sync_owners_make(&work->owners, &reading->index,
