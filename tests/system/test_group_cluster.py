@@ -190,6 +190,7 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     second.do("group", "take-back")
     wait_for(lambda: place() == "node-2", "the resource to return")
     order(first, "standby", node="node-2")
+    wait_for(lambda: look(second, "node", "node-2", "state") == "standby", "the standby")
     second.do("group", "maintenance")
     second.do("group", "take-back")
     first.commit("delete cluster location near-2", "delete cluster resource near")
