@@ -20,7 +20,7 @@
 #define FOUND_MAX 65536
 
 /* So much is read in a run, that a server that never ends does not keep the thread. */
-#define TOTAL_MAX ((size_t)2 * LDAP_MESSAGE_MAX)
+#define TOTAL_MAX (2 * LDAP_MESSAGE_MAX)
 
 /* Room for answers at first. */
 #define ANSWER_ROOM 4096

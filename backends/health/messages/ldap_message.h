@@ -8,7 +8,7 @@
 #include <stddef.h>
 
 /** The maximum size of a message, in octets. */
-#define LDAP_MESSAGE_MAX (1024 * 1024)
+#define LDAP_MESSAGE_MAX ((size_t)1024 * 1024)
 
 /** The OID of the StartTLS operation (RFC 4511, 4.14). */
 #define LDAP_STARTTLS "1.3.6.1.4.1.1466.20037"
