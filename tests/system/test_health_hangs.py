@@ -51,7 +51,7 @@ STREAMS = {
     "pop3": ("dovecot", sessions(2, LOGIN)),
     "ldap": ("slapd", sessions(0, LOGIN.replace("olga", "cn=admin,dc=example"))),
     "dns": ("dnsmasq", [(0, "<transport>tcp</transport><type>A</type><name>www.example</name>")]),
-    "nntp": ("leafnode", [(0, ""), (1, IMPLICIT + VERIFY)]),
+    "nntp": ("leafnode", [(0, ""), (1, IMPLICIT + VERIFY), (1, IMPLICIT, IN_AGENT)]),
     "sip": ("kamailio", [(0, "<transport>tcp</transport><uri>sip:probe@127.0.0.1</uri>")]),
     "mysql": ("mariadbd", databases(QUERY)),
     "postgresql": ("postgresql", databases(QUERY + "<database>postgres</database>")),

@@ -3,299 +3,224 @@
  * libcurl's: that closes a socket which libldap has closed already, and which may be another
  * thread's by then.
  */
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
 #include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
+#include "backends/health/io/blocking.h"
+#include "backends/health/io/blocking_stream.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/pattern.h"
-#include "backends/health/io/stream.h"
 #include "backends/health/messages/ldap_message.h"
 #include "backends/health/messages/ldap_request.h"
 
-/* So much of what a search finds is looked at. */
+/* So many bytes of a search's result are examined. */
 #define FOUND_MAX 65536
 
-/* So much is read in a run, that a server that never ends does not keep the thread. */
-#define TOTAL_MAX (2 * LDAP_MESSAGE_MAX)
+/* The limit on all answers of a run, in bytes. */
+#define TOTAL_MAX ((size_t)2 * LDAP_MESSAGE_MAX)
 
-/* Room for answers at first. */
+/* The first size of the buffer for answers. */
 #define ANSWER_ROOM 4096
 
-/* What is being done; those that ask are the numbers of their messages. */
-enum stage { CONNECT, STARTTLS, LOGIN, SEARCH, SECURE };
+/* The requests, by the numbers of their messages. */
+enum stage { STARTTLS = 1, LOGIN, SEARCH, UNBIND };
 
 struct ldap {
-    struct tls_client *tls; /* NULL: none is spoken */
-    bool starttls;          /* it is begun by StartTLS, not with the first octet */
-    unsigned char *requests[SECURE];
-    size_t sizes[SECURE];
+    struct blocking *blocking;
+    struct tls_client *tls; /* NULL without TLS. */
+    bool starttls;
+    unsigned char *requests[UNBIND];
+    size_t sizes[UNBIND];
     struct pattern *expect;
 };
 
 struct ldap_run {
-    struct stream stream;
-    enum stage stage;
-    size_t sent;
-    unsigned char *answer; /* what has come, from the octet "taken" on not looked at yet */
+    struct check_job *job;
+    const struct ldap *ldap;
+    struct blocking_stream stream;
+    unsigned char *answer; /* The bytes from `taken` to `got` are not parsed yet. */
     size_t room, got, taken;
     size_t total;
-    size_t entries;
-    char *found;
+    struct ldap_message message; /* The last one. It points into `answer`. */
+    char *found;                 /* The entries as text, if the check has `expect`. */
     size_t found_size;
 };
 
-static void close_run(struct check_job *job)
+/* Each function of a run returns whether the run goes on. */
+
+static bool end_failed(const struct ldap_run *run, const char *fault)
 {
-    static const unsigned char unbind[] = {0x30,       5,    0x02, 1,
-                                           SEARCH + 1, 0x42, 0}; /* RFC 4511, 4.3 */
-    struct ldap_run *run = job->state;
-    if (run->stage == LOGIN || run->stage == SEARCH)
-        stream_send_farewell(&run->stream, unbind, sizeof(unbind));
-    stream_close(&run->stream, job);
-    free(run->answer);
-    free(run->found);
-    run->answer = NULL;
-    run->found = NULL;
+    check_fail(run->job, "%s", fault);
+    return false;
 }
 
-/* @param what Was asked for. */
-static void end_refused(struct check_job *job, const char *what, const struct ldap_result *result)
+static bool end_refused(const struct ldap_run *run, const char *what,
+                        const struct ldap_result *result)
 {
     const char *name = ldap_result_name(result->code);
-    check_abort(job, "%s: result %u%s%s%s%s%s", what, result->code, name ? " (" : "",
-                name ? name : "", name ? ")" : "", *result->text ? ": " : "", result->text);
-}
-
-/* The search has come to its end, or to as much as is looked at. */
-static void end_found(struct check_job *job)
-{
-    const struct ldap *ldap = job->parameters;
-    const struct ldap_run *run = job->state;
-    const char *fault = NULL;
-    if (!run->entries) {
-        fault = "no entry is found";
-    } else if (ldap->expect) {
-        enum pattern_match match = pattern_match(ldap->expect, run->found, run->found_size);
-        if (match != PATTERN_YES)
-            fault = match == PATTERN_NO ? "what is found does not match"
-                                        : "the regular expression takes too long";
-    }
-    close_run(job);
-    if (fault)
-        check_fail(job, "%s", fault);
-    else
-        check_pass(job);
-}
-
-/* Each takes a message. @return Whether the run goes on; if not, it has ended. */
-
-static bool take_starttls(struct check_job *job, const struct ldap_message *message)
-{
-    struct ldap_run *run = job->state;
-    struct ldap_result result;
-    if (!ldap_starttls_read(message, &result)) {
-        check_abort(job, "StartTLS: the answer is another one's");
-        return false;
-    }
-    if (result.code) {
-        end_refused(job, "StartTLS is refused", &result);
-        return false;
-    }
-    if (run->got > run->taken) {
-        /* It was not secured, and must not be taken for a part of what is. */
-        check_abort(job, "StartTLS: something follows the answer");
-        return false;
-    }
-    run->stage = SECURE;
-    return true;
-}
-
-static bool take_login(struct check_job *job, const struct ldap_message *message)
-{
-    struct ldap_run *run = job->state;
-    struct ldap_result result;
-    bool read = message->operation == LDAP_BIND_RESPONSE && ldap_result_read(message, &result);
-    if (!read)
-        check_abort(job, "login: the answer is another one's");
-    else if (result.code)
-        end_refused(job, "login denied", &result);
-    else
-        run->stage = SEARCH;
-    return read && !result.code;
-}
-
-static bool take_entry(struct check_job *job, const struct ldap_message *message)
-{
-    const struct ldap *ldap = job->parameters;
-    struct ldap_run *run = job->state;
-    size_t room = ldap->expect ? FOUND_MAX - run->found_size : 0, size = 0;
-    if (room && !run->found)
-        run->found = xmalloc(FOUND_MAX);
-    if (!ldap_entry_print(message, room ? run->found + run->found_size : NULL, room, &size)) {
-        check_abort(job, "search: an entry is damaged");
-        return false;
-    }
-    run->entries++;
-    run->found_size += size < room ? size : room;
-    if (ldap->expect ? size < room : run->total < FOUND_MAX)
-        return true;
-    end_found(job); /* the rest is not worth the wait */
+    check_fail(run->job, "%s: result %u%s%s%s%s%s", what, result->code, name ? " (" : "",
+               name ? name : "", name ? ")" : "", *result->text ? ": " : "", result->text);
     return false;
 }
 
-static bool take_found(struct check_job *job, const struct ldap_message *message)
+static bool receive_more(struct ldap_run *run)
 {
-    struct ldap_result result;
-    switch (message->operation) {
-    case LDAP_ENTRY:
-        return take_entry(job, message);
-    case LDAP_REFERENCE:
-    case LDAP_INTERMEDIATE:
-        return true;
-    default:
-        break;
-    }
-    if (message->operation != LDAP_SEARCH_DONE || !ldap_result_read(message, &result))
-        check_abort(job, "search: the answer is another one's");
-    else if (result.code != LDAP_SUCCESS && result.code != LDAP_SIZE_LIMIT)
-        end_refused(job, "LDAP search", &result);
-    else
-        end_found(job);
-    return false;
-}
-
-static bool take(struct check_job *job, const struct ldap_message *message)
-{
-    const struct ldap_run *run = job->state;
-    struct ldap_result result;
-    if (!message->number && message->operation == LDAP_EXTENDED_RESPONSE &&
-        ldap_result_read(message, &result)) {
-        end_refused(job, "the server goes away", &result);
-        return false;
-    }
-    if (message->number != (unsigned)run->stage) {
-        check_abort(job, "the answer is to another request");
-        return false;
-    }
-    switch (run->stage) {
-    case STARTTLS:
-        return take_starttls(job, message);
-    case LOGIN:
-        return take_login(job, message);
-    default:
-        return take_found(job, message);
-    }
-}
-
-/* Have room for more of an answer. @return Whether there is; if not, the run has ended. */
-static bool make_room(struct check_job *job)
-{
-    struct ldap_run *run = job->state;
+    if (run->total > TOTAL_MAX)
+        return end_failed(run, "the answer is too long");
     run->got -= run->taken;
-    if (run->taken)
-        memmove(run->answer, run->answer + run->taken, run->got);
+    memmove(run->answer, run->answer + run->taken, run->got);
     run->taken = 0;
-    if (run->got < run->room)
-        return true;
-    size_t room = run->room ? run->room * 2 : ANSWER_ROOM;
-    unsigned char *answer = realloc(run->answer, room);
-    if (!answer) {
-        check_abort_errno(job, "receive", ENOMEM);
-        return false;
+    if (run->got == run->room) {
+        unsigned char *answer = realloc(run->answer, 2 * run->room);
+        if (!answer) {
+            check_end(run->job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "no memory for the answer");
+            return false;
+        }
+        run->answer = answer;
+        run->room *= 2;
     }
-    run->answer = answer;
-    run->room = room;
-    return true;
-}
-
-/* Read on. @return Whether something has come; if not, the run waits or has ended. */
-static bool receive(struct check_job *job)
-{
-    struct ldap_run *run = job->state;
-    if (run->total > TOTAL_MAX) {
-        check_abort(job, "the answer is too long");
-        return false;
-    }
-    if (!make_room(job))
-        return false;
-    ssize_t got = stream_receive(&run->stream, job, run->answer + run->got, run->room - run->got);
-    if (!got)
-        check_abort(job, "the connection was closed before the answer came");
-    if (got <= 0)
+    const ssize_t got =
+        blocking_stream_receive(&run->stream, run->answer + run->got, run->room - run->got);
+    if (got < 0)
         return false;
     run->got += (size_t)got;
     run->total += (size_t)got;
+    return got || end_failed(run, "the connection was closed before the answer came");
+}
+
+static bool read_message(struct ldap_run *run)
+{
+    do {
+        switch (ldap_message_read(run->answer + run->taken, run->got - run->taken, &run->message)) {
+        case LDAP_WRONG:
+            return end_failed(run, "the answer is not LDAP");
+        case LDAP_WHOLE:
+            run->taken += run->message.size;
+            return true;
+        case LDAP_MORE:
+            break;
+        }
+    } while (receive_more(run));
+    return false;
+}
+
+static bool read_answer(struct ldap_run *run, enum stage stage)
+{
+    struct ldap_result result;
+    if (!read_message(run))
+        return false;
+    if (!run->message.number && run->message.operation == LDAP_EXTENDED_RESPONSE &&
+        ldap_result_read(&run->message, &result))
+        return end_refused(run, "the server goes away", &result);
+    return run->message.number == (unsigned)stage ||
+           end_failed(run, "the answer is to another request");
+}
+
+/* Send a request, and read its first answer. */
+static bool ask(struct ldap_run *run, enum stage stage, const char *phase)
+{
+    if (!blocking_stream_send(&run->stream, run->ldap->requests[stage], run->ldap->sizes[stage]))
+        return false;
+    blocking_set_phase(phase);
+    return read_answer(run, stage);
+}
+
+static bool ask_for_tls(struct ldap_run *run)
+{
+    struct ldap_result result;
+    if (!ask(run, STARTTLS, "waiting for the answer to StartTLS"))
+        return false;
+    if (!ldap_starttls_read(&run->message, &result))
+        return end_failed(run, "StartTLS: the answer is another one's");
+    if (result.code)
+        return end_refused(run, "StartTLS is refused", &result);
+    /* Anybody on the way could have added further bytes. */
+    return run->got == run->taken || end_failed(run, "StartTLS: something follows the answer");
+}
+
+static bool log_in(struct ldap_run *run)
+{
+    struct ldap_result result;
+    if (!ask(run, LOGIN, "logging in"))
+        return false;
+    if (run->message.operation != LDAP_BIND_RESPONSE || !ldap_result_read(&run->message, &result))
+        return end_failed(run, "login: the answer is another one's");
+    return !result.code || end_refused(run, "login denied", &result);
+}
+
+static bool take_entry(struct ldap_run *run)
+{
+    const size_t room = run->found ? FOUND_MAX - run->found_size : 0;
+    size_t size = 0;
+    if (!ldap_entry_print(&run->message, room ? run->found + run->found_size : NULL, room, &size))
+        return end_failed(run, "search: an entry is damaged");
+    run->found_size += size < room ? size : room;
     return true;
 }
 
-/* Take messages until the stage is another one. @return Whether it is; if not, the run waits or has
- * ended. */
-static bool hear(struct check_job *job)
+static bool take_end_of_search(const struct ldap_run *run, bool has_entry)
 {
-    struct ldap_run *run = job->state;
-    for (enum stage stage = run->stage; run->stage == stage;) {
-        struct ldap_message message;
-        switch (ldap_message_read(run->answer + run->taken, run->got - run->taken, &message)) {
-        case LDAP_WRONG:
-            check_abort(job, "the answer is not LDAP");
+    struct ldap_result result;
+    if (run->message.operation != LDAP_SEARCH_DONE || !ldap_result_read(&run->message, &result))
+        return end_failed(run, "search: the answer is another one's");
+    if (result.code != LDAP_SUCCESS && result.code != LDAP_SIZE_LIMIT)
+        return end_refused(run, "LDAP search", &result);
+    return has_entry || end_failed(run, "no entry is found");
+}
+
+static bool search(struct ldap_run *run)
+{
+    bool has_entry = false;
+    if (!ask(run, SEARCH, "waiting for what is found"))
+        return false;
+    do {
+        if (run->message.operation == LDAP_REFERENCE || run->message.operation == LDAP_INTERMEDIATE)
+            continue;
+        if (run->message.operation != LDAP_ENTRY)
+            return take_end_of_search(run, has_entry);
+        if (!take_entry(run))
             return false;
-        case LDAP_MORE:
-            if (!receive(job))
-                return false;
-            break;
-        case LDAP_WHOLE:
-            run->taken += message.size;
-            if (!take(job, &message))
-                return false;
-            break;
-        }
-    }
-    return true;
+        has_entry = true;
+        if ((run->found ? run->found_size : run->total) >= FOUND_MAX)
+            return true; /* The rest is not worth the wait. */
+    } while (read_answer(run, SEARCH));
+    return false;
+}
+
+static bool match_entries(const struct ldap_run *run)
+{
+    const enum pattern_match match = pattern_match(run->ldap->expect, run->found, run->found_size);
+    if (match == PATTERN_TOO_MUCH)
+        return end_failed(run, "the regular expression takes too long");
+    return match == PATTERN_YES || end_failed(run, "what is found does not match");
 }
 
 static void talk(struct check_job *job)
 {
-    static const char *const phases[SECURE] = {
-        [STARTTLS] = "waiting for the answer to StartTLS",
-        [LOGIN] = "logging in",
-        [SEARCH] = "waiting for what is found",
-    };
+    static const unsigned char unbind[] = {0x30, 5, 0x02, 1, UNBIND, 0x42, 0}; /* RFC 4511, 4.3 */
     const struct ldap *ldap = job->parameters;
-    struct ldap_run *run = job->state;
-    if (run->stage == CONNECT && !make_room(job))
-        return;
-    if (run->stage == CONNECT)
-        run->stage = ldap->starttls ? STARTTLS : ldap->tls ? SECURE : LOGIN;
-    while (true) {
-        if (run->stage == SECURE) {
-            if (!stream_secure(&run->stream, job, ldap->tls))
-                return;
-            run->stage = LOGIN;
-        }
-        if (!stream_send(&run->stream, job, ldap->requests[run->stage], ldap->sizes[run->stage],
-                         &run->sent))
-            return;
-        job->phase = phases[run->stage];
-        if (!hear(job))
-            return;
-        run->sent = 0;
+    struct ldap_run run = {.job = job,
+                           .ldap = ldap,
+                           .answer = xmalloc(ANSWER_ROOM),
+                           .room = ANSWER_ROOM,
+                           .found = ldap->expect ? xmalloc(FOUND_MAX) : NULL};
+    if (blocking_stream_open(&run.stream, job) && (!ldap->starttls || ask_for_tls(&run)) &&
+        (!ldap->tls || blocking_stream_secure(&run.stream, ldap->tls))) {
+        if (log_in(&run) && search(&run) && (!ldap->expect || match_entries(&run)))
+            check_pass(job);
+        blocking_stream_send_farewell(&run.stream, unbind, sizeof(unbind));
     }
-}
-
-static void ldap_start(struct check_job *job)
-{
-    struct ldap_run *run = job->state;
-    stream_open(&run->stream, job, talk);
+    blocking_stream_close(&run.stream);
+    free(run.answer);
+    free(run.found);
 }
 
 static void ldap_free(void *parameters)
 {
     struct ldap *ldap = parameters;
-    for (size_t i = 0; i < SECURE; i++) {
+    for (size_t i = 0; i < UNBIND; i++) {
         if (ldap->requests[i])
             explicit_bzero(ldap->requests[i], ldap->sizes[i]); /* there is a password in one */
         free(ldap->requests[i]);
@@ -363,6 +288,8 @@ static enum outcome ldap_parse(const struct lyd_node *config, struct check_targe
 {
     struct ldap *ldap = *parameters = xcalloc(1, sizeof(*ldap));
     enum outcome outcome = parse_tls(ldap, config, target, err);
+    ldap->blocking =
+        blocking_new(talk, ldap_free, ldap->tls ? tls_settings_new(config, false) : NULL);
     if (outcome == DONE)
         outcome = parse_login(ldap, config, err);
     if (outcome == DONE)
@@ -372,9 +299,8 @@ static enum outcome ldap_parse(const struct lyd_node *config, struct check_targe
 
 const struct checker ldap_checker = {
     .name = "ldap",
-    .state = sizeof(struct ldap_run),
     .parse = ldap_parse,
-    .free_parameters = ldap_free,
-    .start = ldap_start,
-    .cancel = close_run,
+    .free_parameters = blocking_free,
+    .start = blocking_start,
+    .cancel = blocking_cancel,
 };

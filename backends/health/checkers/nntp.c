@@ -1,82 +1,153 @@
 /*
  * NNTP (RFC 3977): the greeting, TLS where it is wanted (RFC 4642), a login (RFC 4643), a group,
- * and the farewell, as a dialogue.
+ * and the farewell.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/entry.h"
+#include "agent/datastore/lookup.h"
 #include "backends/health/checkers/checkers.h"
+#include "backends/health/io/blocking.h"
+#include "backends/health/io/blocking_stream.h"
 #include "backends/health/io/credentials.h"
-#include "backends/health/io/dialogue.h"
+#include "base/string_match.h"
 
-#define STEPS_MAX 6
 #define ANSWER_MAX 1024
 
-/* @param command Without its line end; NULL: nothing is sent. */
-static void add_step(struct dialogue *dialogue, const char *name, const char *command,
-                     const char *expect)
-{
-    char error[200];
-    struct dialogue_step *step = &dialogue->steps[dialogue->count++];
-    snprintf(step->name, sizeof(step->name), "%s", name);
-    step->line = true;
-    step->send = command ? (unsigned char *)xformat("%s\r\n", command) : NULL;
-    step->size = command ? strlen(command) + 2 : 0;
-    step->expect = allocated(pattern_new(expect, error, sizeof(error))); /* ours are valid */
-}
+struct nntp {
+    struct blocking *blocking;
+    struct tls_client *tls; /* NULL without TLS. */
+    bool starttls;
+    char *user, *password, *group; /* Each may be NULL. */
+};
 
-/* A step whose command has an argument. */
-static void add_command(struct dialogue *dialogue, const char *command, const char *argument,
-                        const char *expect)
-{
-    char line[SECRET_SIZE + 32];
-    snprintf(line, sizeof(line), "%s %s", command, argument);
-    add_step(dialogue, command, line, expect);
-    explicit_bzero(line, sizeof(line));
-}
+struct nntp_run {
+    struct blocking_stream stream;
+    char line[ANSWER_MAX]; /* The last answer, without its line end. */
+    bool is_followed;      /* More has come after that line. */
+};
 
-static void add_steps(struct dialogue *dialogue, const struct lyd_node *config,
-                      const char *password)
+/* Each function of a run returns whether the run goes on. */
+
+static bool read_line(struct nntp_run *run, const char *what)
 {
-    const char *user = leaf_value(config, "username"), *group = leaf_value(config, "group");
-    add_step(dialogue, "the greeting", NULL, "^20[01]");
-    if (leaf_is(config, "tls", "starttls")) {
-        add_step(dialogue, "STARTTLS", "STARTTLS", "^382");
-        dialogue->steps[dialogue->count - 1].secures = true;
+    char *end = NULL;
+    size_t size = 0;
+    blocking_set_phase("waiting for the answer");
+    while (!end && size < ANSWER_MAX) {
+        const ssize_t got =
+            blocking_stream_receive(&run->stream, run->line + size, ANSWER_MAX - size);
+        if (!got)
+            check_fail(run->stream.job, "%s: the connection was closed before the answer matched",
+                       what);
+        if (got <= 0)
+            return false;
+        end = memchr(run->line + size, '\n', (size_t)got);
+        size += (size_t)got;
     }
-    if (user)
-        add_command(dialogue, "AUTHINFO USER", user, *password ? "^381" : "^281");
-    if (user && *password)
-        add_command(dialogue, "AUTHINFO PASS", password, "^281");
-    if (group)
-        add_command(dialogue, "GROUP", group, "^211");
-    add_step(dialogue, "QUIT", "QUIT", "^205");
+    if (!end) {
+        check_fail(run->stream.job, "%s: the answer does not match", what);
+        return false;
+    }
+    run->is_followed = end + 1 < run->line + size;
+    *end = '\0';
+    run->line[strcspn(run->line, "\r")] = '\0';
+    return true;
+}
+
+static bool expect_code(struct nntp_run *run, const char *what, const char *code)
+{
+    if (starts_with(run->line, code))
+        return true;
+    check_fail(run->stream.job, "%s: %.99s", what, run->line);
+    blocking_stream_send_farewell(&run->stream, "QUIT\r\n", strlen("QUIT\r\n"));
+    return false;
+}
+
+/* @param argument May be NULL. No message shows it. */
+static bool ask(struct nntp_run *run, const char *command, const char *argument, const char *code)
+{
+    char *request = argument ? xformat("%s %s\r\n", command, argument) : xformat("%s\r\n", command);
+    const bool sent = blocking_stream_send(&run->stream, request, strlen(request));
+    credentials_free(request);
+    return sent && read_line(run, command) && expect_code(run, command, code);
+}
+
+/* With 201, the server only forbids posting. */
+static bool hear_greeting(struct nntp_run *run)
+{
+    return read_line(run, "the greeting") &&
+           (starts_with(run->line, "201") || expect_code(run, "the greeting", "200"));
+}
+
+static bool begin_session(struct nntp_run *run, const struct nntp *nntp)
+{
+    if (!nntp->tls)
+        return hear_greeting(run);
+    if (!nntp->starttls)
+        return blocking_stream_secure(&run->stream, nntp->tls) && hear_greeting(run);
+    if (!hear_greeting(run) || !ask(run, "STARTTLS", NULL, "382"))
+        return false;
+    if (run->is_followed) { /* Anybody on the way could have added that. */
+        check_fail(run->stream.job, "STARTTLS: something follows the answer");
+        return false;
+    }
+    return blocking_stream_secure(&run->stream, nntp->tls);
+}
+
+static bool log_in(struct nntp_run *run, const struct nntp *nntp)
+{
+    if (!nntp->password)
+        return ask(run, "AUTHINFO USER", nntp->user, "281");
+    return ask(run, "AUTHINFO USER", nntp->user, "381") &&
+           ask(run, "AUTHINFO PASS", nntp->password, "281");
+}
+
+static void talk(struct check_job *job)
+{
+    const struct nntp *nntp = job->parameters;
+    struct nntp_run run;
+    if (blocking_stream_open(&run.stream, job) && begin_session(&run, nntp) &&
+        (!nntp->user || log_in(&run, nntp)) &&
+        (!nntp->group || ask(&run, "GROUP", nntp->group, "211")) && ask(&run, "QUIT", NULL, "205"))
+        check_pass(job);
+    blocking_stream_close(&run.stream);
+}
+
+static void nntp_free(void *parameters)
+{
+    struct nntp *nntp = parameters;
+    tls_client_free(nntp->tls);
+    free(nntp->user);
+    credentials_free(nntp->password);
+    free(nntp->group);
+    free(nntp);
 }
 
 static enum outcome nntp_parse(const struct lyd_node *config, struct check_target *target,
                                void **parameters, struct error *err)
 {
     char password[SECRET_SIZE];
-    struct dialogue *dialogue = *parameters = dialogue_new(STEPS_MAX, ANSWER_MAX);
+    struct nntp *nntp = *parameters = xcalloc(1, sizeof(*nntp));
+    nntp->tls = leaf_is(config, "tls", "none") ? NULL : tls_client_new(config, target);
+    nntp->blocking =
+        blocking_new(talk, nntp_free, nntp->tls ? tls_settings_new(config, false) : NULL);
+    nntp->starttls = leaf_is(config, "tls", "starttls");
+    nntp->user = xstrdup(leaf_value(config, "username"));
+    nntp->group = xstrdup(leaf_value(config, "group"));
     enum outcome outcome = credentials_secret(config, "password", "password-file", password, err);
     if (outcome == DONE && strpbrk(password, "\r\n"))
         outcome = check_refuse(config, "password", err, "The password must be one line.");
-    dialogue->tls_first = leaf_is(config, "tls", "implicit");
-    if (!leaf_is(config, "tls", "none"))
-        dialogue->tls = tls_client_new(config, target);
-    if (outcome == DONE)
-        add_steps(dialogue, config, password);
+    if (outcome == DONE && *password)
+        nntp->password = xstrdup(password);
     explicit_bzero(password, sizeof(password));
     return outcome;
 }
 
 const struct checker nntp_checker = {
     .name = "nntp",
-    .state = sizeof(struct dialogue_run),
     .parse = nntp_parse,
-    .free_parameters = dialogue_free,
-    .start = dialogue_start,
-    .cancel = dialogue_cancel,
+    .free_parameters = blocking_free,
+    .start = blocking_start,
+    .cancel = blocking_cancel,
 };

@@ -1,7 +1,6 @@
 #include "backends/health/io/dialogue.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,33 +26,16 @@ static void end_failed(struct check_job *job, const char *what)
     check_abort(job, "%s: %s", dialogue->steps[run->step].name, what);
 }
 
-/* The line that was not expected, without its end. */
-static void end_unexpected(struct check_job *job, const struct dialogue_step *step)
-{
-    const struct dialogue_run *run = job->state;
-    const char *end = memchr(run->answer, '\n', run->size);
-    char line[100];
-    size_t size = (size_t)(end - run->answer);
-    if (size && end[-1] == '\r')
-        size--;
-    snprintf(line, sizeof(line), "%.*s", (int)size, run->answer);
-    check_abort(job, "%s: %s", step->name, line);
-}
-
 /* Hold what has come against what is waited for. */
 static enum progress judge(struct check_job *job, const struct dialogue_step *step, bool closed)
 {
     const struct dialogue *dialogue = job->parameters;
     const struct dialogue_run *run = job->state;
-    bool whole = !step->line || memchr(run->answer, '\n', run->size);
-    enum pattern_match match =
-        whole ? pattern_match(step->expect, run->answer, run->size) : PATTERN_NO;
+    enum pattern_match match = pattern_match(step->expect, run->answer, run->size);
     if (match == PATTERN_YES)
         return MATCHED;
     if (match == PATTERN_TOO_MUCH)
         end_failed(job, "the regular expression takes too long");
-    else if (step->line && whole)
-        end_unexpected(job, step);
     else if (closed)
         end_failed(job, "the connection was closed before the answer matched");
     else if (run->size == dialogue->max_answer)
@@ -82,22 +64,12 @@ static bool receive_step(struct check_job *job, const struct dialogue_step *step
     }
 }
 
-/*
- * What follows an answer that TLS begins after was not secured: it must not be taken for a part of
- * what is.
- */
-static bool ends_with_its_line(const struct dialogue_run *run)
-{
-    return memchr(run->answer, '\n', run->size) == run->answer + run->size - 1;
-}
-
 /* The connection is there. @return Whether there is memory for what comes; if not, the run ends. */
 static bool begin(struct check_job *job)
 {
     const struct dialogue *dialogue = job->parameters;
     struct dialogue_run *run = job->state;
     run->connected = true;
-    run->securing = dialogue->tls_first;
     run->answer = malloc(dialogue->max_answer);
     if (!run->answer)
         check_abort_errno(job, "connect", ENOMEM);
@@ -111,21 +83,11 @@ static void talk(struct check_job *job)
     struct dialogue_run *run = job->state;
     if (!run->connected && !begin(job))
         return;
-    while (true) {
-        if (run->securing && !stream_secure(&run->stream, job, dialogue->tls))
-            return;
-        run->securing = false;
-        if (run->step == dialogue->count)
-            break;
+    while (run->step < dialogue->count) {
         const struct dialogue_step *step = &dialogue->steps[run->step];
         if (!stream_send(&run->stream, job, step->send, step->size, &run->sent) ||
             (step->expect && !receive_step(job, step)))
             return;
-        if (step->secures && !ends_with_its_line(run)) {
-            end_failed(job, "something follows the answer");
-            return;
-        }
-        run->securing = step->secures;
         run->step++;
         run->sent = run->size = 0;
     }
@@ -149,7 +111,6 @@ struct dialogue *dialogue_new(size_t room, size_t max_answer)
 void dialogue_free(void *parameters)
 {
     struct dialogue *dialogue = parameters;
-    tls_client_free(dialogue->tls);
     for (size_t i = 0; i < dialogue->count; i++) {
         struct dialogue_step *step = &dialogue->steps[i];
         if (step->send)

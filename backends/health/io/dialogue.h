@@ -1,7 +1,6 @@
 /*
  * Send/expect dialogues over TCP, which run step by step. The tcp checker takes its steps from the
- * configuration, and other checkers have the steps of their protocol. TLS may start at the
- * beginning, or after a step. Core thread.
+ * configuration. The event loop's thread.
  */
 #ifndef NORIA_HEALTH_DIALOGUE_H
 #define NORIA_HEALTH_DIALOGUE_H
@@ -12,20 +11,15 @@
 
 /** One step: data to send, and then a reply to wait for. Both are optional. */
 struct dialogue_step {
-    char name[32]; /**< Used in messages, such as "step 1" or "the greeting". */
+    char name[32]; /**< Used in messages, such as "step 1". */
     unsigned char *send;
     size_t size;
     struct pattern *expect; /**< The expected reply, or NULL. */
-    /** The reply is a single line. If it does not match, the run fails at once and quotes it. */
-    bool line;
-    bool secures; /**< TLS starts after this step's reply. */
 };
 
 /** A send/expect dialogue: its settings, and its steps in the order in which they run. */
 struct dialogue {
-    size_t max_answer;      /**< How many bytes of a reply are examined. */
-    struct tls_client *tls; /**< Owned. NULL if the dialogue does not use TLS. */
-    bool tls_first;         /**< TLS begins before the first step. */
+    size_t max_answer; /**< How many bytes of a reply are examined. */
     size_t count;
     struct dialogue_step steps[];
 };
@@ -34,7 +28,6 @@ struct dialogue {
 struct dialogue_run {
     struct stream stream;
     bool connected;
-    bool securing; /**< The TLS handshake must be completed before anything else. */
     size_t step, sent;
     char *answer; /**< The data received since the step began. */
     size_t size;

@@ -10,32 +10,12 @@ static void wait_or_end(struct stream *stream, struct check_job *job, const char
 {
     int error = errno;
     if (error == EAGAIN) {
-        error = health_watch_change(job->poller, &stream->watch,
-                                    stream->tls ? tls_session_events(stream->tls) : events);
+        error = health_watch_change(job->poller, &stream->watch, events);
         if (error)
             check_abort_errno(job, "poll", error);
-    } else if (stream->tls && error == EPROTO) {
-        check_abort(job, "TLS: %s", tls_session_error(stream->tls));
     } else {
         check_abort_network(job, what, error);
     }
-}
-
-bool stream_secure(struct stream *stream, struct check_job *job, struct tls_client *client)
-{
-    char error[CHECK_ERROR_SIZE];
-    job->phase = "agreeing on TLS";
-    if (!stream->tls)
-        stream->tls = tls_session_new(client, stream->watch.fd, &job->certificate, error);
-    if (!stream->tls) {
-        job->checker->cancel(job);
-        check_end(job, CHECK_UNABLE, CHECK_WEIGHT_NONE, "TLS: %s", error);
-        return false;
-    }
-    if (!tls_session_handshake(stream->tls))
-        return true;
-    wait_or_end(stream, job, "handshake", 0);
-    return false;
 }
 
 bool stream_send(struct stream *stream, struct check_job *job, const void *data, size_t size,
@@ -43,8 +23,7 @@ bool stream_send(struct stream *stream, struct check_job *job, const void *data,
 {
     while (*sent < size) {
         const char *rest = (const char *)data + *sent;
-        ssize_t count = stream->tls ? tls_session_send(stream->tls, rest, size - *sent)
-                                    : send(stream->watch.fd, rest, size - *sent, MSG_NOSIGNAL);
+        ssize_t count = send(stream->watch.fd, rest, size - *sent, MSG_NOSIGNAL);
         if (count < 0 && errno == EINTR)
             continue;
         if (count < 0) {
@@ -61,8 +40,7 @@ ssize_t stream_receive(struct stream *stream, struct check_job *job, void *data,
 {
     ssize_t count;
     do
-        count = stream->tls ? tls_session_receive(stream->tls, data, size)
-                            : recv(stream->watch.fd, data, size, 0);
+        count = recv(stream->watch.fd, data, size, 0);
     while (count < 0 && errno == EINTR);
     if (count >= 0)
         return count;
@@ -118,17 +96,7 @@ void stream_open(struct stream *stream, struct check_job *job, void (*ready)(str
     stream_connect(job, &stream->watch);
 }
 
-void stream_send_farewell(struct stream *stream, const void *data, size_t size)
-{
-    if (stream->tls)
-        tls_session_send(stream->tls, data, size);
-    else
-        send(stream->watch.fd, data, size, MSG_NOSIGNAL);
-}
-
 void stream_close(struct stream *stream, struct check_job *job)
 {
-    tls_session_free(stream->tls);
-    stream->tls = NULL;
     health_watch_close(job->poller, &stream->watch);
 }

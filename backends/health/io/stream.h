@@ -1,5 +1,5 @@
 /*
- * The TCP connection of a running health check, with optional TLS. Core thread.
+ * The TCP connection of a running health check, without TLS. The event loop's thread.
  *
  * Any failure on the connection ends the run: the checker's cancel() is called to close everything,
  * and the run then ends with the error. The job must not be touched after a function has reported
@@ -10,12 +10,10 @@
 
 #include "backends/health/io/check.h"
 #include "backends/health/io/poller.h"
-#include "backends/health/io/tls_session.h"
 
 /** A connection. It is embedded in a run's state. */
 struct stream {
     struct health_watch watch; /**< Must be the first field. */
-    struct tls_session *tls;   /**< NULL until TLS has started. */
     void (*ready)(struct check_job *job);
 };
 
@@ -39,17 +37,8 @@ void stream_connect(struct check_job *job, struct health_watch *watch);
  */
 bool stream_is_connected(const struct health_watch *watch, uint32_t events);
 
-/** Send a last message that has no reply. A failure is ignored, and does not end the run. */
-void stream_send_farewell(struct stream *stream, const void *data, size_t size);
-
 /** Close the connection. Does nothing if it is not open. */
 void stream_close(struct stream *stream, struct check_job *job);
-
-/**
- * Start or continue the TLS handshake.
- * @return Whether the handshake is complete. If not, the run is waiting or has ended.
- */
-bool stream_secure(struct stream *stream, struct check_job *job, struct tls_client *client);
 
 /**
  * Send the rest of a buffer.

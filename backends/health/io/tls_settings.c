@@ -147,7 +147,7 @@ static int verify_chain(X509_STORE_CTX *context, void *arg)
     return result > 0 && X509_STORE_CTX_get_error(context) == X509_V_OK;
 }
 
-void tls_settings_apply(struct tls_settings *settings, SSL *ssl)
+static void apply_settings(struct tls_settings *settings, SSL *ssl)
 {
     SSL_CTX_set_cert_verify_callback(SSL_get_SSL_CTX(ssl), verify_chain, settings);
     SSL_set_verify(ssl, settings->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
@@ -170,7 +170,7 @@ static _Thread_local struct tls_settings *imposed;
 static void on_progress(const SSL *ssl, int where, int result)
 {
     if (where & SSL_CB_HANDSHAKE_START && imposed && SSL_in_before(ssl))
-        tls_settings_apply(imposed, (SSL *)ssl);
+        apply_settings(imposed, (SSL *)ssl);
 }
 
 static void on_new_context(void *context, void *item, CRYPTO_EX_DATA *data, int index, long number,

@@ -1,15 +1,13 @@
 /*
  * Whom a check trusts, and which certificate it shows: the grouping "certificates" of
- * noria-health.yang. The settings serve our own sessions (tls_session.h), and those of libraries.
- * They verify a server's chain of certificates, but not its name.
+ * noria-health.yang. The settings serve our own sessions (blocking_stream.h), and those of
+ * libraries. They verify a server's chain of certificates, but not its name.
  *
  * The event loop's thread. After tls_settings_prepare(), one other thread may use the settings
  * until its dialogue is over.
  */
 #ifndef NORIA_HEALTH_TLS_SETTINGS_H
 #define NORIA_HEALTH_TLS_SETTINGS_H
-
-#include <openssl/types.h>
 
 #include "backends/health/io/check.h"
 
@@ -35,12 +33,9 @@ void tls_settings_free(struct tls_settings *settings);
 bool tls_settings_prepare(struct tls_settings *settings, struct check_certificate *certificate,
                           char error[CHECK_ERROR_SIZE]);
 
-/** Apply prepared settings to a session before its handshake. No other check may share its context.
- */
-void tls_settings_apply(struct tls_settings *settings, SSL *ssl);
-
 /**
- * Apply prepared settings to each session that a library makes on this thread from now on.
+ * Apply prepared settings to each handshake on this thread from now on. The session's context must
+ * have been made under such settings, and no other check may share it.
  * @param settings Borrowed until the next call. NULL leaves the sessions alone.
  */
 void tls_settings_impose(struct tls_settings *settings);
