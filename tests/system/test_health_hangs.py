@@ -260,6 +260,25 @@ def test_messages_without_end_meet_the_time_out(session, kind):
     wait_for_passes(session)
 
 
+@pytest.mark.parametrize("kind", [
+    "<tcp/>", "<http/>",
+    "<tcp><max-answer>64</max-answer><step><number>1</number><expect>OK</expect></step></tcp>"],
+    ids=["tcp", "http", "steps"])
+def test_a_server_reads_an_end_of_file_and_no_reset(session, kind):
+    def answer(connection):
+        if kind != "<tcp/>":
+            connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n" + bytes(99))
+        try:
+            fall_silent(connection, None)
+            endings.append("end of file")
+        except OSError as error:
+            endings.append(error)
+    endings = []
+    configure(session, "web", check("it", kind), [Listener(answer).real()], 60, 0.1)
+    wait_for(lambda: len(endings) >= 3, "three runs")
+    assert set(endings) == {"end of file"}
+
+
 def test_a_body_that_makes_a_simple_pattern_slow(session):
     """The work grows with the square of the body's size."""
     listeners = [Listener(hear_and_say(b"HTTP/1.0 200 OK\r\n\r\n" + b"state " * 10000))]

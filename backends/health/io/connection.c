@@ -48,10 +48,14 @@ static void close_connection(struct connection *connection)
     free(connection);
 }
 
-/* Have no connection any more: a reset, so that none of ours stays behind in TIME_WAIT. */
+/*
+ * After the FIN, the server reads an ordinary end of file. Many servers would log a reset alone.
+ * The reset then spares this node the state TIME_WAIT, also in its conntrack table.
+ */
 static bool reset(const struct connection *connection)
 {
     static const struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
+    shutdown(connection->watch.fd, SHUT_WR);
     return !connect(connection->watch.fd, &nowhere, sizeof(nowhere));
 }
 

@@ -3,7 +3,7 @@
  *
  * Sockets are reused. connect(2) with AF_UNSPEC resets a socket's connection, so that it can
  * connect again. The socket also stays registered with epoll, in edge-triggered mode (EPOLLET). A
- * connection therefore costs two system calls, plus a share of the calls that serve many
+ * connection therefore costs three system calls, plus a share of the calls that serve many
  * connections at once. Creating, watching and closing a socket each time would cost five. Core
  * thread.
  */
@@ -39,7 +39,7 @@ int connection_socket(const struct check_job *job);
 /** Have the `ready` callback called once more, without a new event. Return 0 or an errno. */
 int connection_again(const struct check_job *job);
 
-/** Reset the job's connection. Call it when the run ends, is cancelled, or connects again. */
+/** End the job's connection. Call it when the run ends, is cancelled, or connects again. */
 void connection_end(struct check_job *job);
 
 #endif
