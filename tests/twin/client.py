@@ -18,7 +18,9 @@ from waiting import need
 PAUSE = 0.1  # seconds between new connections
 LATE = 0.95  # seconds; TCP repeats a SYN after one
 SLOW = 0.1  # seconds
-RECOVERED = 0.55  # seconds without a failure that end an outage
+# Seconds without a failure that end an outage. While one of two real servers is dead, a shorter
+# series of successes comes by chance.
+RECOVERED = 1.45
 EACH = 8  # connections of each sort
 LAST_ANSWER = 20  # seconds for the last request of a kept connection; TCP may have backed off
 MESSAGE = 8  # seconds for a server's message; TCP sends it six times by then

@@ -55,6 +55,19 @@ def play(run, kind, side, names):
     run.play("last" if EVENTS[names[0]].from_last_release else "this", [kind, side], names)
 
 
+def play_rigs(run, rigs, at_once):
+    with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
+        list(threads.map(lambda rig: play(run, *rig), rigs))
+
+
+def replay_doubtful(run):
+    for kind, name in rule.find_doubtful(run.results):
+        sides = [side for side in SIDES if (kind, name, side) in run.results]
+        print(f"Played again, beside no other event: {kind} {name}.", flush=True)
+        run.missing = {(kind, name, side) for side in sides}
+        play_rigs(run, [(kind, side, [name]) for side in sides], len(sides))
+
+
 def main():
     arguments = parse_arguments()
     rigs = plan_rigs(arguments.words, arguments.events)
@@ -70,9 +83,8 @@ def main():
     print(rule.format_head(), flush=True)
     # A proxy answers in the guest itself, so its clients notice each moment without a processor.
     for has_proxy, at_once in ((False, arguments.rigs), (True, max(1, arguments.rigs // 2))):
-        with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
-            list(threads.map(lambda rig: play(run, *rig), [
-                rig for rig in rigs if KINDS[rig[0]].has_proxy == has_proxy]))
+        play_rigs(run, [rig for rig in rigs if KINDS[rig[0]].has_proxy == has_proxy], at_once)
+    replay_doubtful(run)
     print()
     holds = rule.report(run.results)
     if not holds:

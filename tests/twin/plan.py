@@ -5,7 +5,7 @@ from kinds import KINDS
 from rule import PEER
 from sides import SIDES
 
-# Unless a run names its events, each kind plays only those that tell something new there.
+# The default events of each kind. An event is left out if another kind shows the same.
 USUAL = {
     "nat": """power-loss reboot cable cut pause keepalived-killed agent-killed agent-restarted
               out-of-memory minor-server all-servers unanswered-client weight patch""",

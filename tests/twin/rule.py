@@ -49,6 +49,13 @@ def find_breaches(results, kind, name, side):
     return breaches
 
 
+def find_doubtful(results):
+    """The kinds and events that break the rule only in ways that a starved guest can cause."""
+    breaking = {key for key in results if find_breaches(results, *key)}
+    certain = {key[:2] for key in breaking if "error" in results[key] or results[key]["lost"]}
+    return sorted({key[:2] for key in breaking} - certain)
+
+
 def find_ratio(results):
     """The unserved seconds of Noria's worse side over keepalived's; None if nothing compares."""
     ratios = []
