@@ -1,6 +1,7 @@
 #include "backends/health/io/connection.h"
 
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -111,11 +112,14 @@ static struct connection *make_connection(struct connections *connections,
     int error = connection->watch.fd < 0
                     ? errno
                     : health_watch_start(connections->poller, &connection->watch, EVENTS);
-    if (!error)
-        return connection;
-    close_connection(connection);
-    errno = error;
-    return NULL;
+    if (error) {
+        close_connection(connection);
+        errno = error;
+        return NULL;
+    }
+    /* This saves a packet: the handshake's last ACK goes with the request, or with the FIN. */
+    setsockopt(connection->watch.fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){1}, sizeof(int));
+    return connection;
 }
 
 static struct connection *take(struct connections *connections, const struct check_job *job)
