@@ -100,7 +100,8 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
     with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc", IDLE],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         client.stdout.readline()
-        assert "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out
+        wait_for(lambda: "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out,
+                 "the warning", pause=1)
         wait_for(lambda: not peer_answers(alpha), "the silence", pause=0.5)
         assert "multicast" in alpha.do("group", "hand-over")
         alpha.do("group", "take-back")
