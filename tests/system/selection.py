@@ -7,6 +7,7 @@ and tools/check starts runs that work through these queues (work_queue.py).
 
 import hashlib
 import pathlib
+import re
 
 import slow_tests
 import work_queue
@@ -22,6 +23,9 @@ SANITIZED_IN_SHORT = "test_wires.py"
 # In these files, threads share most: the trees of libyang, snapshots, the journal.
 THREADED = {"test_edit.py", "test_operations.py", "test_confirmed.py", "test_storage.py",
             "test_reading.py", "test_snmp.py", "test_restconf.py", "test_restconf_credentials.py"}
+# From this cost on, a test comes last in the long tier, unless its name shows a promise to users.
+COSTLY = 5
+PROMISES = re.compile("released|upgrade|acknowledged")
 
 
 def pytest_addoption(parser):
@@ -67,6 +71,12 @@ def queue_of(item):
     if has(item, "quiet"):
         return "quiet"
     return f"{place_of(item)}_{item.path.stem}" if has_own_guest(item) else place_of(item)
+
+
+def is_costly(item):
+    """Whether a time limit may keep the long tier from beginning this test."""
+    return (queue_of(item) == place_of(item) and not PROMISES.search(item.nodeid) and
+            (has(item, "named") or slow_tests.cost(item) >= COSTLY))
 
 
 def dice(seed, text):
@@ -147,10 +157,15 @@ def write_plan(items, option):
         builds["release"] = [item for item in builds["release"] if not can_move(item)]
     queues = {}
     for build, tests in builds.items():
+        may_wait = option.tier == "long" and build not in ("sanitize", "thread")
         for item in tests:
-            queues.setdefault(f"{build}-{queue_of(item)}", []).append(item)
+            suffix = "_costly" if may_wait and is_costly(item) else ""
+            queues.setdefault(f"{build}-{queue_of(item)}{suffix}", []).append(item)
     for name, tests in queues.items():
-        work_queue.write(option.plan / name, tests)
+        batches = work_queue.make_batches(tests)
+        if name.endswith("_costly"):  # a time limit then hits other tests on each day
+            batches.sort(key=lambda batch: dice(option.seed, batch[0].nodeid))
+        work_queue.write(option.plan / name, batches)
     if any(has(item, "both_debians") for item in builds["release"]):
         (option.plan / "both-debians").touch()
 

@@ -7,6 +7,7 @@ do. The run then imports that one file of tests: to import them all takes a gues
 """
 
 import itertools
+import math
 import os
 import pathlib
 import time
@@ -20,6 +21,8 @@ import slow_tests
 def pytest_addoption(parser):
     parser.addoption("--queue", type=pathlib.Path,
                      help="run the tests of this queue, beside other runs that name it")
+    parser.addoption("--deadline", type=float, default=math.inf,
+                     help="begin no test of the queue after this time, in seconds since 1970")
 
 
 def batch_of(item):
@@ -33,15 +36,18 @@ def expected_cost(batch):
                for item in batch)
 
 
-def write(queue, items):
-    """Make a queue. The costliest batch comes first, so that all runs end at about one time."""
+def make_batches(items):
+    """The costliest batch comes first, so that all runs end at about one time."""
     batches = {}
     for item in items:
         batches.setdefault(batch_of(item), []).append(item)
+    return sorted(batches.values(), key=expected_cost, reverse=True)
+
+
+def write(queue, batches):
     queue.mkdir(parents=True)
     (queue / "batches").write_text("".join(
-        "\t".join(item.nodeid for item in batch) + "\n"
-        for batch in sorted(batches.values(), key=expected_cost, reverse=True)))
+        "\t".join(item.nodeid for item in batch) + "\n" for batch in batches))
 
 
 def take(queue, name):
@@ -52,6 +58,10 @@ def take(queue, name):
     return True
 
 
+def is_late(session):
+    return time.time() >= session.config.option.deadline
+
+
 def run_batch(session, names):
     file = names[0].partition("::")[0]
     began, used = time.monotonic(), results.processor_time()
@@ -60,6 +70,8 @@ def run_batch(session, names):
     for name in set(names) - {item.nodeid for item in items}:
         results.record(session.config, "FAIL", name, "it was not collected")
     for item, following in itertools.pairwise([*items, None]):
+        if is_late(session):
+            break
         session.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
     results.record(session.config, "time", file,
                    f"{time.monotonic() - began:.0f}\t{results.processor_time() - used:.0f}")
@@ -76,7 +88,7 @@ def pytest_runtestloop(session):
     if not queue:
         return None
     for number, line in enumerate((queue / "batches").read_text().splitlines()):
-        if take(queue, str(number)):
+        if not is_late(session) and take(queue, str(number)):
             run_batch(session, line.split("\t"))
     take(queue, "empty")  # tools/check begins no further run
     return True
