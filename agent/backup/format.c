@@ -20,7 +20,7 @@ bool backup_holds(const char *name)
         "running",    "journal.[0-9]*", "history.[0-9]*", "history-running.[0-9]*",
         "startup",    "ssh_host_*",     "host-keys/*",    "snmp/engine-id",
         "snmp/boots", "group/*",        "restconf.crt",   "restconf.key",
-        "confirm"};
+        "confirm",    "revoked-tokens"};
     const size_t length = strlen(name);
     if (!length || length >= BACKUP_NAME_SIZE || name[length - 1] == '/' ||
         strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-/") !=

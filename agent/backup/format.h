@@ -39,9 +39,9 @@ struct backup {
 
 /**
  * Whether a file of the state folder belongs in a backup. A backup contains the configuration and
- * its history, the host keys, the SNMP engine's state and the device group's files. It omits files
- * that describe this machine or the current moment: disks, operators' temporary overrides, alarms
- * and metrics.
+ * its history, the host keys, the SNMP engine's state, the device group's files and the tokens that
+ * have ended. It omits files that describe this machine or the current moment: disks, operators'
+ * temporary overrides, alarms and metrics.
  */
 bool backup_holds(const char *name);
 

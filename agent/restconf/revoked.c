@@ -6,18 +6,20 @@
 #include "agent/restconf/revoked.h"
 
 #include <jansson.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/access/login.h"
+#include "agent/backup/folder.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
 #include "agent/restconf/request.h"
 #include "agent/restconf/token.h"
+#include "agent/transaction/confirmed.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 #include "base/state_file.h"
-#include "base/string_match.h"
 
 /* Beyond this many hashes, the oldest is forgotten. */
 #define HASHES_MAX 10000
@@ -28,6 +30,8 @@ struct revoked {
     json_t *hashes; /* Only the core thread writes it, with `lock` held. */
     struct state_file *file;
     struct transactions_follower follower;
+    /* The configuration before the commit that awaits confirmation, or NULL. Holds a reference. */
+    struct snapshot *original;
 };
 
 /* A thread that waits for revoked_add(). */
@@ -148,24 +152,41 @@ static bool touches_credentials(const struct schema *schema, const struct change
     return false;
 }
 
-static void on_transaction(void *arg, const struct change_set *changes)
+/* End the tokens that have lost their entry or their user between two configurations. */
+static void end_deleted(struct revoked *revoked, const struct snapshot *before,
+                        const struct snapshot *after)
 {
-    struct revoked *revoked = arg;
     const struct schema *schema = revoked->agent->schema;
-    /* A member may take an unconfirmed commit back in error, and then gets that commit again. */
-    if (!changes || same_string(changes->note.protocol, "rollback") ||
-        !touches_credentials(schema, changes))
-        return;
     json_t *ended = json_object();
-    EACH_ENTRY(schema, changes->before, TOKENS, entry)
+    EACH_ENTRY(schema, before, TOKENS, entry)
         json_object_set_new(ended, leaf_value(entry->node, "hash"), json_integer(clock_now()));
-    EACH_ENTRY(schema, changes->after, TOKENS, entry) {
+    EACH_ENTRY(schema, after, TOKENS, entry) {
         const char *user = leaf_value(entry->node, "user");
-        if (login_find_user(schema, changes->after, user) ||
-            !login_find_user(schema, changes->before, user))
+        if (login_find_user(schema, after, user) || !login_find_user(schema, before, user))
             json_object_del(ended, leaf_value(entry->node, "hash"));
     }
     end_tokens(revoked, ended);
+}
+
+/*
+ * A confirmed commit and its follow-ups count as one commit, at the confirmation. Their rollback
+ * ends no token either: a member may roll back in error, and then gets the commit again.
+ */
+static void on_transaction(void *arg, const struct change_set *changes)
+{
+    struct revoked *revoked = arg;
+    const struct agent *agent = revoked->agent;
+    if (confirmed_is_pending(agent->confirmed)) {
+        if (!revoked->original)
+            revoked->original = snapshot_ref(confirmed_original(agent->confirmed));
+    } else if (revoked->original) {
+        if (!confirmed_was_taken_back(agent->confirmed))
+            end_deleted(revoked, revoked->original, agent->configured);
+        snapshot_unref(revoked->original);
+        revoked->original = NULL;
+    } else if (changes && touches_credentials(agent->schema, changes)) {
+        end_deleted(revoked, changes->before, changes->after);
+    }
 }
 
 /* The group. */
@@ -211,6 +232,20 @@ static const struct state_file_type file_type = {
     .read = read_hashes,
 };
 
+/*
+ * A restore replaces the file by the backup's, so add the hashes of the replaced file. Each start
+ * does that, because the first one may have ended before it stored the result.
+ */
+static void merge_former_file(struct revoked *revoked)
+{
+    const size_t known = json_object_size(revoked->hashes);
+    char folder[PATH_MAX];
+    snprintf(folder, sizeof(folder), "%s/" BACKUP_FORMER, revoked->agent->options.state_dir);
+    state_file_close(state_file_open(&file_type, &revoked->agent->loop, folder, revoked));
+    if (json_object_size(revoked->hashes) > known || known == HASHES_MAX)
+        state_file_changed(revoked->file);
+}
+
 struct revoked *revoked_open(struct agent *agent)
 {
     struct revoked *revoked = xmalloc(sizeof(*revoked));
@@ -219,6 +254,7 @@ struct revoked *revoked_open(struct agent *agent)
                                 .follower = {on_transaction, revoked, .of_running = true}};
     uv_mutex_init(&revoked->lock);
     revoked->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, revoked);
+    merge_former_file(revoked);
     transactions_follow(agent->transactions, &revoked->follower);
     if (agent->group)
         group_listen(agent->group, RING_TOKENS,
@@ -232,6 +268,7 @@ void revoked_close(struct revoked *revoked)
         group_listen(revoked->agent->group, RING_TOKENS, NULL);
     transactions_unfollow(revoked->agent->transactions, &revoked->follower);
     state_file_close(revoked->file);
+    snapshot_unref(revoked->original);
     json_decref(revoked->hashes);
     uv_mutex_destroy(&revoked->lock);
     free(revoked);

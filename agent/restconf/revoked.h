@@ -1,7 +1,8 @@
 /*
- * The hashes of the tokens that have ended. A token ends when it is revoked, or when a commit
- * deletes it or its user. The set only grows. It is stored beside the configuration and shared in a
- * device group, so no rollback, merge or older file makes such a token valid again.
+ * The hashes of the tokens that have ended. A token ends when it is revoked, or when a commit that
+ * deletes it or its user is final. The set only grows. It is stored beside the configuration, goes
+ * into backups, and is shared in a device group. So no rollback, merge, restore or older file makes
+ * such a token valid again.
  */
 #ifndef NORIA_RESTCONF_REVOKED_H
 #define NORIA_RESTCONF_REVOKED_H

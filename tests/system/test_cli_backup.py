@@ -121,6 +121,33 @@ def test_cli_backup_during_a_confirmed_commit_has_what_was_confirmed(new, tmp_pa
     assert "web" not in do(new, "config") and "old" in do(new, "config")
 
 
+def test_cli_restore_revives_no_token(new, daemon_factory, tmp_path):
+    def void():
+        with new.session() as session:
+            return sorted(session.get("restconf/token[revoked]/name"))
+
+    lost = daemon_factory(null="all")
+    do(lost, "configure", text=f"""
+        set netconf-server user ops password 'hunter 22'
+        set restconf token early user ops hash {"a" * 64}
+        commit
+        delete netconf-server user ops
+        commit
+        set netconf-server user ops password 'hunter 22'
+        set restconf token late user ops hash {"b" * 64}
+        set restconf token valid user ops hash {"c" * 64}
+        commit
+        """)
+    do(lost, f"backup {tmp_path}/backup")
+    lost.stop()
+    do(new, f"restore --yes {tmp_path}/backup")
+    assert void() == ["early"]
+    do(new, "call revoke-token name late")
+    for _ in range(2):  # the second restore drops the files that the first one has replaced
+        do(new, f"restore --yes {tmp_path}/backup")
+        assert void() == ["early", "late"]
+
+
 @pytest.mark.parametrize("call, number", [("renameat", 1), ("renameat", 2), ("fsync", 1)])
 def test_cli_restore_that_fails_after_its_commit_changes_nothing(new, tmp_path, call, number):
     do(new, f"backup {tmp_path}/backup")

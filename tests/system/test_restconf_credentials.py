@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import json
+import re
 
 import pytest
 
@@ -62,12 +63,28 @@ def test_a_rollback_revives_no_token_and_ends_none(pair):
     assert admits(alpha, create(bravo, name=name)[1])
 
 
-def test_the_end_of_an_unconfirmed_commit_revives_no_token(pair):
+def test_a_commit_ends_tokens_only_when_it_is_confirmed(pair):
     alpha, _ = pair
-    name, token = create(alpha)
-    alpha.do("configure", text=f"delete restconf token {name}\ncommit --confirm 10m\n")
-    alpha.do("commit", "--cancel")
-    ends(pair, token)
+    robot = users(alpha.folder.parent, "robot")
+    assert "<ok/>" in edit(alpha, robot)
+    (deleted, one), (name, other) = create(alpha), create(alpha, "robot")
+    saved = re.search(f"<token><name>{deleted}<.*?</token>", running(alpha))[0]
+
+    def admitted():
+        return {admits(member, token) for member in pair for token in (one, other)}
+
+    with alpha.session() as session:
+        for end, valid in (("<cancel-commit/>", True), ("<commit/>", False)):
+            for step in (settings(f"<token {DELETE}><name>{deleted}</name></token>"),
+                         f'<netconf-server xmlns="{AGENT}"><user {DELETE}><name>robot</name></user>'
+                         "</netconf-server>"):
+                session.edit(step)
+                session.rpc("<commit><confirmed/></commit>")
+            assert admitted() == {False}
+            session.rpc(end)
+            wait_for(lambda: "<ok/>" in edit(alpha, robot + settings(saved)), "the commit's end")
+            in_sync(*pair)
+            assert admitted() == {valid}
     with alpha.client() as admin:
         assert "revoked" in admin.get(f"{TOKENS}={name}")["noria-restconf:token"][0]
 
