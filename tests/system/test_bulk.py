@@ -76,7 +76,7 @@ def test_each_default_of_the_bulk_is_reported_once(session):
             assert "<weight>" not in read(session, form % "")
             reply = read(session, form % ALL)
             assert reply.count("<weight>1</weight>") == COUNT
-            assert reply.count("<type>ipip</type>") == 2 * COUNT
+            assert reply.count("<type>ipip</type>") == COUNT
     finally:
         session.set(servers("".join(server(f"s{number:03}", operation="delete")
                                     for number in range(1, COUNT + 1))))

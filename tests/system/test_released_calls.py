@@ -12,7 +12,10 @@ pytestmark = pytest.mark.short
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 # The wrong results of releases that NEWS.md names as corrected.
-CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false"]
+CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false",
+             "/data/virtual-servers/virtual-server/real-server/tunnel",
+             "/data/virtual-servers/virtual-server/real-server/tunnel/type = ipip",
+             "/data/virtual-servers/virtual-server/real-server/tunnel/checksum = none"]
 
 
 @pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)

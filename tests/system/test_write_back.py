@@ -15,6 +15,9 @@ from group_sync import SYNC, edit, running
 from netconf import SERVERS, RpcError, real, server, servers
 from restconf import ALL, DATA, REAL, RUNNING, VS, WEB
 from restconf_group import wired_pair
+from test_reading import mode
+from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from vrrp import instance
 
 pytestmark = pytest.mark.once
 
@@ -164,6 +167,45 @@ def test_write_back_changes_only_what_was_changed(pair, way, user):
         WAYS[way](member, user, lambda text: text.replace(MARK, "other"))
         assert [running(each) for each in pair] == [text.replace(MARK, "other") for text in before]
         assert "<ok/>" in edit(member, servers(server("web", f"<description>{MARK}</description>")))
+
+
+def holds_with_defaults(session, observe):
+    """Assert that observe() gives the same after a write-back with all defaults, and with none."""
+    stated, before = session.data("running"), observe()
+    for name in ("report-all", "trim"):
+        copy(session, session.data("running", mode(name)))
+        after = observe()
+        copy(session, stated)
+        assert after == before, name
+
+
+def test_write_back_of_defaults_changes_no_value(pair):
+    with pair[0].session() as alpha, pair[1].session() as bravo:
+        holds_with_defaults(alpha, lambda: [
+            sorted(each.data("running", mode("report-all")).split("<")) for each in (alpha, bravo)])
+
+
+@pytest.mark.kernel
+def test_write_back_of_defaults_changes_nothing_in_ipvs(ipvs, daemon_factory):
+    tun = "<forwarding-method>tun</forwarding-method>"
+    reals = "".join(real(f"10.0.0.{number}", 80, own) for number, own in enumerate(
+        ["", tun, "<tunnel><type>ipip</type></tunnel>",
+         "<tunnel><checksum>none</checksum></tunnel>"], 1))
+    with daemon_factory(null=True).session() as session:
+        session.set(servers(server(
+            "web", f"{tun}<tunnel><type>gue</type><port>6080</port></tunnel>{reals}",
+            "192.0.2.80", 80)))
+        assert ipvs("-Sn").count("gue") == 1
+        holds_with_defaults(session, lambda: ipvs("-Sn"))
+
+
+def test_write_back_of_defaults_changes_nothing_in_keepalived(nodes):
+    node = nodes(1)
+    node.set(instance(more="<strict>true</strict>") + instance(
+        "other", vrid=52, address="10.9.0.2",
+        more="<gratuitous-arp><delay>5</delay></gratuitous-arp>"))
+    with node.daemon.session() as session:
+        holds_with_defaults(session, (node.daemon.run / "vrrp" / "keepalived.conf").read_text)
 
 
 def test_write_back_drops_a_secret_by_its_name_or_with_its_parent(pair):

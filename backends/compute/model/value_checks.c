@@ -56,7 +56,7 @@ static enum outcome check_parameter(const struct lyd_node *parameter,
                           "The value of the parameter %s has a tab or another control character: "
                           "remove it.",
                           setting.name);
-    if (own && !(own->flags & LYD_DEFAULT))
+    if (own && !lyd_is_default(own))
         return refuse(err, TAG_INVALID_VALUE, path,
                       "The parameter %s and %s are one setting of Slurm: delete one of them.",
                       setting.name, name);

@@ -63,26 +63,11 @@ static void read_tunnel(const struct lyd_node *node, struct tunnel *tunnel)
 
 /*
  * Whether a real server has a tunnel of its own: it names its forwarding method, and so its tunnel
- * goes with it, or it sets a leaf of the tunnel. Else its tunnel, all defaults, stands for the
- * virtual server's.
+ * goes with it, or it sets a leaf of the tunnel. Else it uses the virtual server's.
  */
 static bool has_tunnel(const struct lyd_node *real)
 {
-    if (leaf_value(real, "forwarding-method"))
-        return true;
-    const struct lyd_node *child;
-    LY_LIST_FOR(lyd_child(real), child)
-    {
-        if (strcmp(child->schema->name, "tunnel") != 0)
-            continue;
-        const struct lyd_node *leaf;
-        LY_LIST_FOR(lyd_child(child), leaf)
-        {
-            if (!(leaf->flags & LYD_DEFAULT))
-                return true;
-        }
-    }
-    return false;
+    return leaf_value(real, "forwarding-method") || lyd_child(child_node(real, "tunnel"));
 }
 
 static const char *family_name(uint16_t family)

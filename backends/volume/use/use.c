@@ -41,10 +41,8 @@ static bool run(struct use *use, bool outside, const char *const *arguments)
 /* A value of when-busy that somebody has set always holds. */
 static bool ends_processes(const struct use *use)
 {
-    const struct lyd_node *when_busy = child_node(use->node, "when-busy");
-    if (!when_busy || when_busy->flags & LYD_DEFAULT)
-        return use->compelled;
-    return !strcmp(lyd_get_value(when_busy), "end-processes");
+    const char *when_busy = leaf_value(use->node, "when-busy");
+    return when_busy ? !strcmp(when_busy, "end-processes") : use->compelled;
 }
 
 /*

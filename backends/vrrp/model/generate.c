@@ -72,7 +72,7 @@ static void write_announcements(const struct generation *generation, const struc
     const char *extra = leaf_value(arp, "extra-interval");
     for (const struct vrrp_keyword *word = words; word->leaf; word++) {
         const struct lyd_node *leaf = child_node(arp, word->leaf);
-        if (leaf && !(leaf->flags & LYD_DEFAULT))
+        if (leaf && !lyd_is_default(leaf))
             vrrp_write_word(generation, word->keyword, arp, word->leaf);
     }
     if (extra)
@@ -163,7 +163,7 @@ static void write_election(const struct generation *generation, const struct lyd
                         strcmp(strict, "true") ? "off" : "on");
     if (!leaf_flag(node, "lower-priority-advertise"))
         vrrp_write_line(generation, node, "lower-priority-advertise", "lower_prio_no_advert true");
-    if (!(child_node(node, "higher-priority-advertise")->flags & LYD_DEFAULT))
+    if (!leaf_flag(node, "higher-priority-advertise"))
         vrrp_write_word(generation, "higher_prio_send_advert", node, "higher-priority-advertise");
     vrrp_write_flag(generation, "skip_check_adv_addr on", node, "skip-address-check");
     vrrp_write_flag(generation, "promote_secondaries", node, "promote-secondaries");
