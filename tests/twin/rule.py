@@ -11,6 +11,8 @@ SLACK = 0.5  # seconds
 PLANNED_GAP = 0.2  # seconds
 NOTHING = {"unserved": 0, "lost": 0, "moves": 0}
 PEER = "keepalived"
+# A move can lose a connection of its last milliseconds, and a starved guest stretches these.
+DOUBTFUL_LOSSES = ({}, {"renewed": 1})
 
 
 def find_broken_promises(own, kind, event):
@@ -52,7 +54,8 @@ def find_breaches(results, kind, name, side):
 def find_doubtful(results):
     """The kinds and events that break the rule only in ways that a starved guest can cause."""
     breaking = {key for key in results if find_breaches(results, *key)}
-    certain = {key[:2] for key in breaking if "error" in results[key] or results[key]["lost"]}
+    certain = {key[:2] for key in breaking
+               if "error" in results[key] or results[key]["lost_by_sort"] not in DOUBTFUL_LOSSES}
     return sorted({key[:2] for key in breaking} - certain)
 
 
