@@ -385,6 +385,14 @@ static void inherit(const struct instance *instance, const struct statement *all
         drop(instance, "check_unicast_src", "an instance has no unicast peers");
 }
 
+/* With Noria's default, the hook for two masters would also run after each preemption. */
+static void keep_rival_hook(const struct instance *instance)
+{
+    const struct statement *hook = get(instance, "notify_master_rx_lower_pri");
+    if (hook && !instance->strict && !get(instance, "higher_prio_send_advert"))
+        statement_add(&instance->statement->child, hook->place, "higher_prio_send_advert", "false");
+}
+
 static void correct_tracked_interfaces(const struct instance *instance)
 {
     const char *own = statement_argument(get(instance, "interface"));
@@ -484,6 +492,7 @@ static bool correct_instance(struct instance *instance, const struct statement *
     correct_mac(instance);
     correct_own_macs(instance->import, instance->statement, instance->ipv6);
     inherit(instance, all);
+    keep_rival_hook(instance);
     return true;
 }
 
