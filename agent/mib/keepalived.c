@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "base/command_line.h"
@@ -11,6 +12,25 @@
 const oid keepalived_mib[KEEPALIVED_MIB_LENGTH] = {1, 3, 6, 1, 4, 1, 9586, 100, 5};
 
 #define MICROSECONDS 1e6
+
+static char router_id[SNMP_TEXT_MAX + 1];
+
+void keepalived_router_look(const struct schema *schema, const struct snapshot *running)
+{
+    if (!running)
+        return;
+    const struct lyd_node *leaf =
+        child_node(lookup_container(schema, running, "/noria-vrrp:vrrp"), "router-id");
+    if (leaf && !lyd_is_default(leaf))
+        snprintf(router_id, sizeof(router_id), "%s", lyd_get_value(leaf));
+    else
+        gethostname(router_id, sizeof(router_id) - 1);
+}
+
+bool keepalived_router_id(const struct lyd_node *row, struct snmp_value *value)
+{
+    return snmp_value_set_text(value, router_id);
+}
 
 bool keepalived_zero(const struct lyd_node *row, struct snmp_value *value)
 {

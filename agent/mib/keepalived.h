@@ -15,6 +15,15 @@
 /** The root OID of the MIB: keepalived, { enterprises 9586 100 5 }. */
 extern const oid keepalived_mib[KEEPALIVED_MIB_LENGTH];
 
+/**
+ * Note the node's name for keepalived_router_id(). This is a snmp_table.look, so `running` may be
+ * NULL. SNMP thread only.
+ */
+void keepalived_router_look(const struct schema *schema, const struct snapshot *running);
+
+/** Give routerId: VRRP's "router-id", or the host name while that leaf has its default value. */
+bool keepalived_router_id(const struct lyd_node *row, struct snmp_value *value);
+
 /*
  * The functions below compute a column's value. The row is a virtual server. For columns about
  * health checks, it may also be a real server.

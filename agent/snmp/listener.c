@@ -118,7 +118,8 @@ static enum outcome fail_address(const struct snmp_address *address, int number,
 {
     if (number == EADDRINUSE)
         return fail(err, TAG_OPERATION_FAILED, address->path,
-                    "another program listens on %s: stop it or name another address or port",
+                    "another program listens on %s: stop it or name another address or port. "
+                    "To keep snmpd, set snmp-agent mode agentx",
                     address->spec);
     return fail(err, TAG_OPERATION_FAILED, address->path, "cannot listen on %s: %s", address->spec,
                 strerror(number));

@@ -11,6 +11,7 @@
 #include "agent/datastore/entry.h"
 #include "agent/event/event.h"
 #include "agent/mib/foreign_notification.h"
+#include "agent/mib/keepalived.h"
 #include "agent/mib/notification.h"
 #include "agent/readiness/readiness.h"
 #include "agent/snmp/notification_log.h"
@@ -290,6 +291,8 @@ static void tell_foreign(struct snmp_notifier *notifier,
                          const struct snmp_foreign_notification *notification,
                          const struct lyd_node *event)
 {
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(notifier->agent);
+    keepalived_router_look(notifier->agent->schema, running);
     if (notification->make)
         send_within_limit(notifier, notification->make(notifier->agent, event), false);
     else

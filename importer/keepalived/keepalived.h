@@ -92,6 +92,9 @@ void keepalived_fifo(const struct reading *reading, const struct statement *fifo
 /** Report a top-level setting that is not imported. */
 void keepalived_left(struct import *import, const struct statement *statement);
 
+/** Return whether the file makes keepalived a subagent of snmpd. */
+bool keepalived_serves_snmp(const struct statement *all);
+
 /** Return whether the file makes keepalived send e-mail to anybody. */
 bool keepalived_mails(const struct statement *all);
 

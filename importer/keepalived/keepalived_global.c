@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "base/string_match.h"
 #include "importer/keepalived/keepalived.h"
 #include "importer/service.h"
 
@@ -122,9 +123,35 @@ static void take_fifo(const struct reading *reading, const struct statement *sta
         "notify-fifo");
 }
 
+bool keepalived_serves_snmp(const struct statement *all)
+{
+    const struct statement *globals = statement_find(all, "global_defs", NULL);
+    for (const struct statement *one = globals ? globals->child : NULL; one; one = one->next)
+        if (starts_with(one->words[0], "enable_snmp_"))
+            return true;
+    return false;
+}
+
+/* The agent takes keepalived's place behind snmpd, which keeps its users and trap receivers. */
+static void take_snmp(const struct reading *reading, const struct statement *statement)
+{
+    struct import *import = reading->import;
+    const struct place place = statement->place;
+    const char *keyword = statement->words[0];
+    struct lyd_node *snmp = import_container(import, place, NULL, "noria-agent:snmp-agent");
+    if (!strcmp(keyword, "enable_traps"))
+        import_leaf(import, place, snmp, "keepalived-notifications", "true");
+    if (!strcmp(keyword, "snmp_socket") && statement_argument(statement))
+        import_leaf(import, place, snmp, "agentx-socket", statement_argument(statement));
+    if (keepalived_serves_snmp(reading->all))
+        import_leaf(import, place, snmp, "mode", "agentx");
+    else
+        import_left(import, place, "%s: if keepalived runs with -x, set snmp-agent mode agentx",
+                    keyword);
+}
+
 #define PROCESS                                                                                    \
     "it tunes keepalived's processes; for Noria, set Nice= or the like in noriad.service"
-#define SNMP "configure Noria's own SNMP agent (docs/snmp.md)"
 #define DBUS "subscribe to Noria's notifications; it has no D-Bus"
 #define MARKS "Noria chooses its marks and their place in the packet filter itself"
 #define FILES "it controls how keepalived reads its files; test Noria's with 'noriad --check'"
@@ -167,13 +194,14 @@ static const struct keyword global[] = {
     {"checker_rlimit_rttime", .why = PROCESS},
     {"bfd_rlimit_rttime", .why = PROCESS},
     {"umask", .why = PROCESS},
-    {"snmp_socket", .why = SNMP},
-    {"enable_snmp_checker", .why = SNMP},
-    {"enable_snmp_vrrp", .why = SNMP},
-    {"enable_snmp_rfc", .why = SNMP},
-    {"enable_snmp_rfcv2", .why = SNMP},
-    {"enable_snmp_rfcv3", .why = SNMP},
-    {"enable_traps", .why = SNMP},
+    {"snmp_socket", .take = take_snmp},
+    {"enable_snmp_checker", .take = take_snmp},
+    {"enable_snmp_vrrp", .take = take_snmp},
+    {"enable_snmp_keepalived", .take = take_snmp},
+    {"enable_snmp_rfc", .take = take_snmp},
+    {"enable_snmp_rfcv2", .take = take_snmp},
+    {"enable_snmp_rfcv3", .take = take_snmp},
+    {"enable_traps", .take = take_snmp},
     {"enable_dbus", .why = DBUS},
     {"dbus_service_name", .why = DBUS},
     {"lvs_flush", .why =

@@ -164,7 +164,9 @@ static void take_setting(const struct reading *reading, const struct statement *
     const struct keyword *setting = find(statement->words[0]);
     alone.next = NULL;
     single.block = &alone;
-    if (setting && wanted)
+    const bool polled =
+        !strcmp(statement->words[0], "router_id") && keepalived_serves_snmp(reading->all);
+    if (setting && (wanted || polled))
         keywords_take(&single, settings);
     else if (setting && !(setting->why && !*setting->why) &&
              !is_of_others(reading->all, setting->name))

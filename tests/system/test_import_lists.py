@@ -1,5 +1,7 @@
 """The import's two lists: only what behaves differently gives the exit status 3."""
 
+import re
+
 import pytest
 
 from test_import import DIFFERENT, SAME, lists, run
@@ -54,6 +56,10 @@ CASES = {
     "a mistake that stops keepalived": (
         "keepalived", SERVER + "vrrp_instance a {\ninterface eth0\nvirtual_router_id 300\n}\n",
         ["3 lb_kind"], ["10 virtual_router_id"]),
+    "SNMP, which shows router_id": (
+        "keepalived", "global_defs {\nrouter_id a\nenable_snmp_checker\nenable_traps\n}\n", [], []),
+    "traps that need keepalived's -x": (
+        "keepalived", "global_defs {\nenable_traps\n}\n", [], ["2 enable_traps"]),
     "an empty result": (
         "keepalived", "global_defs {\nrouter_id a\n}\n", ["2 router_id"], ["1 nothing"]),
     "ldirectord": ("ldirectord", "fork=yes\nautoreload=yes\n" + VIRTUAL,
@@ -69,3 +75,13 @@ def test_each_remark_is_in_its_list(name):
     kind, text, same, different = CASES[name]
     found = lists(run(kind, "-", text=text))
     assert (found.get(SAME, []), found.get(DIFFERENT, [])) == (same, different)
+
+
+@pytest.mark.parametrize("setting, stated", [
+    ("", ["false"]), ("vrrp_higher_prio_send_advert", ["true"]), ("vrrp_strict", [])])
+def test_the_hook_for_two_masters_runs_as_before(setting, stated):
+    text = (f"global_defs {{;{setting};}};vrrp_instance a {{;interface eth0;virtual_router_id 1;"
+            "notify_master_rx_lower_pri /usr/bin/true;virtual_ipaddress {;192.0.2.1;};};")
+    made = run("keepalived", "-", text=text.replace(";", "\n")).stdout
+    assert "<notify-rival>" in made
+    assert re.findall(r"<higher-priority-advertise>(\w+)", made) == stated

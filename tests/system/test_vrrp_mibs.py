@@ -467,7 +467,10 @@ def by_column(name, port):
 
 @contextlib.contextmanager
 def keepalived(node, folder, configuration, snmp=True, traps=None):
-    """A keepalived in a node, behind snmpd if it is to be; the port of the latter."""
+    """A keepalived in a node, behind snmpd if it is to be; the port of the latter.
+
+    With an empty configuration, only snmpd runs.
+    """
     folder.mkdir()
     port, agentx = free_port(socket.SOCK_DGRAM), folder / "agentx"
     sink = f"trap2sink 127.0.0.1:{traps} public\n" if traps else ""
@@ -486,10 +489,12 @@ def keepalived(node, folder, configuration, snmp=True, traps=None):
                 [*prefix, "snmpd", "-f", "-Lf", folder / "snmpd.log", "-C", "-c",
                  folder / "snmpd.conf", "-p", folder / "pid"], **options))
             wait_for(agentx.exists, "snmpd's socket")
-        processes.append(subprocess.Popen(
-            [*prefix, "keepalived", "-n", "-l", "-D", "-P", *(["-x", "-A", agentx] if snmp else []),
-             "-f", folder / "keepalived.conf", "-p", folder / "keepalived.pid", "-r",
-             folder / "vrrp.pid", "-b", folder / "bfd.pid"], **options))
+        if configuration:
+            processes.append(subprocess.Popen(
+                [*prefix, "keepalived", "-n", "-l", "-D", "-P",
+                 *(["-x", "-A", agentx] if snmp else []), "-f", folder / "keepalived.conf",
+                 "-p", folder / "keepalived.pid", "-r", folder / "vrrp.pid",
+                 "-b", folder / "bfd.pid"], **options))
     try:
         yield port
     finally:

@@ -10,18 +10,18 @@ import pytest
 from daemon import free_port, nacm
 from director import director, directors
 from netconf import wait_for
+from test_import import run as run_import
 from test_snmp_users import agent
 # pylint: disable-next=unused-import
 from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair
-from test_vrrp_mibs import INSTANCE, NORIA_VRRP, address, inside, keepalived
-from test_vrrp_mibs import instance as router
+from test_vrrp_mibs import INSTANCE, NORIA_VRRP, inside, keepalived, walked
 from vrrp import VRRP, instance
 
 WRITER = "<community><name>writer</name><write-as>admin</write-as></community>"
 PRIORITY, PREEMPT, ACCEPT, SECONDARIES, LINKBEAT, DELETED = (
     f"{INSTANCE}.{column}" for column in (7, 13, 27, 28, 29, 33))
 TRAP_OID = ".1.3.6.1.6.3.1.1.4.1.0"
-TRAP_ENABLE, VRRP_TRAP_ENABLE = ".1.3.6.1.4.1.9586.100.5.1.4", ".1.3.6.1.2.1.68.1.2"
+GLOBAL, VRRP_TRAP_ENABLE = ".1.3.6.1.4.1.9586.100.5.1", ".1.3.6.1.2.1.68.1.2"
 FOREIGN = (".1.3.6.1.4.1.9586.100.5.2.10.0.", ".1.3.6.1.2.1.68.0.", ".1.3.6.1.2.1.207.0.")
 
 
@@ -155,7 +155,7 @@ def foreign(traps):
 
 KEEPALIVED = """
 global_defs {
-  router_id HOST
+  router_id north
   enable_snmp_vrrp
   enable_snmp_rfc
   enable_traps
@@ -187,11 +187,12 @@ vrrp_sync_group both {
     old
   }
 }
-""".replace("HOST", socket.gethostname())  # keepalived 2.3 has no such default
+"""
 
 
 @pytest.mark.once
 def test_notifications_are_those_of_keepalived(nodes, tmp_path):
+    """The import alone puts the agent in keepalived's place behind snmpd."""
     node = nodes(1)
     with receiver(node, tmp_path) as (port, came):
         def begun():
@@ -203,19 +204,17 @@ def test_notifications_are_those_of_keepalived(nodes, tmp_path):
             theirs = wait_for(begun, "keepalived's traps")
     folder = tmp_path / "second"
     folder.mkdir()
-    with receiver(node, folder) as (port, came):
+    imported = run_import("keepalived", "-", text=KEEPALIVED.replace(
+        "enable_traps", f"enable_traps\nsnmp_socket unix:{folder}/snmpd/agentx"))
+    assert imported.returncode == 0, imported.stderr
+    with receiver(node, folder) as (port, came), \
+            keepalived(node.name, folder / "snmpd", "", traps=port) as snmpd:
         with node.daemon.session() as session:
-            session.set(agent(
-                "<keepalived-notifications>true</keepalived-notifications><target><name>nms</name>"
-                f"<address>127.0.0.1</address><port>{port}</port><community>public</community>"
-                "</target>"))
-        node.set(router("new", 61, 120, 20, address("10.9.0.1"))
-                 + router("old", 62, 110, 100, "<version>vrrp-v2</version>"
-                          "<initial-state>master</initial-state>" + address("10.9.0.2"))
-                 + "<sync-group><name>both</name><member>new</member><member>old</member>"
-                 "</sync-group>")
+            session.set(imported.stdout)
         ours = wait_for(begun, "our traps")
-    assert walk(node, TRAP_ENABLE) == {"0": "1"} and walk(node, VRRP_TRAP_ENABLE) == {"0": "1"}
+        scalars = walked(node.name, snmpd, GLOBAL)
+        assert (scalars["2.0"], scalars["4.0"]) == ("north", "INTEGER: 1")
+        assert walked(node.name, snmpd, VRRP_TRAP_ENABLE) == {"0": "INTEGER: 1"}
     assert ours == theirs
 
 

@@ -3,8 +3,6 @@
  *
  * What keepalived's configuration has and ours has not is as keepalived gives it unconfigured.
  */
-#include <unistd.h>
-
 #include "agent/mib/keepalived.h"
 #include "agent/snmp/mibs/tables.h"
 
@@ -13,17 +11,9 @@ static bool version(const struct lyd_node *row, struct snmp_value *value)
     return snmp_value_set_text(value, "Noria v" NORIA_VERSION);
 }
 
-static bool router_id(const struct lyd_node *row, struct snmp_value *value)
-{
-    char name[SNMP_TEXT_MAX + 1] = "";
-
-    gethostname(name, sizeof(name) - 1);
-    return snmp_value_set_text(value, name);
-}
-
 static const struct snmp_column globals[] = {
     {1, READ_ONLY, KIND_STRING, NULL, NULL, version},
-    {2, READ_ONLY, KIND_STRING, NULL, NULL, router_id},
+    {2, READ_ONLY, KIND_STRING, NULL, NULL, keepalived_router_id},
     {5, READ_ONLY, KIND_INTEGER, NULL, NULL, keepalived_one},  /* links by netlink */
     {6, READ_ONLY, KIND_INTEGER, NULL, NULL, keepalived_two},  /* no flush at the start */
     {7, READ_ONLY, KIND_INTEGER, NULL, NULL, keepalived_one},  /* 64-bit statistics */
@@ -40,6 +30,7 @@ const struct snmp_table keepalived_global_scalars = {
     .oid = {1},
     .oid_length = 1,
     .row = "/noria-agent:agent",
+    .look = keepalived_router_look,
     .columns = globals,
     .column_count = COUNT(globals),
 };

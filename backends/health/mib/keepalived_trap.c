@@ -5,7 +5,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/mib/keepalived.h"
@@ -122,13 +121,13 @@ static void add_counts(struct trap *trap, struct agent *agent, const struct lyd_
 static void add_router_id(struct trap *trap)
 {
     oid name[KEEPALIVED_MIB_LENGTH + 3];
-    char host[SNMP_TEXT_MAX + 1] = "";
-    gethostname(host, sizeof(host) - 1);
+    struct snmp_value id;
+    keepalived_router_id(NULL, &id);
     memcpy(name, keepalived_mib, sizeof(keepalived_mib));
     const oid rest[] = {1, 2, 0};
     memcpy(name + KEEPALIVED_MIB_LENGTH, rest, sizeof(rest));
-    snmp_varlist_add_variable(&trap->variables, name, COUNT(name), ASN_OCTET_STR, host,
-                              strlen(host));
+    snmp_varlist_add_variable(&trap->variables, name, COUNT(name), ASN_OCTET_STR, id.text,
+                              id.length);
 }
 
 static netsnmp_variable_list *make(struct agent *agent, const struct lyd_node *event, bool real,

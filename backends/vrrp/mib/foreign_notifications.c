@@ -3,9 +3,9 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/mib/keepalived.h"
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 #include "backends/vrrp/mib/notifications.h"
 
@@ -35,16 +35,8 @@ static bool initial_state(const struct lyd_node *event, struct snmp_value *value
     return true;
 }
 
-static bool router_id(const struct lyd_node *event, struct snmp_value *value)
-{
-    char name[SNMP_TEXT_MAX + 1] = "";
-
-    gethostname(name, sizeof(name) - 1);
-    return keepalived_vrrp_text(name, value);
-}
-
 #define ROUTER_ID                                                                                  \
-    {NAME(KEEPALIVED, 1, 2, 0), .scalar = true, .kind = KIND_STRING, .derive = router_id}
+    {NAME(KEEPALIVED, 1, 2, 0), .scalar = true, .kind = KIND_STRING, .derive = keepalived_router_id}
 
 /* --- VRRP-MIB and VRRPV3-MIB --- */
 
