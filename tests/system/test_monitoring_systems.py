@@ -14,6 +14,7 @@ from netconf import wait_for
 from test_munin import VOLUMES
 from test_snmp import wait_for_snmp
 from test_snmp_notify import self_test, target
+from test_steering import act
 from vrrp import instance, vrrp
 from zabbix import running, zabbix
 
@@ -94,10 +95,15 @@ def test_zabbix_from_the_import_to_the_trigger_of_a_dead_real_server(director, t
         until(lambda: any("real-server-down" in name for name in problems()), "the alarm's trigger")
         assert [f":{each.port}" in " ".join(problems()) for each in reals] == [True, False]
         until(lambda: "web" in (value("Noria: traps") or ""), "a trap")
+        until(lambda: f"{names[0]} is down" in problems(), "the real server's trigger")
         reals[1].close()
         until(lambda: "Noria: something does not serve" in problems(), "the verdict's trigger")
         until(lambda: any(name.startswith("Alarm quorum-lost") and "on web" in name
                           for name in problems()), "the alarm's trigger")
+        with daemon.session() as session:
+            act(session, "drain", "127.0.0.1", port=reals[0].port)
+        until(lambda: [f"{name} is down" in problems() for name in names] == [False, True],
+              "a trigger only for the server that is not drained")
         for each in reals:
             each.open()
         until(lambda: not any("web" in name or "not serve" in name for name in problems()),

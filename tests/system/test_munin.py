@@ -14,6 +14,7 @@ from health import QUICK, Listener, check, checked, status
 from munin import PLUGINS, Master, Node
 from netconf import real, server, servers, wait_for
 from test_snmp import VIRTUAL, wait_for_snmp, walk
+from zabbix import running
 
 pytestmark = pytest.mark.needs("munin")
 
@@ -105,7 +106,10 @@ def test_names_limits_and_one_virtual_server(node):
 
 @pytest.mark.once
 def test_of_a_volume_that_is_down_nothing_is_known(node):
-    values = node.fields("volumes")
+    described, values = node.fields("volumes", "config"), node.fields("volumes")
+    limits = {name: value for graph in described.values() for name, value in graph.items()
+              if name.endswith(".critical")}
+    assert sorted(limits.values()) == ["0:0", "1:"]
     shown = [value for graph in values.values() for value in graph.values()]
     assert shown == ["U"] * GRAPHS["volumes"]
 
@@ -134,7 +138,26 @@ def test_what_checks_say_is_drawn(daemon_factory, tmp_path):
     assert 0 < float(values[f"{web}_latency.value"]) < 1
     assert [values[f"{plain}_{what}.value"] for what in ("down", "failed", "quorum", "latency")
             ] == ["0", "0", "1", "U"]
+    limits = node.fields("health", "config")["noria_health_quorum"]
+    assert limits[f"{web}_quorum.critical"] == limits[f"{plain}_quorum.critical"] == "1:"
     listener.close()
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("verdict, duty, limit", [(0, 0, "0:"), (1, 2, "0:"), (2, 2, "1:")])
+def test_planned_work_lifts_a_limit(tmp_path, verdict, duty, limit):
+    """snmpd stands in for a node whose virtual server has lost its quorum."""
+    port, config = free_port(socket.SOCK_DGRAM), tmp_path / "snmpd.conf"
+    values = {"1.1.0": 1, "1.11.0": verdict, "1.13.0": duty, "2.1.1.2.1": 1, "2.1.1.31.1": 2}
+    config.write_text("rocommunity public\n" + "".join(
+        f"override {VIRTUAL.removesuffix('2.1.1')}{oid} integer {value}\n"
+        for oid, value in values.items()))
+    with running(tmp_path / "log", "/usr/sbin/snmpd", "-f", "-Lo", "-C", "-c", config,
+                 f"udp:127.0.0.1:{port}",
+                 env={"MIBS": "", "SNMP_PERSISTENT_DIR": str(tmp_path / "state")}):
+        wait_for(lambda: "NET-SNMP version" in (tmp_path / "log").read_text(), "snmpd")
+        fields = Node(tmp_path / "node", port).configure(1).fields("health", "config")
+    assert fields["noria_health_quorum"]["vs_1_quorum.critical"] == limit
 
 
 @pytest.mark.once
