@@ -222,7 +222,8 @@ class Balancer:
             in_use = self.in_use(server)
             if not in_use:
                 yield f"{server} has no real server", server, {"no-real-server", "quorum-lost"}
-            if self.is_checked(server) and not all(map(self.works, self.enabled(server))):
+            watched = [real for real in self.enabled(server) if (server, real) not in self.orders]
+            if self.is_checked(server) and not all(map(self.works, watched)):
                 yield f"a real server of {server} is down", server, {"real-server-down"}
             if in_use and self.drops_replies(server):
                 yield f"replies of {server} are dropped", server, {"forwarding-off", "full"}
