@@ -235,6 +235,10 @@ def test_the_unit_is_as_closed_as_the_documentation_says(service):
     assert figure <= float(re.search(r"`systemd-analyze security noriad` gives ([0-9.]+)", page)[1])
 
 
+def test_the_agent_outlasts_each_cluster_manager_at_a_shutdown():
+    assert {"pacemaker.service", "heartbeat.service"} <= set(unit("Before").split())
+
+
 def test_systemd_takes_the_unit(service):
     done = subprocess.run(["systemd-analyze", "verify", service],
                           capture_output=True, text=True, timeout=60, check=False)
