@@ -137,13 +137,22 @@ def test_hosts_may_differ_where_nothing_is_overwritten(nodes, tmp_path, programs
         assert f"address {node.address}" in node.do("config", "netconf-server")
     assert "priority 103" in charlie.do("config")
 
+    # Hosts that delegate to one member need no session to compare their settings.
+    with alpha.session() as session:
+        before, = session.get("netconf-state/statistics/in-sessions")
+        play([play_of([config(
+            {"virtual-server": {"web": {"real-server": "10.0.1.{{ number }}:80"}}},
+            {"delegate_to": "{{ groups.directors[0] }}"})])])
+        after, = session.get("netconf-state/statistics/in-sessions")
+    assert len(nodes) <= int(after) - int(before) <= 2 * len(nodes)
+
 
 def test_what_clashes(nodes):
     def clashes(ours, theirs, state="merged", other_state=None):
         sides = [[{"state": how, "config": yaml.safe_load(text)}]
                  for text, how in ((ours, state), (theirs, other_state or state))]
         return {" ".join(words) for words, _ in agreement.clashes(
-            session, root, *sides, Terms(), sets=True)}
+            session, root, *sides, Terms())}
 
     web = "virtual-server: [{name: web, address: '192.0.2.80:80', %s}]"
     before = nodes[0].do("config")

@@ -111,7 +111,7 @@ def unseen(ours: Tree, theirs: Tree, shown: Tree | None, sets: bool, way: Key = 
 
 
 def clashes(session: Session, root: Node, ours: list[Statement], theirs: list[Statement],
-            terms: Terms, sets: bool) -> list[Clash]:
+            terms: Terms) -> list[Clash]:
     """The shared settings that two hosts state differently. Nothing is committed.
 
     A statement that the agent refuses clashes with nothing: it fails its own host's task.
@@ -133,4 +133,4 @@ def clashes(session: Session, root: Node, ours: list[Statement], theirs: list[St
         except Failure:
             return []
     before, after, one, two = (drop_local(tree, trees[0]) for tree in trees)
-    return [*changed(before, after), *unseen(one, two, after, sets)]
+    return [*changed(before, after), *unseen(one, two, after, sets=True)]

@@ -184,7 +184,7 @@ class Play:
 
     def member_at(self, login: Login, host: str, members: list[Element]) -> str:
         """The member that a login leads to. A node that does not answer is known by its names."""
-        note = self.note("member", login.host, login.port, login.proxy_command, login.ssh_arguments)
+        note = self.note("member", route(login))
         if not note.exists():
             try:
                 with self.action.visit(login, host) as session:
@@ -204,8 +204,22 @@ class Play:
         """What a host would state, and the texts that it has only borrowed from this host."""
         with suppress(AnsibleError, Failure, TypeError, AttributeError):  # its own task will tell
             forecast = Forecast(self.action, self.steps, host, behind)
-            return list(forecast.statements()), set(texts(forecast.borrowed))
+            runs = list(forecast.statements())
+            nodes = "".join(sorted({route(login) for _, login in runs}))
+            if nodes != self.nodes(host):
+                write_privately(self.note("nodes", host), nodes)
+            return runs, set(texts(forecast.borrowed))
         return [], set()
+
+    def nodes(self, host: str) -> str:
+        """The routes of a host's task, as any process has last foreseen them; empty if none has."""
+        note = self.note("nodes", host)
+        return note.read_text() if note.exists() else ""
+
+
+def route(login: Login) -> str:
+    """The parts of a login that decide which node it reaches."""
+    return repr(plain((login.host, login.port, login.proxy_command, login.ssh_arguments)))
 
 
 def identity(member: Element) -> str:
@@ -238,27 +252,29 @@ def check_agreement(action: Task, session: Session, options: Options) -> None:
             if login == action.login()]
     ours = ours if now in ours else [now]
     finished = set(running[:running.index(own) if own in running else 0]) & set(alive) - set(batch)
+    # Hosts that delegate to the same nodes do not speak for members, and there can be hundreds.
+    nodes = play.nodes(own) or None
     for host in hosts:
+        if play.nodes(host) == nodes:
+            continue
         runs: list[tuple[Statement, Any]]
         if host in finished:
             runs, borrowed = play.recall(host), set[str]()
         else:
             runs, borrowed = play.foresee(host, behind=host not in batch)
-        if [statement for statement, _ in runs] == ours:
+        if play.nodes(host) == nodes or [statement for statement, _ in runs] == ours:
             continue
         runs = [(statement, node if isinstance(node, str) else play.member_at(node, host, members))
                 for statement, node in runs]
         joining = founder and host in running and play.founder(host) == play.founder(own)
-        runs = [run for run in runs if joining or run[1] in map(identity, members)]
-        theirs = [statement for statement, _ in runs]
+        theirs = [statement for statement, node in runs
+                  if joining or node != here and node in map(identity, members)]
         agreed = play.note("agreed", own, ours, host, theirs)
         if not theirs or theirs == ours or agreed.exists() or host in finished and all(
                 each in theirs for each in ours):
             continue
-        # Hosts that delegate to one node may each add their value to a leaf-list.
         found = agreement.clashes(session, schema.load(session), ours, theirs,
-                                  action.terms(options),
-                                  sets=joining or any(node != here for _, node in runs))
+                                  action.terms(options))
         names = list(dict.fromkeys(" ".join(words) for words, keys in found
                                    if borrowed.isdisjoint(keys)))
         if names:
