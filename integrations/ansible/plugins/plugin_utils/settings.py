@@ -245,6 +245,9 @@ class Reader:
         named.keys = tuple(named.text(key) or "" for key in keys)
         entry = parent.add(named.stub())
         entry.bare = not rest
+        # Within an entry, 'http: {url: /up}' reads as a value, although it names an entry of 'url'.
+        entry.ignored = (self.naming and entry.bare and name is not None and keys != ["name"]
+                         and not parent.keys and any(each.keys for each in self.way))
         for leaf in [] if self.naming else named.settings():
             entry.add(leaf)
         self.fill(entry, rest)
