@@ -327,6 +327,27 @@ def test_metrics_history_of_what_is_gone_makes_room(program):
     assert {file.stem for file in it.folder.rglob("*.rrd")} == {"web0", "new0"}
 
 
+@pytest.mark.parametrize("restart", [False, True])
+def test_metrics_history_forgets_what_goes_while_it_runs(program, restart):
+    """There is room for two files. Only with the restart does a third resource ask for one."""
+    it = program("--gather=10", "--size=80000")
+    for name in ["web", "gone"] + ["without-file"] * restart:
+        it.put(NOW, 1, 1, resource=name)
+    it.read(NOW, NOW)
+    if restart:
+        it.end()
+        it = program("--gather=10", "--size=80000")
+    for i in range(1, 5):
+        it.put(NOW + i * 10, 1, 1)
+        it.read(NOW, NOW)  # a flush runs between requests
+    if not restart:
+        os.utime(next(it.folder.rglob("gone.rrd")), (time.time() - 3 * 86400,) * 2)
+        it.put(NOW + 40, 1, 1, resource="new")
+    it.end()
+    assert it.process.stdout.read().endswith("well\n") and not list(it.folder.glob("journal*"))
+    assert {file.stem for file in it.folder.rglob("*.rrd")} == {"web", "gone" if restart else "new"}
+
+
 @pytest.mark.parametrize("request_", [
     "read\tx", "put\t99\tweb\t1", "what", "\t" * 500, "x" * 100000,
     "read\t..\t..\tx\tAVERAGE\t1\t2\t3"])

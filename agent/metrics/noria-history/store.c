@@ -47,6 +47,7 @@ struct series {
     struct kind *kind;
     bool checked;   /* The file has the right layout. */
     time_t last;    /* When the file was last written to. */
+    time_t sampled; /* The time of the last sample. */
     time_t retry;   /* Do not try to write before this time. */
     unsigned round; /* The number of the last flush that has handled this file. */
     enum { NO_TROUBLE, NO_ROOM, NOT_WRITTEN } trouble; /* The result of the last write. */
@@ -354,6 +355,7 @@ bool store_put(struct store *store, unsigned number, const char *resource, char 
         group && group->kind ? find_series(store, group->kind, resource, true) : NULL;
     if (!series)
         return false;
+    series->sampled = store->now;
     if (series->count == HELD_MAX && series->checked)
         write_series(store, series);
     if (!series->count || series->times[series->count - 1] != store->now) {
@@ -406,14 +408,38 @@ bool store_is_due(struct store *store)
     return true;
 }
 
+static void drop_series(struct store *store, struct series *series)
+{
+    if (!series)
+        return;
+    hash_table_remove(&store->series, &series->link);
+    free(series->path);
+    free(series->times);
+    free(series->values);
+    free(series);
+}
+
+/* Return whether a resource had no sample for a whole interval before the current flush. */
+static bool is_gone(const struct store *store, const struct series *series)
+{
+    return store->written - series->sampled >= (time_t)store->options.gather ||
+           series->sampled > store->now; /* The clock was set back. */
+}
+
 bool store_write(struct store *store)
 {
     const int64_t begun = milliseconds_now();
-    for (struct series *series = NULL; (series = hash_table_next(&store->series, series));) {
+    struct series *next;
+    for (struct series *series = hash_table_next(&store->series, NULL); series; series = next) {
+        next = hash_table_next(&store->series, series);
         if (series->round == store->round)
             continue;
         series->round = store->round;
-        store->flushed &= write_series(store, series);
+        const bool written = write_series(store, series);
+        if (is_gone(store, series) && (written || series->trouble == NO_ROOM))
+            drop_series(store, series);
+        else
+            store->flushed &= written;
         if (milliseconds_now() - begun > TURN_MS)
             return true;
     }
@@ -507,17 +533,6 @@ const char *store_read(struct store *store, const char *kind, const char *resour
     rrd_freemem(names);
     rrd_freemem(data);
     return values->values ? NULL : "This metric of the resource is not kept";
-}
-
-static void drop_series(struct store *store, struct series *series)
-{
-    if (!series)
-        return;
-    hash_table_remove(&store->series, &series->link);
-    free(series->path);
-    free(series->times);
-    free(series->values);
-    free(series);
 }
 
 void store_rename(struct store *store, const char *kind, const char *from, const char *to)

@@ -84,6 +84,7 @@ bool store_is_due(struct store *store);
 
 /**
  * Continue the current flush: write the buffered samples of some RRD files, for a short time only.
+ * Forget the resources that get no more samples, so that their files can be removed to make room.
  * @return false when the flush has tried every file.
  */
 bool store_write(struct store *store);
