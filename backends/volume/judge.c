@@ -328,7 +328,7 @@ static void judge_copies(const struct volume_observation *seen, const struct sub
     }
     for (size_t i = 0; !in_sync && i < seen->runtime->verification_count; i++) {
         const struct volume_verification *last = &seen->runtime->verifications[i];
-        if (last->volume == volume->device->volume && last->differences)
+        if (last->volume == volume->device->volume && last->differences && !last->repaired)
             judgement_add(judgement, DIFFERENCES, volume->path,
                           "A verification found %" PRIu64
                           " KiB of %s that differ between the nodes.",

@@ -20,6 +20,9 @@
 
 #define FILE_MAX ((size_t)1 << 24)
 
+/* The optional end of a line in the state file. */
+#define REPAIRED " repaired"
+
 static const char *const results[] = {"none", "running", "equal", "different", "interrupted"};
 
 static struct volume_verification *verification_of(struct volume_runtime *runtime, unsigned number)
@@ -42,6 +45,7 @@ static void begin_verification(struct volume_verification *check,
     check->result = VOLUME_RUNNING;
     check->before = device->out_of_sync;
     check->differences = 0;
+    check->repaired = false;
 }
 
 /*
@@ -151,7 +155,8 @@ static bool is_ours(const struct volume *volume, const struct drbd_resource *res
                : strcmp(volume->node, volume_peer_name(node, volume->node, peer->name)) < 0;
 }
 
-static bool can_begin(const struct drbd_resource *resource, unsigned number)
+/* Return whether a volume is up to date on all nodes, with no synchronisation or verification. */
+static bool is_established(const struct drbd_resource *resource, unsigned number)
 {
     const struct drbd_device *device = drbd_device_find(resource, number);
     if (!device || strcmp(device->disk, "UpToDate") != 0 || !resource->connection_count)
@@ -186,7 +191,7 @@ static void begin_if_due(struct volume *volume, struct volume_runtime *runtime,
         return;
     int64_t last = check->started ? check->started : check->noted;
     if (llabs(clock_since(last)) < strtoll(interval, NULL, 10) * HOUR ||
-        !can_begin(resource, number) || !is_ours(volume, resource, node))
+        !is_established(resource, number) || !is_ours(volume, resource, node))
         return;
     const struct command_callbacks callbacks = {.done = on_begun, .arg = volume};
     struct command_queue *commands = command_queue_new();
@@ -210,15 +215,38 @@ void volume_verifications_begin(struct volume *volume)
 
 /* Storing the results. */
 
+void volume_repairs_follow(struct volume *volume, struct volume_runtime *runtime)
+{
+    const struct drbd_resource *resource = drbd_resource_find(&volume->table, runtime->name);
+    for (size_t i = 0; resource && i < runtime->verification_count; i++) {
+        struct volume_verification *check = &runtime->verifications[i];
+        if (!check->differences || !is_established(resource, check->volume))
+            continue;
+        bool repaired = true;
+        for (size_t j = 0; j < resource->connection_count; j++) {
+            const struct drbd_peer_device *peer =
+                drbd_peer_device_find(&resource->connections[j], check->volume);
+            repaired = repaired && peer && !peer->out_of_sync;
+        }
+        if (repaired == check->repaired)
+            continue;
+        uv_mutex_lock(&volume->lock);
+        check->repaired = repaired;
+        uv_mutex_unlock(&volume->lock);
+        state_file_changed(volume->verifications);
+    }
+}
+
 static bool write_verifications(FILE *stream, const void *arg)
 {
     const struct volume *volume = arg;
     for (size_t i = 0; i < volume->runtime_count; i++)
         for (size_t j = 0; j < volume->runtimes[i].verification_count; j++) {
             const struct volume_verification *check = &volume->runtimes[i].verifications[j];
-            fprintf(stream, "%s %u %" PRId64 " %" PRId64 " %" PRId64 " %s %" PRIu64 "\n",
+            fprintf(stream, "%s %u %" PRId64 " %" PRId64 " %" PRId64 " %s %" PRIu64 "%s\n",
                     volume->runtimes[i].name, check->volume, check->noted, check->started,
-                    check->ended, results[check->result], check->differences);
+                    check->ended, results[check->result], check->differences,
+                    check->repaired ? REPAIRED : "");
         }
     return true;
 }
@@ -236,6 +264,7 @@ static enum outcome read_verifications(void *arg, char *data, size_t size, struc
         struct volume_runtime *runtime = volume_runtime_find(arg, name);
         read.result = (enum volume_result)known;
         read.before = 0;
+        read.repaired = strstr(line, REPAIRED);
         if (runtime && known >= 0)
             *verification_of(runtime, read.volume) = read;
     }

@@ -62,6 +62,8 @@ struct volume_verification {
     enum volume_result result;
     /** The KiB that were out of sync at the start, and the KiB that were found to differ. */
     uint64_t before, differences;
+    /** Nothing was out of sync any more when all peers were last connected and up to date. */
+    bool repaired;
 };
 
 /** Whether a disk can be attached, and if not, why. The agent attaches only VOLUME_DISK_FINE. */
@@ -532,6 +534,12 @@ void volume_verification_update(struct volume *volume, const struct drbd_change 
  * volume->lock.
  */
 void volume_verifications_refresh(struct volume *volume);
+
+/**
+ * Record whether a resource's differences are repaired. That can only be seen while all peers are
+ * connected: for an absent peer, DRBD also counts new writes as out of sync.
+ */
+void volume_repairs_follow(struct volume *volume, struct volume_runtime *runtime);
 
 /** Begin the verifications that are due. */
 void volume_verifications_begin(struct volume *volume);

@@ -50,6 +50,7 @@ void volume_evaluate(struct volume *volume, const char *name)
         if (!node)
             continue;
         volume_disks_follow(volume, runtime, node);
+        volume_repairs_follow(volume, runtime);
         volume_staleness_update(volume, runtime, node);
     }
     volume_observe(volume, name);

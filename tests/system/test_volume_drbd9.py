@@ -389,6 +389,20 @@ def test_differences_are_found_and_mended_with_one_peer(kernel):
     assert host.call(of_peer("invalidate", "bravo", word), "r0", 0) == ""
     [call] = kernel.calls()
     assert "--sync-from-peer-node-id=1" in call and "--reset-bitmap=no" not in call, call
+    # For an absent peer, DRBD also counts new writes as out of sync.
+    away = {**LOST, "differences": 2048}
+    kernel.become(role="Secondary", charlie=away)
+    host.alarm("volume-differences")
+    kernel.become(role="Secondary")
+    host.no_alarm("volume-differences")
+    kernel.become(role="Secondary", charlie=away)
+    host.no_alarm("volume-differences")
+    (kernel.folder / "events").unlink()  # the next agent is not to see the repair again
+    kernel.tell(*kernel.store(objects(role="Secondary", charlie=away)))
+    host.restart()
+    kernel.become(role="Secondary", charlie=away)
+    host.until("volume/last-verification/result", "different")
+    host.no_alarm("volume-differences")
 
 
 def test_data_are_not_replaced_by_those_of_a_peer_that_is_behind(kernel):
