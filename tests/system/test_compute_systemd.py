@@ -67,6 +67,12 @@ done
 PATH=/opt/build/bin:$PATH
 %s
 [ "$(sinfo -h -o %%D)" = 40 ]
+scontrol show config | grep 'ResumeTimeout *= 600 '
+noria set compute-pool power-saving suspend-after 1h suspend-program /bin/true \\
+    resume-program /bin/true
+noria call preview-pool
+noria validate
+noria discard
 before=$(start)
 noria set compute-pool partition fast nodes 'n[1-2]'
 noria commit

@@ -156,12 +156,18 @@ static enum outcome check_controller(const struct lyd_node *top,
     return lacks(controller->head, "controller", controller->name, err);
 }
 
+/* Return whether the agent has put a setting's line into a new file. Its comment tells that. */
+static bool is_preset(const struct conf_setting *setting)
+{
+    return strchr(setting->statement->text, '#') && strstr(conf_new, setting->statement->text);
+}
+
 static enum outcome check_settings(const struct lyd_node *top, const struct conf_pool *disk,
                                    struct error *err)
 {
     for (const struct conf_leaf *leaf = conf_power_leaves; leaf->name; leaf++) {
         const struct conf_setting *setting = conf_top(disk, leaf->name);
-        if (setting && conf_is_replaced(setting, top) &&
+        if (setting && conf_is_replaced(setting, top) && !is_preset(setting) &&
             !is_configured(child_node(top, "power-saving"), conf_power_leaves, setting))
             return lacks(setting, "setting", setting->name, err);
     }

@@ -25,6 +25,7 @@ const char conf_new[] =
     "SelectType=select/cons_tres\n"
     "SelectTypeParameters=CR_CPU\n"
     "RebootProgram=/sbin/reboot\n"
+    "ResumeTimeout=600 # the time for a reboot; power-saving replaces this line\n"
     "ReturnToService=1\n"
     "# slurmctld asks each slurmd this often, also without a HealthCheckProgram.\n"
     "HealthCheckInterval=20\n";
