@@ -4,14 +4,17 @@
  *
  * An order first queries its target, and does nothing if the target is already in the wanted state.
  * Otherwise it sends a command to scontrol and queries the target again, because Slurm accepts some
- * commands without acting on them.
+ * commands without acting on them. An order on a range of nodes does so for one node after the
+ * other, and ends at the first failure.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/access/access.h"
 #include "agent/core/origin.h"
 #include "backends/compute/compute.h"
+#include "base/cleanup_tree.h"
 #include "base/string_match.h"
 
 #define NODE COMPUTE_TOP "/status/node"
@@ -49,7 +52,10 @@ struct action {
     struct compute *compute;
     struct backend_call *call;
     const struct verb *verb;
+    struct host_names targets;
+    size_t begun; /* The number of targets that have had their turn, including `target`. */
     const char *target;
+    bool changed;          /* A command was given for any target. */
     char *reason, *answer; /* both owned; `answer` is the output of "scontrol show" */
     bool looks, given, continued;
     char error_text[COMPUTE_REASON_SIZE];
@@ -131,11 +137,25 @@ static bool is_for(const struct action *action, const char *list)
     return !strcmp(action->verb->list, list);
 }
 
+static void begin_next(struct action *action);
+
+/* End the order for the current target. The call ends with the last target, or with a failure. */
 static void end(struct action *action, enum outcome outcome)
 {
     struct backend_call *call = action->call;
-    if (action->given)
+    if (outcome == DONE && action->begun < action->targets.count) {
+        begin_next(action);
+        return;
+    }
+    if (outcome != DONE && action->begun > 1) {
+        char *message = xformat("%s The order is carried out for the nodes before %s.",
+                                error_message(&call->error), action->target);
+        free(call->error.message);
+        call->error.message = message;
+    }
+    if (action->changed)
         compute_look(action->compute);
+    host_names_free(&action->targets);
     free(action->reason);
     free(action->answer);
     free(action);
@@ -228,7 +248,7 @@ static void on_given(void *arg, const struct command_fault *fault)
 
 static void give(struct action *action)
 {
-    action->given = true;
+    action->given = action->changed = true;
     send_command(action, action->verb->format, false, on_given);
 }
 
@@ -363,6 +383,60 @@ static bool needs_look(const struct action *action)
            is_drained(action, &(struct sight){.node = node, .state = node->state});
 }
 
+static void begin_next(struct action *action)
+{
+    action->target = action->targets.names[action->begun++];
+    action->looks = action->given = action->continued = false;
+    /* Treat an invalid name as not found. */
+    if (!*action->target || action->target[strspn(action->target, NAME)])
+        judge(action, &(struct sight){0});
+    else if (needs_look(action))
+        look(action);
+    else
+        give(action);
+}
+
+/* Check the user's right on each node of a range, since an access rule can name a single node. */
+static enum outcome check_access(const struct action *action)
+{
+    struct backend_call *call = action->call;
+    struct access access = {0};
+    enum outcome outcome =
+        access_begin_for(call->backend->agent, call->origin, &access, &call->error);
+    for (size_t i = 0; outcome == DONE && !access.all && i < action->targets.count; i++) {
+        const char *name = action->targets.names[i];
+        AUTO_FREE char *path = xformat(NODE "[name='%s']/%s", name, action->verb->name);
+        AUTO_TREE struct lyd_node *top = NULL;
+        struct lyd_node *request = NULL;
+        if (lyd_new_path(NULL, LYD_CTX(call->request), path, NULL, 0, &top) ||
+            lyd_find_path(top, path, 0, &request)) {
+            outcome = fail_memory(&call->error);
+        } else if (!access_executes(&access, request)) {
+            access_denied(&access, DENIED_OPERATIONS, path);
+            outcome = refuse(&call->error, TAG_ACCESS_DENIED, NULL,
+                             "You may not call %s on the node %s: leave it out of the range.",
+                             action->verb->name, name);
+        }
+    }
+    access_end(&access);
+    return outcome;
+}
+
+/* Fill `targets` with the nodes of a range, or else with the one name of the request. */
+static enum outcome find_targets(struct action *action)
+{
+    struct backend_call *call = action->call;
+    const char *name = is_for(action, "job") ? leaf_value(call->request, "job")
+                                             : leaf_value(lyd_parent(call->request), "name");
+    if (is_for(action, "node") && strpbrk(name, "[,") && !name[strspn(name, NAME "[],")] &&
+        host_list_expand(name, NULL, &action->targets, &call->error) != DONE)
+        return REFUSED;
+    if (action->targets.count)
+        return check_access(action);
+    host_names_add(&action->targets, name);
+    return DONE;
+}
+
 static void run(struct backend *backend, struct backend_call *call)
 {
     struct compute *compute = backend->data;
@@ -371,8 +445,6 @@ static void run(struct backend *backend, struct backend_call *call)
                               .call = call,
                               .verb = verb_of(call->request),
                               .reason = reason_of(call)};
-    action->target = is_for(action, "job") ? leaf_value(call->request, "job")
-                                           : leaf_value(lyd_parent(call->request), "name");
     /*
      * Restart the scontrol process, which may have cached a stale node state: slurmctld does not
      * always count a node's power-off as a change.
@@ -382,13 +454,10 @@ static void run(struct backend *backend, struct backend_call *call)
     if (!compute->file)
         end(action, refuse(&call->error, TAG_DATA_MISSING, NULL,
                            "No compute pool is configured: set " COMPUTE_TOP "/cluster-name."));
-    /* Treat an invalid name as not found. */
-    else if (!*action->target || action->target[strspn(action->target, NAME)])
-        judge(action, &(struct sight){0});
-    else if (needs_look(action))
-        look(action);
+    else if (find_targets(action) != DONE)
+        end(action, call->error.outcome);
     else
-        give(action);
+        begin_next(action);
 }
 
 const struct backend_operation compute_operations[] = {

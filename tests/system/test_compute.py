@@ -2,11 +2,13 @@
 
 import re
 import signal
+import subprocess
 
 import pytest
 
-from cli import noria
+from cli import NORIA, environment, noria
 from compute import COMPUTE, Pool, action, node, rows
+from daemon import AGENT, PERMIT_ADMIN, USER, make_user
 from netconf import RpcError, stays, wait_for
 
 
@@ -71,6 +73,42 @@ def test_a_node_is_drained_while_it_works_and_resumed(pool, agent):
     stays(lambda: pool.job_state(other).startswith("PENDING"), "the new job waits", 3)
     order(agent, "node", "n1", "resume")
     wait_for(lambda: not pool.job_state(other).startswith("PENDING"), "the new job to start")
+
+
+def test_an_order_takes_a_range_of_nodes(pool, agent):
+    def drained():
+        return pool.head.run("sinfo", "-h", "-t", "drain", "-o", "%N").strip()
+
+    assert noria(agent, *"call compute-pool status node n[1,3] drain reason x".split()).status == 0
+    assert drained() == "n[1,3]"
+    for name, message in (("n[3-1]", "lower number first"), (",", "no node"),
+                          ("n[3-4],n1", "no node n4.* nodes before n4")):
+        with pytest.raises(RpcError, match=message):
+            order(agent, "node", name, "resume")
+    assert drained() == "n1"
+    order(agent, "node", "n[1-3]", "resume")
+    assert not drained()
+
+
+def test_a_range_does_not_pass_the_access_rule_of_a_node(pool, agent, tmp_path):
+    def resume(name):
+        done = subprocess.run(
+            [*pool.head.prefix, NORIA, "-H", f"{USER}@127.0.0.1:{agent.ssh_port}", "call",
+             "compute-pool", "status", "node", name, "resume"], check=False, capture_output=True,
+            text=True, timeout=120, env=environment(NORIA_SSH=(
+                f"ssh -F none -i {tmp_path}/key -oStrictHostKeyChecking=no -oBatchMode=yes "
+                "-oUserKnownHostsFile=/dev/null")))
+        return done.returncode, done.stderr
+
+    with agent.session() as session:
+        session.set(f'<netconf-server xmlns="{AGENT}">{make_user(tmp_path)}</netconf-server>'
+                    + PERMIT_ADMIN.replace("<rule>", (
+                        f"<rule><name>n2</name><path xmlns:c='{COMPUTE}'>/c:compute-pool/c:status/"
+                        "c:node[c:name='n2']</path><action>deny</action></rule><rule>")))
+    status, text = resume("n[1,3]")
+    assert status == 0, text
+    status, text = resume("n[1-3]")
+    assert status and "n2" in text, text
 
 
 def test_orders_on_partitions_and_jobs(pool, agent):
