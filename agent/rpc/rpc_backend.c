@@ -56,13 +56,19 @@ static void backend_done(struct backend_call *call, enum outcome outcome)
     pending_unref(pending);
 }
 
+/* An order on real servers holds on all members, so its targets may be placed on any member. */
+static bool is_for_group(const struct rpc *rpc)
+{
+    return !strcmp(rpc->request->schema->module->name, "noria-operations");
+}
+
 static struct pending *pending_new(const struct rpc *rpc, struct backend *backend,
                                    const struct backend_operation *operation)
 {
     struct pending *pending = xcalloc(1, sizeof(*pending));
     atomic_init(&pending->refs, 1);
     pending->operation = operation;
-    pending->running = agent_running(rpc->agent);
+    pending->running = is_for_group(rpc) ? agent_configured(rpc->agent) : agent_running(rpc->agent);
     pending->bell = eventfd(0, EFD_CLOEXEC);
     pending->origin = rpc->origin;
     pending->origin.user = xstrdup(rpc->origin.user);

@@ -50,7 +50,7 @@ static void add_held(void *arg, const char *target)
 
 /*
  * List the operators' orders that are in force on this node, and those that wait because their real
- * server is configured only on other members.
+ * server is not in the datastore yet.
  */
 static void list_own(struct listing *listing)
 {

@@ -41,17 +41,27 @@ bool steering_is_configured(const struct agent *agent, const struct steering_key
     return server && (!key->address || steering_configured_in(server, key));
 }
 
+const struct snapshot *steering_typed(const struct agent *agent)
+{
+    return agent->configured ? agent->configured : agent->running;
+}
+
+static const struct lyd_node *find_typed(const struct agent *agent, const struct steering_key *key)
+{
+    return steering_configured_in(
+        lookup_node(agent->schema, steering_typed(agent), UNIT, key->virtual_server), key);
+}
+
 bool steering_is_typed(const struct agent *agent, const struct steering_key *key)
 {
-    const struct snapshot *typed = agent->configured ? agent->configured : agent->running;
-    const struct lyd_node *server = lookup_node(agent->schema, typed, UNIT, key->virtual_server);
-    return server && steering_configured_in(server, key);
+    return find_typed(agent, key);
 }
 
 bool steering_is_known(const struct steering *steering, const struct steering_key *key)
 {
     const struct agent *agent = steering->agent;
-    return transactions_unsettled(agent->transactions) || steering_is_configured(agent, key);
+    return transactions_unsettled(agent->transactions) || steering_is_configured(agent, key) ||
+           steering_is_typed(agent, key);
 }
 
 bool steering_is_unconfirmed(struct steering *steering)
@@ -118,8 +128,9 @@ struct steering_order steering_order_in(const struct lyd_node *real)
 void steering_configured_order(const struct agent *agent, const struct steering_key *key,
                                struct steering_order *order)
 {
-    *order =
-        steering_order_in(steering_configured_in(find_virtual(agent, key->virtual_server), key));
+    const struct lyd_node *own =
+        steering_configured_in(find_virtual(agent, key->virtual_server), key);
+    *order = steering_order_in(own ? own : find_typed(agent, key));
     if (!order->kind)
         hosts_order(agent->steering, key->address, order);
 }

@@ -52,7 +52,8 @@ static void check_record(struct steering *steering, struct steering_record *reco
     struct steering_key key = steering_record_key(record);
     bool configured = steering_is_configured(steering->agent, &key);
     bool leaves = record->order && record->order->kind == STEERING_ORDER_LEAVE;
-    bool keeps_order = leaves ? goes_on_leaving(steering, record) : configured;
+    bool keeps_order = leaves ? goes_on_leaving(steering, record)
+                              : configured || steering_is_typed(steering->agent, &key);
     bool keeps_verdict = record->verdict.health == STEERING_UNCHECKED || configured ||
                          is_early(steering, record->unconfirmed);
     if (!keeps_order && record->order && steering_drains(record->order))
@@ -63,9 +64,10 @@ static void check_record(struct steering *steering, struct steering_record *reco
         forget_verdict(steering, record);
     if (!transactions_unsettled(steering->agent->transactions))
         record->unconfirmed = false;
-    if (keeps_order && keeps_verdict)
+    if (keeps_order && keeps_verdict && (configured || leaves))
         return;
     uv_mutex_lock(&steering->lock);
+    steering_skip_drain_if_elsewhere(steering, record);
     steering_tidy(steering, record);
     uv_mutex_unlock(&steering->lock);
     steering_note(steering, service);
@@ -172,10 +174,20 @@ void steering_transaction_ended(void *arg, const struct change_set *changes)
     struct steering *steering = arg;
     if (changes) {
         steering_forget(steering, changes);
-        steering_maintain(steering, changes);
+        steering_maintain(steering, changes, false);
     }
     if (!steering->unconfirmed || transactions_unsettled(steering->agent->transactions))
         return;
     check_all(steering, true);
     steering->unconfirmed = false;
+}
+
+void steering_typed_changed(void *arg, const struct change_set *changes)
+{
+    struct steering *steering = arg;
+    if (!changes)
+        return;
+    steering_forget(steering, changes);
+    if (steering_typed(steering->agent) != steering->agent->running)
+        steering_maintain(steering, changes, true);
 }

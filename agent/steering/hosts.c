@@ -158,7 +158,7 @@ static bool hold(void *arg, const char *address, const struct order *order, enum
      * steering_maintain_all() updates the real servers later.
      */
     if (cause != ORDER_STORED)
-        each_real(steering->agent, steering->agent->running, address, renew, steering);
+        each_real(steering->agent, steering_typed(steering->agent), address, renew, steering);
     workplaces_announce_drain_change(steering);
     member_drain_review(steering);
     progress_soon(steering);

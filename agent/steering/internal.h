@@ -110,6 +110,7 @@ struct steering {
     struct steering_follower *followers;
     struct steering_workplace *workplaces; /**< Written under the lock. */
     struct transactions_follower transactions;
+    struct transactions_follower typed; /**< Follows steering_typed(). */
     struct rename_follower renames;
     struct standing standing;
     const struct connection_table_sender *table_sender; /**< Borrowed, or NULL. */
@@ -179,6 +180,12 @@ enum steering_order_kind steering_order_kind_of(const char *name);
 /** Convert a struct steering_order to the generic struct order of agent/orders. */
 struct order steering_general_order(const struct steering_order *order);
 
+/**
+ * If only other members have a record's real server, mark this node's part of its drain as
+ * finished. Call it with steering->lock held.
+ */
+void steering_skip_drain_if_elsewhere(struct steering *steering, struct steering_record *record);
+
 /* The following functions are in replies.c. */
 
 /**
@@ -218,6 +225,9 @@ void steering_forget_orders(struct steering *steering, const char *name);
  * transactions_follow().
  */
 void steering_transaction_ended(void *arg, const struct change_set *changes);
+
+/** Like steering_transaction_ended(), but for the real servers that only other members have. */
+void steering_typed_changed(void *arg, const struct change_set *changes);
 
 /* renames.c */
 
@@ -342,8 +352,9 @@ void serving_add_state(struct steering *steering, struct lyd_node *server);
 /**
  * Apply the maintenance settings of real servers, such as drains, that a transaction has
  * configured. The running configuration must already include the transaction.
+ * @param elsewhere The changes are those of steering_typed(). Skip this node's real servers.
  */
-void steering_maintain(struct steering *steering, const struct change_set *changes);
+void steering_maintain(struct steering *steering, const struct change_set *changes, bool elsewhere);
 
 /**
  * Apply all maintenance settings of real servers, such as drains, in the running configuration.
@@ -363,6 +374,9 @@ const struct lyd_node *steering_configured_in(const struct lyd_node *server,
  */
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key);
 
+/** Return the running datastore, which has the real servers of all members. Borrowed. */
+const struct snapshot *steering_typed(const struct agent *agent);
+
 /**
  * Return whether a real server is in the running datastore, even if it applies only to another
  * member of the group.
@@ -371,8 +385,8 @@ bool steering_is_typed(const struct agent *agent, const struct steering_key *key
 
 /**
  * Return whether updates, such as check results, are accepted for the server that `key` identifies.
- * They are accepted if the server is configured, or might be configured once the current
- * transaction ends.
+ * They are accepted if the server is configured for any member, or might be configured once the
+ * current transaction ends.
  */
 bool steering_is_known(const struct steering *steering, const struct steering_key *key);
 

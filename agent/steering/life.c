@@ -86,6 +86,9 @@ void steering_start(struct agent *agent)
     steering->transactions =
         (struct transactions_follower){.ended = steering_transaction_ended, .arg = steering};
     transactions_follow(agent->transactions, &steering->transactions);
+    steering->typed = (struct transactions_follower){
+        .ended = steering_typed_changed, .arg = steering, .of_running = true};
+    transactions_follow(agent->transactions, &steering->typed);
     steering->renames = (struct rename_follower){.told = steering_renamed, .arg = steering};
     renames_follow(agent->transactions, &steering->renames);
     member_drain_open(steering);
@@ -109,6 +112,7 @@ void steering_stop(struct agent *agent)
     shared_orders_close(steering);
     state_file_close(steering->verdicts);
     transactions_unfollow(agent->transactions, &steering->transactions);
+    transactions_unfollow(agent->transactions, &steering->typed);
     renames_unfollow(agent->transactions, &steering->renames);
     agent->steering = NULL;
     timer_free(steering->look);

@@ -63,7 +63,7 @@ static bool configures_order(const struct entry *server)
 }
 
 static void check_servers(struct steering *steering, const struct entry *before,
-                          const struct entry *after)
+                          const struct entry *after, bool elsewhere)
 {
     const char *name = leaf_value(after->node, "name");
     if (!steering->hosts.count && !configures_order(after) &&
@@ -75,20 +75,22 @@ static void check_servers(struct steering *steering, const struct entry *before,
         const struct steering_record *record = steering_table_find(&steering->table, &key);
         if (!wanted.kind && !(record && record->order) && !steering->hosts.count)
             continue;
+        if (elsewhere && steering_is_configured(steering->agent, &key))
+            continue;
         struct steering_order was =
             steering_order_in(before ? steering_configured_in(before->node, &key) : NULL);
         bring_about(steering, &key, &wanted, !same_order(&was, &wanted));
     }
 }
 
-void steering_maintain(struct steering *steering, const struct change_set *changes)
+void steering_maintain(struct steering *steering, const struct change_set *changes, bool elsewhere)
 {
     struct change_set joined;
     renames_join(changes, &joined);
     for (size_t i = 0; i < joined.count; i++) {
         const struct change *change = &joined.changes[i];
         if (change->after && !strcmp(change->unit->path, UNIT))
-            check_servers(steering, change->before, change->after);
+            check_servers(steering, change->before, change->after, elsewhere);
     }
     change_set_free(&joined);
 }
@@ -97,5 +99,9 @@ void steering_maintain_all(struct steering *steering)
 {
     const struct snapshot *running = steering->agent->running;
     EACH_ENTRY(steering->agent->schema, running, UNIT, entry)
-        check_servers(steering, entry, entry);
+        check_servers(steering, entry, entry, false);
+    const struct snapshot *typed = steering_typed(steering->agent);
+    if (typed != running)
+        EACH_ENTRY(steering->agent->schema, typed, UNIT, entry)
+            check_servers(steering, entry, entry, true);
 }

@@ -51,9 +51,8 @@ static bool serves_only_itself(const struct agent *agent, const struct lyd_node 
     CHILDREN(server, "real-server", real)
         if (!is_at(real, own))
             return false;
-    const struct snapshot *typed = agent->configured ? agent->configured : agent->running;
     const struct lyd_node *shared =
-        lookup_node(agent->schema, typed, SERVERS, leaf_value(server, "name"));
+        lookup_node(agent->schema, steering_typed(agent), SERVERS, leaf_value(server, "name"));
     CHILDREN(shared, "real-server", real)
         if (!is_at(real, own))
             return true;

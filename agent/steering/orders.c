@@ -57,6 +57,14 @@ static void tell_drain(struct agent *agent, struct steering_record *record,
     notice_drain(agent, &key, order->kind, "started", -1);
 }
 
+void steering_skip_drain_if_elsewhere(struct steering *steering, struct steering_record *record)
+{
+    const struct steering_key key = steering_record_key(record);
+    if (record->order && record->order->kind == STEERING_ORDER_DRAIN &&
+        !steering_is_configured(steering->agent, &key) && steering_is_typed(steering->agent, &key))
+        record->order->drained = true;
+}
+
 static bool put_order(struct steering *steering, const struct steering_key *key,
                       const struct steering_order *order)
 {
@@ -74,6 +82,7 @@ static bool put_order(struct steering *steering, const struct steering_key *key,
     else if (record->order && record->order->kind == STEERING_ORDER_DRAIN)
         progress_soon(steering);
     steering_record_order(record, order);
+    steering_skip_drain_if_elsewhere(steering, record);
     steering_tidy(steering, record);
     uv_mutex_unlock(&steering->lock);
     steering_note(steering, service);
@@ -257,7 +266,7 @@ shared_put(struct steering *steering, const char *target, const struct order *gi
         (order.kind && hosts_overrule(steering, key.address, &order)))
         return SHARED_OVERRULED;
     steering_read(steering->agent, &key, &now);
-    if (!steering_is_configured(steering->agent, &key) || now.order.kind == STEERING_ORDER_LEAVE)
+    if (!steering_is_typed(steering->agent, &key) || now.order.kind == STEERING_ORDER_LEAVE)
         return SHARED_LATER;
     next = order;
     if (!order.kind)

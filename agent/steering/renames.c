@@ -50,7 +50,7 @@ static void share_order(struct steering *steering, const char *from, const char 
 {
     struct steering_key key;
     struct steering_names names;
-    if (steering_key_of_target(to, &names, &key) && steering_is_configured(steering->agent, &key))
+    if (steering_key_of_target(to, &names, &key) && steering_is_typed(steering->agent, &key))
         shared_orders_adopt(steering, to);
 }
 

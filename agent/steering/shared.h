@@ -104,7 +104,7 @@ extern const struct replica_orders shared_comparison;
  */
 enum shared_result {
     SHARED_HELD,
-    SHARED_LATER,     /**< The real server is not configured on this node, or is being removed. */
+    SHARED_LATER,     /**< The real server is not in the datastore yet, or is being removed. */
     SHARED_OVERRULED, /**< The order has expired, or a later drain of the whole host replaces it. */
 };
 

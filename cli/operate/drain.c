@@ -24,6 +24,7 @@
 #include "cli/terminal.h"
 #include "view/data.h"
 #include "view/format.h"
+#include "view/table.h"
 
 #define OPERATIONS "urn:noria:yang:noria-operations"
 #define HOST "/noria-operations:drain-host/"
@@ -32,10 +33,9 @@
     "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/>"       \
     "<real-server><address>%s</address><port/><order xmlns=\"" OPERATIONS "\"/></real-server>"     \
     "</virtual-server></virtual-servers>"
-#define SERVER_NAMES                                                                               \
-    "<virtual-servers "                                                                            \
-    "xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/></virtual-server></"     \
-    "virtual-servers>"
+#define REALS_OF                                                                                   \
+    FILTER_SERVERS_BEGIN                                                                           \
+        "<virtual-server><name>%s</name><real-server/></virtual-server>" FILTER_SERVERS_END
 
 /* The target of a drain or resume command, and the command's options. */
 struct target {
@@ -51,12 +51,10 @@ struct target {
     /* A description of an earlier order that this drain replaces, or "". */
     char replaced[512];
     bool wait;
-    /*
-     * How many of the virtual server's real servers were under an operator's order, such as a
-     * drain, before this command.
-     */
-    size_t orders;
-    bool lacking; /* Some member of the device group has not received the drain or resume. */
+    bool here;        /* This member has some of the real servers. */
+    bool elsewhere;   /* Some of the real servers are placed only on other members. */
+    uint64_t reached; /* How many real servers an action on a whole virtual server has concerned. */
+    bool lacking;     /* Some member of the device group has not received the drain or resume. */
 };
 
 static void target_clear(struct target *target)
@@ -69,6 +67,37 @@ static bool is_target(const struct lyd_node *real, const struct target *target)
 {
     return !target->address ||
            (data_is(real, "address", target->address) && data_is(real, "port", target->port));
+}
+
+/*
+ * Read the real servers of a virtual server: this member's with their state, or the settings of the
+ * whole group's. server->server is NULL if there is no such virtual server.
+ */
+static enum outcome read_reals(struct session *session, const char *name, bool of_group,
+                               struct operate_server *server, struct error *err)
+{
+    AUTO_FREE char *text = format_xml(name);
+    AUTO_FREE char *filter = xformat(REALS_OF, text);
+    const enum outcome outcome =
+        of_group ? session_get_config(session, NC_DATASTORE_RUNNING, filter, &server->data, err)
+                 : session_get(session, filter, &server->data, err);
+    /* An empty name in the filter matches every virtual server. */
+    server->server =
+        *name ? data_find(data_sibling(server->data, "virtual-servers"), "virtual-server") : NULL;
+    return outcome;
+}
+
+static void server_clear(struct operate_server *server)
+{
+    lyd_free_all(server->data);
+}
+
+static size_t count_targets(const struct lyd_node *server, const struct target *target)
+{
+    size_t count = 0;
+    DATA_FOR(server, "real-server", real)
+        count += is_target(real, target);
+    return count;
 }
 
 static size_t count_orders(const struct lyd_node *server)
@@ -146,6 +175,32 @@ static void note_replaced_of_server(struct session *session, const struct lyd_no
     }
 }
 
+/* Find the target among the real servers of all members. @param one The user has named one. */
+static enum status find_reals(struct session *session, const char *command, bool one,
+                              struct target *target)
+{
+    CLEANUP(server_clear) struct operate_server own = {0};
+    CLEANUP(server_clear) struct operate_server group = {0};
+    struct error err = {0};
+    read_reals(session, target->server, true, &group, NULL);
+    if (group.server && read_reals(session, target->server, false, &own, &err) != DONE)
+        return command_failed(&err);
+    if (!group.server && !operate_read(session, target->server, &own)) {
+        director_suggest_option(session, command, target->server);
+        fail_over_mention(session, command, target->server);
+        return STATUS_UNKNOWN;
+    }
+    if (one && find_real(group.server ? group.server : own.server, target->real_text.text,
+                         target) != STATUS_WELL)
+        return STATUS_UNKNOWN;
+    const size_t here = count_targets(own.server, target);
+    target->here = here;
+    target->elsewhere = count_targets(group.server, target) > here;
+    if (!strcmp(command, "drain"))
+        note_replaced_of_server(session, own.server, target);
+    return STATUS_WELL;
+}
+
 static enum status read_target(struct session *session, int argc, char **argv,
                                struct target *target)
 {
@@ -194,22 +249,8 @@ static enum status read_target(struct session *session, int argc, char **argv,
         note_replaced_of_host(session, target);
     if (target->host)
         return STATUS_WELL;
-    struct operate_server server;
     target->server = look_server_name(session, argv[0], argv[optind], &target->server_text);
-    if (!target->server)
-        return STATUS_UNKNOWN;
-    if (!operate_read(session, target->server, &server)) {
-        director_suggest_option(session, argv[0], target->server);
-        fail_over_mention(session, argv[0], target->server);
-        return STATUS_UNKNOWN;
-    }
-    target->orders = count_orders(server.server);
-    enum status status =
-        words == 2 ? find_real(server.server, target->real_text.text, target) : STATUS_WELL;
-    if (status == STATUS_WELL && drains)
-        note_replaced_of_server(session, server.server, target);
-    lyd_free_all(server.data);
-    return status;
+    return target->server ? find_reals(session, argv[0], words == 2, target) : STATUS_UNKNOWN;
 }
 
 /* Build the XML of the action or RPC with this name for the target. The caller frees it. */
@@ -336,16 +377,12 @@ static enum status wait_for_end(struct session *session, const struct target *ta
 static enum status wait_for_member(struct session *session, const void *arg)
 {
     const struct target *target = arg;
-    struct lyd_node *data = NULL;
+    CLEANUP(server_clear) struct operate_server own = {0};
     struct progress now = {0};
     struct error err = {0};
-    bool has_server = false;
     const char *server = target->server;
-    enum outcome outcome = server ? session_get(session, SERVER_NAMES, &data, &err) : DONE;
-    DATA_FOR(data, "virtual-server", each)
-        has_server = has_server || data_is(each, "name", server);
-    lyd_free_all(data);
-    if (outcome == DONE && (has_server || !server))
+    enum outcome outcome = server ? read_reals(session, server, false, &own, &err) : DONE;
+    if (outcome == DONE && (own.server || !server))
         outcome = server ? read_server(session, target, &now, &err)
                          : read_host(session, target->host, &now, &err);
     if (outcome != DONE)
@@ -367,8 +404,9 @@ static bool answers_for_group(struct session *session)
 static enum status wait_for_all(struct session *session, const struct target *target)
 {
     struct progress end = {0};
-    enum status status = wait_for_end(session, target, &end);
-    if (status == STATUS_WELL && (end.unheard || !answers_for_group(session)))
+    enum status status =
+        target->elsewhere && !target->here ? STATUS_WELL : wait_for_end(session, target, &end);
+    if (status == STATUS_WELL && (target->elsewhere || end.unheard || !answers_for_group(session)))
         status = group_each_other(session, wait_for_member, target);
     if (status == STATUS_WELL && (target->lacking || end.drained < end.all)) {
         terminal_print(
@@ -408,6 +446,7 @@ static enum status order(struct session *session, int argc, char **argv, struct 
     AUTO_FREE char *xml = make_request(target, argv[0]);
     enum outcome outcome = session_call(session, xml, &reply, &err);
     target->lacking = group_print_lacking(reply);
+    target->reached = data_number(reply, "real-servers");
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
@@ -437,18 +476,16 @@ enum status operate_drain(struct session *session, int argc, char **argv)
 
 /*
  * Print the result of 'noria resume'. For a whole virtual server, the action succeeds even if there
- * was no drain or other order to cancel. Count the orders again to find out whether any was
- * cancelled.
+ * was no drain or other order to cancel.
  */
 static void print_resumed(struct session *session, const struct target *target)
 {
-    struct operate_server server = {0};
+    CLEANUP(server_clear) struct operate_server server = {0};
     const bool whole = target->server && !target->address;
-    const size_t left = whole && target->orders && operate_read(session, target->server, &server)
-                            ? count_orders(server.server)
-                            : 0;
-    lyd_free_all(server.data);
-    if (!whole || left < target->orders)
+    if (whole)
+        read_reals(session, target->server, false, &server, NULL);
+    const size_t left = count_orders(server.server);
+    if (!whole || target->reached)
         terminal_print(PLAIN, "Taken back.\n");
     else if (!left)
         terminal_print(PLAIN, "No real server of %s had an order on this node.\n", target->server);

@@ -1,11 +1,15 @@
 """Orders on real servers and hosts hold on all members of a device group."""
 
+import subprocess
+
 import pytest
 
+from cli import NORIA
 from group import Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
+from verdict import Verdict
 
-ONE, TWO = "10.0.0.1", "10.0.0.2"
+ONE, TWO, PLACED = "10.0.0.1", "10.0.0.2", "10.0.0.3"
 WEB = servers(server("web", real(ONE, 80) + real(TWO, 80), "192.0.2.100", 80))
 
 
@@ -57,6 +61,34 @@ def test_group_order_for_a_host_holds_on_all(pair):
     agree(pair, {ONE: "drain"})
     bravo.do("resume", "--host", ONE)
     agree(pair, {})
+
+
+def conditions_of_orders(member):
+    with member.session() as session:
+        return list(Verdict(session).kinds("ordered"))
+
+
+@pytest.mark.parametrize("name", ["web", "own"])
+def test_group_order_reaches_what_is_placed_on_another_member(pair, name):
+    alpha, bravo = pair
+    entry = f"virtual-server web real-server {PLACED}:80" if name == "web" else "virtual-server own"
+    if name == "own":
+        alpha.do(*f"set {entry} address 192.0.2.101:80 real-server {PLACED}:80".split())
+    alpha.do("set", "--member", "bravo", *entry.split())
+    alpha.do("commit")
+    for target in ([name], ["--host", PLACED]):
+        alpha.do("drain", *target)
+        wait_for(lambda: orders(bravo).get(PLACED) == "drain", "the drain")
+        assert "Taken back" in alpha.do("resume", *target)
+        agree(pair, {})
+    command = [*alpha.node.prefix, NORIA, "--socket", alpha.socket, "drain", name, PLACED, "--wait"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as waiting:
+        waits = any("Waiting for bravo" in line for line in waiting.stdout)
+        waiting.kill()  # no engine ends a drain here
+    assert waits and conditions_of_orders(alpha) == ["real-server-draining"]
+    alpha.do("delete", *entry.split())
+    alpha.do("commit")
+    assert not conditions_of_orders(alpha)
 
 
 def test_group_drain_waits_for_all_members(pair):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -97,15 +97,19 @@ def connections_left(reals: dict[tuple[str, ...], Element]) -> str:
     return f"{sum(counts.values()) if counts else 'an unknown number of'} connections"
 
 
-def wait_until_drained(members: list[Session], target: Target, seconds: int) -> set[str]:
-    """Ask the first member, and those that it does not answer for. Returns who has gone away."""
+def wait_until_drained(members: list[Session], target: Target, seconds: int,
+                       placed: Container[str] = ()) -> set[str]:
+    """Ask the first member, and those that it does not answer for. Returns who has gone away.
+
+    The members in `placed` have real servers that the first member lacks.
+    """
     first, gone = members[0], set()
     for_group = answers_for_group(first)
     own_name = group.status(first).findtext("member[local='true']/name", "")
     for _ in ticks(seconds):
         reals = target.look([first] if for_group else members, ORDER)
         for member in members[1:] if for_group else []:
-            if member.name in named(reals.values(), "unheard-member"):
+            if member.name in placed or member.name in named(reals.values(), "unheard-member"):
                 gone.add(member.name)
                 with suppress(Unreachable):
                     reals.update(target.look([member], ORDER))
@@ -232,7 +236,8 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
         if kind == "drain" and options["wait"] and not check:
             gone = wait_until_drained(
                 [session, *(member for member in members[1:] if member.name not in lacking)],
-                target, seconds + (10 if options["cut"] else 0))
+                target, seconds + (10 if options["cut"] else 0),
+                {key[0] for key in reals if (session.name, *key[1:]) not in reals})
             members = [member for member in members if member.name not in gone]
             if set(lacking) & {member.name for member in members}:
                 raise Failure(f"{', '.join(lacking)} did not get the order, and may still send "
