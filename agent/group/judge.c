@@ -298,8 +298,8 @@ static void judge_summary(const struct group_seen_member *member, const char *pa
     const char *version = json_string_value(json_object_get(member->summary, "version"));
     if (version && peer->clock_offset)
         judgement_add(judgement, CLOCKS_DIFFER, path,
-                      "The clock of %s is %.0f s %s this node's, so orders end there at another "
-                      "time.",
+                      "The clock of %s is %.0f s %s this node's, so an order with 'until' ends "
+                      "there at another time.",
                       peer->name, (double)llabs(peer->clock_offset) / (double)GROUP_SECOND,
                       peer->clock_offset < 0 ? "behind" : "ahead of");
     else if (!version || peer->clock_off_ms)

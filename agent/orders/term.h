@@ -31,4 +31,11 @@ int64_t term_end(int64_t since, int64_t until);
  */
 int64_t term_rest(int64_t since, int64_t until);
 
+/**
+ * Return the `until` that leaves an order from another node as much time as it has there, whatever
+ * the two clocks say. `since` stays, because it identifies the order.
+ * @param rest The result of term_rest() on the other node.
+ */
+int64_t term_adopt(int64_t since, int64_t until, int64_t rest);
+
 #endif

@@ -342,6 +342,21 @@ static void give(struct backend_call *call, const char *address, const struct or
     orders_give(steering->hosts.orders, address, order, stored, giving);
 }
 
+/*
+ * Date a host's new drain after the order that it replaces on a real server. That order may come
+ * from a member whose clock is ahead. Always return false, so that each_real() continues.
+ */
+static bool date_after(void *arg, const struct steering_key *key)
+{
+    struct host_giving *giving = arg;
+    struct steering_server now;
+    steering_read(giving->steering->agent, key, &now);
+    const int64_t since = clock_restated(now.order.since);
+    if (!keeps_away(&now.order) && since > giving->order.since)
+        giving->order.since = since;
+    return false;
+}
+
 void hosts_drain(struct backend *backend, struct backend_call *call)
 {
     const char *address = leaf_value(call->request, "address");
@@ -356,6 +371,9 @@ void hosts_drain(struct backend *backend, struct backend_call *call)
         call_done(call, outcome);
         return;
     }
+    struct host_giving dated = {call, backend->agent->steering, order};
+    each_real(backend->agent, call->running, address, date_after, &dated);
+    order.since = dated.order.since;
     if (timeout)
         order.until = order.since + (int64_t)timeout * SECOND;
     order.marks = steering_waits_for_ties(call->request) ? HOST_TIES : 0;

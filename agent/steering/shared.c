@@ -5,6 +5,9 @@
  *     {"slots": [...], "serial": N}   changed orders; without a serial, all that the sender has
  *     {"stored": N, "for": MEMBER}    the orders of message N are in force, and stored if possible
  *     {"progress": {...}}             the sender's unfinished drains (progress.c)
+ *
+ * The members' clocks may differ. So a slot with a duration also has "rest", the nanoseconds that
+ * are left. Version 0.3.0 neither sends nor reads that field.
  */
 #include "agent/steering/shared.h"
 
@@ -14,6 +17,7 @@
 #include "agent/core/origin.h"
 #include "agent/core/state.h"
 #include "agent/group/group.h"
+#include "agent/orders/term.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
 #include "base/clock.h"
@@ -71,9 +75,38 @@ struct shared_orders {
     uv_timer_t *answer, *prune;
 };
 
+static int64_t time_in(const json_t *slot, const char *key)
+{
+    return json_integer_value(json_object_get(slot, key));
+}
+
+/* Add the time that is left to each slot that this node sends. */
+static void add_rests(json_t *slots)
+{
+    for (size_t i = 0; i < json_array_size(slots); i++) {
+        json_t *slot = json_array_get(slots, i);
+        const int64_t since = time_in(slot, "since"), until = time_in(slot, "until");
+        if (term_is_duration(since, until))
+            json_object_set_new(slot, "rest", json_integer(term_rest(since, until)));
+    }
+}
+
+/* Restate the end of each received slot by this node's clock. */
+static void adopt_rests(json_t *slots)
+{
+    for (size_t i = 0; i < json_array_size(slots); i++) {
+        const json_t *slot = json_array_get(slots, i);
+        if (json_object_get(slot, "rest"))
+            json_integer_set(
+                json_object_get(slot, "until"),
+                term_adopt(time_in(slot, "since"), time_in(slot, "until"), time_in(slot, "rest")));
+    }
+}
+
 /* Send a message to the group. Takes ownership of the message. */
 static bool send_json(struct shared_orders *shared, json_t *message)
 {
+    add_rests(json_object_get(message, "slots"));
     return group_send_json(shared->steering->agent->group, RING_ORDERS, message);
 }
 
@@ -414,6 +447,7 @@ static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, 
 static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)
 {
     const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
+    adopt_rests(json_object_get(message, "slots"));
     const bool whole = order_book_merge(&shared->book, json_object_get(message, "slots"));
     struct receipt *receipt = serial && whole ? xmalloc(sizeof(*receipt)) : NULL;
     if (!whole)

@@ -65,7 +65,7 @@ def test_group_order_for_a_host_holds_on_all(pair):
 
 def conditions_of_orders(member):
     with member.session() as session:
-        return list(Verdict(session).kinds("ordered"))
+        return Verdict(session).kinds("ordered")
 
 
 @pytest.mark.parametrize("name", ["web", "own"])

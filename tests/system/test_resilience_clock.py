@@ -8,7 +8,7 @@ import pytest
 
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from netconf import stays, wait_for
-from test_group_orders import ONE, TWO, WEB
+from test_group_orders import ONE, TWO, WEB, agree, give
 from test_steering import act, order_of
 
 pytestmark = pytest.mark.once  # a sanitizer's library must be the first one
@@ -89,8 +89,17 @@ def test_resilience_a_time_of_day_follows_the_clock(stepped):
 
 
 def test_resilience_an_invitation_keeps_its_lifetime(group_factory):
-    alpha, bravo = group_factory(2, joined=False)
+    pair = alpha, bravo = group_factory(2, joined=False, configuration=WEB)
     step = own_clock(alpha)
     token = alpha.invite()
     step(YEAR)
     bravo.do("group", "join", token)
+    # Orders keep their span, although bravo is a year late.
+    give(alpha, ONE, "force-up")
+    agree(pair, {ONE: "force-up"})
+    bravo.do("drain", "--host", ONE, "--timeout", "1800")
+    give(bravo, TWO, "force-down", "duration", "1800")
+    agree(pair, {ONE: "drain", TWO: "force-down"})
+    with alpha.session() as session:
+        ends = session.get("virtual-servers/virtual-server/real-server/order/until")
+    assert list(map(seconds_of, ends)) == pytest.approx([time.time() + YEAR + 1800] * 2, abs=120)
