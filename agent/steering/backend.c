@@ -130,6 +130,26 @@ static void judge_reals(struct agent *agent, const char *name, struct judgement 
     }
 }
 
+static bool has_drain_of_host(const struct steering_table *table, const char *address)
+{
+    const struct steering_record *record = NULL;
+    while ((record = hash_table_next(&table->records, record)))
+        if (record->order && record->order->host && !strcmp(record->address, address))
+            return true;
+    return false;
+}
+
+static void judge_hosts(struct steering *steering, struct judgement *judgement)
+{
+    uv_mutex_lock(&steering->lock);
+    for (size_t i = 0; i < steering->hosts.count; i++) {
+        const struct host *host = &steering->hosts.hosts[i];
+        if (!has_drain_of_host(&steering->table, host->address))
+            steering_judge_host(host->address, &host->order, judgement);
+    }
+    uv_mutex_unlock(&steering->lock);
+}
+
 static void judge_orders(struct backend *backend, const struct snapshot *running,
                          struct judgement *judgement)
 {
@@ -145,6 +165,8 @@ static void judge_orders(struct backend *backend, const struct snapshot *running
     for (size_t i = 0; i < count; i++)
         judge_reals(agent, names[i], judgement);
     steering_names_free(names, count);
+    if (agent->steering)
+        judge_hosts(agent->steering, judgement);
 }
 
 static const char *const claims[] = {"/noria-operations:host-orders", NULL};

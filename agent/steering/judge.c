@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED };
+enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED, HOST_DRAIN };
 
 static const struct condition_kind kinds[] = {
     [STANDS_BY] = {"stand-by", "stands by", .nature = CONDITION_ORDERED, .readiness = READINESS_NOT,
@@ -13,6 +13,7 @@ static const struct condition_kind kinds[] = {
     [DRAINING] = {"real-server-draining", "drain", .nature = CONDITION_ORDERED},
     [DRAINED] = {"real-server-drained", "drained", .nature = CONDITION_ORDERED},
     [WEIGHTED] = {"override-weight", "override-weight", .nature = CONDITION_ORDERED},
+    [HOST_DRAIN] = {"host-drain", "drain", .nature = CONDITION_ORDERED},
 };
 
 const struct condition_table steering_conditions = CONDITION_TABLE(kinds);
@@ -48,4 +49,16 @@ void steering_judge_real(const struct steering_key *key, const struct steering_o
                   order->host ? " with its host" : "",
                   order->configured || !*order->owner ? "the configuration" : order->owner,
                   *order->reason ? ": " : "", order->reason);
+}
+
+void steering_judge_host(const char *address, const struct order *order,
+                         struct judgement *judgement)
+{
+    char resource[256];
+    snprintf(resource, sizeof(resource), "/noria-operations:host-orders/host[address='%s']",
+             address);
+    judgement_add(judgement, HOST_DRAIN, resource,
+                  "Drain ordered by %s%s%s. New real servers with this address get no clients "
+                  "until 'noria resume --host %s'.",
+                  order->owner, *order->reason ? ": " : "", order->reason, address);
 }

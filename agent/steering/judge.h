@@ -27,4 +27,8 @@ void steering_judge_stand_by(const struct lyd_node *server, const struct order *
 void steering_judge_real(const struct steering_key *key, const struct steering_order *order,
                          struct judgement *judgement);
 
+/** Add to `judgement` the status condition for a host's drain that no real server shows. */
+void steering_judge_host(const char *address, const struct order *order,
+                         struct judgement *judgement);
+
 #endif

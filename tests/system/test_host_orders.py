@@ -4,9 +4,11 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from cli import noria
 from netconf import RpcError, real, server, servers, wait_for
 from test_notifications import Subscriber
 from test_steering import OPERATIONS, act, order_of, sum_of
+from verdict import Verdict
 
 HOST, OTHER = "10.0.0.1", "10.0.0.2"
 
@@ -62,6 +64,17 @@ def test_a_host_that_drains_gets_no_clients_by_later_configuration(session):
     assert sum_of(session, OTHER, 81, "new") == -1
     resume(session)
     assert sum_of(session, HOST, 81, "new") == -1
+
+
+def test_a_drain_that_outlives_its_real_servers_is_shown(daemon, session):
+    drain(session)
+    assert "host-drain" not in Verdict(session).kinds()
+    session.set(servers("".join(server(name, real(HOST, port, operation="delete"))
+                                for name, port in (("web", 80), ("mail", 25)))))
+    assert "host-drain" in Verdict(session).kinds("ordered")
+    assert HOST in noria(daemon).out
+    resume(session)
+    assert not Verdict(session).kinds("ordered")
 
 
 def test_an_order_for_a_host_outlives_a_crash(daemon):
