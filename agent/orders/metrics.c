@@ -35,10 +35,11 @@ static void add_rows(struct metric_table *table, struct orders *orders)
     for (const struct order_target *target = hash_table_next(&orders->targets, NULL); target;
          target = hash_table_next(&orders->targets, target)) {
         const struct order *order = target->order;
-        double *row = order
-                          ? metric_table_add(table, (const char *[]){type->object, target->name,
-                                                                     type->kinds[order->kind].name})
-                          : NULL;
+        if (!order)
+            continue;
+        AUTO_FREE char *name = type->label ? type->label(target->name) : xstrdup(target->name);
+        double *row = metric_table_add(
+            table, (const char *[]){type->object, name, type->kinds[order->kind].name});
         if (row)
             row[0] = metric_age(now, order->since);
     }

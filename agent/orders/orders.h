@@ -65,6 +65,11 @@ struct orders_type {
     const char *file; /**< Name of the file in the state folder. */
     /** The kind of the targets, as in "real-server", for the metrics. NULL leaves them out. */
     const char *object;
+    /**
+     * Return a target's name for the metrics, to be freed. NULL if the targets are such names. Any
+     * thread.
+     */
+    char *(*label)(const char *target);
     struct log_area *area; /**< The engine's log area. */
     /**
      * The kinds of order. The first is ORDER_NONE, and an element without a name ends the array.

@@ -129,6 +129,17 @@ static void configured(void *arg, const char *target, struct order *general)
     *general = steering_general_order(&order);
 }
 
+/* Name a real server as the alarms do. */
+static char *label(const char *target)
+{
+    struct steering_names names;
+    struct steering_key key;
+    if (!steering_key_of_target(target, &names, &key))
+        return xstrdup(target);
+    return xformat(strchr(key.address, ':') ? "%s [%s]:%u" : "%s %s:%u", key.virtual_server,
+                   key.address, (unsigned)key.port);
+}
+
 static const struct order_kind kinds[] = {
     [STEERING_ORDER_NONE] = {.name = "none"},
     [STEERING_ORDER_UP] = {.name = "force-up"},
@@ -142,6 +153,7 @@ static const struct order_kind kinds[] = {
 static const struct orders_type type = {
     .file = "orders",
     .object = "real-server",
+    .label = label,
     .area = AREA_STEERING,
     .kinds = kinds,
     .hold = hold,

@@ -7,6 +7,7 @@ import pytest
 from cli import noria
 from netconf import RpcError, real, server, servers, wait_for
 from test_notifications import Subscriber
+from test_status_events import AGES
 from test_steering import OPERATIONS, act, order_of, sum_of
 from verdict import Verdict
 
@@ -53,6 +54,7 @@ def test_a_host_drains_in_all_virtual_servers_and_is_given_back(session):
     assert (state["reason"], state["owner"], state["real-servers"], state["drained"]) == (
         "new disk", "root", "2", "false")
     assert order_of(session, HOST)["reason"] == "new disk"
+    assert rf"real-server web\ {HOST}:80 drain" in session.data("get", AGES)
     resume(session)
     assert weights(session) == [-1, -1] and not hosts(session)
 
