@@ -247,13 +247,14 @@ class Draining:
 
 
 def test_a_drain_asks_only_the_members_that_the_agent_does_not_answer_for():
-    def wait(*members):
-        orders.wait_until_drained(list(members), orders.Target(None, "10.0.0.1", None), 0)
+    def wait(*members, placed=()):
+        orders.wait_until_drained(list(members), orders.Target(None, "10.0.0.1", None), 0, placed)
         return [member.looks for member in members]
 
     done, left = "<drained>true</drained>", "<connections-left>3</connections-left>"
     busy, deaf = "<draining-member>a</draining-member>", "<unheard-member>b</unheard-member>"
     assert wait(Draining("a", done), Draining("b", left)) == [1, 0]
+    assert wait(Draining("a", done), Draining("b", done), placed={"b"}) == [1, 1]
     assert wait(Draining("a", deaf), Draining("b", done), Draining("c", left)) == [1, 1, 0]
     assert wait(Draining("b", done, "2026-12-29"), Draining("a", deaf)) == [1, 1]
     assert wait(Draining("a", done + deaf), Draining("b", None)) == [1, 0]
