@@ -60,7 +60,7 @@ groups:
   - name: noria-services
     rules:
       - alert: NoriaServiceLost
-        expr: noria_virtual_server_quorum_met == 0
+        expr: noria_virtual_server_quorum_met == 0 unless on (job, instance) noria_verdict_status < 2
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -70,13 +70,14 @@ groups:
         expr: >-
           sum by (instance, address) (
             (noria_real_server_up unless noria_real_server_taken_out) == bool 0) > 0
+          unless on (instance) noria_verdict_status == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.address }} is down for {{ $value }} virtual servers"
           description: "One alert for each host: see whether it runs and is reached from {{ $labels.instance }}."
       - alert: NoriaDirectorDown
-        expr: noria_director_up == 0
+        expr: noria_director_up == 0 unless on (job, instance) noria_verdict_status == 0
         for: 1m
         labels: {severity: critical}
         annotations:

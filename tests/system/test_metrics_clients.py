@@ -172,6 +172,14 @@ def test_only_a_member_in_maintenance_may_be_silent(tmp_path, duty, fires):
              {'count(ALERTS{alertstate="firing"})': fires})
 
 
+@pytest.mark.parametrize("status, lost, down", [(0, None, None), (1, None, 1), (2, 1, 1)])
+def test_the_rules_for_services_follow_the_status(tmp_path, status, lost, down):
+    evaluate(tmp_path, {"noria_verdict_status": status, "noria_virtual_server_quorum_met": 0,
+                        "noria_real_server_up": 0},
+             {'count(ALERTS{alertname="NoriaServiceLost"})': lost,
+              'count(ALERTS{alertname="NoriaRealServersDown"})': down})
+
+
 @pytest.mark.parametrize("values, alert", [("1 1 1 2 1 1 1 2 1", "Warning"),
                                            ("2 stale 2 stale 2 stale 2 stale 2", "Critical")])
 def test_a_status_that_flickers_is_an_alert(tmp_path, values, alert):
