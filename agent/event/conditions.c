@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/core/agent.h"
 #include "agent/event/agent_conditions.h"
@@ -28,6 +29,8 @@ struct conditions {
     int64_t next;            /* when the timer is to run, or NEVER */
     struct left_alarm *left; /* the alarms that were active at the start, sorted by resource */
     size_t left_count;
+    cover_finder *finder; /* may be NULL */
+    void *finder_arg;
 };
 
 /* Hashing and comparing the keys (struct scope) under which conditions are published. */
@@ -92,8 +95,13 @@ static int64_t raise_due(struct agent *agent, const struct published *published,
         if (!condition->kind->alarm || condition->held || due < since ||
             published_find(published, condition) != condition)
             continue;
-        if (due <= now || alarm_is_active(agent, &id, NULL))
-            alarm_raise(agent, &id, condition->severity, &condition->impact, condition->text);
+        const enum cover cover = published->covers[i];
+        const enum alarm_severity most = cover == COVER_NONE ? ALARM_CRITICAL : ALARM_MAJOR;
+        if (cover == COVER_NOTE)
+            alarm_clear(agent, &id, "This member is in maintenance, and another one serves.");
+        else if (due <= now || alarm_is_active(agent, &id, NULL))
+            alarm_raise(agent, &id, MIN(condition->severity, most), &condition->impact,
+                        condition->text);
         else
             next = earlier(next, due);
     }
@@ -215,6 +223,68 @@ static void on_wake(uv_async_t *wake)
     set_timer(wake->data);
 }
 
+/* Have the timer run no later than `next`. Any thread that holds the lock. */
+static void wake_at(struct conditions *conditions, int64_t next)
+{
+    if (next < conditions->next) {
+        conditions->next = next;
+        uv_async_send(&conditions->wake);
+    }
+}
+
+/* Covers. */
+
+static enum cover find_cover(const struct conditions *conditions, const struct condition *condition)
+{
+    return conditions->finder ? conditions->finder(conditions->finder_arg, condition) : COVER_NONE;
+}
+
+/* Return whether a cover has changed. */
+static bool update_covers(const struct conditions *conditions, struct published *published)
+{
+    bool changed = false;
+    for (size_t i = 0; i < published->judgement.count; i++) {
+        const enum cover cover = find_cover(conditions, &published->judgement.conditions[i]);
+        changed |= atomic_exchange(&published->covers[i], cover) != cover;
+    }
+    return changed;
+}
+
+void conditions_set_cover_finder(struct agent *agent, cover_finder *finder, void *arg)
+{
+    struct conditions *conditions = agent->conditions;
+    if (!conditions)
+        return;
+    uv_mutex_lock(&conditions->lock);
+    conditions->finder = finder;
+    conditions->finder_arg = arg;
+    uv_mutex_unlock(&conditions->lock);
+}
+
+enum cover conditions_find_cover(struct agent *agent, const struct condition *condition)
+{
+    struct conditions *conditions = agent ? agent->conditions : NULL;
+    if (!conditions)
+        return COVER_NONE;
+    uv_mutex_lock(&conditions->lock);
+    const enum cover cover = find_cover(conditions, condition);
+    uv_mutex_unlock(&conditions->lock);
+    return cover;
+}
+
+void conditions_review_covers(struct agent *agent)
+{
+    struct conditions *conditions = agent->conditions;
+    if (!conditions)
+        return;
+    uv_mutex_lock(&conditions->lock);
+    for (struct published *published = NULL;
+         (published = hash_table_next(&conditions->published, published));)
+        if (update_covers(conditions, published))
+            wake_at(conditions, raise_due(agent, published, INT64_MIN, milliseconds_now()));
+    uv_mutex_unlock(&conditions->lock);
+}
+
 /* Publishing. */
 
 static void drop(struct conditions *conditions, struct published *published)
@@ -241,10 +311,7 @@ static void update_alarms(struct conditions *conditions, const struct published 
         alarm_clear(agent, &stale, agent_kind(AGENT_STATE_STALE)->over);
     else if (!ages && !before)
         alarm_clear_unconfirmed(agent, &stale, agent_kind(AGENT_STATE_STALE)->over);
-    if (next < conditions->next) {
-        conditions->next = next;
-        uv_async_send(&conditions->wake);
-    }
+    wake_at(conditions, next);
 }
 
 static void publish(struct agent *agent, const struct scope *scope, struct judgement *judgement,
@@ -260,6 +327,7 @@ static void publish(struct agent *agent, const struct scope *scope, struct judge
     const int64_t now = milliseconds_now();
     struct published *before = hash_table_find(&conditions->published, hash, has_scope, scope);
     struct published *after = published_new(scope, judgement, before, now);
+    update_covers(conditions, after);
     update_alarms(conditions, before, after, over, now);
     if (before)
         drop(conditions, before);

@@ -17,7 +17,7 @@
  * WEIGHT_ALARM plus its severity. The order puts the likely root cause first: an alarm before a
  * warning without an alarm, and a fault before an unknown state.
  */
-enum { WEIGHT_ORDERED, WEIGHT_PENDING, WEIGHT_UNKNOWN, WEIGHT_FAULT, WEIGHT_ALARM };
+enum { WEIGHT_ORDERED, WEIGHT_NOTE, WEIGHT_PENDING, WEIGHT_UNKNOWN, WEIGHT_FAULT, WEIGHT_ALARM };
 
 /* A hash table element that maps an active alarm's identity to its finding. */
 struct alarm_finding {
@@ -129,7 +129,8 @@ static void add_alarms(struct collector *collector, struct alarm_finding *index)
  * If a condition has an active alarm, merge the condition into the status item that already exists
  * for the alarm, and return true.
  */
-static bool join_alarm(struct collector *collector, const struct condition *condition)
+static bool join_alarm(struct collector *collector, const struct condition *condition,
+                       bool critical)
 {
     const struct condition_kind *kind = condition->kind;
     const struct alarm_id id = {condition->resource, kind->name, condition->qualifier};
@@ -142,7 +143,7 @@ static bool join_alarm(struct collector *collector, const struct condition *cond
     struct finding *finding = &collector->findings->list[found->finding];
     finding->state = kind->state;
     finding->nature = kind->nature == CONDITION_UNKNOWN ? CONDITION_UNKNOWN : CONDITION_FAULT;
-    if (condition->outage) {
+    if (critical) {
         finding->status = NODE_CRITICAL;
         finding->weight = WEIGHT_ALARM + ALARM_CRITICAL;
     }
@@ -154,25 +155,27 @@ static bool join_alarm(struct collector *collector, const struct condition *cond
  * @param waits True if the condition's delay has not expired yet.
  */
 static void add_condition(struct collector *collector, const struct condition *condition,
-                          bool waits)
+                          bool waits, enum cover cover)
 {
     static const unsigned weights[] = {[CONDITION_FAULT] = WEIGHT_FAULT,
                                        [CONDITION_UNKNOWN] = WEIGHT_UNKNOWN,
                                        [CONDITION_ORDERED] = WEIGHT_ORDERED,
                                        [CONDITION_PENDING] = WEIGHT_PENDING};
     const struct condition_kind *kind = condition->kind;
-    if (join_alarm(collector, condition) || (waits && kind->wait == WAIT_HIDDEN))
+    const bool critical = cover == COVER_NONE && condition_is_critical(condition);
+    const bool pending = waits && kind->wait == WAIT_PENDING;
+    if (join_alarm(collector, condition, critical) || (waits && kind->wait == WAIT_HIDDEN))
         return;
-    struct finding finding = {.nature = waits && kind->wait == WAIT_PENDING ? CONDITION_PENDING
-                                                                            : kind->nature,
+    struct finding finding = {.nature = pending ? CONDITION_PENDING : kind->nature,
                               .resource = condition->resource,
                               .text = condition->text,
                               .kind = kind->name,
                               .state = kind->state};
     finding.weight = weights[finding.nature];
-    if (finding.nature == CONDITION_FAULT || finding.nature == CONDITION_UNKNOWN)
-        finding.status = condition->outage || condition->severity == ALARM_CRITICAL ? NODE_CRITICAL
-                                                                                    : NODE_WARNING;
+    if (finding.nature == CONDITION_FAULT && cover == COVER_NOTE)
+        finding.weight = WEIGHT_NOTE;
+    else if (finding.nature == CONDITION_FAULT || finding.nature == CONDITION_UNKNOWN)
+        finding.status = critical ? NODE_CRITICAL : NODE_WARNING;
     if (finding.status == NODE_CRITICAL)
         finding.weight = WEIGHT_ALARM + ALARM_CRITICAL;
     add(collector->findings, finding, condition->qualifier);
@@ -192,16 +195,19 @@ static void add_published(struct collector *collector, const struct published *p
     for (size_t i = 0; i < judgement->count; i++) {
         const struct condition *condition = &judgement->conditions[i];
         if (published_find(published, condition) == condition)
-            add_condition(collector, condition,
-                          collector->findings->now < condition_due(condition));
+            add_condition(collector, condition, collector->findings->now < condition_due(condition),
+                          published->covers[i]);
     }
 }
 
 static void add_judgement(struct collector *collector, const struct judgement *judgement)
 {
     collector->findings->unchecked += judgement->unchecked;
-    for (size_t i = 0; i < judgement->count; i++)
-        add_condition(collector, &judgement->conditions[i], false);
+    for (size_t i = 0; i < judgement->count; i++) {
+        const struct condition *condition = &judgement->conditions[i];
+        add_condition(collector, condition, false,
+                      conditions_find_cover(collector->findings->agent, condition));
+    }
 }
 
 /* Collecting and sorting all findings. */

@@ -95,6 +95,7 @@ struct published *published_new(const struct scope *scope, struct judgement *jud
     published->judgement = *judgement;
     *judgement = (struct judgement){.table = judgement->table, .topic = judgement->topic};
     take_over(&published->judgement, previous, now);
+    published->covers = xcalloc(published->judgement.count, sizeof(*published->covers));
     sort_conditions(published);
     keep_objects(published);
     return published;
@@ -107,6 +108,7 @@ void published_unref(struct published *published)
     for (size_t i = 0; i < published->object_count; i++)
         free(published->objects[i]);
     free(published->objects);
+    free(published->covers);
     free(published->sorted);
     judgement_free(&published->judgement);
     free((char *)published->scope.path);

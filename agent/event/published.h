@@ -2,15 +2,15 @@
  * The published form of a judgement (a list of conditions, see judgement.h). The alarms and the
  * node's status are derived from it.
  *
- * It is immutable and reference-counted, so that a reader never blocks the code that publishes. Any
- * thread.
+ * It is reference-counted, and immutable except for its covers. So a reader never blocks the code
+ * that publishes. Any thread.
  */
 #ifndef NORIA_EVENT_PUBLISHED_H
 #define NORIA_EVENT_PUBLISHED_H
 
 #include <stdatomic.h>
 
-#include "agent/event/judgement.h"
+#include "agent/event/cover.h"
 #include "base/hash_table.h"
 
 struct agent;
@@ -40,6 +40,8 @@ struct published {
      * list. The field `judgement.objects` is empty; see `objects` below.
      */
     struct judgement judgement;
+    /** The enum cover of each of judgement.conditions, which conditions.c keeps current. Owned. */
+    atomic_uint *covers;
     /** The conditions, sorted by kind, resource and qualifier, without duplicates. Owned. */
     const struct condition **sorted;
     size_t sorted_count;

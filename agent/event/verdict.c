@@ -130,7 +130,7 @@ static struct summary write_summary(const struct findings *findings)
     const struct finding *outage = find_outage(findings);
     const struct finding *first = outage ? outage : find_first(findings);
     struct summary summary = {""};
-    if (first && first->nature != CONDITION_ORDERED) {
+    if (first && (first->status != NODE_WELL || first->nature == CONDITION_PENDING)) {
         add_words(&summary, "%s: ", headline_of(first, outage));
         add_named(&summary, first, first->nature == CONDITION_PENDING ? first->state : first->kind);
     } else {
@@ -138,8 +138,12 @@ static struct summary write_summary(const struct findings *findings)
         if (findings->unchecked)
             add_words(&summary, " as far as is known: %zu real %s unchecked", findings->unchecked,
                       findings->unchecked == 1 ? "server is" : "servers are");
-        if (first)
+        if (first && first->nature == CONDITION_FAULT) {
+            add_words(&summary, "; a fault in maintenance: ");
+            add_named(&summary, first, first->kind);
+        } else if (first) {
             add_orders(&summary, findings);
+        }
     }
     yang_string_mend(summary.line);
     return summary;

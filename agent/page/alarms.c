@@ -1,6 +1,6 @@
 /*
  * Writes three sections of the status page: alarms, faults that have no alarm ("Findings"), and
- * operator overrides and changes in progress ("Ordered or pending").
+ * operator overrides, changes in progress and faults in a maintenance ("Notes").
  */
 #include <stdlib.h>
 #include <string.h>
@@ -116,8 +116,8 @@ static void put_conditions(struct page_writer *page, bool notes)
         if (condition->alarm || (condition->tone == TONE_NOTED) != notes || count++ >= ALARMS_MOST)
             continue;
         if (count == 1) {
-            page_begin_section(page, notes ? "notes" : "findings",
-                               notes ? "Ordered or pending" : "Findings", NULL);
+            page_begin_section(page, notes ? "notes" : "findings", notes ? "Notes" : "Findings",
+                               NULL);
             text_add_string(&page->body, "<ul>");
         }
         html_put(&page->body,

@@ -114,7 +114,7 @@ static struct object *add_object(struct assessment *assessment, const char *reso
 
 static bool is_outage(const struct condition *condition, bool waits)
 {
-    return !waits && (condition->outage || condition->severity == ALARM_CRITICAL) &&
+    return !waits && condition_is_critical(condition) &&
            !resource_is_within(condition->resource, READINESS_TOP);
 }
 
@@ -237,11 +237,7 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
 
 /* Virtual servers. */
 
-/*
- * Return SERVICE_ROUTE if the virtual server announces a route, and otherwise SERVICE_ADDRESS if it
- * binds an address. Return SERVICE_KINDS if it does neither.
- */
-static enum service_kind kind_of_server(const struct lyd_node *server)
+enum service_kind assess_kind_of_server(const struct lyd_node *server)
 {
     if (child_node(server, "announce"))
         return SERVICE_ROUTE;
@@ -272,12 +268,7 @@ static bool is_in_range(const char *address, const char *first, const char *last
            memcmp(&low, &own, sizeof(own)) <= 0 && memcmp(&own, &high, sizeof(own)) <= 0;
 }
 
-/*
- * Whether `target` listens on one of a VRRP instance's addresses. A target with a firewall mark
- * always counts, because the mark may match any address.
- * @param target A virtual server, or an entry of its list "member".
- */
-static bool is_reached_by(const struct lyd_node *target, const struct lyd_node *instance)
+bool assess_is_reached_by(const struct lyd_node *target, const struct lyd_node *instance)
 {
     const char *first = leaf_value(target, "address"), *last = leaf_value(target, "last-address");
     if (!first)
@@ -297,9 +288,9 @@ static bool follows(const struct lyd_node *server, const struct lyd_node *instan
     if (strcmp(leaf_value_or(server, "director", "main"), "main") != 0)
         return false;
     CHILDREN(server, "member", member)
-        if (is_reached_by(member, instance))
+        if (assess_is_reached_by(member, instance))
             return true;
-    return is_reached_by(server, instance);
+    return assess_is_reached_by(server, instance);
 }
 
 /* Record the virtual server `name` as the only faulty object in `obstacles`. */
@@ -354,7 +345,7 @@ static void assess_gateways(struct assessment *assessment, const struct lyd_node
 
 static void assess_server(struct assessment *assessment, const struct lyd_node *server)
 {
-    const enum service_kind kind = kind_of_server(server);
+    const enum service_kind kind = assess_kind_of_server(server);
     if (kind != SERVICE_KINDS) {
         add_service(assessment, kind, SERVERS, leaf_value(server, "name"),
                     find_server_obstacles(assessment, server, kind));
@@ -461,7 +452,7 @@ bool assess_has_services(const struct schema *schema, const struct snapshot *run
         lookup_list(schema, running, RESOURCES).count)
         return true;
     EACH_ENTRY(schema, running, SERVERS, entry)
-        if (kind_of_server(entry->node) != SERVICE_KINDS)
+        if (assess_kind_of_server(entry->node) != SERVICE_KINDS)
             return true;
     return false;
 }

@@ -25,4 +25,17 @@ bool assess_has_services(const struct schema *schema, const struct snapshot *run
 json_t *assess_services(const struct schema *schema, const struct snapshot *running,
                         const struct findings *findings, bool *settling);
 
+/**
+ * Return SERVICE_ROUTE if the virtual server announces a route, and otherwise SERVICE_ADDRESS if it
+ * binds an address. Return SERVICE_KINDS if it does neither.
+ */
+enum service_kind assess_kind_of_server(const struct lyd_node *server);
+
+/**
+ * Whether `target` listens on one of a VRRP instance's addresses. A target with a firewall mark
+ * always counts, because the mark may match any address.
+ * @param target A virtual server, or an entry of its list "member".
+ */
+bool assess_is_reached_by(const struct lyd_node *target, const struct lyd_node *instance);
+
 #endif

@@ -61,6 +61,7 @@ struct services_assessor {
 /** The whole state of agent/readiness. */
 struct services {
     struct agent *agent;
+    int64_t started; /**< When the agent started, by milliseconds_now(). Any thread. */
     /** Guards `reports` and all JSON values here, for readers on other threads. */
     uv_mutex_t lock;
     json_t *own; /**< This node's readiness report. Holds one reference. */

@@ -2,8 +2,31 @@
 
 #include <stdlib.h>
 
+#include "agent/readiness/cover.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
+#include "base/milliseconds.h"
+
+/* How long an agent that starts in maintenance waits for the other members' reports. */
+#define MEETING_MS 15000
+
+static enum cover find_cover(void *arg, const struct condition *condition)
+{
+    struct services *services = arg;
+    const bool maintenance = atomic_load(&services->maintenance);
+    /* Thousands of real servers may be down, so take no locks for what cannot be lowered. */
+    if (!maintenance && !condition_is_critical(condition))
+        return COVER_NONE;
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(services->agent);
+    const struct cover_facts facts = {services->agent->schema, running, &services->reports,
+                                      maintenance &&
+                                          milliseconds_now() - services->started < MEETING_MS};
+    uv_mutex_lock(&services->lock);
+    const enum cover cover =
+        services->reports.count > 1 || facts.meeting ? cover_find(&facts, condition) : COVER_NONE;
+    uv_mutex_unlock(&services->lock);
+    return cover;
+}
 
 static void on_commit(void *arg, const struct change_set *changes)
 {
@@ -36,6 +59,8 @@ void readiness_start(struct agent *agent)
     services->renames = (struct rename_follower){.told = services_renamed, .arg = services};
     renames_follow(agent->transactions, &services->renames);
     services_duty_open(services);
+    services->started = milliseconds_now();
+    conditions_set_cover_finder(agent, find_cover, services);
 }
 
 void services_release(struct services *services)
@@ -62,6 +87,7 @@ void readiness_stop(struct agent *agent)
     struct services *services = agent->services;
     if (!services)
         return;
+    conditions_set_cover_finder(agent, NULL, NULL);
     orders_close(services->orders);
     transactions_unfollow(agent->transactions, &services->commits);
     renames_unfollow(agent->transactions, &services->renames);

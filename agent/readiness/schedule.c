@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "agent/event/conditions.h"
+#include "agent/event/cover.h"
 #include "agent/readiness/assess.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
@@ -85,6 +86,7 @@ static void on_news(uv_timer_t *timer)
     }
     if (services->unsent)
         services_send(services);
+    conditions_review_covers(services->agent);
     readiness_judge(&services->reports, &judgement);
     conditions_publish(services->agent, READINESS_TOP, &judgement);
     const int64_t pause = (processor_ms() - began) * BUSY_SHARE;
@@ -157,6 +159,8 @@ static void on_assessed(uv_work_t *work, int status)
     }
     if (assessor->differs || answers || services->unsent)
         services_changed(services);
+    else if (!assessor->stopped) /* covers also depend on the configuration and the time */
+        conditions_review_covers(services->agent);
     services_schedule(services);
     services_release(services);
 }

@@ -8,7 +8,9 @@
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
+#include "agent/event/cover.h"
 #include "backends/health/io/area.h"
+#include "backends/health/judge.h"
 #include "backends/health/watch.h"
 
 void notice_failure(const struct health_check *check, const struct probe_result *result)
@@ -31,6 +33,16 @@ static bool is_muted(const struct health_server *server)
     node = child_with_keys(child_node(node, "real-server"),
                            (const char *[]){server->address, port, NULL});
     return leaf_is(node, "health/mail", "false");
+}
+
+/* Whether this member is in maintenance, and another member serves the virtual server. */
+static bool is_covered(const struct health_service *service)
+{
+    char resource[HEALTH_RESOURCE_SIZE];
+    health_resource(&(struct health_observation){.virtual_server = service->name}, resource);
+    const struct condition down = {.kind = &health_conditions.kinds[HEALTH_KIND_DOWN],
+                                   .resource = resource};
+    return conditions_find_cover(service->engine->backend->agent, &down) == COVER_NOTE;
 }
 
 void emit_server_event(const struct health_server *server, const struct health_occasion *occasion)
@@ -64,7 +76,8 @@ void emit_server_event(const struct health_server *server, const struct health_o
         notice_add_number(notice, "latency", result->latency / 1000);
     if (is_muted(server))
         notice_add_flag(notice, "mail", false);
-    event_emit_planned(service->engine->backend->agent, notice, occasion->planned);
+    event_emit_planned(service->engine->backend->agent, notice,
+                       occasion->planned || is_covered(service));
 }
 
 void emit_quorum_event(struct health_service *service, const struct health_quorum *quorum)
@@ -82,7 +95,7 @@ void emit_quorum_event(struct health_service *service, const struct health_quoru
     notice_add(notice, "state", quorum->lost ? "lost" : "met");
     notice_add_number(notice, "weight-up", quorum->weight_up);
     notice_add_number(notice, "quorum", service->quorum);
-    event_emit(service->engine->backend->agent, notice);
+    event_emit_planned(service->engine->backend->agent, notice, is_covered(service));
 }
 
 void notice_flapping(const struct health_server *server, bool flapping)

@@ -121,19 +121,31 @@ static bool is_chosen(const struct view_condition *condition, const struct look_
     return false;
 }
 
+/* In a maintenance, a note may be a fault. */
+static const char *title_of_notes(const struct view_status *node_status)
+{
+    for (size_t i = 0; i < node_status->count; i++) {
+        const struct view_condition *condition = &node_status->conditions[i];
+        if (condition->tone == TONE_NOTED && !strcmp(condition->nature, "fault"))
+            return "NOTE";
+    }
+    return "NO FAULT";
+}
+
 /*
- * Print a table of the selected conditions. If `notes` is true, print the notices that are not
- * faults. Otherwise print the faults, which the status calls "reasons".
+ * Print a table of the selected conditions. If `notes` is true, print those that leave the status
+ * well. Otherwise print the others, which the status calls "reasons".
  * @param more How many further conditions the agent has left out of its list.
  */
 static void show_list(const struct view_status *node_status, const struct look_choice *choice,
                       bool notes, size_t more)
 {
-    const struct column columns[] = {{notes ? "NO FAULT" : "STATUS", false, SHRINK_NOT},
-                                     {"WHAT", false, SHRINK_CUT},
-                                     {notes ? "STATE" : "FINDING", false, SHRINK_NOT},
-                                     {"WHY", false, SHRINK_WRAP},
-                                     {NULL, false, SHRINK_NOT}};
+    const struct column columns[] = {
+        {notes ? title_of_notes(node_status) : "STATUS", false, SHRINK_NOT},
+        {"WHAT", false, SHRINK_CUT},
+        {notes ? "STATE" : "FINDING", false, SHRINK_NOT},
+        {"WHY", false, SHRINK_WRAP},
+        {NULL, false, SHRINK_NOT}};
     struct table *table = table_new(columns);
     size_t count = 0;
     for (size_t i = 0; i < node_status->count; i++) {

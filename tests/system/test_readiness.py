@@ -13,6 +13,7 @@ import pytest
 from group import Member, Network
 from group_sync import in_sync
 from netconf import stays, wait_for
+from verdict import Verdict
 from vrrp import Node
 
 ADDRESS, SECOND = "192.0.2.100", "192.0.2.101"
@@ -292,6 +293,40 @@ def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
         alpha.do("resume")
     alpha.comes_to_serve()
     alpha.comes_to_serve(SECOND)
+
+
+def wait_for_lost_quorum(member, status):
+    """The lost quorum gives the member this status, and has an alarm unless it is a note."""
+    def has_status():
+        verdict = Verdict(session)
+        lost = verdict.find("quorum-lost")
+        return lost and (verdict.status, lost.status, lost.is_alarm) == (
+            status, status, status != "well")
+    with member.session() as session:
+        wait_for(has_status, f"{member.name} to be {status}", pause=0.3)
+
+
+def test_a_fault_is_critical_only_if_no_other_member_serves(pair):
+    alpha, bravo = pair
+    alpha.wait_until("ready", bravo)
+    bravo.stop_service()
+    wait_for_lost_quorum(bravo, "warning")
+    assert "critical alarm" not in bravo.log()
+    bravo.do("group", "maintenance")
+    wait_for_lost_quorum(bravo, "well")
+    assert "a fault in maintenance: web" in bravo.do("status")
+    assert "bravo is not ready" in refusal(bravo, "group", "take-back")
+    before = len(bravo.log())
+    bravo.restart()
+    alpha.wait_until("ready", bravo)
+    wait_for_lost_quorum(bravo, "well")
+    assert "alarm quorum-lost" not in bravo.log()[before:]
+    alpha.stop_service()
+    wait_for_lost_quorum(bravo, "critical")
+    alpha.start_service()
+    wait_for_lost_quorum(bravo, "well")
+    alpha.stop()
+    wait_for_lost_quorum(bravo, "critical")
 
 
 def test_readiness_takes_a_hand_over_back_whose_taker_does_not_serve(pair):

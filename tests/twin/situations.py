@@ -122,7 +122,7 @@ def play_maintenance(table, pair):
     table.row("a maintenance with a reboot", WELL,
               noise=[*table.list_noise(), *(one for one in statuses if one != "well")])
     pair.reals["b"].stop()
-    table.row("a real fault during a maintenance", WARNING, KIND.real("b"))
+    table.row("a real fault during a maintenance", ("warning", "well"), KIND.real("b"))
     pair.reals["b"].start()
     pair.side.take_back(pair.bravo)
     table.settle()

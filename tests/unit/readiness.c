@@ -5,6 +5,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/readiness/assess.h"
+#include "agent/readiness/cover.h"
 #include "agent/readiness/gate.h"
 #include "agent/readiness/judge.h"
 #include "backends/vrrp/hold.h"
@@ -265,6 +266,59 @@ static void a_service_that_fails_its_clients_is_critical_on_each_member(void **s
     }
 }
 
+#define ALL_FIT(READINESS)                                                                         \
+    "{'fitness':{'route':{'web':[0]},'vrrp-instance':{'a':[" #READINESS "],'c':[0]}}"
+#define ALL_SERVED ",'serving':{'route':{'web':true},'vrrp-instance':{'a':true,'c':true}}"
+#define WORKS ALL_FIT(0) ALL_SERVED
+#define RESTS "{'duty':2"
+
+static void a_fault_is_lowered_only_while_another_member_serves_well(void **state)
+{
+    static const struct condition_kind unknown = {"unknown", .nature = CONDITION_UNKNOWN,
+                                                  .readiness = READINESS_NOT};
+    static const struct condition_kind two_masters = {"vrrp-split-brain"};
+    static const struct {
+        const struct condition_kind *kind;
+        const char *resource, *own, *other;
+        enum cover expected;
+        bool meeting;
+    } cases[] = {
+        {&kinds[BROKEN], SERVER("web"), "{", WORKS, COVER_WARNING},
+        {&kinds[BROKEN], SERVER("web"), "{'duty':1", WORKS, COVER_WARNING},
+        {&kinds[BROKEN], SERVER("web"), RESTS, WORKS, COVER_NOTE},
+        {&unknown, SERVER("web"), RESTS, WORKS, COVER_WARNING},
+        {&kinds[BROKEN], SERVER("web"), RESTS SERVES, WORKS, COVER_NONE},
+        {&kinds[BROKEN], SERVER("web"), RESTS, WORKS FAILS, COVER_NONE, true},
+        {&kinds[BROKEN], SERVER("web"), RESTS, ALL_FIT(2) ALL_SERVED, COVER_NONE},
+        {&kinds[BROKEN], SERVER("web"), RESTS, ALL_FIT(0) SERVES, COVER_NONE, true},
+        {&kinds[BROKEN], SERVER("web"), RESTS ",'gateways':{'web':['b']}", WORKS, COVER_NONE},
+        {&kinds[BROKEN], SERVER("web"), RESTS, "no report", COVER_NONE},
+        {&kinds[BROKEN], SERVER("web"), RESTS, "no report", COVER_NOTE, true},
+        {&kinds[BROKEN], SERVER("range"), RESTS, WORKS, COVER_NOTE},
+        {&kinds[BROKEN], SERVER("far"), RESTS, WORKS, COVER_NONE},
+        {&kinds[BROKEN], SERVER("mark"), RESTS, WORKS, COVER_NONE},
+        {&kinds[BROKEN], SERVER("deleted"), RESTS, WORKS, COVER_NONE},
+        {&kinds[BROKEN], "/noria-director:directors/director[name='main']", RESTS, WORKS,
+         COVER_NONE},
+        {&kinds[BROKEN], "/noria-vrrp:vrrp/instance[name='a']", RESTS, WORKS, COVER_NOTE},
+        {&two_masters, "/noria-vrrp:vrrp/instance[name='a']", RESTS, WORKS, COVER_NONE},
+        {&kinds[BROKEN], "/noria-volume:volumes/resource[name='web']", RESTS,
+         FIT(0) ",'serving':{'volume':{'web':true}}", COVER_NONE},
+    };
+    struct snapshot *running = given_snapshot(NULL, configuration);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        json_t *own = parse_report(cases[i].own), *other = parse_report(cases[i].other);
+        const struct reports reports = {{{"alpha", own}, {"bravo", other}}, 2};
+        const struct cover_facts facts = {schema, running, &reports, cases[i].meeting};
+        const struct condition fault = {cases[i].kind, ALARM_CRITICAL,
+                                        .resource = (char *)cases[i].resource};
+        assert_int_equal(cover_find(&facts, &fault), cases[i].expected);
+        json_decref(own);
+        json_decref(other);
+    }
+    snapshot_unref(running);
+}
+
 static void a_backup_is_held_no_longer_than_needed(void **state)
 {
     const struct vrrp_hold learning = {.learning = true}, barred = {.barred = true};
@@ -314,6 +368,7 @@ int main(void)
         cmocka_unit_test(a_node_yields_only_on_fresh_results),
         cmocka_unit_test(only_a_fault_of_the_standby_is_a_warning),
         cmocka_unit_test(a_service_that_fails_its_clients_is_critical_on_each_member),
+        cmocka_unit_test(a_fault_is_lowered_only_while_another_member_serves_well),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
         cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
     };

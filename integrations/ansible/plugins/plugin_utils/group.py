@@ -103,7 +103,10 @@ def node_status(sessions: list[Session], known: Faults | None = None) -> NodeSta
         result.status = max(result.status, verdict.findtext("status", ""), key=STATUSES.index)
         result.pending += map(line, verdict.iterfind("note[nature='pending']"))
         before = set(known.get(session.name, [one for each in known.values() for one in each]))
-        faults = result.faults[session.name] = []
+        # A fault in a maintenance is a note. It becomes a warning afterwards, but is not new then.
+        faults = result.faults[session.name] = [
+            f"warning {each.findtext('kind')} {each.findtext('resource')}"
+            for each in verdict.iterfind("note[nature='fault']")]
         for each in reasons:
             weight = each.findtext("status", "critical")
             what = " ".join(filter(None, map(each.findtext, ("name", "kind", "resource"))))

@@ -1,0 +1,133 @@
+#include "agent/readiness/cover.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/readiness/assess.h"
+
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define DIRECTORS "/noria-director:directors/director"
+
+/* The format for sscanf() that reads the name of a list entry. */
+#define NAME "[name='%255[^']"
+
+/*
+ * Whether a fault only says that this node could not serve, or not in full. Other faults, such as
+ * two masters or a stray address, also harm the clients of another member.
+ */
+static bool harms_only_own_clients(const struct condition_kind *kind)
+{
+    static const char *const partial[] = {"real-server-down", "real-server-absent", "flapping",
+                                          "no-route",         "not-on-link",        "link-down",
+                                          "rules-missing"};
+    for (size_t i = 0; i < COUNT(partial); i++)
+        if (!strcmp(kind->name, partial[i]))
+            return true;
+    return kind->readiness == READINESS_NOT;
+}
+
+static bool is_in_maintenance(const struct cover_facts *facts)
+{
+    return report_duty(facts->reports->members->report) == DUTY_MAINTENANCE;
+}
+
+static bool covers_service(const struct cover_facts *facts, enum service_kind kind,
+                           const char *name)
+{
+    const struct reports *reports = facts->reports;
+    bool served = false, unheard = reports->away || reports->count == 1;
+    for (size_t i = 0; i < reports->count; i++) {
+        const json_t *report = reports->members[i].report;
+        const struct service_state state = report_fitness(report, kind, name);
+        const bool fails = state.readiness >= READINESS_NOT ||
+                           json_object_get(report_part(report, REPORT_OUTAGES, kind), name);
+        if (state.serves && (i == 0 || fails))
+            return false;
+        served |= state.serves;
+        unheard |= !report;
+    }
+    return served || (unheard && facts->meeting);
+}
+
+/*
+ * Whether clients come to an address only by services that are covered.
+ * @param target The virtual server itself, or an entry of its list "member".
+ */
+static bool covers_target(const struct cover_facts *facts, const struct lyd_node *server,
+                          const struct lyd_node *target)
+{
+    bool moves = assess_kind_of_server(server) != SERVICE_KINDS;
+    if (strcmp(leaf_value_or(server, "director", "main"), "main") != 0)
+        return moves;
+    EACH_ENTRY(facts->schema, facts->running, INSTANCES, entry) {
+        if (!assess_is_reached_by(target, entry->node) || !leaf_flag(entry->node, "enabled"))
+            continue;
+        if (!covers_service(facts, SERVICE_INSTANCE, leaf_value(entry->node, "name")))
+            return false;
+        moves = true;
+    }
+    return moves;
+}
+
+static bool covers_gateways(const struct cover_facts *facts, const char *server)
+{
+    const json_t *instances =
+        json_object_get(json_object_get(facts->reports->members->report, REPORT_GATEWAYS), server);
+    for (size_t i = 0; i < json_array_size(instances); i++)
+        if (!covers_service(facts, SERVICE_INSTANCE,
+                            json_string_value(json_array_get(instances, i))))
+            return false;
+    return true;
+}
+
+static bool covers_server(const struct cover_facts *facts, const struct lyd_node *server)
+{
+    /* A standby that is also a real server gets clients, until a maintenance drains it. */
+    if (!server || (leaf_flag(server, "local-real-server") && !is_in_maintenance(facts)))
+        return false;
+    const char *name = leaf_value(server, "name");
+    const enum service_kind kind = assess_kind_of_server(server);
+    if (kind != SERVICE_KINDS &&
+        (!covers_service(facts, kind, name) || !covers_gateways(facts, name)))
+        return false;
+    CHILDREN(server, "member", member)
+        if (!covers_target(facts, server, member))
+            return false;
+    return child_node(server, "member") || covers_target(facts, server, server);
+}
+
+static bool covers_director(const struct cover_facts *facts, const char *name)
+{
+    bool any = false;
+    EACH_ENTRY(facts->schema, facts->running, SERVERS, entry) {
+        if (strcmp(leaf_value_or(entry->node, "director", "main"), name) != 0 ||
+            leaf_is(entry->node, "enabled", "false"))
+            continue;
+        if (!covers_server(facts, entry->node))
+            return false;
+        any = true;
+    }
+    return any;
+}
+
+static bool covers_resource(const struct cover_facts *facts, const char *resource)
+{
+    char name[256];
+    if (sscanf(resource, SERVERS NAME, name) == 1)
+        return covers_server(facts, lookup_node(facts->schema, facts->running, SERVERS, name));
+    if (sscanf(resource, DIRECTORS NAME, name) == 1)
+        return covers_director(facts, name);
+    return sscanf(resource, INSTANCES NAME, name) == 1 &&
+           covers_service(facts, SERVICE_INSTANCE, name);
+}
+
+enum cover cover_find(const struct cover_facts *facts, const struct condition *condition)
+{
+    const bool note = condition->kind->nature == CONDITION_FAULT && is_in_maintenance(facts);
+    if ((!note && !condition_is_critical(condition)) || !harms_only_own_clients(condition->kind) ||
+        !covers_resource(facts, condition->resource))
+        return COVER_NONE;
+    return note ? COVER_NOTE : COVER_WARNING;
+}
