@@ -202,7 +202,9 @@ def node_series(name, master=0, lost=0, quorate=1, engines=1):
                  for backend in ("ipvs", "vrrp", "cluster")}}
     of_engines = {f'noria_vrrp_instance_master{{{own},exported_instance="web"}}': master,
                   f'noria_virtual_server_quorum_met{{{own},virtual_server="web"}}': 1 - lost,
-                  f'noria_virtual_server_servers_down{{{own},virtual_server="web"}}': 3 * lost,
+                  **{f'noria_real_server_{name}{{{own},virtual_server="web",port="{port}"}}': value
+                     for name, port, value in (*(("up", port, 1 - lost) for port in (1, 2, 3)),
+                                               ("up", 4, 0), ("taken_out", 4, 1))},
                   **({} if quorate is None else {f"noria_cluster_quorate{{{own}}}": quorate})}
     return always | (of_engines if engines else {})
 
