@@ -26,6 +26,7 @@ enum {
     LATE,
     STRANGER,
     TRACKED_FAILED,
+    TRACKED_FAILED_OFF_DUTY,
     FOREIGN,
 };
 
@@ -87,6 +88,9 @@ static const struct condition_kind kinds[] = {
     [TRACKED_FAILED] = {"noria-vrrp:vrrp-tracked-failed", "tracked failed",
                         .severity = ALARM_WARNING, .alarm = true, .delay = 5,
                         .readiness = READINESS_NOT},
+    /* An operator who has moved the addresses away may stop the service without an alarm. */
+    [TRACKED_FAILED_OFF_DUTY] = {"vrrp-tracked-failed-off-duty", "tracked failed",
+                                 CONDITION_PENDING, .readiness = READINESS_NOT},
     /* The delay passes over short runs such as 'keepalived -t'. */
     [FOREIGN] = {"noria-vrrp:vrrp-foreign-keepalived", "second keepalived", .severity = ALARM_MAJOR,
                  .alarm = true, .delay = 2, .wait = WAIT_HIDDEN, .topic = VRRP_TOPIC_ENGINE,
@@ -267,9 +271,9 @@ static void judge_tracked(const struct vrrp_observation *seen, struct judgement 
     const bool is_fault = seen->item->state == VRRP_FAULT && !seen->fail_over;
     if (!*seen->tracked.failures.text || is_fault)
         return;
-    struct condition *failed =
-        judgement_add_for(judgement, TRACKED_FAILED, seen->node, "A tracked object has failed: %s.",
-                          seen->tracked.failures.text);
+    struct condition *failed = judgement_add_for(
+        judgement, seen->fail_over ? TRACKED_FAILED_OFF_DUTY : TRACKED_FAILED, seen->node,
+        "A tracked object has failed: %s.", seen->tracked.failures.text);
     failed->advisory = true;
     if (seen->fail_over && !may_preempt(seen))
         failed->readiness = READINESS_READY;
