@@ -271,7 +271,9 @@ class Directors(Engine):
             yield "real servers are unchecked, and the summary does not say so"
         for server in PORTS if self.holders == [own] else ():
             critical = verdict.kinds(server, "critical")
-            if self.promised(server) and critical:
+            # These clients need no route, but a route that nobody offers is rightly critical.
+            offered = own.has_to_offer(own.setting(server, "announce table"))
+            if self.promised(server) and critical - (set() if offered else {"service-unserved"}):
                 yield f"{server} has to serve, and the verdict is critical"
             if server in self.failing(own) and not any(self.request()[server]) and not (
                     critical or {"nearly-full", "no-route"} & verdict.kinds(server)
