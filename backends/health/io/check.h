@@ -256,6 +256,14 @@ bool check_network_is_ours(int error);
 int check_socket(const struct check_target *target, int type, int protocol);
 
 /**
+ * Send a FIN on a connection that may be reset next. The server then reads an ordinary end of file;
+ * many servers would log a reset alone. Nothing is sent from a fixed source port, because a quick
+ * FIN of the server would leave that port in TIME_WAIT.
+ * @param fd The socket, or -1.
+ */
+void check_send_fin(const struct check_target *target, int fd);
+
+/**
  * Return the address that a check's packets really go to: target->toward if it is set, and
  * otherwise target->address.
  */

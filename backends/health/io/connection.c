@@ -49,14 +49,10 @@ static void close_connection(struct connection *connection)
     free(connection);
 }
 
-/*
- * After the FIN, the server reads an ordinary end of file. Many servers would log a reset alone.
- * The reset then spares this node the state TIME_WAIT, also in its conntrack table.
- */
+/* Have no connection any more: a reset, so that none of ours stays behind in TIME_WAIT. */
 static bool reset(const struct connection *connection)
 {
     static const struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
-    shutdown(connection->watch.fd, SHUT_WR);
     return !connect(connection->watch.fd, &nowhere, sizeof(nowhere));
 }
 
@@ -66,6 +62,7 @@ void connection_end(struct check_job *job)
     struct idle *idle = idle_of(connection->connections, job->target);
     *connection_of(job) = NULL;
     connection->watch.arg = NULL;
+    check_send_fin(job->target, connection->watch.fd);
     if (!reset(connection) || !idle || idle->count >= IDLE_MAX) {
         close_connection(connection);
         return;
@@ -117,8 +114,9 @@ static struct connection *make_connection(struct connections *connections,
         errno = error;
         return NULL;
     }
-    /* This saves a packet: the handshake's last ACK goes with the request, or with the FIN. */
-    setsockopt(connection->watch.fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){1}, sizeof(int));
+    /* A kept socket saves a packet: the handshake's last ACK goes with the request or the FIN. */
+    if (idle_of(connections, job->target))
+        setsockopt(connection->watch.fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){1}, sizeof(int));
     return connection;
 }
 

@@ -98,7 +98,6 @@ void stream_open(struct stream *stream, struct check_job *job, void (*ready)(str
 
 void stream_close(struct stream *stream, struct check_job *job)
 {
-    if (stream->watch.fd >= 0)
-        shutdown(stream->watch.fd, SHUT_WR); /* with unread data, close(2) sends only a reset */
+    check_send_fin(job->target, stream->watch.fd); /* with unread data, close(2) sends a reset */
     health_watch_close(job->poller, &stream->watch);
 }

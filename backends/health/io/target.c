@@ -102,6 +102,12 @@ static bool needs_reset(const struct check_target *target)
     return target->toward.any.sa_family != AF_UNSPEC || socket_address_port(&target->source);
 }
 
+void check_send_fin(const struct check_target *target, int fd)
+{
+    if (fd >= 0 && !socket_address_port(&target->source))
+        shutdown(fd, SHUT_WR);
+}
+
 int check_socket(const struct check_target *target, int type, int protocol)
 {
     int fd = open_socket(target, target->address.any.sa_family, type, protocol, target->mark);
