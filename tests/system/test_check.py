@@ -33,6 +33,17 @@ def test_it(shared, word, left):
     shared.append(word)
     assert shared == left
 """
+LATE = """
+import pytest
+
+@pytest.fixture(scope="module", autouse=True)
+def shared():
+    yield
+    open("ended", "w").close()
+
+def test_a(pytestconfig): pytestconfig.option.deadline = 0
+def test_b(): pass
+"""
 SLOW_FILE, SLOW_FUNCTION = max(slow_tests.listed(), key=slow_tests.listed().get).split("::")
 TIERS = f"""
 import pytest
@@ -106,11 +117,21 @@ def test_a_failed_test_does_not_fail_the_next_by_a_shared_fixture(tmp_path):
 def test_each_test_belongs_to_one_tier_and_the_seed_chooses_named_ones(tmp_path):
     assert planned(tmp_path, "short", "--tier=short") == {
         "release-host": ["test_new"], "release-lab": ["test_in_a_guest"]}
-    first, second = (planned(tmp_path, seed, "--tier=long", f"--seed={seed}")["release-host"]
+    first, second = (planned(tmp_path, seed, "--tier=long", f"--seed={seed}")
                      for seed in ("a32e45e", "c9ba85a4"))
-    assert first[:2] == second[:2] == [SLOW_FUNCTION, "test_with_a_server"] and first != second
-    assert [name.partition("[")[0] for name in first[2:]] == ["test_rare"] * selection.NAMED_SHARE
+    assert first["release-host"] == second["release-host"] == ["test_with_a_server"]
+    assert first != second
+    assert [name.partition("[")[0] for name in first["release-host_costly"]] == [
+        SLOW_FUNCTION, *["test_rare"] * selection.NAMED_SHARE]
     assert sum(map(len, planned(tmp_path, "all", "--tier=all").values())) == 25
+
+
+def test_no_test_begins_after_the_deadline_and_the_fixtures_end(tmp_path):
+    (tmp_path / "test_one.py").write_text(LATE)
+    pytest_in(tmp_path, "--collect-only", "--plan=plan")
+    lines = pytest_in(tmp_path, "--queue=plan/release-host")
+    assert [line[1] for line in lines if line[0] == "begin"] == ["release-host/test_one.py::test_a"]
+    assert (tmp_path / "ended").exists() and (tmp_path / "plan/release-host/empty").exists()
 
 
 def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp_path):

@@ -71,6 +71,7 @@ def run_batch(session, names):
         results.record(session.config, "FAIL", name, "it was not collected")
     for item, following in itertools.pairwise([*items, None]):
         if is_late(session):
+            session._setupstate.teardown_exact(None)  # a fixture's failure then fails this run
             break
         session.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
     results.record(session.config, "time", file,
