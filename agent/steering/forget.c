@@ -187,7 +187,10 @@ void steering_typed_changed(void *arg, const struct change_set *changes)
     struct steering *steering = arg;
     if (!changes)
         return;
+    const bool differs = steering_typed(steering->agent) != steering->agent->running;
+    if (differs)
+        steering_rename_elsewhere(steering, changes);
     steering_forget(steering, changes);
-    if (steering_typed(steering->agent) != steering->agent->running)
+    if (differs)
         steering_maintain(steering, changes, true);
 }

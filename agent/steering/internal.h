@@ -237,6 +237,9 @@ void steering_typed_changed(void *arg, const struct change_set *changes);
  */
 void steering_renamed(void *arg, const struct rename *rename);
 
+/** Likewise for virtual servers that only other members have, after changes of steering_typed(). */
+void steering_rename_elsewhere(struct steering *steering, const struct change_set *changes);
+
 /* The following functions are in workplaces.c. */
 
 /**

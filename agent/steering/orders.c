@@ -42,6 +42,13 @@ static struct steering_order own_order(const struct order *general)
     return order;
 }
 
+static bool drains_elsewhere(const struct agent *agent, const struct steering_key *key,
+                             const struct steering_order *order)
+{
+    return order->kind == STEERING_ORDER_DRAIN && !steering_is_configured(agent, key) &&
+           steering_is_typed(agent, key);
+}
+
 /* Tell what an order does to the drain that it ends, and of the drain that it begins. */
 static void tell_drain(struct agent *agent, struct steering_record *record,
                        const struct steering_order *order)
@@ -51,7 +58,7 @@ static void tell_drain(struct agent *agent, struct steering_record *record,
     if (before && steering_drains(before) && !record->ended)
         notice_drain(agent, &key, before->kind, "cancelled", record->connections);
     record->ended = false;
-    if (!steering_drains(order))
+    if (!steering_drains(order) || drains_elsewhere(agent, &key, order))
         return;
     record->told = uv_hrtime();
     notice_drain(agent, &key, order->kind, "started", -1);
@@ -60,8 +67,7 @@ static void tell_drain(struct agent *agent, struct steering_record *record,
 void steering_skip_drain_if_elsewhere(struct steering *steering, struct steering_record *record)
 {
     const struct steering_key key = steering_record_key(record);
-    if (record->order && record->order->kind == STEERING_ORDER_DRAIN &&
-        !steering_is_configured(steering->agent, &key) && steering_is_typed(steering->agent, &key))
+    if (record->order && drains_elsewhere(steering->agent, &key, record->order))
         record->order->drained = true;
 }
 

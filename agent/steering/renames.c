@@ -83,3 +83,20 @@ void steering_renamed(void *arg, const struct rename *rename)
     else if (!strcmp(rename->unit->path, RENAMES_INSTANCE))
         standing_rename_instance(steering, rename);
 }
+
+void steering_rename_elsewhere(struct steering *steering, const struct change_set *changes)
+{
+    CLEANUP(change_set_free) struct change_set joined;
+    renames_join(changes, &joined);
+    for (size_t i = 0; i < joined.count; i++) {
+        const struct change *change = &joined.changes[i];
+        if (!change_is_rename(change) || strcmp(change->unit->path, RENAMES_SERVER) != 0)
+            continue;
+        const struct rename rename = {.from = leaf_value(change->before->node, "name"),
+                                      .to = leaf_value(change->after->node, "name")};
+        /* For a virtual server of this node, no order is left under the old name. */
+        each_order(steering, rename.from, &rename, copy_order);
+        each_order(steering, rename.from, &rename, share_order);
+        steering_forget_orders(steering, rename.from);
+    }
+}

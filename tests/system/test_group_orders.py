@@ -86,6 +86,11 @@ def test_group_order_reaches_what_is_placed_on_another_member(pair, name):
         waits = any("Waiting for bravo" in line for line in waiting.stdout)
         waiting.kill()  # no engine ends a drain here
     assert waits and conditions_of_orders(alpha) == ["real-server-draining"]
+    if name == "own":
+        alpha.do("rename", *entry.split(), "shop")
+        alpha.do("commit")
+        assert conditions_of_orders(alpha) and orders(bravo)[PLACED] == "drain"
+        entry = "virtual-server shop"
     alpha.do("delete", *entry.split())
     alpha.do("commit")
     assert not conditions_of_orders(alpha)
