@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
 #include "agent/readiness/assess.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -82,6 +83,19 @@ static bool covers_gateways(const struct cover_facts *facts, const char *server)
     return true;
 }
 
+static enum outcome pass_real_server(const struct entry *row, void *unused)
+{
+    return strstr(leaf_value(row->node, "path"), "/real-server[") ? DONE : REFUSED;
+}
+
+/* Whether all members have the same virtual server, apart from its real servers. */
+static bool is_on_all_members(const struct cover_facts *facts, const char *name)
+{
+    const struct entry *entry = lookup_entry(facts->schema, facts->configured, SERVERS, name);
+    return entry && member_rows_each(facts->schema, facts->configured, entry, pass_real_server,
+                                     NULL) == DONE;
+}
+
 static bool covers_server(const struct cover_facts *facts, const struct lyd_node *server)
 {
     /* A standby that is also a real server gets clients, until a maintenance drains it. */
@@ -89,6 +103,9 @@ static bool covers_server(const struct cover_facts *facts, const struct lyd_node
         return false;
     const char *name = leaf_value(server, "name");
     const enum service_kind kind = assess_kind_of_server(server);
+    /* The master of a VRRP instance does not report which virtual servers it has. */
+    if (kind == SERVICE_KINDS && !is_on_all_members(facts, name))
+        return false;
     if (kind != SERVICE_KINDS &&
         (!covers_service(facts, kind, name) || !covers_gateways(facts, name)))
         return false;

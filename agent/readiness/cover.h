@@ -14,7 +14,8 @@ struct snapshot;
 /** What a cover depends on. All pointers are borrowed. */
 struct cover_facts {
     const struct schema *schema;
-    const struct snapshot *running;
+    const struct snapshot *running;    /**< This member's configuration. */
+    const struct snapshot *configured; /**< The whole group's configuration. */
     const struct reports *reports;
     /** The agent has just started in maintenance, so the others' reports may still be to come. */
     bool meeting;

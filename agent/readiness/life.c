@@ -18,9 +18,10 @@ static enum cover find_cover(void *arg, const struct condition *condition)
     if (!maintenance && !condition_is_critical(condition))
         return COVER_NONE;
     AUTO_SNAPSHOT struct snapshot *running = agent_running(services->agent);
-    const struct cover_facts facts = {services->agent->schema, running, &services->reports,
-                                      maintenance &&
-                                          milliseconds_now() - services->started < MEETING_MS};
+    AUTO_SNAPSHOT struct snapshot *configured = agent_configured(services->agent);
+    const struct cover_facts facts = {
+        services->agent->schema, running, configured, &services->reports,
+        maintenance && milliseconds_now() - services->started < MEETING_MS};
     uv_mutex_lock(&services->lock);
     const enum cover cover =
         services->reports.count > 1 || facts.meeting ? cover_find(&facts, condition) : COVER_NONE;

@@ -325,6 +325,11 @@ def test_a_fault_is_critical_only_if_no_other_member_serves(pair):
     wait_for_lost_quorum(bravo, "critical")
     alpha.start_service()
     wait_for_lost_quorum(bravo, "well")
+    alpha.commit("set --member bravo virtual-server web")
+    wait_for_lost_quorum(bravo, "critical")
+    alpha.commit("delete group-sync placement "
+                 "\"/noria-virtual-server:virtual-servers/virtual-server[name='web']\"")
+    wait_for_lost_quorum(bravo, "well")
     alpha.stop()
     wait_for_lost_quorum(bravo, "critical")
 

@@ -309,7 +309,7 @@ static void a_fault_is_lowered_only_while_another_member_serves_well(void **stat
     for (size_t i = 0; i < COUNT(cases); i++) {
         json_t *own = parse_report(cases[i].own), *other = parse_report(cases[i].other);
         const struct reports reports = {{{"alpha", own}, {"bravo", other}}, 2};
-        const struct cover_facts facts = {schema, running, &reports, cases[i].meeting};
+        const struct cover_facts facts = {schema, running, running, &reports, cases[i].meeting};
         const struct condition fault = {cases[i].kind, ALARM_CRITICAL,
                                         .resource = (char *)cases[i].resource};
         assert_int_equal(cover_find(&facts, &fault), cases[i].expected);
