@@ -152,7 +152,10 @@ static bool touches_credentials(const struct schema *schema, const struct change
     return false;
 }
 
-/* End the tokens that have lost their entry or their user between two configurations. */
+/*
+ * End the tokens that have lost their entry or their user between two configurations. Spare those
+ * that the rollback of a confirmed commit would bring back.
+ */
 static void end_deleted(struct revoked *revoked, const struct snapshot *before,
                         const struct snapshot *after)
 {
@@ -165,6 +168,9 @@ static void end_deleted(struct revoked *revoked, const struct snapshot *before,
         if (login_find_user(schema, after, user) || !login_find_user(schema, before, user))
             json_object_del(ended, leaf_value(entry->node, "hash"));
     }
+    if (revoked->original)
+        EACH_ENTRY(schema, revoked->original, TOKENS, entry)
+            json_object_del(ended, leaf_value(entry->node, "hash"));
     end_tokens(revoked, ended);
 }
 
@@ -176,17 +182,17 @@ static void on_transaction(void *arg, const struct change_set *changes)
 {
     struct revoked *revoked = arg;
     const struct agent *agent = revoked->agent;
-    if (confirmed_is_pending(agent->confirmed)) {
-        if (!revoked->original)
-            revoked->original = snapshot_ref(confirmed_original(agent->confirmed));
-    } else if (revoked->original) {
-        if (!confirmed_was_taken_back(agent->confirmed))
-            end_deleted(revoked, revoked->original, agent->configured);
-        snapshot_unref(revoked->original);
-        revoked->original = NULL;
-    } else if (changes && touches_credentials(agent->schema, changes)) {
-        end_deleted(revoked, changes->before, changes->after);
+    const bool pending = confirmed_is_pending(agent->confirmed);
+    if (pending && !revoked->original)
+        revoked->original = snapshot_ref(confirmed_original(agent->confirmed));
+    if (!pending && revoked->original) {
+        AUTO_SNAPSHOT struct snapshot *original = TAKE(revoked->original);
+        if (confirmed_was_taken_back(agent->confirmed))
+            return;
+        end_deleted(revoked, original, agent->configured);
     }
+    if (changes && touches_credentials(agent->schema, changes))
+        end_deleted(revoked, changes->before, changes->after);
 }
 
 /* The group. */

@@ -85,6 +85,12 @@ def test_a_commit_ends_tokens_only_when_it_is_confirmed(pair):
             wait_for(lambda: "<ok/>" in edit(alpha, robot + settings(saved)), "the commit's end")
             in_sync(*pair)
             assert admitted() == {valid}
+        brief = settings(
+            f"<token><name>brief</name><user>robot</user><hash>{'a' * 64}</hash></token>")
+        for step in (brief, settings(f"<token {DELETE}><name>brief</name></token>"), brief):
+            session.edit(step)
+            session.rpc("<commit><confirmed/></commit>")
+        assert "brief" in session.get("restconf/token[revoked]/name")
     with alpha.client() as admin:
         assert "revoked" in admin.get(f"{TOKENS}={name}")["noria-restconf:token"][0]
 
