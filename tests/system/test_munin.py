@@ -148,7 +148,8 @@ def test_what_checks_say_is_drawn(daemon_factory, tmp_path):
 def test_planned_work_lifts_a_limit(tmp_path, verdict, duty, limit):
     """snmpd stands in for a node whose virtual server has lost its quorum."""
     port, config = free_port(socket.SOCK_DGRAM), tmp_path / "snmpd.conf"
-    values = {"1.1.0": 1, "1.11.0": verdict, "1.13.0": duty, "2.1.1.2.1": 1, "2.1.1.31.1": 2}
+    values = {"1.1.0": 1, "1.11.0": verdict, "1.13.0": duty, "2.1.1.2.1": 1, "2.1.1.15.1": 1,
+              "2.1.1.31.1": 2, "2.1.1.34.1": 1}
     config.write_text("rocommunity public\n" + "".join(
         f"override {VIRTUAL.removesuffix('2.1.1')}{oid} integer {value}\n"
         for oid, value in values.items()))
