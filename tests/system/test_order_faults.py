@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from faults import fill, small_disk, steps_of, steps_traced
+from faults import loop_runs, fill, small_disk, steps_of, steps_traced
 from netconf import real, server, servers, wait_for
 from test_steering import act, order_of
 from test_storage import active
@@ -59,6 +59,7 @@ def go(given, fault=None):
     shutil.rmtree(daemon.state, ignore_errors=True)
     shutil.copytree(before, daemon.state)
     daemon.start()
+    assert loop_runs(daemon)
     with daemon.session() as session, steps_traced(daemon, fault, ["", name, f"{name}.new"]):
         try:
             give(session, "new")
