@@ -33,9 +33,7 @@
     "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/>"       \
     "<real-server><address>%s</address><port/><order xmlns=\"" OPERATIONS "\"/></real-server>"     \
     "</virtual-server></virtual-servers>"
-#define REALS_OF                                                                                   \
-    FILTER_SERVERS_BEGIN                                                                           \
-        "<virtual-server><name>%s</name><real-server/></virtual-server>" FILTER_SERVERS_END
+#define REALS_OF "<virtual-server><name>%s</name><real-server/></virtual-server>"
 
 /* The target of a drain or resume command, and the command's options. */
 struct target {
@@ -77,7 +75,7 @@ static enum outcome read_reals(struct session *session, const char *name, bool o
                                struct operate_server *server, struct error *err)
 {
     AUTO_FREE char *text = format_xml(name);
-    AUTO_FREE char *filter = xformat(REALS_OF, text);
+    AUTO_FREE char *filter = xformat(FILTER_SERVERS_BEGIN REALS_OF FILTER_SERVERS_END, text);
     const enum outcome outcome =
         of_group ? session_get_config(session, NC_DATASTORE_RUNNING, filter, &server->data, err)
                  : session_get(session, filter, &server->data, err);
