@@ -20,7 +20,8 @@ class Event:
     play: Callable
     kinds: list
     only_noria: bool = False
-    planned: bool = False
+    planned: bool = False  # the operator moves the work
+    quiet: bool = False  # other planned work, which must not raise an alarm either
     from_last_release: bool = False  # the pair is built with it, in a rig of its own
 
 
@@ -136,7 +137,7 @@ def agent_killed(pair):
     end_agents(pair, lambda node: node.sh(f"kill -KILL {main_pid(node)}"))
 
 
-@event("nat proxy", only_noria=True)
+@event("nat proxy", only_noria=True, quiet=True)
 def agent_restarted(pair):
     end_agents(pair, lambda node: node.sh("systemctl restart noriad"))
 
@@ -203,7 +204,7 @@ def out_of_memory(pair):
     pair.alpha.sh(f"for pid in $(cat /sys/fs/cgroup/system.slice/{unit}.service/cgroup.procs); "
                   f"do choom -n -1000 -p $pid || :; done; {limit}60M")
     kills = count_kills()
-    with pair.watched():
+    with pair.watched(), pair.others_unserved(noticed=False):
         pair.before_fault()
         pair.alpha.sh("touch /run/greedy")
         wait(lambda: count_kills() > kills, "the kernel to kill the script", pause=1)
@@ -247,10 +248,11 @@ def minor_server(pair):
     with pair.watched():
         time.sleep((of_alpha - 1.5 - time.monotonic()) % MINOR_PERIOD)
         pair.before_fault()
-        pair.stop_real("c")
-        time.sleep(24)
-        need(not pair.client.other_is_answered(MINOR, 1), "the minor service answers")
-        pair.reals["c"].start()
+        with pair.others_unserved():
+            pair.stop_real("c")
+            time.sleep(24)
+            need(not pair.client.other_is_answered(MINOR, 1), "the minor service answers")
+            pair.reals["c"].start()
         time.sleep(MINOR_PERIOD + 5)
     need(pair.client.other_is_answered(MINOR, 5), "the minor service does not return")
 
@@ -281,7 +283,7 @@ def unanswered_client(pair):
     can come to rest only after the repair.
     """
     pair.reals["c"].ignore(pair.kind.other_client, True)
-    with pair.watched():
+    with pair.watched(), pair.others_unserved(noticed=False):
         pair.before_fault()
         for _ in range(2):
             for _ in range(3):
@@ -291,7 +293,7 @@ def unanswered_client(pair):
         need(pair.client.other_is_answered(MINOR, 5), "the minor service does not answer")
 
 
-@event("nat")
+@event("nat", quiet=True)
 def weight(pair):
     def change(to):
         pair.side.set_weight("a", to)
@@ -337,6 +339,19 @@ def patch(pair):
             node.switch_on()
             pair.side.take_back(node)
             pair.rest()
+
+
+@event("nat proxies", only_noria=True, planned=True)
+def maintenance_restart(pair):
+    """Both agents restart during a maintenance, as when the patches include Noria."""
+    with pair.watched(planned=True):
+        if pair.kind.balances_proxies:
+            pair.release_connections()
+        pair.side.begin_maintenance(pair.alpha)
+        for node in pair.nodes:
+            node.sh("systemctl restart noriad")
+            time.sleep(12)  # longer than an alarm's usual delay
+        pair.side.take_back(pair.alpha)
 
 
 @event("proxies", only_noria=True, planned=True)

@@ -11,6 +11,7 @@ from real_servers import PORTS, RealServer
 from sides import SIDES
 from switch import Switch
 from waiting import NoEffect, wait
+from watcher import Watcher
 
 AGE = 5  # seconds; the sync daemons have copied a connection by then
 QUIET = 6  # seconds without a move or a failure that end an event
@@ -25,8 +26,9 @@ class Pair:
         self.rack = Rack(folder, [], 2, Node)
         self.nodes = self.alpha, self.bravo = self.rack.machines
         self.side = SIDES[side](self)
-        self.switch = self.client = self.reals = self.result = None
+        self.switch = self.client = self.reals = self.watcher = self.result = None
         self.stopped, self.excused_until = set(), 0
+        self.other_outages, self.risks = [], []
 
     def set_up(self, installation):
         for node in self.nodes:
@@ -41,6 +43,10 @@ class Pair:
         self.side.set_up()
         self.client = Client(self.switch, self.kind)
         self.rest()
+
+    def watch_status(self):
+        """From now on, each result has a report for the law of the status."""
+        self.watcher = Watcher(self.switch, self.kind, self.nodes)
 
     def running(self):
         return [node for node in self.nodes if node.on]
@@ -98,6 +104,13 @@ class Pair:
         """No director could have served the new connections until now, so they do not count."""
         self.excused_until = time.monotonic()
 
+    @contextlib.contextmanager
+    def others_unserved(self, noticed=True):
+        """Clients of another service are unserved meanwhile. No check may be able to notice it."""
+        began = time.monotonic()
+        yield
+        (self.other_outages if noticed else self.risks).append((began, time.monotonic()))
+
     def open_connections(self):
         for sort in self.sorts:
             self.client.open(sort)
@@ -111,6 +124,7 @@ class Pair:
     def watched(self, planned=False):
         """Measure an event, until the pair is at rest again."""
         self.stopped, self.excused_until = set(), 0
+        self.other_outages, self.risks = [], []
         self.client.visit()
         self.open_connections()
         if planned and self.kind.is_director:
@@ -120,6 +134,7 @@ class Pair:
         starts = sum(map(Node.count_agent_starts, self.nodes))
         epoch = time.time() - began  # what turns a monotonic time into the clock's
         yield
+        repaired = time.monotonic()
         time.sleep(LATE)
         try:
             self.rest()
@@ -136,3 +151,7 @@ class Pair:
             "outages": [[round(start - began, 1), round(end - began, 1)] for start, end in outages],
             "moved_at": [round(moment - began, 1) for moment in moves],
             "agent_starts": sum(map(Node.count_agent_starts, self.nodes)) - starts}
+        if self.watcher:
+            self.result["status"] = self.watcher.report(
+                began, repaired, self.client.find_outages(began, moves) + self.other_outages,
+                self.risks)

@@ -13,7 +13,7 @@ USUAL = {
     "nat-ipv6": "cut patch ring-closed",
     "wlc": "power-loss hand-over patch",
     "persistence": "patch",
-    "proxies": "dead-proxy patch long-connections",
+    "proxies": "dead-proxy patch long-connections maintenance-restart",
     "proxy": "script-fails dead-standby hand-over",
     "proxy-unweighted": "reboot script-fails"}
 # A moved pair differs from the recipe only by its imported settings.

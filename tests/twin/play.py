@@ -33,6 +33,8 @@ def main(folder, installation, kind, side, *names):
     pair, is_set_up = Pair(Path(folder), KINDS[kind], side, SORTS), False
     try:
         pair.set_up(Path(installation))
+        if pair.side.has_group:
+            pair.watch_status()
         is_set_up = True
         for name in names:
             began = time.monotonic()

@@ -3,6 +3,7 @@
 Results are a dictionary by kind, event and side.
 """
 
+import status_law
 from events import EVENTS
 from kinds import KINDS
 from sides import SIDES
@@ -27,8 +28,8 @@ def find_broken_promises(own, kind, event):
     return broken
 
 
-def find_breaches(results, kind, name, side):
-    """How one result breaks the rule. Without keepalived's result, only the promises count."""
+def find_client_breaches(results, kind, name, side):
+    """How clients suffer too much. Without keepalived's result, only the promises count."""
     own, event = results[kind, name, side], EVENTS[name]
     if "error" in own:
         return [own["error"]]
@@ -51,9 +52,17 @@ def find_breaches(results, kind, name, side):
     return breaches
 
 
+def find_breaches(results, kind, name, side):
+    """How one result breaks the rule, or the law of the status."""
+    breaches, event = find_client_breaches(results, kind, name, side), EVENTS[name]
+    if status := results[kind, name, side].get("status"):
+        breaches += status_law.find_breaches(status, event.planned or event.quiet)
+    return breaches
+
+
 def find_doubtful(results):
     """The kinds and events that break the rule only in ways that a starved guest can cause."""
-    breaking = {key for key in results if find_breaches(results, *key)}
+    breaking = {key for key in results if find_client_breaches(results, *key)}
     certain = {key[:2] for key in breaking
                if "error" in results[key] or results[key]["lost_by_sort"] not in DOUBTFUL_LOSSES}
     return sorted({key[:2] for key in breaking} - certain)
@@ -81,16 +90,18 @@ def format_cell(result):
 
 def format_head():
     return ("Each side has: unserved seconds, lost connections, moves. '!' breaks the rule.\n\n"
-            f"{'kind':17}{'event':18}" + "".join(f"{side:>16}  " for side in SIDES).rstrip())
+            f"{'kind':17}{'event':20}" + "".join(f"{side:>16}  " for side in SIDES) +
+            " worst status")
 
 
 def format_row(results, kind, name):
-    row = f"{kind:17}{name:18}"
+    row = f"{kind:17}{name:20}"
     for side in SIDES:
         result = results.get((kind, name, side))
         mark = "!" if result and find_breaches(results, kind, name, side) else " "
         row += f"{format_cell(result):>16} {mark}"
-    return row.rstrip()
+    worst = status_law.find_worst([results.get((kind, name, side), {}) for side in SIDES])
+    return f"{row} {worst}"
 
 
 def report(results):
