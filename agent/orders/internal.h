@@ -60,14 +60,28 @@ struct orders {
     uv_timer_t loss;    /**< Runs while the alarm orders-lost is active. */
     int64_t next_end;   /**< When the timer `due` fires, by milliseconds_now(), or 0. */
     char unstored[256]; /**< Why the latest orders could not be written to disk, or "". */
+    uint32_t boot;      /**< From orders_read_boot() if type->clustered is set, and otherwise 0. */
+    bool outdated;      /**< orders_recall() has changed an order, so the file must be written. */
     struct transactions_follower follower;
     struct rename_follower renames;
 };
 
 /* Functions of orders.c. */
 
-/** Restore an operator's order that was read from the state file. */
-void orders_recall(struct orders *orders, const char *target, const struct order *order);
+/** Restore an operator's order that was read from the state file. May change `order`. */
+void orders_recall(struct orders *orders, const char *target, struct order *order);
+
+/* Functions of boot.c. */
+
+/** Return a number that identifies the node's present boot, or 0 if it is unknown. */
+uint32_t orders_read_boot(void);
+
+/**
+ * Mark a cluster manager's order with the present boot. If it has the mark of another boot, give it
+ * type->stopped_kind. New orders, and those that version 0.3.0 has stored, have no mark.
+ * @return Whether the order has changed.
+ */
+bool orders_follow_boot(const struct orders *orders, struct order *order);
 
 /*
  * Functions of lines.c. These two are the callbacks of struct state_file_type that write and read

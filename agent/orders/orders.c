@@ -147,6 +147,7 @@ static struct order *copy(const struct orders *orders, const struct order *order
         flatten(made->owner);
         flatten(made->reason);
     }
+    orders_follow_boot(orders, made);
     return made;
 }
 
@@ -434,9 +435,10 @@ static bool is_configured(const struct orders *orders, const char *name)
 
 /* Opening and closing. */
 
-void orders_recall(struct orders *orders, const char *name, const struct order *order)
+void orders_recall(struct orders *orders, const char *name, struct order *order)
 {
-    if (orders->type->unit && !is_configured(orders, name))
+    orders->outdated |= orders_follow_boot(orders, order);
+    if (!order->kind || (orders->type->unit && !is_configured(orders, name)))
         return;
     struct order_target *target = find_or_add(orders, name);
     if (term_rest(order->since, order->until) || orders->type->kinds[order->kind].lasts) {
@@ -483,6 +485,7 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
     orders->type = type;
     orders->agent = agent;
     orders->arg = arg;
+    orders->boot = type->clustered ? orders_read_boot() : 0;
     orders->file_type = (struct state_file_type){.name = type->file,
                                                  .what = "orders",
                                                  .advice = "Look at what holds, and give those "
@@ -499,6 +502,8 @@ struct orders *orders_open(const struct orders_type *type, struct agent *agent, 
     orders->due.data = orders->loss.data = orders;
     orders->file =
         state_file_open(&orders->file_type, &agent->loop, agent->options.state_dir, orders);
+    if (orders->outdated)
+        state_file_changed(orders->file);
     orders_list(orders);
     orders->follower = (struct transactions_follower){.ended = on_transaction, .arg = orders};
     orders->renames = (struct rename_follower){.told = on_rename, .arg = orders};

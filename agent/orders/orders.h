@@ -112,6 +112,12 @@ struct orders_type {
      * restart would endanger data.
      */
     bool only_stored;
+    /**
+     * A cluster manager's resource agent gives some of these orders. Such an order has the node's
+     * boot in order.marks, and becomes one of `stopped_kind` at the next boot.
+     */
+    bool clustered;
+    unsigned stopped_kind; /**< What a stop of the cluster's resource leaves, or ORDER_NONE. */
 
     /* These fields exist only for the file formats of the first release: */
 

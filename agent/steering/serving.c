@@ -377,7 +377,9 @@ void serving_open(struct steering *steering)
                                             .area = AREA_STEERING,
                                             .kinds = kinds,
                                             .unit = UNIT,
-                                            .hold = hold};
+                                            .hold = hold,
+                                            .clustered = true,
+                                            .stopped_kind = STAND_BY};
     struct serving *serving = steering->serving = xcalloc(1, sizeof(*serving));
     serving->steering = steering;
     serving->orders = orders_open(&type, steering->agent, serving);

@@ -202,6 +202,7 @@ static const struct orders_type type = {
     .kinds = kinds,
     .unit = VRRP_INSTANCE,
     .hold = hold,
+    .clustered = true,
     .text = true,
 };
 

@@ -33,6 +33,13 @@ SOCKET = "/run/noria/netconf.sock"
 NORIA_DRBD_HANDLER = "/usr/lib/ocf/lib/noria/drbd-handler"  # set by dist/distribution.cmake
 BEGUN = time.monotonic()
 
+# noriad ends an order at the next boot if its reason begins with these words.
+REASON = "ordered by the cluster manager"
+
+# Heartbeat tries a stop eleven times, and its peer waits meanwhile. So each try waits only for so
+# many seconds for a noriad that is away.
+HEARTBEAT_WAIT = 5
+
 # What ends by itself: another session holds a lock, a peer is still primary.
 PASSING = ("lock-denied", "in-use", "resource-denied", "operation-failed")
 
@@ -127,7 +134,7 @@ def parameter(name: str, otherwise: str = "") -> str:
 
 def deadline(share: float = 1) -> float:
     """When a share of the action's time is over. Pacemaker gives the time in milliseconds."""
-    limit = int(parameter("CRM_meta_timeout", "20000")) / 1000
+    limit = int(parameter("CRM_meta_timeout")) / 1000
     return BEGUN + share * max(limit - 2, 1)
 
 
@@ -143,8 +150,8 @@ def run_tool(*command: str) -> str:
 class Marker:
     """A file that says that the resource was started on this node since its last boot.
 
-    What Noria is told outlives a boot. Without the marker it is a rest, not a running resource, and
-    pacemaker does not take it for a second one. Nor does a node without Noria run anything.
+    Without the marker, what Noria does is no running resource, and pacemaker does not take it for
+    a second one. Nor does a node without Noria run anything.
     """
 
     def __init__(self, kind: str) -> None:
@@ -175,7 +182,7 @@ class Servers:
         self.names = parameter("name").replace(",", " ").split()
         self.marker = Marker("virtual-server")
         instance = os.environ.get("OCF_RESOURCE_INSTANCE", "default")
-        self.reason = f"ordered by the cluster manager for {instance[:200]}"
+        self.reason = f"{REASON} for {instance[:200]}"
 
     def find(self, session: Session) -> dict[str, dict[str, str]]:
         found = {leaves["name"]: leaves for leaves in session.entries(
@@ -237,7 +244,6 @@ class Vrrp:
     """A VRRP instance, which has a higher priority where the resource runs."""
 
     MODULE, TOP, ENTRY = "noria-vrrp", "vrrp", "instance"
-    REASON = "ordered by the cluster manager"
 
     def __init__(self) -> None:
         self.name = parameter("instance")
@@ -258,7 +264,7 @@ class Vrrp:
         self.find(session)
         session.action(self.MODULE, self.TOP, self.ENTRY, self.name,
                        f"<override-priority><priority>{self.priority}</priority>"
-                       f"<reason>{self.REASON}</reason></override-priority>")
+                       f"<reason>{REASON}</reason></override-priority>")
         self.marker.set()
 
     def stop(self, session: Session) -> None:
@@ -267,7 +273,7 @@ class Vrrp:
         self.marker.clear()
 
     def is_ordered(self, leaves: dict[str, str]) -> bool:
-        return leaves.get("order/reason") == self.REASON
+        return leaves.get("order/reason") == REASON
 
     def runs(self, session: Session) -> bool:
         leaves = self.find(session)
@@ -537,7 +543,8 @@ def insist(work: Callable[[Session], None]) -> None:
             passes = refusal.tag in PASSING
         except OSError as error:
             failure = explain(error)
-            passes = failure.status == GENERIC
+            passes = (failure.status == GENERIC
+                      and time.monotonic() < BEGUN + float(parameter("noria_wait", "inf")))
         if not passes or time.monotonic() + 1 > end:
             raise said if said and passes else failure
         time.sleep(1)
@@ -581,6 +588,15 @@ def stop(resource: Servers | Vrrp) -> int:
     return SUCCESS
 
 
+def set_limits_for_heartbeat(kind: Kind, action: str) -> None:
+    """Heartbeat gives an action no time-out, so it gets the one that pacemaker is advised."""
+    advice = dict(kind.actions)["monitor" if action == "status" else action]
+    seconds = advice.split('"')[1].removesuffix("s")
+    os.environ["OCF_RESKEY_CRM_meta_timeout"] = f"{seconds}000"
+    if action != "start":
+        os.environ["OCF_RESKEY_noria_wait"] = str(HEARTBEAT_WAIT)
+
+
 def run(name: str, action: str) -> int:
     """Do an action. @return An exit status of OCF."""
     kind = KINDS[name]
@@ -590,6 +606,8 @@ def run(name: str, action: str) -> int:
     if action != "status" and action not in dict(kind.actions):
         print(f"usage: {name} {{{'|'.join(dict(kind.actions))}}}", file=sys.stderr)
         return SUCCESS if action in ("usage", "help") else UNIMPLEMENTED
+    if not parameter("CRM_meta_timeout"):
+        set_limits_for_heartbeat(kind, action)
     resource = kind.make()
     if isinstance(resource, Volume):
         return resource.act(action)

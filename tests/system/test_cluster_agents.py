@@ -5,6 +5,8 @@ import pathlib
 import shutil
 import subprocess
 import tempfile
+import time
+import uuid
 
 import pytest
 
@@ -147,12 +149,18 @@ def test_the_cluster_agents_end_as_ocf_says(agents, daemon, name):
     assert ("ocf-exit-reason:" in done.stderr) == (status in (1, 2, 4, 6))
 
 
-def test_the_cluster_agent_of_heartbeat(agents, daemon, tmp_path):
+@pytest.fixture(name="act")
+def fixture_act(agents, daemon, tmp_path):
+    """A function that calls the script of haresources."""
     def act(*arguments):
         return subprocess.run(
             [CLIENTS / "heartbeat", *arguments], capture_output=True, text=True, timeout=60,
             env={"PATH": os.environ["PATH"], "OCF_ROOT": str(agents.parent),
                  "HA_RSCTMP": str(tmp_path), "OCF_RESKEY_socket": daemon.socket}, check=False)
+    return act
+
+
+def test_the_cluster_agent_of_heartbeat(act, daemon):
     assert act("virtual-server", "status").stdout == "stopped\n"
     assert act("virtual-server", "start").returncode == 0
     assert ordered(daemon) == SERVE
@@ -161,6 +169,34 @@ def test_the_cluster_agent_of_heartbeat(agents, daemon, tmp_path):
     assert act("vrrp", "web", "99", "start").returncode == 0 and priority(daemon) == ["99"]
     assert act("vrrp", "web", "99", "stop").returncode == 0 and priority(daemon) == []
     assert act("other", "start").returncode == 2
+
+
+def test_the_orders_of_a_cluster_agent_end_with_the_boot(act, daemon, tmp_path):
+    """Heartbeat makes no probe on a node that returns from a crash."""
+    assert act("virtual-server", "web", "start").returncode == 0
+    assert act("vrrp", "web", "start").returncode == 0
+    with daemon.session() as session:  # an operator's order stays
+        session.rpc(f'<order-virtual-servers xmlns="{SERVERS}"><kind>serve</kind>'
+                    "<name>mail</name></order-virtual-servers>")
+    daemon.stop()
+    daemon.start()
+    assert ordered(daemon) == SERVE and priority(daemon) == ["254"]
+    daemon.kill()
+    (tmp_path / "boot").write_text(f"{uuid.uuid4()}\n")
+    daemon.prefix = [*daemon.prefix, "unshare", "--mount", "sh", "-c",
+                     'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"',
+                     str(tmp_path / "boot")]
+    daemon.start()
+    assert ordered(daemon) == ["serve", "stand-by"] and priority(daemon) == []
+
+
+@pytest.mark.named("heartbeat_waits")
+def test_heartbeat_waits_briefly_for_a_stopped_agent(act, daemon):
+    assert act("virtual-server", "start").returncode == 0
+    daemon.kill()
+    begun = time.monotonic()
+    assert act("virtual-server", "stop").returncode == 1
+    assert 5 <= time.monotonic() - begun < 15
 
 
 GROUP = """<group id="shop"><primitive id="address" class="ocf" provider="pacemaker" type="Dummy"/>

@@ -71,6 +71,20 @@ def stop_by_hand(node, agent):
     wait_for(lambda: look(agent, "resource", "disk", "state") == "started", "the group")
 
 
+def test_the_first_commit_has_heartbeat_start_at_each_boot(tmp_path, daemon_factory):
+    with HeartbeatCluster(tmp_path, start=False) as cluster:
+        node, mock = cluster.nodes[0], tmp_path / "systemctl"
+        mock.write_text('#!/bin/sh\necho "$*" >>/run/calls\n')
+        mock.chmod(0o755)
+        node.run("mount", "--bind", str(mock), shutil.which("systemctl"))
+        node.run("mkdir", "-p", "/run/systemd/system")
+        agent = daemon_factory(prefix=node.prefix)
+        with agent.session() as session:
+            session.set(configuration())
+        agent.stop()
+        assert "add-wants multi-user.target heartbeat.service" in node.run("cat", "/run/calls")
+
+
 def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_factory):
     with HeartbeatCluster(tmp_path, start=False) as cluster:
         first, second = cluster.nodes

@@ -425,6 +425,13 @@ static void plan_start(struct configuration *configuration)
             queue, "Heartbeat",
             ARGUMENTS("install", "-d", "-o", "hacluster", "-g", "haclient", "/run/heartbeat"));
     command_queue_add(queue, "Heartbeat", (const char *const *)start);
+    /* 'enable' would also write to the folders of SysV, which the agent's sandbox protects. */
+    if (start == by_systemd && !is_configured(configuration, configuration->before)) {
+        command_queue_add(
+            queue, "Heartbeat",
+            ARGUMENTS("systemctl", "add-wants", "multi-user.target", "heartbeat.service"));
+        command_queue_allow_failure(queue); /* Heartbeat runs, so its files must stay. */
+    }
 }
 
 /* Fill the queues with the change's commands. */
