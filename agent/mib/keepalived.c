@@ -205,6 +205,15 @@ bool keepalived_is_alive(const struct lyd_node *real_server)
 
 /* --- tunnels --- */
 
+/* The node whose tunnel a row uses: its virtual server, unless it sets a method or a tunnel. */
+static const struct lyd_node *tunnel_owner(const struct lyd_node *row)
+{
+    const bool inherits = is_below_virtual_server(row) && !leaf_value(row, "forwarding-method") &&
+                          !lyd_child(child_node(row, "tunnel"));
+
+    return inherits ? lyd_parent(row) : row;
+}
+
 /* The row's kind of tunnel, or NULL if it does not forward by one. */
 static const char *tunnel_of(const struct lyd_node *row)
 {
@@ -214,7 +223,7 @@ static const char *tunnel_of(const struct lyd_node *row)
         method = leaf_value(lyd_parent(row), "forwarding-method");
     if (!method || strcmp(method, "tun"))
         return NULL;
-    return leaf_value_or(row, "tunnel/type", "ipip");
+    return leaf_value_or(tunnel_owner(row), "tunnel/type", "ipip");
 }
 
 bool keepalived_tunnel_type(const struct lyd_node *row, struct snmp_value *value)
@@ -230,7 +239,7 @@ bool keepalived_tunnel_type(const struct lyd_node *row, struct snmp_value *value
 bool keepalived_tunnel_port(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *type = tunnel_of(row);
-    const char *port = leaf_value(row, "tunnel/port");
+    const char *port = leaf_value(tunnel_owner(row), "tunnel/port");
 
     if (!type || strcmp(type, "gue") || !port)
         return false;
@@ -241,7 +250,7 @@ bool keepalived_tunnel_port(const struct lyd_node *row, struct snmp_value *value
 bool keepalived_tunnel_checksum(const struct lyd_node *row, struct snmp_value *value)
 {
     const char *type = tunnel_of(row);
-    const char *checksum = leaf_value(row, "tunnel/checksum");
+    const char *checksum = leaf_value(tunnel_owner(row), "tunnel/checksum");
 
     if (!type || !strcmp(type, "ipip"))
         return false;

@@ -158,8 +158,7 @@ NORIA = servers(
              + method("dr") + real("192.0.2.99", 53, weight(2)), "192.0.2.2", 53)
     + server("mark", scheduler("mh") + method("tun")
              + "<tunnel><type>gue</type><port>6080</port></tunnel>"
-             + real("192.0.2.99", 0, "<tunnel><type>gue</type><port>6080</port></tunnel>"),
-             mark=9)
+             + real("192.0.2.99", 0), mark=9)
     + server("six", scheduler("wrr") + "<persistence><prefix-length>64</prefix-length>"
              "</persistence>" + real("2001:db8::3", 80, weight(4)), "2001:db8::2", 80)
     + server("dead", scheduler("fo") + health(CHECKS + "<alpha>true</alpha>" + check("tcp"))
