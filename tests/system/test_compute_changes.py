@@ -13,6 +13,7 @@ from machine import hanging
 from netconf import RpcError, item, items, wait_for
 from test_compute import order
 from test_compute_files import commit
+from write_back import holds_with_defaults
 
 TWO = "<node><name>n[1-2]</name><address>10.77.0.[1-2]</address><cpus>2</cpus></node>"
 
@@ -356,6 +357,14 @@ def test_other_spellings_of_slurm_conf_are_no_drift(site):
                                             for name, value in settings.items()))
     site.edit("partition odd max-time 5")
     assert site.do("call preview-pool").split() == ["controller", "reconfigure"]
+    site.change("-partition odd")
+
+
+def test_write_back_of_defaults_changes_nothing_in_slurm(site):
+    """The parameter stands in for the leaf max-time, which has a default."""
+    site.change("partition odd nodes n1 parameter MaxTime value 30")
+    with site.agent.session() as session:
+        holds_with_defaults(session, site.pool.conf.read_text)
     site.change("-partition odd")
 
 

@@ -15,7 +15,10 @@ RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false",
              "/data/virtual-servers/virtual-server/real-server/tunnel",
              "/data/virtual-servers/virtual-server/real-server/tunnel/type = ipip",
-             "/data/virtual-servers/virtual-server/real-server/tunnel/checksum = none"]
+             "/data/virtual-servers/virtual-server/real-server/tunnel/checksum = none",
+             *(f"/data/vrrp/instance/gratuitous-arp/{each}" for each in (
+                 "delay = 5", "repeat = 5", "refresh-repeat = 1", "lower-priority-delay = 5",
+                 "lower-priority-repeat = 5"))]
 
 
 @pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)

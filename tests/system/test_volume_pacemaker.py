@@ -19,6 +19,7 @@ from netconf import wait_for
 from volume import run
 from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import BASE, OWN, REMOVE, change, service
+from write_back import write_back
 
 AGENTS = SOURCE / "integrations" / "resource-agents"
 CLUSTERED = ("<cluster-manager>pacemaker</cluster-manager>"
@@ -162,8 +163,12 @@ def test_a_plain_resource_runs_on_the_primary(host, tmp_path):
     assert agent("monitor") == 0
     assert agent("migrate_to") == 1 and "allow-two-primaries" in agent.reason
     host.hold()
-    assert host.set(change("<when-busy>refuse</when-busy>")) == "" and agent("stop", 3) == 1
-    assert host.set(change(f"<when-busy {REMOVE}/>")) == ""
+    with host.daemon.session() as session:
+        assert host.set(change("<when-busy>refuse</when-busy>")) == ""
+        write_back(session, "trim")
+        assert agent("stop", 3) == 1
+        assert host.set(change(f"<when-busy {REMOVE}/>")) == ""
+        write_back(session, "report-all")
     assert agent("stop") == 0 and agent("monitor") == STOPPED and not host.mounts()
     assert agent("start") == 0 and host.files() == ["note"]
     assert not agent.scores()

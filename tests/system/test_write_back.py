@@ -1,6 +1,7 @@
 """What was read, written back, changes nothing. With one value changed, that value alone changes.
 
 The configurations are random, from the schema that openapi.json describes. NORIA_SEED chooses them.
+The defaults of volumes and of Slurm are written back in the tests that run those engines.
 """
 
 import os
@@ -17,7 +18,9 @@ from restconf import ALL, DATA, REAL, RUNNING, VS, WEB
 from restconf_group import wired_pair
 from test_reading import mode
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from test_vrrp_mibs import INSTANCE, walked
 from vrrp import instance
+from write_back import copy, holds_with_defaults
 
 pytestmark = pytest.mark.once
 
@@ -108,11 +111,6 @@ def replace_servers(session, text):
     session.set(text.replace("<virtual-servers ", '<virtual-servers nc:operation="replace" ', 1))
 
 
-def copy(session, text):
-    session.rpc("<copy-config><target><running/></target>"
-                f"<source><config>{text}</config></source></copy-config>")
-
-
 def by_candidate(session, text):
     session.edit(text, operation="replace")
     session.rpc("<copy-config><target><running/></target><source><candidate/></source>"
@@ -169,16 +167,6 @@ def test_write_back_changes_only_what_was_changed(pair, way, user):
         assert "<ok/>" in edit(member, servers(server("web", f"<description>{MARK}</description>")))
 
 
-def holds_with_defaults(session, observe):
-    """Assert that observe() gives the same after a write-back with all defaults, and with none."""
-    stated, before = session.data("running"), observe()
-    for name in ("report-all", "trim"):
-        copy(session, session.data("running", mode(name)))
-        after = observe()
-        copy(session, stated)
-        assert after == before, name
-
-
 def test_write_back_of_defaults_changes_no_value(pair):
     with pair[0].session() as alpha, pair[1].session() as bravo:
         holds_with_defaults(alpha, lambda: [
@@ -204,8 +192,12 @@ def test_write_back_of_defaults_changes_nothing_in_keepalived(nodes):
     node.set(instance(more="<strict>true</strict>") + instance(
         "other", vrid=52, address="10.9.0.2",
         more="<gratuitous-arp><delay>5</delay></gratuitous-arp>"))
-    with node.daemon.session() as session:
-        holds_with_defaults(session, (node.daemon.run / "vrrp" / "keepalived.conf").read_text)
+    for minimal, delay in (("false", 5), ("true", 0)):
+        node.set(f"<announcements><minimal>{minimal}</minimal></announcements>")
+        with node.daemon.session() as session:
+            holds_with_defaults(session, (node.daemon.run / "vrrp" / "keepalived.conf").read_text)
+        delays = walked(node.name, node.daemon.snmp_port, f"{INSTANCE}.19")
+        assert sorted(delays.values()) == [f"Gauge32: {delay}", "Gauge32: 5"]
 
 
 def test_write_back_drops_a_secret_by_its_name_or_with_its_parent(pair):

@@ -4,8 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "backends/vrrp/mib/keepalived_vrrp.h"
 #include "backends/vrrp/mib/tables.h"
+#include "backends/vrrp/model/configured.h"
+
+/* The container vrrp while the rows are filled, or NULL. */
+static const struct lyd_node *top;
+
+static void look(const struct schema *schema, const struct snapshot *running)
+{
+    top = running ? lookup_container(schema, running, VRRP_TOP) : NULL;
+}
 
 static bool is_version_2(const struct lyd_node *row)
 {
@@ -55,6 +65,14 @@ static bool synchronises(const struct lyd_node *row, struct snmp_value *value)
     return true;
 }
 
+static bool garp_delay(const struct lyd_node *row, struct snmp_value *value)
+{
+    const char *unset = top && leaf_flag(top, "announcements/minimal") ? "0" : "5";
+
+    value->number = strtoul(leaf_value_or(row, "gratuitous-arp/delay", unset), NULL, 10);
+    return true;
+}
+
 static const struct snmp_column columns[] = {
     {2, READ_ONLY, KIND_STRING, "name", NULL, NULL},
     {3, READ_ONLY, KIND_UNSIGNED, "virtual-router-id", NULL, NULL},
@@ -73,7 +91,7 @@ static const struct snmp_column columns[] = {
     {16, READ_ONLY, KIND_INTEGER, NULL, NULL, synchronises},
     {17, READ_ONLY, KIND_STRING, "sync-interface", NULL, NULL},
     {18, READ_ONLY, KIND_STRING, "member-of", NULL, NULL},
-    {19, READ_ONLY, KIND_UNSIGNED, "gratuitous-arp/delay", NULL, NULL},
+    {19, READ_ONLY, KIND_UNSIGNED, NULL, NULL, garp_delay},
     {20, READ_ONLY, KIND_INTEGER, NULL, NULL, keepalived_two}, /* no mail */
     {21, READ_ONLY, KIND_INTEGER, NULL, NULL, keepalived_vrrp_notifies},
     {22, READ_ONLY, KIND_COMMAND, "notify-master", NULL, NULL},
@@ -100,6 +118,7 @@ const struct snmp_table keepalived_vrrp_instance_table = {
     .oid_length = 2,
     .index_count = 1,
     .row = "/noria-vrrp:vrrp/instance",
+    .look = look,
     .columns = columns,
     .column_count = COUNT(columns),
 };

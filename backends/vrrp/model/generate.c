@@ -70,12 +70,9 @@ static void write_announcements(const struct generation *generation, const struc
                                                 {0}};
     const struct lyd_node *arp = child_node(node, "gratuitous-arp");
     const char *extra = leaf_value(arp, "extra-interval");
-    const struct entry *top = generation->next.top;
-    /* vrrp_min_garp changes keepalived's defaults, so each stated value counts then. */
-    const bool minimal = top && leaf_flag(top->node, "announcements/minimal");
     for (const struct vrrp_keyword *word = words; word->leaf; word++) {
         const struct lyd_node *leaf = child_node(arp, word->leaf);
-        if (leaf && !(minimal ? leaf->flags & LYD_DEFAULT : lyd_is_default(leaf)))
+        if (leaf && !lyd_is_default(leaf))
             vrrp_write_word(generation, word->keyword, arp, word->leaf);
     }
     if (extra)
