@@ -32,6 +32,11 @@ install(CODE "
          PERMISSIONS OWNER_READ OWNER_WRITE)
   endif()")
 
+# Each Munin plugin is one file, so it gets a copy of the code that several of them share.
+file(READ integrations/munin/limit.pl NORIA_MUNIN_LIMIT)
+string(STRIP "${NORIA_MUNIN_LIMIT}" NORIA_MUNIN_LIMIT)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS integrations/munin/limit.pl)
+
 # Where Debian's munin-node looks for plugins.
 file(GLOB plugins CONFIGURE_DEPENDS integrations/munin/*.in)
 noria_engine_files(engine_plugins munin/*.in ${engines})
