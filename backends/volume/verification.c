@@ -44,20 +44,36 @@ static void begin_verification(struct volume_verification *check,
     check->ended = 0;
     check->result = VOLUME_RUNNING;
     check->before = device->out_of_sync;
-    check->differences = 0;
+    check->differences = check->repaired ? 0 : check->differences;
     check->repaired = false;
 }
 
+/* Return the most KiB of a volume that are out of sync with one peer. `resource` may be NULL. */
+static uint64_t most_out_of_sync(const struct drbd_resource *resource, unsigned number)
+{
+    uint64_t most = 0;
+    for (size_t i = 0; resource && i < resource->connection_count; i++) {
+        const struct drbd_peer_device *peer =
+            drbd_peer_device_find(&resource->connections[i], number);
+        if (peer && peer->out_of_sync > most)
+            most = peer->out_of_sync;
+    }
+    return most;
+}
+
 /*
- * Record the end of a verification. DRBD marks differing blocks as out of sync, so the differences
- * are the increase of `out_of_sync` since the verification began.
+ * Record the end of a verification. DRBD marks differing blocks as out of sync, so the new
+ * differences are the increase of `out_of_sync`. Earlier ones count as long as they are marked.
  * @param whole Whether all blocks were compared.
  */
 static void end_verification(struct volume_verification *check, const char *name,
-                             uint64_t out_of_sync, bool whole)
+                             const struct drbd_resource *resource, uint64_t out_of_sync, bool whole)
 {
+    const uint64_t marked = most_out_of_sync(resource, check->volume);
     check->ended = clock_now();
-    check->differences = out_of_sync > check->before ? out_of_sync - check->before : 0;
+    check->differences += out_of_sync > check->before ? out_of_sync - check->before : 0;
+    if (resource && check->differences > marked)
+        check->differences = marked;
     check->result = check->differences ? VOLUME_DIFFERENT
                     : whole            ? VOLUME_EQUAL
                                        : VOLUME_INTERRUPTED;
@@ -79,9 +95,9 @@ void volume_verification_update(struct volume *volume, const struct drbd_change 
     if (begins) {
         begin_verification(check, device);
     } else if (check->started) {
-        end_verification(check, runtime->name, device->out_of_sync, whole);
+        end_verification(check, runtime->name, change->resource, device->out_of_sync, whole);
         if (whole)
-            volume_notify_verified(volume, change, check->differences);
+            volume_notify_verified(volume, change, device->out_of_sync ? check->differences : 0);
     }
     state_file_changed(volume->verifications);
 }
@@ -115,7 +131,8 @@ static void renew(struct volume_runtime *runtime, const struct drbd_resource *re
         struct volume_verification *check = &runtime->verifications[i];
         const struct drbd_peer_device *device = find_peer_device(resource, check->volume);
         if (check->result == VOLUME_RUNNING && !is_verified(resource, check->volume))
-            end_verification(check, runtime->name, device ? device->out_of_sync : 0, false);
+            end_verification(check, runtime->name, resource, device ? device->out_of_sync : 0,
+                             false);
     }
     for (size_t i = 0; resource && i < resource->device_count; i++) {
         const unsigned number = resource->devices[i].volume;
@@ -222,12 +239,7 @@ void volume_repairs_follow(struct volume *volume, struct volume_runtime *runtime
         struct volume_verification *check = &runtime->verifications[i];
         if (!check->differences || !is_established(resource, check->volume))
             continue;
-        bool repaired = true;
-        for (size_t j = 0; j < resource->connection_count; j++) {
-            const struct drbd_peer_device *peer =
-                drbd_peer_device_find(&resource->connections[j], check->volume);
-            repaired = repaired && peer && !peer->out_of_sync;
-        }
+        const bool repaired = !most_out_of_sync(resource, check->volume);
         if (repaired == check->repaired)
             continue;
         uv_mutex_lock(&volume->lock);

@@ -378,7 +378,15 @@ def test_differences_are_found_and_mended_with_one_peer(kernel):
     assert host.call(of_peer("verify", "charlie"), "r0", 0) == ""
     assert kernel.peers_of("verify", kernel.calls()) == ["charlie"]
     kernel.become(role="Secondary", charlie={**CONNECTED, "replication": "VerifyS"})
-    kernel.become(role="Secondary", charlie={**CONNECTED, "differences": 1024})
+    differing = {"bravo": CONNECTED, "charlie": {**CONNECTED, "differences": 1024}}
+    kernel.become(role="Secondary", **differing)
+    for peer, state in differing.items():  # a further verification repairs nothing
+        kernel.become(role="Secondary", **{**differing, peer: {**state, "replication": "VerifyS"}})
+        host.until("volume/last-verification/result", "running")
+        assert "volume-differences" in host.active()
+        kernel.become(role="Secondary", **differing)
+        host.until("volume/last-verification/result", "different")
+        assert "1024 KiB" in host.alarm("volume-differences")
     assert host.call(of_peer("invalidate", "charlie", "<blocks>differing</blocks>"), "r0", 0) != ""
     assert kernel.calls() == []
     assert host.call(of_peer("invalidate", "charlie", f"{word}<blocks>differing</blocks>"),
