@@ -23,7 +23,7 @@
  */
 #define HEAD "bs=128K"
 
-enum kind { LOOK_SERVICE, LOOK_STANDBY, LOOK_FULLNESS, LOOK_DATA };
+enum kind { LOOK_SERVICE, LOOK_FAILED, LOOK_STANDBY, LOOK_FULLNESS, LOOK_DATA };
 
 /* One pending check of a service, a mount point or a disk, and its result. */
 struct look {
@@ -37,8 +37,8 @@ struct look {
     const struct lyd_node *node;    /* For LOOK_STANDBY, the service's configuration. */
     /*
      * The result, whose meaning depends on `kind`. LOOK_SERVICE: the service has ended.
-     * LOOK_STANDBY: the service runs on a secondary. LOOK_FULLNESS: `percent` is valid. LOOK_DATA:
-     * the disk holds data.
+     * LOOK_FAILED: the failed service runs again. LOOK_STANDBY: the service runs on a secondary.
+     * LOOK_FULLNESS: `percent` is valid. LOOK_DATA: the disk holds data.
      */
     bool found;
     unsigned percent;
@@ -117,6 +117,8 @@ static void run(struct volume_job *job)
         struct look *look = &monitor->looks[i];
         if (look->kind == LOOK_SERVICE)
             look->found = service_has_ended(look->service, hurry, look->service->fault);
+        else if (look->kind == LOOK_FAILED)
+            look->found = service_runs(look->service, hurry);
         else if (look->kind == LOOK_STANDBY)
             look->found = service_check_standby(look->node, hurry, look->service->fault);
         else if (look->kind == LOOK_DATA)
@@ -146,7 +148,14 @@ static void take(struct volume *volume, struct look *look)
         look->service->state = SERVICE_FAILED;
         ledger_service_put(runtime->ledger, look->number, look->service);
         volume_service_failed(volume, runtime, look->service->fault);
-        volume_set_on_trial(volume, runtime, true);
+        /* A cluster manager's restart has its own trial, in services_confirm(). */
+        volume_set_on_trial(volume, runtime,
+                            !volume_is_clustered(volume_node_of(volume, runtime->name)));
+    } else if (look->kind == LOOK_FAILED && look->number < runtime->ledger->service_count) {
+        log_notice(AREA_VOLUME, "%s: service %s runs again", runtime->name, look->service->name);
+        look->service->state = SERVICE_RUNNING;
+        ledger_service_put(runtime->ledger, look->number, look->service);
+        runtime->move_again = 0;
     } else if (look->kind == LOOK_STANDBY &&
                !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name))) {
         log_warning(AREA_VOLUME, "%s: the unit %s runs without its volume, and is stopped",
@@ -223,6 +232,9 @@ static void add_services(struct monitor *monitor, struct volume_runtime *runtime
         const struct ledger_service *service = &runtime->ledger->services[i];
         if (service->state == SERVICE_RUNNING && ledger_service_has_check(service))
             add_service(monitor, LOOK_SERVICE, runtime, i, service);
+        /* The agent does not restart this one, but an operator may. */
+        else if (service->state == SERVICE_FAILED && primary && volume_is_clustered(resource))
+            add_service(monitor, LOOK_FAILED, runtime, i, service);
     }
     unsigned count = 0;
     CHILDREN(!primary && ledger_is_empty(runtime->ledger) ? resource : NULL, "service", node) {

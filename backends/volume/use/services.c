@@ -63,8 +63,7 @@ bool service_has_ended(const struct ledger_service *service, const atomic_bool *
     return tool.status > 0;
 }
 
-/* Return whether a service is running, or false if that is unknown. */
-static bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
+bool service_runs(const struct ledger_service *service, const atomic_bool *hurry)
 {
     struct command tool = {.hurry = hurry, .limit_ms = STATUS_SECONDS * 1000};
     return ledger_service_has_check(service) && run(service, "is-active", service->status, &tool);

@@ -60,4 +60,7 @@ bool service_check_standby(const struct lyd_node *service, const atomic_bool *hu
 bool service_has_ended(const struct ledger_service *service, const atomic_bool *hurry,
                        char fault[VOLUME_FAULT_SIZE]);
 
+/** Return whether a service is running, or false if that is unknown. */
+bool service_runs(const struct ledger_service *service, const atomic_bool *hurry);
+
 #endif
