@@ -73,6 +73,12 @@ enum standing_takeover {
     TAKEOVER_BANNED,
 };
 
+/**
+ * 1 while a volume's service is started on this node and should answer, and otherwise 0. The name
+ * is the service's instance path. It is published for each service that has a check.
+ */
+#define STANDING_SERVICE "volume-service"
+
 /** A subscriber to changes of the values that standing_set() publishes, such as VRRP roles. */
 struct standing_follower {
     void (*changed)(void *arg, const char *kind, const char *name);

@@ -12,6 +12,7 @@
 #include "backends/health/fifo.h"
 #include "backends/health/judge.h"
 #include "backends/health/state.h"
+#include "backends/health/volume_checks.h"
 #include "backends/health/watch.h"
 #include "base/log.h"
 
@@ -105,6 +106,12 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
             service_settle(engine, NULL, service);
         }
     }
+    struct volume_checks *checks = NULL;
+    if (volume_checks_new(engine, running, &checks, err) != DONE) {
+        volume_checks_free(checks);
+        return FAILED;
+    }
+    volume_checks_swap(engine, &checks);
     availability_file_begin(engine->availability_file);
     engine->begun = true;
     steering_forget_unchecked(backend->agent);
@@ -139,12 +146,14 @@ static void health_stop(struct backend *backend)
         service_rest(service);
         service_free(service);
     }
+    volume_checks_free(engine->volume_checks);
     health_engine_free(engine);
     backend->data = NULL;
 }
 
 static const char *const claims[] = {"/noria-health:health-engine", NULL};
-static const char *const follows[] = {"/noria-virtual-server:virtual-servers", NULL};
+static const char *const follows[] = {"/noria-virtual-server:virtual-servers", HEALTH_VOLUMES,
+                                      NULL};
 static const char *const objects[] = {UNIT "/noria-health:health", NULL};
 
 struct log_area health_area = {.name = "health"};

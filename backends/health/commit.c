@@ -9,6 +9,7 @@
 #include "agent/transaction/renames.h"
 #include "backends/health/fifo.h"
 #include "backends/health/service.h"
+#include "backends/health/volume_checks.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 #define MARKS "/noria-health:health-engine"
@@ -29,6 +30,7 @@ struct plan {
      * FIFOs do not change.
      */
     struct notify_fifos *fifos;
+    struct volume_checks *volume_checks; /* Likewise. NULL if no volume changes. */
     struct exchange exchanges[];
 };
 
@@ -38,6 +40,7 @@ void health_release(struct backend *backend, void *data)
     for (size_t i = 0; plan && i < plan->count; i++)
         service_free(plan->applied ? plan->exchanges[i].before : plan->exchanges[i].after);
     notify_fifos_free(plan ? plan->fifos : NULL);
+    volume_checks_free(plan ? plan->volume_checks : NULL);
     free(plan);
 }
 
@@ -90,6 +93,9 @@ void health_prepare(struct backend *backend, struct backend_step *step)
     for (size_t i = 0; i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))
             outcome = plan_exchange(backend->data, &changes->changes[i], plan, &step->error);
+        else if (!plan->volume_checks && !strcmp(changes->changes[i].unit->path, HEALTH_VOLUME))
+            outcome = volume_checks_new(backend->data, step->changes->after, &plan->volume_checks,
+                                        &step->error);
     if (outcome == DONE)
         outcome = notify_fifos_plan(backend, &health_fifo_list, step->changes, &plan->fifos,
                                     &step->error);
@@ -108,6 +114,7 @@ static void exchange_settings(struct health_engine *engine, struct plan *plan,
     engine->running = snapshot_ref(running);
     snapshot_unref(before);
     notify_fifos_swap(&engine->fifos, &plan->fifos);
+    volume_checks_swap(engine, &plan->volume_checks);
 }
 
 void health_set_marks(const struct backend *backend, const struct lyd_node *settings)

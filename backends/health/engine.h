@@ -89,6 +89,8 @@ struct health_engine {
     struct hash_table probe_settings; /**< What probes share (probe_internal.h). */
     struct probe_run *ended_runs;     /**< The runs that probe_free_ended_runs() will free. */
     struct hash_table services;       /**< Keyed by name. Guarded by `lock`. */
+    /** The checks of the services on volumes (volume_checks.h). Owned. */
+    struct volume_checks *volume_checks;
     /** The start-up configuration has been loaded, so further changes come from commits. */
     bool begun;
     uv_mutex_t lock;

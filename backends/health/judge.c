@@ -43,6 +43,14 @@ static const struct condition_kind kinds[] = {
                               .severity = ALARM_WARNING, .alarm = true,
                               .advice = "Renew it on the real server.",
                               .over = "The certificate was renewed, or is not checked any more."},
+    /*
+     * The volume backend reports a planned stop within a second, which the delay covers. The kind
+     * has no readiness, because a move would interrupt a recovery.
+     */
+    [HEALTH_KIND_NO_ANSWER] = {"noria-health:service-check-failed", "no answer",
+                               .severity = ALARM_CRITICAL, .alarm = true, .delay = 2,
+                               .wait = WAIT_PENDING, .services = SERVICE_BIT(SERVICE_VOLUME),
+                               .over = "The service answers, or is not checked any more."},
 };
 
 const struct condition_table health_conditions = CONDITION_TABLE(kinds);
@@ -171,6 +179,19 @@ static void judge_engine(const struct health_observation *observation, struct ju
     judgement_add(judgement, HEALTH_KIND_DEGRADED, health_resource(observation, resource),
                   "Checks cannot be run, so failed servers stay in use: %s.%s", lack,
                   descriptors ? " Raise LimitNOFILE of noriad.service." : "");
+}
+
+void health_judge_volume(const struct health_volume_observation *seen, const char *path,
+                         struct judgement *judgement)
+{
+    if (seen->has_passed && seen->failures <= seen->retry)
+        return;
+    struct condition *condition =
+        judgement_add(judgement, HEALTH_KIND_NO_ANSWER, path,
+                      "The service %s is started, but has not passed its check: %s.", seen->service,
+                      seen->failures && seen->error ? seen->error : "there is no result yet");
+    if (!seen->has_passed)
+        condition->delay = seen->start_period;
 }
 
 void health_judge(const struct health_observation *observation, struct judgement *judgement)

@@ -17,6 +17,7 @@ enum health_kind {
     HEALTH_KIND_WAITING,
     HEALTH_KIND_UNKNOWN,
     HEALTH_KIND_EXPIRING,
+    HEALTH_KIND_NO_ANSWER,
 };
 
 /** What an observation is about. */
@@ -105,5 +106,18 @@ bool health_certificate_ends_soon(int64_t begin, int64_t end, int64_t now);
  * `judgement`.
  */
 void health_judge(const struct health_observation *observation, struct judgement *judgement);
+
+/** What is known of the check of a started service on a volume. The strings are borrowed. */
+struct health_volume_observation {
+    const char *service;
+    unsigned retry, start_period; /**< As configured. */
+    bool has_passed;              /**< A run has passed since the check began. */
+    unsigned failures;            /**< The number of failed runs since the last passed one. */
+    const char *error;            /**< The message of the last failed run, or NULL. */
+};
+
+/** Add the condition of the service at `path` to `judgement`, unless the service answers. */
+void health_judge_volume(const struct health_volume_observation *seen, const char *path,
+                         struct judgement *judgement);
 
 #endif

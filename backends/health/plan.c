@@ -48,8 +48,8 @@ static uint64_t time_of(const struct lyd_node *node, const char *name, uint64_t 
     return value ? (uint64_t)(strtod(value, NULL) * 1000 + 0.5) * HEALTH_MS : otherwise;
 }
 
-static struct probe_timing timing_of(const struct lyd_node *node,
-                                     const struct probe_timing *otherwise)
+struct probe_timing probe_timing_of(const struct lyd_node *node,
+                                    const struct probe_timing *otherwise)
 {
     return (struct probe_timing){
         .interval = time_of(node, "delay-loop", otherwise->interval),
@@ -67,8 +67,7 @@ static struct verdict_rule rule_of(const struct lyd_node *node,
     };
 }
 
-static const struct checker *checker_of(const struct lyd_node *check,
-                                        const struct lyd_node **config)
+const struct checker *probe_checker_of(const struct lyd_node *check, const struct lyd_node **config)
 {
     for (const struct checker *const *checker = checker_registry; *checker; checker++)
         if ((*config = child_node(check, (*checker)->name)))
@@ -199,7 +198,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
                               struct error *err)
 {
     struct probe_wish wish = {
-        .timing = timing_of(check, &defaults->timing),
+        .timing = probe_timing_of(check, &defaults->timing),
         .server = server->address,
         .server_port = leaf_value(real, "port"),
         .virtual_name = server->service->name,
@@ -207,7 +206,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
         .virtual_port = defaults->port ? defaults->port : "0",
     };
     struct health_check *added = &server->checks[server->check_count];
-    wish.checker = checker_of(check, &wish.config);
+    wish.checker = probe_checker_of(check, &wish.config);
     if (!wish.checker)
         return fail(err, TAG_OPERATION_FAILED, NULL, "No checker knows this type of check.");
     wish.xml = xml_of_check(defaults->printed, wish.config);
@@ -377,7 +376,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
     struct defaults defaults = {
         .entry = entry,
         .health = health,
-        .timing = timing_of(health, &no_timing),
+        .timing = probe_timing_of(health, &no_timing),
         .rule = rule_of(health, &no_rule),
         .has_warmup = leaf_value(health, "warmup"),
         .warmup = time_of(health, "warmup", 0),

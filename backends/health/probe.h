@@ -93,6 +93,17 @@ struct probe_wish {
     const char *server, *server_port, *virtual_name, *virtual_address, *virtual_port;
 };
 
+/** Read the timing of a configured check. `otherwise` has the values of absent leaves. */
+struct probe_timing probe_timing_of(const struct lyd_node *node,
+                                    const struct probe_timing *otherwise);
+
+/**
+ * Return the checker of a configured check, or NULL.
+ * @param[out] config The checker's container.
+ */
+const struct checker *probe_checker_of(const struct lyd_node *check,
+                                       const struct lyd_node **config);
+
 /**
  * Get the existing probe that matches `wish`, or create one. It runs once it has a subscriber.
  * @param[out] probe To be released with probe_release().

@@ -5,6 +5,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
+#include "backends/health/volume_checks.h"
 #include "base/clock.h"
 
 /* The container health of a node, which configuration may have left out. */
@@ -174,6 +175,7 @@ enum outcome health_operational(struct backend *backend, const struct state_requ
 {
     struct health_engine *engine = backend->data;
     for (size_t i = 0; engine && i < request->count; i++)
-        add_entry(engine, request->entries[i], request->nodes[i]);
+        if (strcmp(request->entries[i]->unit->path, HEALTH_VOLUME) != 0)
+            add_entry(engine, request->entries[i], request->nodes[i]);
     return DONE;
 }

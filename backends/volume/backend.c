@@ -113,6 +113,8 @@ static void volume_stop(struct backend *backend)
     state_file_close(volume->verifications);
     state_file_close(volume->stored_state);
     timer_free(volume->tick);
+    for (size_t i = 0; leaving && i < volume->runtime_count; i++)
+        volume_tell_services(volume, &volume->runtimes[i], false);
     volume_leave(volume, leaving);
     backend->data = NULL;
     timer_free(volume->refresh.timer);

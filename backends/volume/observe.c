@@ -76,6 +76,20 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
                            (runtime->succession.seeks_heir ? WORK_SEEKS_HEIR : 0));
 }
 
+void volume_tell_services(struct volume *volume, const struct volume_runtime *runtime, bool serves)
+{
+    struct ledger_service service;
+    CHILDREN(volume_node_of(volume, runtime->name), "service", node) {
+        if (!child_node(node, "check"))
+            continue;
+        AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+        const bool started =
+            ledger_service_get(runtime->ledger, leaf_value(node, "name"), &service);
+        standing_set(volume->backend->agent, STANDING_SERVICE, path,
+                     serves && started && service.state == SERVICE_RUNNING);
+    }
+}
+
 static void read_peers_work(struct agent *agent, struct volume_observation *seen)
 {
     CHILDREN(seen->node, "node", node) {
@@ -137,6 +151,7 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
         seen.resource = drbd_resource_find(&volume->table, runtime->name);
         standing_set(volume->backend->agent, STANDING_VOLUME, runtime->name,
                      drbd_is_primary(seen.resource) ? STANDING_MASTER : STANDING_BACKUP);
+        volume_tell_services(volume, runtime, drbd_is_primary(seen.resource));
     }
     if (seen.known && (!seen.resource || runtime->order.kind == VOLUME_ORDER_DISCONNECT)) {
         runtime->came_up = now;

@@ -773,6 +773,12 @@ void volume_observe(struct volume *volume, const char *name);
 void volume_tell_work(struct volume *volume, struct volume_runtime *runtime);
 
 /**
+ * Tell the health checks which services of a resource should answer (STANDING_SERVICE).
+ * @param serves If false, none should.
+ */
+void volume_tell_services(struct volume *volume, const struct volume_runtime *runtime, bool serves);
+
+/**
  * Withdraw the published conditions and role of a resource that has been removed from the
  * configuration.
  */

@@ -215,6 +215,16 @@ def test_replies_without_end_are_a_failure(session, kind):
     wait_error(session, "the server sends replies without end")
 
 
+def test_postgresql_that_starts_up_fails_a_check_without_an_account(session):
+    def serve(connection):
+        fields = b"SFATAL\0C57P03\0Mthe database system is starting up\0\0"
+        connection.recv(1000)
+        connection.sendall(b"E" + (4 + len(fields)).to_bytes(4, "big") + fields)
+    listener = Listener(serve)
+    set_check(session, listener, "<postgresql/>")
+    wait_error(session, "starting up")
+
+
 def test_a_postgresql_message_without_end_is_a_failure(session):
     """The message follows the login. Before that, libpq 17 refuses a long message by itself."""
     def serve(connection):

@@ -184,6 +184,7 @@ ASKED = {
     "postgresql": {
         "query": (0, f"<postgresql>{LOGIN}<database>postgres</database><query>SELECT 1</query>"
                      "</postgresql>", "up"),
+        "no-account": (0, "<postgresql/>", "up"),
         "login": (0, f"<postgresql>{LOGIN}<database>postgres</database></postgresql>", "up"),
         "tls": (0, f"<postgresql>{LOGIN}<database>postgres</database><tls>true</tls>{FOR_US}"
                    "</postgresql>", "up"),

@@ -53,15 +53,14 @@ def secret_of(name="secret"):
     return f"<secret><name>{name}</name><value>{WORD}-{name}</value></secret>"
 
 
-def password(kind):
-    """A check that logs in."""
+def login(kind):
+    """The type of a check that logs in."""
     more = f"<secret>{WORD}-radius</secret>" if kind == "radius" else ""
     if kind.startswith("http"):
         more = f"<secret-header><name>X-Key</name><value>{WORD}-header</value></secret-header>"
     if kind == "https":
         more += f"<key-password>{WORD}-key</key-password>"
-    return check(kind, f"<{kind}>{more}<username>olga</username><password>{WORD}-{kind}</password>"
-                 f"</{kind}>", "<delay-loop>0.5</delay-loop>")
+    return f"<{kind}>{more}<username>olga</username><password>{WORD}-{kind}</password></{kind}>"
 
 
 def cluster():
@@ -95,7 +94,10 @@ def configuration(daemon, http_port, target_port):
     to = f"<address>127.0.0.1</address><port>{target_port}</port>"
     kinds = sorted({found[1] for path in schema_secrets(SOURCE / "yang")
                     if (found := re.search(r"noria-health:check/noria-health:([\w-]+)", path))})
-    checks = health("".join(password(kind) for kind in kinds))
+    checks = health("".join(check(kind, login(kind), "<delay-loop>0.5</delay-loop>")
+                            for kind in kinds))
+    services = "".join(f"<service><name>{kind}</name><unit>{kind}</unit><check><port>9</port>"
+                       f"{login(kind)}</check></service>" for kind in kinds)
     users = "".join(f"<user><name>{name}</name><password>{HASH}</password></user>"
                     for name in ("admin", "eve"))
     managers = (f"<community><name>{WORD}-community</name></community><user><name>ann</name>{keys}"
@@ -109,7 +111,7 @@ def configuration(daemon, http_port, target_port):
             + f'<metrics xmlns="{METRICS}"><openmetrics><enabled>true</enabled><port>{http_port}'
             f"</port><token>{WORD}-token</token></openmetrics></metrics>"
             + servers(server("web", checks + real("127.0.0.1", 9, checks), "192.0.2.1", 80))
-            + volumes(resource(net=shared))
+            + volumes(resource(net=shared, more=services))
             + vrrp(instance(more=authentication, interface="lo", interval=100))
             + storage("<lock-manager><fencing>agent</fencing><fence-agent>/bin/true</fence-agent>"
                       f"<fence-secret><name>passwd</name><value>{WORD}-fence</value></fence-secret>"

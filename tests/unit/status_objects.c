@@ -26,6 +26,7 @@ static const struct exemption {
     {"/noria-metrics*", "settings of what is measured and kept"},
     {"/noria-group-sync:*", "settings of other objects, for single members"},
     {"*/noria-health:health/check*", "the results of checks judge their real server"},
+    {"/noria-volume:*/service/check/*", "the result of a check judges its service"},
     {"/noria-health:health-engine/notify-fifo", "a setting of where changes are told"},
     {"/noria-vrrp:vrrp/further-fifo", "a setting of where changes are told"},
     {"/noria-vrrp:vrrp/@(script|file|process|bfd-session|*track-*)", "inputs of an instance"},

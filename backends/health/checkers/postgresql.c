@@ -23,6 +23,7 @@
 #define LIBPQ_FUNCTIONS(X)                                                                         \
     X(libpq, PQconnectStartParams)                                                                 \
     X(libpq, PQconnectPoll)                                                                        \
+    X(libpq, PQconnectionNeedsPassword)                                                            \
     X(libpq, PQstatus)                                                                             \
     X(libpq, PQsocket)                                                                             \
     X(libpq, PQerrorMessage)                                                                       \
@@ -132,7 +133,11 @@ static bool log_in(struct check_job *job, PGconn *connection, const char *host)
     while (status != PGRES_POLLING_OK) {
         if (libpq.PQstatus(connection) == CONNECTION_BAD ||
             !wait_for_server(connection, status == PGRES_POLLING_READING ? POLLIN : POLLOUT)) {
-            end_with_its_error(job, connection);
+            /* A server that starts or stops refuses a client before it asks for a password. */
+            if (!login->username && libpq.PQconnectionNeedsPassword(connection))
+                check_pass(job);
+            else
+                end_with_its_error(job, connection);
             return false;
         }
         const bool securing = libpq.PQstatus(connection) == CONNECTION_SSL_STARTUP;
@@ -155,6 +160,7 @@ static bool log_in(struct check_job *job, PGconn *connection, const char *host)
 static PGconn *start_connection(const struct check_job *job, const char *address, const char *host)
 {
     const struct sql_login *login = job->parameters;
+    const char *user = login->username ? login->username : "postgres";
     char port[8];
     snprintf(port, sizeof(port), "%u", socket_address_port(&job->target->address));
     const struct {
@@ -163,10 +169,10 @@ static PGconn *start_connection(const struct check_job *job, const char *address
         {"hostaddr", address},
         {"host", host},
         {"port", port},
-        {"user", login->username},
+        {"user", user},
         {"password", login->password},
         {"passfile", TLS_NO_FILE},
-        {"dbname", login->database ? login->database : login->username},
+        {"dbname", login->database ? login->database : user},
         {"application_name", "noria"},
         {"client_encoding", "UTF8"},
         {"options", ""},

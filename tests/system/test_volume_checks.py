@@ -1,0 +1,90 @@
+"""Checks of the services on a volume. The peer is away."""
+
+import pytest
+
+from cli import noria
+from group_engines import listening
+from health import Listener
+from volume import run
+from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
+from volume_host import BASE, eventually, remains, service
+
+pytestmark = pytest.mark.kernel
+
+FAILED = "service-check-failed"
+CHECK = "volume r0 service db check"
+
+
+def ask_for_password(connection):
+    """Answer as a PostgreSQL that accepts connections."""
+    connection.recv(1000)
+    connection.sendall(b"R\0\0\0\x08\0\0\0\x03")
+
+
+def hang(connection):
+    while connection.recv(1000):
+        pass
+
+
+def commit(host, line):
+    """Commit one line. Return the error, or nothing."""
+    done = noria(host.daemon, *line.split())
+    if not done.status:
+        done = noria(host.daemon, "commit")
+    if not done.status:
+        return ""
+    noria(host.daemon, "discard")
+    return " ".join(done.err.split())
+
+
+def test_a_service_is_checked_only_while_it_is_started(host):
+    host.serve_ready(service("db", "<check><start-period>600</start-period><off/></check>"))
+    eventually(lambda: host.condition(FAILED), "the wait for the first pass")
+    assert FAILED not in host.active()
+    assert host.call("<secondary/>") == "" and not host.condition(FAILED)
+    assert "check port" in commit(host, f"set {CHECK} tcp")
+    assert "does not exist" in commit(host, f"set {CHECK} command path /no/such")
+    database = Listener(ask_for_password)
+    assert commit(host, f"set {CHECK} port {database.port} postgresql") == ""
+    assert host.call("<primary/>") == ""
+    eventually(lambda: not host.condition(FAILED), "the first pass")
+
+
+@pytest.mark.named("volume_checks")
+def test_a_service_that_hangs_is_critical_and_is_left_alone(router, host):
+    database = Listener(ask_for_password)
+    host.serve_ready(service("db", f"<check><port>{database.port}</port><postgresql/></check>"))
+    assert host.set(listening()) == ""
+    assert not (done := noria(host.daemon, "group", "invite", "--address", "10.9.0.7")).status, done
+    eventually(lambda: not host.condition(FAILED), "the first pass")
+    assert FAILED not in "".join(host.alarm_history())
+    host.calls()
+    database.answer = hang
+    assert host.alarm(FAILED, 15).startswith("critical") and host.status() == 2
+    eventually(lambda: "failing" in noria(host.daemon, "group").out, "the report to the group")
+    assert not host.get("outage"), "a cluster manager's monitor passes"
+    raised = [line for line in host.alarm_history() if FAILED in line]
+    assert commit(host, "set volume r0 service db stop-timeout 20") == ""
+    host.restart()
+    remains(lambda: host.status() == 2, "the status is critical", 2)
+    assert set(raised) <= set(host.alarm_history()), "the alarm was not cleared in between"
+    database.answer = ask_for_password
+    host.no_alarm(FAILED)
+    assert commit(host, f"set {CHECK} start-period 1 command path /bin/false") == ""
+    assert "exit status 1" in host.alarm(FAILED)
+    assert commit(host, f"delete {CHECK}") == "" and FAILED not in host.active()
+    assert host.calls() == []
+
+
+@pytest.mark.named("volume_checks")
+def test_under_pacemaker_a_service_that_is_started_by_hand_runs_again(host):
+    host.serve_ready(service("db") + service("web"))
+    assert commit(host, "set volume r0 cluster-manager pacemaker") == ""
+    run(f"{BASE}/service", "db", "stop")
+    host.alarm("volume-service-down")
+    assert host.get("outage") and host.get("service/state") == ["failed", "running"]
+    run(f"{BASE}/service", "db", "start")
+    host.calls()
+    host.no_alarm("volume-service-down")
+    assert not host.get("outage") and host.get("service/state") == ["running"] * 2
+    assert host.calls() == []
