@@ -70,8 +70,10 @@ static void take_line(const char *line, void *arg)
         return;
     }
     struct vrrp_item *item = vrrp_states_take(&vrrp->states, &notice, &before);
-    if (item)
+    if (item) {
+        item->notified = true;
         vrrp_tell(vrrp, item, before);
+    }
     if (item && !item->group)
         vrrp_masters_changed(vrrp, item);
     if (notice.new_priority) /* only the dump says which tracked object has changed */
@@ -80,9 +82,8 @@ static void take_line(const char *line, void *arg)
         take_rival(vrrp, notice.name);
 }
 
-static void on_readable(uv_poll_t *poll, int status, int events)
+void vrrp_fifo_read(struct vrrp *vrrp)
 {
-    struct vrrp *vrrp = poll->data;
     char data[TURN];
     ssize_t length = read(vrrp->fifo, data, sizeof(data));
     if (length <= 0)
@@ -90,6 +91,11 @@ static void on_readable(uv_poll_t *poll, int status, int events)
     vrrp_listener_read(vrrp); /* what was heard before the change is part of its cause */
     vrrp_lines_take(&vrrp->lines, data, (size_t)length, take_line, vrrp);
     vrrp_observe(vrrp);
+}
+
+static void on_readable(uv_poll_t *poll, int status, int events)
+{
+    vrrp_fifo_read(poll->data);
 }
 
 bool vrrp_fifo_open(struct vrrp *vrrp)

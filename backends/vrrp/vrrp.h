@@ -78,6 +78,7 @@ struct vrrp {
     int64_t answered;    /**< When keepalived last answered or started, by milliseconds_now(). */
     int64_t awaited;     /**< Since when a state dump is awaited, by milliseconds_now(), or 0. */
     bool has_answered;   /**< This keepalived has answered at least once. */
+    bool stale_dump;     /**< The dump that is being read contradicts the FIFO. */
     bool no_instances;   /**< No instance is enabled, so keepalived answers only by its record. */
     bool failed;         /**< keepalived has exited unexpectedly, or could not be started. */
     uint64_t started;    /**< When the backend started, on the loop's clock. */
@@ -189,6 +190,9 @@ enum outcome vrrp_check_new_owner(struct backend_step *step);
  * false with errno set.
  */
 bool vrrp_fifo_open(struct vrrp *vrrp);
+
+/** Take the lines that wait in the FIFO. */
+void vrrp_fifo_read(struct vrrp *vrrp);
 
 /** Stop reading the FIFO, and start closing its handle. */
 void vrrp_fifo_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));

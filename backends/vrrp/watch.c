@@ -45,11 +45,26 @@ static struct vrrp_counters before_of(struct vrrp_item *item)
     return item->earlier;
 }
 
+/*
+ * Return whether a dump may be older than the FIFO's last line. The next dump cannot be, because
+ * this one is removed after that line was read.
+ */
+static bool may_be_stale(struct vrrp_item *item, const struct vrrp_dumped *dumped)
+{
+    const bool notified = item->notified;
+    item->notified = false;
+    return notified && item->state != dumped->state;
+}
+
 static void take(const struct vrrp_dumped *dumped, void *arg)
 {
     struct vrrp *vrrp = arg;
     enum vrrp_state before;
     struct vrrp_item *known = vrrp_states_find(&vrrp->states, false, dumped->name, false);
+    if (known && may_be_stale(known, dumped)) {
+        vrrp->stale_dump = true;
+        return;
+    }
     bool counted = known && known->counted;
     struct vrrp_counters counters = counted ? before_of(known) : (struct vrrp_counters){0};
     unsigned long long errors = counted ? known->counters.ttl_errors : 0;
@@ -156,11 +171,15 @@ static void on_file(uv_fs_event_t *watch, const char *name, int events, int stat
     if (!name || strcmp(name, VRRP_DUMP) != 0)
         return;
     char *data = read_own(vrrp, VRRP_DUMP, &size);
+    vrrp_fifo_read(vrrp); /* Lines from before the dump must not undo it later. */
+    vrrp->stale_dump = false;
     if (data && vrrp_dump_read(data, size, take, vrrp)) {
         remove_own(vrrp, VRRP_DUMP);
         take_groups(vrrp);
         take_record(vrrp);
         note_answer(vrrp);
+        if (vrrp->stale_dump)
+            vrrp_process_account(&vrrp->process);
     }
     free(data);
 }

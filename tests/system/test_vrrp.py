@@ -68,6 +68,24 @@ def fixture_pair(nodes):
     return first, second
 
 
+def test_an_old_dump_does_not_bring_an_ended_fault_back(nodes):
+    node = nodes(1)
+    node.set(instance())
+    wait_for(lambda: node.state() == "master", "the election")
+    folder = node.daemon.run / "vrrp"
+    child = children(node.keepalived(), "keepalived")[0]
+    os.kill(child, signal.SIGSTOP)  # the test speaks for keepalived
+    try:
+        (folder / "notify").write_text('INSTANCE "web" BACKUP 100\n')
+        wait_for(lambda: node.state() == "backup", "the notice")
+        (folder / "keepalived.json").write_text('[{"data": {"iname": "web", "state": 3}}]')
+        wait_for(lambda: not (folder / "keepalived.json").exists(), "the dump to be read")
+    finally:
+        os.kill(child, signal.SIGCONT)
+    wait_for(lambda: node.state() == "master", "the next dump")
+    assert "to fault" not in node.daemon.log()
+
+
 def test_instances_with_one_vrid_have_elections_of_their_own(nodes):
     first, second = nodes(1), nodes(2)
     more = "<id-space>1</id-space><multicast-destination>224.0.0.20</multicast-destination>"

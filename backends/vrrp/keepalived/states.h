@@ -120,7 +120,8 @@ struct vrrp_item {
      * or "".
      */
     char successor[46];
-    bool counted;                  /**< The counters are known. */
+    bool notified; /**< The FIFO has changed `state` since the last dump. Core thread. */
+    bool counted;  /**< The counters are known. */
     struct vrrp_counters counters; /**< The counters that keepalived last reported. */
     /** The counters as they were some seconds earlier. Core thread. */
     struct vrrp_counters earlier;
