@@ -368,13 +368,21 @@ static enum status wait_for_end(struct session *session, const struct target *ta
     return STATUS_WELL;
 }
 
+/* The argument of wait_for_member(). */
+struct visit {
+    const struct target *target;
+    size_t *count; /* How many members have been asked. */
+};
+
 /*
  * Wait for the drain to finish on another member of the device group. A member that does not have
  * the real server has nothing to drain.
  */
 static enum status wait_for_member(struct session *session, const void *arg)
 {
-    const struct target *target = arg;
+    const struct visit *visit = arg;
+    const struct target *target = visit->target;
+    ++*visit->count;
     CLEANUP(server_clear) struct operate_server own = {0};
     struct progress now = {0};
     struct error err = {0};
@@ -399,17 +407,59 @@ static bool answers_for_group(struct session *session)
     return module && module->revision && strcmp(module->revision, "2026-12-30") >= 0;
 }
 
+/* Return how many members the device group has, or SIZE_MAX if that cannot be read. */
+static size_t count_members(struct session *session)
+{
+    AUTO_TREE struct lyd_node *data = NULL;
+    size_t count = 0;
+    if (session_get(session, GROUP_FILTER, &data, NULL) != DONE)
+        return SIZE_MAX;
+    DATA_FOR(data_find(data_sibling(data, "device-group"), "status"), "member", member)
+        count++;
+    return count;
+}
+
+/* Read this member's real servers of a host, with their orders. The caller frees the result. */
+static struct lyd_node *read_reals_of_host(struct session *session, const char *host)
+{
+    struct lyd_node *data = NULL;
+    char filter[sizeof(ORDERS_AT) + FORMAT_SIZE];
+    snprintf(filter, sizeof(filter), ORDERS_AT, host); /* An address needs no XML escaping. */
+    session_get(session, filter, &data, NULL);
+    return data;
+}
+
+/* Return whether the agent's answer may leave out real servers that only other members have. */
+static bool is_elsewhere(struct session *session, const struct target *target,
+                         const struct progress *progress)
+{
+    if (!target->host || !progress->unheard)
+        return target->elsewhere;
+    AUTO_TREE struct lyd_node *data = read_reals_of_host(session, target->host);
+    size_t here = 0;
+    DATA_FOR(data, "virtual-server", server)
+        here += count_orders(server);
+    return here < progress->all;
+}
+
 static enum status wait_for_all(struct session *session, const struct target *target)
 {
     struct progress end = {0};
+    size_t asked = 1;
     enum status status =
         target->elsewhere && !target->here ? STATUS_WELL : wait_for_end(session, target, &end);
     if (status == STATUS_WELL && (target->elsewhere || end.unheard || !answers_for_group(session)))
-        status = group_each_other(session, wait_for_member, target);
+        status = group_each_other(session, wait_for_member, &(struct visit){target, &asked});
     if (status == STATUS_WELL && (target->lacking || end.drained < end.all)) {
         terminal_print(
             WARNING,
             "Drained on the members that have the order; others may still send clients.\n");
+        return STATUS_WARNING;
+    }
+    if (status == STATUS_WELL && is_elsewhere(session, target, &end) &&
+        asked < count_members(session)) {
+        terminal_print(WARNING,
+                       "A member is away, and may still have clients: see 'noria group'.\n");
         return STATUS_WARNING;
     }
     if (status == STATUS_WELL)
@@ -420,10 +470,7 @@ static enum status wait_for_all(struct session *session, const struct target *ta
 /* Name the drains that real servers of a host have on their own, and how to end each. */
 static void mention_single_drains(struct session *session, const char *host)
 {
-    AUTO_TREE struct lyd_node *data = NULL;
-    char filter[sizeof(ORDERS_AT) + FORMAT_SIZE];
-    snprintf(filter, sizeof(filter), ORDERS_AT, host); /* An address needs no XML escaping. */
-    session_get(session, filter, &data, NULL);
+    AUTO_TREE struct lyd_node *data = read_reals_of_host(session, host);
     DATA_FOR(data, "virtual-server", server)
         DATA_FOR(server, "real-server", real)
             if (data_is(real, "order/kind", "drain") &&

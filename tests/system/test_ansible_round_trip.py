@@ -258,6 +258,8 @@ def test_a_drain_asks_only_the_members_that_the_agent_does_not_answer_for():
     assert wait(Draining("a", deaf), Draining("b", done), Draining("c", left)) == [1, 1, 0]
     assert wait(Draining("b", done, "2026-12-29"), Draining("a", deaf)) == [1, 1]
     assert wait(Draining("a", done + deaf), Draining("b", None)) == [1, 0]
+    with pytest.raises(Failure, match="^b cannot"):
+        wait(Draining("a", done), Draining("b", None), placed={"b"})
     for members, message in (
             ([Draining("a", done, "2026-12-29"), Draining("b", left)], "has 3 conn"),
             ([Draining("a", done + deaf), Draining("b", left)], "has 3 conn"),

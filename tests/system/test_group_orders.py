@@ -102,8 +102,17 @@ def test_group_drain_waits_for_all_members(pair):
     give(alpha, ONE, "force-down")
     agree(pair, {ONE: "force-down"})
     alpha.do("drain", "--host", ONE, "--wait")
-    bravo.stop()
+    entry = f"virtual-server web real-server {PLACED}:80".split()
+    alpha.do("set", "--member", "bravo", *entry)
+    alpha.do("commit")
+    command = [*alpha.node.prefix, "timeout", "60", NORIA, "--socket", alpha.socket,
+               "drain", "--host", PLACED, "--wait"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as waiting:
+        assert any("0 of 1" in line for line in waiting.stdout)
+        bravo.stop()
+        assert "no client is left" not in waiting.stdout.read() and waiting.wait() in (1, 3)
     alpha.wait_for_present()
+    alpha.do("resume", "--host", PLACED)
     done = alpha.noria("drain", "--host", ONE, "--wait")
     assert done.status == 1 and "bravo does not have this order yet" in done.err
     alpha.do("resume", "--host", ONE)
@@ -111,6 +120,8 @@ def test_group_drain_waits_for_all_members(pair):
     bravo.start()
     agree(pair, {})
     wait_until_whole(alpha, bravo)
+    alpha.do("delete", *entry)
+    alpha.do("commit")
 
 
 def test_group_order_does_not_wait_long_for_a_member_that_hangs(pair):

@@ -124,6 +124,7 @@ def wait_until_drained(members: list[Session], target: Target, seconds: int,
                    for real in waiting)
         unheard = named(waiting, "unheard-member") - {own_name} - (
             {member.name for member in members[1:]} - gone)
+        unheard |= {name for name in gone if name in placed}
         if not busy and not unheard:
             return gone
     what = (f"{target} still has {connections_left(reals)}" if busy else
