@@ -130,21 +130,24 @@ static void judge_reals(struct agent *agent, const char *name, struct judgement 
     }
 }
 
-static bool has_drain_of_host(const struct steering_table *table, const char *address)
+/* Return an object whose keys are the hosts whose drain a real server shows. */
+static json_t *list_shown_hosts(const struct steering *steering)
 {
+    json_t *shown = json_object();
     const struct steering_record *record = NULL;
-    while ((record = hash_table_next(&table->records, record)))
-        if (record->order && record->order->host && !strcmp(record->address, address))
-            return true;
-    return false;
+    while (steering->hosts.count && (record = hash_table_next(&steering->table.records, record)))
+        if (record->order && record->order->host)
+            json_object_set(shown, record->address, json_true());
+    return shown;
 }
 
 static void judge_hosts(struct steering *steering, struct judgement *judgement)
 {
     uv_mutex_lock(&steering->lock);
+    json_auto_t *shown = list_shown_hosts(steering);
     for (size_t i = 0; i < steering->hosts.count; i++) {
         const struct host *host = &steering->hosts.hosts[i];
-        if (!has_drain_of_host(&steering->table, host->address))
+        if (!json_object_get(shown, host->address))
             steering_judge_host(host->address, &host->order, judgement);
     }
     uv_mutex_unlock(&steering->lock);
