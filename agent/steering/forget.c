@@ -190,7 +190,10 @@ void steering_typed_changed(void *arg, const struct change_set *changes)
     const bool differs = steering_typed(steering->agent) != steering->agent->running;
     if (differs)
         steering_rename_elsewhere(steering, changes);
-    steering_forget(steering, changes);
+    /* Otherwise steering_transaction_ended() gets the same changes. */
+    if (differs || steering->typed_differed)
+        steering_forget(steering, changes);
     if (differs)
         steering_maintain(steering, changes, true);
+    steering->typed_differed = differs;
 }

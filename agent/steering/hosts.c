@@ -22,7 +22,6 @@
 #include "agent/steering/notices.h"
 #include "agent/transaction/operations.h"
 #include "base/array.h"
-#include "base/clock.h"
 
 #define SECOND INT64_C(1000000000)
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
@@ -71,8 +70,34 @@ bool hosts_overrule(const struct steering *steering, const char *address,
                     const struct steering_order *order)
 {
     const struct host *host = find(steering, address);
-    return host && !keeps_away(order) &&
-           clock_restated(host->order.since) >= clock_restated(order->since);
+    return host && !keeps_away(order) && host->order.since >= order->since;
+}
+
+/* Whole seconds keep `since` unique, and keep a duration apart from a time of day (term.h). */
+static void date_after(int64_t earlier, int64_t *since, int64_t *until)
+{
+    if (earlier < *since)
+        return;
+    const int64_t shift = ((earlier - *since) / SECOND + 1) * SECOND;
+    if (term_is_duration(*since, *until))
+        *until += shift;
+    *since += shift;
+}
+
+void hosts_date_real(const struct steering *steering, const char *address,
+                     struct steering_order *order)
+{
+    if (*steering->progress.self && order->kind && hosts_overrule(steering, address, order))
+        date_after(find(steering, address)->order.since, &order->since, &order->until);
+}
+
+void hosts_date_drain(const struct steering *steering, const char *address, struct order *drain)
+{
+    const struct steering_record *record = NULL;
+    while (*steering->progress.self && (record = hash_table_next(&steering->table.records, record)))
+        if (record->order && (record->order->host || !keeps_away(record->order)) &&
+            !strcmp(record->address, address))
+            date_after(record->order->since, &drain->since, &drain->until);
 }
 
 /*
@@ -342,21 +367,6 @@ static void give(struct backend_call *call, const char *address, const struct or
     orders_give(steering->hosts.orders, address, order, stored, giving);
 }
 
-/*
- * Date a host's new drain after the order that it replaces on a real server. That order may come
- * from a member whose clock is ahead. Always return false, so that each_real() continues.
- */
-static bool date_after(void *arg, const struct steering_key *key)
-{
-    struct host_giving *giving = arg;
-    struct steering_server now;
-    steering_read(giving->steering->agent, key, &now);
-    const int64_t since = clock_restated(now.order.since);
-    if (!keeps_away(&now.order) && since > giving->order.since)
-        giving->order.since = since;
-    return false;
-}
-
 void hosts_drain(struct backend *backend, struct backend_call *call)
 {
     const char *address = leaf_value(call->request, "address");
@@ -371,9 +381,7 @@ void hosts_drain(struct backend *backend, struct backend_call *call)
         call_done(call, outcome);
         return;
     }
-    struct host_giving dated = {call, backend->agent->steering, order};
-    each_real(backend->agent, call->running, address, date_after, &dated);
-    order.since = dated.order.since;
+    hosts_date_drain(backend->agent->steering, address, &order);
     if (timeout)
         order.until = order.since + (int64_t)timeout * SECOND;
     order.marks = steering_waits_for_ties(call->request) ? HOST_TIES : 0;

@@ -111,6 +111,7 @@ struct steering {
     struct steering_workplace *workplaces; /**< Written under the lock. */
     struct transactions_follower transactions;
     struct transactions_follower typed; /**< Follows steering_typed(). */
+    bool typed_differed; /**< After the last commit, steering_typed() was not agent->running. */
     struct rename_follower renames;
     struct standing standing;
     const struct connection_table_sender *table_sender; /**< Borrowed, or NULL. */
@@ -280,6 +281,15 @@ bool hosts_order(const struct steering *steering, const char *address,
  */
 bool hosts_overrule(const struct steering *steering, const char *address,
                     const struct steering_order *order);
+
+/**
+ * In a device group, date a new order on a real server after its host's drain, or a host's new
+ * drain after the orders that it replaces. Those may come from a clock that is ahead, and the
+ * members of all releases compare the dates. A duration keeps its length.
+ */
+void hosts_date_real(const struct steering *steering, const char *address,
+                     struct steering_order *order);
+void hosts_date_drain(const struct steering *steering, const char *address, struct order *drain);
 
 /**
  * Report the hosts that have finished draining. Call it once per iteration of the event loop, if

@@ -83,6 +83,7 @@ void steering_start(struct agent *agent)
         state_file_open(&verdicts, &agent->loop, agent->options.state_dir, steering);
     steering_forget(steering, NULL);
     steering_maintain_all(steering);
+    steering->typed_differed = steering_typed(agent) != agent->running;
     steering->transactions =
         (struct transactions_follower){.ended = steering_transaction_ended, .arg = steering};
     transactions_follow(agent->transactions, &steering->transactions);

@@ -152,8 +152,10 @@ static void begin_drains(const struct member_drain *drain, const struct order *d
     snprintf(order.reason, sizeof order.reason, REASON "%s", steering->progress.self);
     json_object_foreach(drain->hosts, address, unused)
     {
-        if (!hosts_order(steering, address, &held))
-            shared_orders_impose(steering, ORDER_ON_HOST, address, &order);
+        if (hosts_order(steering, address, &held))
+            continue;
+        hosts_date_drain(steering, address, &order);
+        shared_orders_impose(steering, ORDER_ON_HOST, address, &order);
     }
 }
 

@@ -176,6 +176,19 @@ static void give_all(struct giving *giving, const struct lyd_node *server,
     }
 }
 
+/* The order has one date for all of its real servers. */
+static void date_order(struct giving *giving, const struct lyd_node *target)
+{
+    const struct agent *agent = giving->call->backend->agent;
+    if (!giving->all) {
+        hosts_date_real(agent->steering, leaf_value(target, "address"), &giving->order);
+        return;
+    }
+    const char *name = leaf_value(target, "name");
+    CHILDREN(lookup_node(agent->schema, giving->call->running, UNIT, name), "real-server", real)
+        hosts_date_real(agent->steering, leaf_value(real, "address"), &giving->order);
+}
+
 /* An action has the name of the order that it gives. "resume" is no order's name: it gives none. */
 static void run_action(struct backend *backend, struct backend_call *call)
 {
@@ -185,6 +198,7 @@ static void run_action(struct backend *backend, struct backend_call *call)
     *giving = (struct giving){.call = call, .waiting = 1};
     giving->all = strcmp(LYD_NAME(target), "real-server") != 0;
     giving->outcome = read_order(call, kind, &giving->order);
+    date_order(giving, target);
     if (giving->outcome == DONE && giving->all)
         give_all(giving, target, &giving->order);
     else if (giving->outcome == DONE)

@@ -7,7 +7,8 @@
  *     {"progress": {...}}             the sender's unfinished drains (progress.c)
  *
  * The members' clocks may differ. So a slot with a duration also has "rest", the nanoseconds that
- * are left. Version 0.3.0 neither sends nor reads that field.
+ * are left. The sender's own live slots have "age", the nanoseconds since the order. Version 0.3.0
+ * neither sends nor reads these fields.
  */
 #include "agent/steering/shared.h"
 
@@ -75,19 +76,21 @@ struct shared_orders {
     uv_timer_t *answer, *prune;
 };
 
-static int64_t time_in(const json_t *slot, const char *key)
+static int64_t number_in(const json_t *slot, const char *key)
 {
     return json_integer_value(json_object_get(slot, key));
 }
 
-/* Add the time that is left to each slot that this node sends. */
-static void add_rests(json_t *slots)
+/* Add the time that is left, and the age, to the slots that the member `self` sends. */
+static void add_spans(json_t *slots, uint32_t self)
 {
     for (size_t i = 0; i < json_array_size(slots); i++) {
         json_t *slot = json_array_get(slots, i);
-        const int64_t since = time_in(slot, "since"), until = time_in(slot, "until");
+        const int64_t since = number_in(slot, "since"), until = number_in(slot, "until");
         if (term_is_duration(since, until))
             json_object_set_new(slot, "rest", json_integer(term_rest(since, until)));
+        if (number_in(slot, "member") == self && number_in(slot, "fate") == ORDER_LIVE)
+            json_object_set_new(slot, "age", json_integer(clock_since(since)));
     }
 }
 
@@ -97,17 +100,18 @@ static void adopt_rests(json_t *slots)
     for (size_t i = 0; i < json_array_size(slots); i++) {
         const json_t *slot = json_array_get(slots, i);
         if (json_object_get(slot, "rest"))
-            json_integer_set(
-                json_object_get(slot, "until"),
-                term_adopt(time_in(slot, "since"), time_in(slot, "until"), time_in(slot, "rest")));
+            json_integer_set(json_object_get(slot, "until"),
+                             term_adopt(number_in(slot, "since"), number_in(slot, "until"),
+                                        number_in(slot, "rest")));
     }
 }
 
 /* Send a message to the group. Takes ownership of the message. */
 static bool send_json(struct shared_orders *shared, json_t *message)
 {
-    add_rests(json_object_get(message, "slots"));
-    return group_send_json(shared->steering->agent->group, RING_ORDERS, message);
+    struct group *group = shared->steering->agent->group;
+    add_spans(json_object_get(message, "slots"), group ? group_self(group) : 0);
+    return group_send_json(group, RING_ORDERS, message);
 }
 
 /* Applying the group's operators' orders on this node. */
@@ -444,11 +448,36 @@ static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, 
     receipt_stored(waiter, DONE, err);
 }
 
+/*
+ * Of two orders that were given apart, the later date wins. If a merged slot wins only by its
+ * member's clock, give this node's younger order again, which revokes the other one.
+ */
+static void renew_if_younger(struct shared_orders *shared, const json_t *slot)
+{
+    const struct order_page *page =
+        order_book_find(&shared->book, (enum order_scope)number_in(slot, "scope"),
+                        json_string_value(json_object_get(slot, "target")));
+    const struct order_slot *winner = order_page_winner(page);
+    const uint32_t self = group_self(shared->steering->agent->group);
+    if (!winner || winner->member == self || winner->order.since != number_in(slot, "since"))
+        return;
+    for (size_t i = 0; i < page->count; i++) {
+        const struct order_slot own = page->slots[i]; /* Giving overwrites the element. */
+        const int64_t age = clock_since(own.order.since);
+        if (own.member == self && own.fate == ORDER_LIVE && age >= 0 &&
+            age < number_in(slot, "age"))
+            shared_orders_impose(shared->steering, page->scope, page->target, &own.order);
+    }
+}
+
 static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)
 {
     const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
-    adopt_rests(json_object_get(message, "slots"));
-    const bool whole = order_book_merge(&shared->book, json_object_get(message, "slots"));
+    json_t *slots = json_object_get(message, "slots");
+    adopt_rests(slots);
+    const bool whole = order_book_merge(&shared->book, slots);
+    for (size_t i = 0; whole && i < json_array_size(slots); i++)
+        renew_if_younger(shared, json_array_get(slots, i));
     struct receipt *receipt = serial && whole ? xmalloc(sizeof(*receipt)) : NULL;
     if (!whole)
         log_warning(AREA_STEERING, "some orders of another member are not understood here");

@@ -103,3 +103,18 @@ def test_resilience_an_invitation_keeps_its_lifetime(group_factory):
     with alpha.session() as session:
         ends = session.get("virtual-servers/virtual-server/real-server/order/until")
     assert list(map(seconds_of, ends)) == pytest.approx([time.time() + YEAR + 1800] * 2, abs=120)
+    # The later of a host's drain and a real server's order wins, on both members.
+    for first, second in (pair, (bravo, alpha)):
+        first.do("drain", "--host", ONE)
+        agree(pair, {ONE: "drain", TWO: "force-down"})
+        give(second, ONE, "force-up")
+        agree(pair, {ONE: "force-up", TWO: "force-down"})
+    # So does the later of two orders that were given apart.
+    bravo.stop()
+    alpha.wait_for_present()
+    give(alpha, TWO, "force-up")
+    alpha.stop()
+    bravo.start()
+    give(bravo, TWO, "override-weight", "weight", "7")
+    alpha.start()
+    agree(pair, {ONE: "force-up", TWO: "override-weight"})
