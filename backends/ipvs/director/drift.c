@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
@@ -29,6 +30,9 @@
 #define BUSY_MS 500  /* until it is tried again while another director is compared */
 #define SLICE 32     /* services of one turn of the loop: some milliseconds */
 
+/* While no real server of a service replies, the table is read this often, to see the end soon. */
+#define OUTAGE_MS 8000
+
 /* A service that seems to differ. */
 struct suspect {
     struct ipvs_service_id id;
@@ -41,6 +45,7 @@ struct ipvs_drift {
     uint64_t interval; /* That the timer runs with, in milliseconds; 0: it does not. */
     bool claimed;      /* The table is ours alone. */
     bool due;          /* That is news: one comparison is wanted, whatever the interval. */
+    uint64_t waited;   /* The part of the interval that early comparisons have covered. */
     bool ended, closed;
 
     /* One comparison; while it is read, the helper thread's. */
@@ -312,6 +317,15 @@ static void report_silence(struct ipvs_engine *engine, struct ipvs_silence *sile
     silence->outages = (struct ipvs_outages){0};
 }
 
+static void arm_next(struct ipvs_drift *drift)
+{
+    const uint64_t rest = drift->interval - MIN(drift->waited, drift->interval);
+    const bool early = drift->engine->outages.count && rest > OUTAGE_MS;
+    drift->silence.early = early;
+    drift->waited = early ? drift->waited + OUTAGE_MS : 0;
+    arm(drift, drift->due ? BUSY_MS : early ? OUTAGE_MS : rest);
+}
+
 static void end_comparison(struct ipvs_drift *drift, int error)
 {
     struct ipvs_engine *engine = drift->engine;
@@ -332,7 +346,7 @@ static void end_comparison(struct ipvs_drift *drift, int error)
     }
     clear_job(drift);
     drift->busy = false;
-    arm(drift, drift->due ? BUSY_MS : drift->interval);
+    arm_next(drift);
 }
 
 /* One turn of the loop: a slice of the suspects, then, for the rest, another turn. */

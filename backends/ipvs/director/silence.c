@@ -127,7 +127,7 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     if (!changed && now.heard == last->heard)
         now.unanswered = last->unanswered + now.connections - last->connections;
     if (now.connections == last->connections)
-        now.idle = last->idle + (last->idle < IDLE_MOST);
+        now.idle = last->idle + (!before->early && last->idle < IDLE_MOST);
     const uint64_t packets = now.packets - last->packets;
     const uint64_t held = (uint64_t)destination->active + destination->inactive;
     now.like_syns = !now.nat && held >= ENOUGH_DIRECT && (packets || last->like_syns) &&

@@ -41,6 +41,7 @@ struct ipvs_silence {
     /** The counters of each destination that has had connections, sorted. Owned. */
     struct ipvs_hearing *hearings;
     size_t hearing_count;
+    bool early; /**< Input: the next call comes before its time, so an idle server does not age. */
 };
 
 /**
