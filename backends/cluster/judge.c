@@ -83,6 +83,9 @@ static const struct condition_kind kinds[] = {
                                ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
     [KIND_RESOURCE_STUCK] = {"noria-cluster:cluster-resource-stuck", "changing", ALARM(ALARM_MAJOR),
                              PENDING(TRANSITION_S)},
+    /* This kind lasts through all steps of a move, each of which has its own time limit. */
+    [KIND_INTERRUPTED] = {"cluster-interrupted", "interrupted", .severity = ALARM_WARNING,
+                          .delay = 7, .wait = WAIT_HIDDEN},
     [KIND_RESOURCE_TWICE] = {"noria-cluster:cluster-resource-runs-twice", "runs twice",
                              ALARM(ALARM_CRITICAL), PENDING(PASSING_S)},
     [KIND_RESOURCE_ORPHANED] = {"noria-cluster:cluster-resource-orphaned", "orphaned",

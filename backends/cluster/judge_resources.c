@@ -38,6 +38,7 @@ struct look {
     struct subject *subjects; /* One for each element of state->resources, in the same order. */
     /* Pointers to the elements of `subjects`, sorted with compare_names(). */
     struct subject **sorted;
+    const char *interrupted; /* A resource that is to run, and is on its way; or NULL. */
 };
 
 /*
@@ -487,6 +488,17 @@ static void judge_state(struct look *look, const struct subject *subject)
     }
 }
 
+/* Whether a resource serves nowhere, and no order explains that. A migrating resource serves. */
+static bool is_interrupted(const struct subject *subject, const struct condition *condition)
+{
+    const struct cluster_resource *resource = subject->resource;
+    return condition->kind->wait == WAIT_PENDING && condition->kind->nature == CONDITION_FAULT &&
+           !subject->disabled && !resource->orphaned &&
+           !count_places(resource, CLUSTER_RESOURCE_STARTED) &&
+           !count_places(resource, CLUSTER_RESOURCE_PROMOTED) &&
+           !count_places(resource, CLUSTER_RESOURCE_CHANGING);
+}
+
 static void judge_resource(struct look *look, const struct subject *subject)
 {
     const struct cluster_resource *resource = subject->resource;
@@ -494,7 +506,11 @@ static void judge_resource(struct look *look, const struct subject *subject)
     if (resource->blocked)
         judgement_add(look->judgement, KIND_RESOURCE_BLOCKED, RESOURCE(name),
                       "Resource %s is blocked.", name);
+    const size_t next = look->judgement->count;
     judge_state(look, subject);
+    if (look->judgement->count > next &&
+        is_interrupted(subject, &look->judgement->conditions[next]))
+        look->interrupted = name;
     if (resource->managed || look->state->maintenance == CLUSTER_YES)
         return;
     if (!resource->blocked)
@@ -571,6 +587,9 @@ static void judge_all(struct look *look)
         judge_resource(look, &look->subjects[i]);
     judge_bans(look);
     judge_volumes(look);
+    if (look->interrupted)
+        judgement_add(look->judgement, KIND_INTERRUPTED, CLUSTER_TOP,
+                      "Resource %s does not serve at present.", look->interrupted);
 }
 
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement)
@@ -578,5 +597,5 @@ void cluster_judge_resources(const struct cluster_facts *facts, struct judgement
     const size_t count = facts->state->resource_count;
     AUTO_FREE struct subject *subjects = xcalloc(count, sizeof(struct subject));
     AUTO_FREE struct subject **sorted = (struct subject **)xcalloc(count, sizeof(struct subject *));
-    judge_all(&(struct look){facts, facts->state, judgement, subjects, sorted});
+    judge_all(&(struct look){facts, facts->state, judgement, subjects, sorted, NULL});
 }

@@ -18,6 +18,7 @@
 
 static char first_text[1024];    /* of the last judgement */
 static bool first_is_outage;     /* of the last judgement */
+static bool interrupted;         /* the last judgement ended with that kind */
 static const char *volumes = ""; /* that are configured beside the cluster */
 
 #include <cmocka.h>
@@ -69,6 +70,10 @@ static const char *judge(struct cluster_state *state, const char *configuration)
              judgement.count ? judgement.conditions[0].text : "");
     first_is_outage = judgement.count && judgement.conditions[0].outage;
     snprintf(kinds, sizeof(kinds), "%s", judgement_kinds(&judgement));
+    char *last = strstr(kinds, " cluster-interrupted");
+    interrupted = last;
+    if (last)
+        *last = 0;
     for (char *prefix; (prefix = strstr(kinds, "cluster-"));)
         memmove(prefix, prefix + 8, strlen(prefix + 8) + 1);
     judgement_free(&judgement);
@@ -389,6 +394,27 @@ static void what_should_run_and_runs_nowhere_is_an_outage(void **unused)
     }
 }
 
+static void each_step_of_a_move_is_an_interruption(void **unused)
+{
+    static const struct {
+        const char *resources;
+        bool interrupted;
+    } steps[] = {
+        {DB("Stopping", "a"), true},
+        {STOPPED("db"), true},
+        {DB("Starting", "b"), true},
+        {DB("Started", "b"), false},
+        {DB("Migrating", "b"), false},
+        {DISABLED("db"), false},
+        {CLONE(DB("Promoted", "a") DB("Starting", "b")), false},
+    };
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        judge(state_of((struct scene){.resources = steps[i].resources}), NULL);
+        if (interrupted != steps[i].interrupted)
+            fail_msg("step %zu", i);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -401,6 +427,7 @@ int main(void)
         cmocka_unit_test(judge_misses_the_resource_of_a_volume),
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
+        cmocka_unit_test(each_step_of_a_move_is_an_interruption),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
     };
