@@ -26,7 +26,7 @@ const char conf_new[] =
     "SelectTypeParameters=CR_CPU\n"
     "RebootProgram=/sbin/reboot\n"
     "ResumeTimeout=600 # the time for a reboot; power-saving replaces this line\n"
-    "ReturnToService=1\n"
+    "ReturnToService=2 # with 1, a node stays down after each reboot that Slurm has not ordered\n"
     "# slurmctld asks each slurmd this often, also without a HealthCheckProgram.\n"
     "HealthCheckInterval=20\n";
 
