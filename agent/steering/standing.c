@@ -79,9 +79,9 @@ void standing_unfollow(struct agent *agent, struct standing_follower *follower)
 
 /* Renames. */
 
-static const char *const instance_kinds[] = {STANDING_INSTANCE, STANDING_MASTER_ELSEWHERE,
+static const char *const instance_kinds[] = {STANDING_INSTANCE,       STANDING_MASTER_ELSEWHERE,
                                              STANDING_PRIORITY_LIMIT, STANDING_GIVES_WAY,
-                                             STANDING_PEER_BEHIND};
+                                             STANDING_PEER_BEHIND,    STANDING_MASTER_SILENT};
 
 static void drop(struct standing *standing, const char *kind, const char *name)
 {

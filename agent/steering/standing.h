@@ -27,6 +27,11 @@ struct agent;
 /** 1 while another node is VRRP master and this node could be, and otherwise 0. */
 #define STANDING_MASTER_ELSEWHERE "vrrp-master-elsewhere"
 /**
+ * 1 if this node has become master because the advertisements ceased, and has heard none since.
+ * The former master may then be dead, or only out of earshot.
+ */
+#define STANDING_MASTER_SILENT "vrrp-master-silent"
+/**
  * The highest VRRP priority that this node may use while its volumes are not ready. 0 means no
  * limit.
  */

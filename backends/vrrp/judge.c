@@ -279,12 +279,20 @@ static void judge_tracked(const struct vrrp_observation *seen, struct judgement 
         failed->readiness = READINESS_READY;
 }
 
+/* When a cut link returns, the other master gives way at once, and harms no client any more. */
+static void judge_rival(const struct vrrp_observation *seen, struct judgement *judgement)
+{
+    const struct vrrp_item *item = seen->item;
+    if (*item->rival)
+        judgement_add_for(judgement, SPLIT_BRAIN, seen->node, "%s", item->rival)->severity =
+            item->rival_heard < item->rival_brief_until ? ALARM_MAJOR : ALARM_CRITICAL;
+}
+
 static void judge_item(const struct vrrp_observation *seen, struct judgement *judgement)
 {
     judgement_saw(judgement, seen->node);
     if (!seen->disabled) {
-        if (*seen->item->rival)
-            judgement_add_for(judgement, SPLIT_BRAIN, seen->node, "%s", seen->item->rival);
+        judge_rival(seen, judgement);
         judge_state(seen, judgement);
         judge_tracked(seen, judgement);
         if (seen->item->hold.stranger && seen->item->state == VRRP_BACKUP)

@@ -145,6 +145,7 @@ static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
         if (master && is_own_advertisement(list, heard, sender))
             return;
         item->heard_priority = (int)heard->priority;
+        vrrp_tell_master_silent(vrrp, item, false);
         if (!heard->priority) /* Priority 0 means that the master gives up. */
             continue;
         if (master && !local)

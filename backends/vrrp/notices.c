@@ -13,6 +13,7 @@
 #include "backends/vrrp/cause.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/vrrp.h"
 
 static void emit(struct vrrp *vrrp, const struct vrrp_item *item, enum vrrp_state before,
@@ -71,9 +72,28 @@ void vrrp_tell_deposed(struct vrrp *vrrp, struct vrrp_item *item, bool deposed)
     set_standing(vrrp, item);
 }
 
+void vrrp_tell_master_silent(struct vrrp *vrrp, struct vrrp_item *item, bool silent)
+{
+    if (item->master_silent == silent)
+        return;
+    item->master_silent = silent;
+    standing_set(vrrp->backend->agent, STANDING_MASTER_SILENT, item->name, silent);
+}
+
+/* Whether the former master has neither resigned by priority 0, nor been preempted. */
+static bool has_master_fallen_silent(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    const uint64_t silence_ms = uv_now(vrrp->backend->loop) - item->heard_at;
+    return !item->heard_at || (item->heard_priority && silence_ms >= 2 * vrrp_interval_ms(node));
+}
+
 void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before)
 {
     struct vrrp_cause cause;
+    if (!item->group && before == VRRP_BACKUP && item->state == VRRP_MASTER)
+        vrrp_tell_master_silent(vrrp, item, has_master_fallen_silent(vrrp, item));
     vrrp_tell_deposed(vrrp, item, false); /* first, as connections wait for it */
     vrrp_removals_take(vrrp);
     item->told_master = item->state == VRRP_MASTER;
@@ -107,6 +127,7 @@ void vrrp_tell_gone(struct vrrp *vrrp, const struct vrrp_item *item)
         return;
     /* Another instance may get its name. */
     standing_set(vrrp->backend->agent, STANDING_MASTER_ELSEWHERE, item->name, 0);
+    standing_set(vrrp->backend->agent, STANDING_MASTER_SILENT, item->name, 0);
     standing_set(vrrp->backend->agent, STANDING_INSTANCE, item->name, STANDING_UNKNOWN);
 }
 

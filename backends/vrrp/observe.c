@@ -176,6 +176,8 @@ void vrrp_rival_heard(struct vrrp *vrrp, struct vrrp_item *item, const char *tex
 {
     const bool news = !*item->rival;
     item->rival_heard = uv_now(vrrp->backend->loop);
+    if (news)
+        item->rival_brief_until = item->rival_heard + VRRP_SETTLED_MS;
     if (news && !item->deposed && vrrp_hangs(vrrp))
         vrrp_leftovers_remove(vrrp);
     if (item->deposed)

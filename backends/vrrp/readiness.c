@@ -126,6 +126,8 @@ void vrrp_holds_write(struct vrrp *vrrp)
         struct vrrp_item *item = &vrrp->states.items[i];
         if (!item->group && !item->disabled && (in_group || item->hold.held || item->hold.learning))
             unsettled |= update(vrrp, item);
+        if (!item->group && in_group)
+            vrrp_reclaim_clients(vrrp, item);
         if (!item->group && exchanges_tables(vrrp))
             publish_preemption(vrrp, item);
     }

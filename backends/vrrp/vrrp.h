@@ -260,6 +260,14 @@ bool vrrp_leftovers_release(struct vrrp *vrrp);
 /** Remove all copies of addresses, as the agent stops. */
 void vrrp_leftovers_close(struct vrrp *vrrp);
 
+/* reclaim.c */
+
+/**
+ * Announce the addresses of a volume's instance again, if another member has ceased to be a second
+ * master. Call it when the members' reports have changed. A failure is logged.
+ */
+void vrrp_reclaim_clients(struct vrrp *vrrp, struct vrrp_item *item);
+
 /* guard.c */
 
 /**
@@ -278,6 +286,9 @@ void vrrp_guard_close(struct vrrp *vrrp);
 bool vrrp_guard_has_acted(const struct vrrp *vrrp, const struct vrrp_item *item);
 
 /* notices.c */
+
+/** Set and publish STANDING_MASTER_SILENT for an instance. */
+void vrrp_tell_master_silent(struct vrrp *vrrp, struct vrrp_item *item, bool silent);
 
 /** Announce that an instance or a group has changed its state, with the cause. */
 void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before);

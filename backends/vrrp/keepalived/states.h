@@ -107,8 +107,12 @@ struct vrrp_item {
      * `heard_at` and `rival`.
      */
     int heard_priority;
+    bool master_silent;   /**< The value of STANDING_MASTER_SILENT. Core thread. */
+    bool doubled;         /**< This node and another member are both master. Core thread. */
     char rival[320];      /**< A sentence that describes a second master, or "". */
     uint64_t rival_heard; /**< When a second master was last heard, on the loop's clock, or 0. */
+    /** A second master that is not heard after this time has given way at once. Core thread. */
+    uint64_t rival_brief_until;
     /** When listener.c first heard a second master, on the loop's clock, or 0. Core thread. */
     uint64_t rival_since;
     /** Without another advertisement until this time, `rival_since` ends. Core thread. */
