@@ -73,8 +73,8 @@ void volume_address_update(struct volume *volume, struct volume_runtime *runtime
         log_notice(AREA_VOLUME, "%s: the priority of the instance %s is limited to %d",
                    runtime->name, instance, (int)state->limit);
     if (state->gives_way && !before.gives_way)
-        log_warning(AREA_VOLUME, "%s: this node is not ready, so it gives up the instance %s",
-                    runtime->name, instance);
+        log_warning(AREA_VOLUME, "%s: this node %s, so it gives up the instance %s", runtime->name,
+                    state->deaf ? "does not hear the primary" : "is not ready", instance);
     memcpy(former, runtime->instance, sizeof(former));
     snprintf(runtime->instance, sizeof(runtime->instance), "%s", instance);
     runtime->peer_behind = behind;

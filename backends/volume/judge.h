@@ -29,6 +29,7 @@ enum volume_work {
      */
     WORK_AHEAD = 32,
     WORK_SEEKS_HEIR = 64, /**< The node gives up its role, and another node should take it. */
+    WORK_GAVE_UP = 128,   /**< See yield_state.gave_up. */
 };
 
 /**
@@ -68,6 +69,9 @@ struct volume_observation {
     bool maintenance; /**< This node is in maintenance. */
     /** All members of the device group that are present say that they are not primary. */
     bool unserved;
+    /** A node has yielded because its services failed, and they are not known to work again. */
+    bool recovering;
+    bool moving; /**< The resource is on its way to a primary, and serves nowhere. */
     int64_t now; /**< Nanoseconds since 1970 UTC. */
     /**
      * The peers that report an intentional interruption (enum volume_work). Empty outside a device
@@ -89,7 +93,7 @@ extern const struct condition_kind *const volume_split_brain_kind, *const volume
 /** Check one DRBD resource, and add its faults and other conditions to `judgement`. */
 void volume_judge(const struct volume_observation *seen, struct judgement *judgement);
 
-/** The part of volume_judge() that says why a cluster manager could not promote this node. */
+/** The part of volume_judge() that says what stands in the way of a takeover. */
 void volume_judge_takeover(const struct volume_observation *seen, struct judgement *judgement);
 
 #endif

@@ -53,6 +53,11 @@ static const struct condition_kind kinds[] = {
     [WRONG_ROLE] = {"noria-volume:volume-wrong-role", "wrong role", CRITICAL,
                     .delay = PASSING_SECONDS, .wait = WAIT_PENDING},
     [ROLE_FAILED] = {"volume-role-failed", "role failed", WARNING},
+    [DEAF] = {"volume-master-unheard", "cut off", WARNING,
+              .advice = "Repair that link, and let IP protocol 112 pass."},
+    [RECOVERING] = {"volume-recovering", "recovering", WARNING},
+    /* This kind lasts through all steps of a move, on both nodes. */
+    [INTERRUPTED] = {"volume-interrupted", "interrupted", WARNING, .delay = 7, .wait = WAIT_HIDDEN},
     [NO_PRIMARY] = {"volume-no-primary", "no primary", WARNING, .delay = 30, .wait = WAIT_HIDDEN},
     [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL, FAILS_IN_USE},
     [SPLIT_BRAIN] = {"noria-volume:volume-split-brain", "split brain", CRITICAL,

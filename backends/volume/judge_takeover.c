@@ -1,5 +1,5 @@
 /*
- * A secondary is not ready for a volume that its cluster manager would not give to it.
+ * Reports what stands in the way of a takeover, by the cluster manager or by VRRP.
  */
 #include "backends/volume/judge.h"
 #include "backends/volume/judge_kinds.h"
@@ -27,6 +27,19 @@ static const struct {
 void volume_judge_takeover(const struct volume_observation *seen, struct judgement *judgement)
 {
     const enum standing_takeover takeover = seen->takeover;
+    if (seen->runtime->address.deaf)
+        judgement_add(judgement, DEAF, seen->path,
+                      "%s hears no advertisements of the VRRP instance %s, although DRBD reaches "
+                      "the primary. So it leaves the address to the primary.",
+                      seen->own, seen->runtime->instance);
+    if (seen->recovering)
+        judgement_add(judgement, RECOVERING, seen->path,
+                      "%s has changed nodes, since its services failed. They have not been seen to "
+                      "work again.",
+                      seen->runtime->name);
+    else if (seen->moving)
+        judgement_add(judgement, INTERRUPTED, seen->path, "%s does not serve at present.",
+                      seen->runtime->name);
     if (takeover == TAKEOVER_POSSIBLE || drbd_is_primary(seen->resource))
         return;
     struct condition *condition =

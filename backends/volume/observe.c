@@ -73,6 +73,7 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
     readiness_set_note(volume->backend->agent, SERVICE_VOLUME, runtime->name,
                        work[runtime->told_order] | (releases ? WORK_RELEASE : 0) |
                            (claims_newest(volume, runtime) ? WORK_AHEAD : 0) |
+                           (runtime->yield.gave_up ? WORK_GAVE_UP : 0) |
                            (runtime->succession.seeks_heir ? WORK_SEEKS_HEIR : 0));
 }
 
@@ -97,6 +98,7 @@ static void read_peers_work(struct agent *agent, struct volume_observation *seen
         const unsigned work =
             readiness_member_note(agent, name, SERVICE_VOLUME, seen->runtime->name) |
             (readiness_member_in_maintenance(agent, name) ? WORK_MAINTENANCE : 0);
+        seen->recovering |= work & WORK_GAVE_UP;
         if (work && strcmp(name, seen->own) != 0 && seen->peer_count < VOLUME_NODES_MAX)
             seen->peers[seen->peer_count++] = (struct volume_peer_work){name, work};
     }
@@ -128,6 +130,20 @@ static void note_outage(struct volume *volume, struct volume_runtime *runtime,
         if (!volume_is_mounted(seen->mounts, ledger->mounts[i].minor, NULL))
             volume_fail(runtime->outage, "%s is not mounted any more.", ledger->mounts[i].point);
     uv_mutex_unlock(&volume->lock);
+}
+
+/* Whether a node stops or starts the resource's services, or VRRP has yet to choose a node. */
+static bool is_moving(const struct volume_observation *seen, struct service_peers members)
+{
+    const struct volume_runtime *runtime = seen->runtime;
+    if (!seen->resource || runtime->order.kind || !child_node(seen->node, "service"))
+        return false;
+    if (drbd_is_primary(seen->resource))
+        return runtime->releasing || !runtime->settled;
+    for (size_t i = 0; i < seen->peer_count; i++)
+        if (seen->peers[i].work & WORK_RELEASE)
+            return true;
+    return members.settling || (*runtime->instance && seen->unserved);
 }
 
 /*
@@ -174,6 +190,9 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     note_outage(volume, runtime, &seen);
     volume_tell_work(volume, runtime);
     read_peers_work(volume->backend->agent, &seen);
+    seen.recovering = (seen.recovering || (*runtime->instance && now < runtime->yields_until)) &&
+                      !runtime->yield.works_since;
+    seen.moving = is_moving(&seen, peers);
     volume_judge(&seen, &judgement);
     conditions_publish(volume->backend->agent, path, &judgement);
 }

@@ -35,7 +35,18 @@ static void add_instance(const struct volume *volume, const char *name, struct v
     facts->master_elsewhere = standing_get(agent, STANDING_MASTER_ELSEWHERE, name, 0);
     facts->master_down_ms = 10 * leaf_number(node, "advertise-interval") * /* RFC 5798, 6.1 */
                             (leaf_number(node, "down-timer-advertisements") + 1);
-    facts->address_takers = readiness_peers(agent, SERVICE_INSTANCE, name).ready;
+    facts->master_silent = standing_get(agent, STANDING_MASTER_SILENT, name, 0);
+    facts->preempts = leaf_flag(node, "preempt/enabled");
+    const struct service_peers members = readiness_peers(agent, SERVICE_INSTANCE, name);
+    facts->address_takers = members.ready;
+    facts->other_masters = members.serving;
+}
+
+/* DRBD sends its ping only after a whole ping-int without any packet, so two can pass. */
+static uint64_t find_peer_down_ms(const struct lyd_node *node)
+{
+    return 2 * leaf_number_or(node, "net-options/ping-int", 10) * 1000 +
+           leaf_number_or(node, "net-options/ping-timeout", 5) * 100;
 }
 
 void volume_recall(const struct volume_runtime *runtime, struct volume_facts *facts)
@@ -53,6 +64,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     facts.now = uv_now(volume->backend->loop);
     volume_recall(runtime, &facts);
     facts.failing = facts.now < runtime->yields_until;
+    facts.works = facts.primary && runtime->settled && !runtime->on_trial;
     facts.releasing = runtime->releasing;
     facts.maintenance = readiness_in_maintenance(agent);
     if (!leaf_flag(node, "enabled"))
@@ -60,6 +72,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     facts.uses_quorum = uses_quorum(node);
     facts.clustered = volume_is_clustered(node);
     facts.managed = volume_is_managed(node);
+    facts.peer_down_ms = find_peer_down_ms(node);
     facts.members = readiness_peers(agent, SERVICE_VOLUME, runtime->name);
     facts.member_down_ms = group_member_down_ms(agent->group);
     unsigned notes = 0;
@@ -67,6 +80,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
         notes |=
             readiness_member_note(agent, leaf_value(peer, "name"), SERVICE_VOLUME, runtime->name);
     facts.member_ahead = notes & WORK_AHEAD;
+    facts.member_gave_up = notes & WORK_GAVE_UP;
     facts.heir_sought = notes & WORK_SEEKS_HEIR;
     if (child_node(node, "vrrp-instance"))
         add_instance(volume, leaf_value(node, "vrrp-instance"), &facts);

@@ -21,7 +21,7 @@
 
 /*
  * When a resource's services have failed FAILURES_MOST times, each within FAILURES_MS of the
- * previous failure, the node yields its role for YIELD_MS to a peer that has current data.
+ * previous failure, the node yields its role for YIELD_MS, if policy_may_yield() agrees.
  */
 #define FAILURES_MOST 3
 #define FAILURES_MS 600000
@@ -86,10 +86,11 @@ void volume_service_failed(struct volume *volume, struct volume_runtime *runtime
     runtime->settled = false;
     runtime->move_again = now + AGAIN_MOST_MS;
     volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, fault);
-    const bool can_yield = *runtime->instance
-                               ? !runtime->peer_behind
-                               : volume_is_clustered(volume_node_of(volume, runtime->name));
-    if (runtime->failures < FAILURES_MOST || !can_yield)
+    if (runtime->failures == 1)
+        runtime->yield.gave_up = false;
+    const struct volume_facts facts =
+        volume_gather(volume, runtime, volume_node_of(volume, runtime->name));
+    if (runtime->failures < FAILURES_MOST || !policy_may_yield(&runtime->yield, &facts))
         return;
     log_warning(AREA_VOLUME, "%s: its services have failed %u times: the peer is to take over",
                 runtime->name, runtime->failures);

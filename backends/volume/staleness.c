@@ -151,6 +151,7 @@ void volume_staleness_update(struct volume *volume, struct volume_runtime *runti
     runtime->score = policy_score(&facts);
     runtime->scored = true;
     uv_mutex_unlock(&volume->lock);
+    policy_yield_step(&runtime->yield, &facts);
     const bool resumed = runtime->succession.resumes;
     policy_succession_step(&runtime->succession, &facts);
     if (runtime->succession.resumes != resumed)

@@ -201,6 +201,7 @@ struct volume_runtime {
     unsigned attempts;     /**< The number of consecutive failed role changes. */
     unsigned failures;     /**< The number of recent failures of services. */
     uint64_t move_again, failed_at, yields_until;
+    struct yield_state yield;
     /** A service has ended, and the services have not passed a check since their new start. */
     bool on_trial;
     uint64_t moved_at; /**< When the last role change ended. */

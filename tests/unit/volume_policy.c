@@ -44,6 +44,7 @@ struct node {
     struct bypass_state bypass;
     struct address_state address;
     struct succession_state succession;
+    struct yield_state yield;
     bool stale;
     unsigned offers;
 };
@@ -52,12 +53,14 @@ static void pass(struct node *node, struct volume_facts facts, unsigned seconds)
 {
     facts.master_down_ms = 4000;
     facts.member_down_ms = 3000;
+    facts.peer_down_ms = 20500;
     while (seconds--) {
         const bool gave_way = node->address.gives_way;
         facts.now = node->now += 1000;
         node->stale = policy_bypass_step(&node->bypass, &facts) || node->stale;
         policy_address_step(&node->address, &facts);
         policy_succession_step(&node->succession, &facts);
+        policy_yield_step(&node->yield, &facts);
         node->offers += node->address.gives_way && !gave_way;
     }
 }
@@ -357,6 +360,49 @@ static void the_group_leaves_a_role_to_the_cluster(void **state)
     assert_false(node.succession.takes);
 }
 
+#define STANDBY GOOD, CURRENT_PEER, .peers.primary = 1
+#define UNHEARD STANDBY, MASTER, .master_silent = true
+
+static void the_address_stays_with_a_connected_primary(void **state)
+{
+    static const struct {
+        const char *name;
+        struct volume_facts facts;
+        unsigned seconds;
+        enum volume_priority limit;
+        bool gives_way;
+    } cases[] = {
+        {"no preemption", {STANDBY, BACKUP, SERVED}, 60, PRIORITY_STANDBY, false},
+        {"preemption", {STANDBY, MASTER, .preempts = true}, 60, PRIORITY_FULL, false},
+        {"two masters", {UNHEARD, SERVED, .other_masters = 1}, 3, PRIORITY_STANDBY, true},
+        {"the primary stops slowly", {UNHEARD, SERVED}, 60, PRIORITY_STANDBY, false},
+        {"the primary may be dead", {UNHEARD, .preempts = true}, 18, PRIORITY_STANDBY, false},
+        {"the primary lives", {UNHEARD}, 21, PRIORITY_STANDBY, true},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct node node = {0};
+        pass(&node, cases[i].facts, cases[i].seconds);
+        if (node.address.limit != cases[i].limit || node.address.gives_way != cases[i].gives_way)
+            fail_msg("%s", cases[i].name);
+        pass(&node, (struct volume_facts){GOOD, APART, BACKUP, .master_silent = true}, 1);
+        assert_false(node.address.gives_way);
+    }
+}
+
+static void a_service_that_starts_nowhere_stays_where_it_is(void **state)
+{
+    struct node node = {0};
+    struct volume_facts primary = {GOOD, CURRENT_PEER, MASTER, TAKER, .primary = true};
+    assert_true(policy_may_yield(&node.yield, &primary));
+    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED_BADLY, .failing = true}, 60);
+    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED_BADLY}, 3600);
+    assert_false(policy_may_yield(&node.yield, &primary));
+    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED}, 31);
+    assert_true(policy_may_yield(&node.yield, &primary));
+    primary.member_gave_up = true;
+    assert_false(policy_may_yield(&node.yield, &primary));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -368,6 +414,8 @@ int main(void)
         cmocka_unit_test(a_former_primary_claims_the_newest_data),
         cmocka_unit_test(data_are_stale_only_if_another_node_can_write),
         cmocka_unit_test(the_address_goes_to_a_fit_node),
+        cmocka_unit_test(the_address_stays_with_a_connected_primary),
+        cmocka_unit_test(a_service_that_starts_nowhere_stays_where_it_is),
         cmocka_unit_test(half_a_copy_repeats_its_offer_outside_a_group),
         cmocka_unit_test(a_role_passes_between_members),
         cmocka_unit_test(a_refusal_differs_from_a_disconnect),

@@ -42,6 +42,7 @@ struct volume_facts {
     bool clustered; /**< A cluster manager decides the resource's role. */
     /** The resource has a VRRP instance, a cluster manager, a file system or a service. */
     bool managed;
+    uint64_t peer_down_ms; /**< The longest time that DRBD needs to miss a dead peer. */
 
     /*
      * These facts are copies of the fields with the same names in struct volume_runtime, or are
@@ -49,6 +50,7 @@ struct volume_facts {
      */
     bool met, ahead, last_copy;
     bool failing;   /**< The resource's services have failed repeatedly. */
+    bool works;     /**< The resource is primary, and its mounts and services are in order. */
     bool releasing; /**< A demotion is under way. */
 
     bool asked; /**< An operator has requested the promotion, with the action `primary`. */
@@ -56,6 +58,8 @@ struct volume_facts {
     /* These facts come from VRRP. */
     enum standing_role instance;
     bool master_elsewhere;
+    bool master_silent; /**< See STANDING_MASTER_SILENT. */
+    bool preempts;
     uint64_t master_down_ms; /**< How long a VRRP backup takes to replace a dead master. */
 
     /* These facts come from the device group. They are all 0 outside a group. */
@@ -63,6 +67,9 @@ struct volume_facts {
     struct service_peers members;
     /** The number of other members that are ready to become master of the VRRP instance. */
     unsigned address_takers;
+    unsigned other_masters; /**< The number of other members that are its master. */
+    /** Another member has given the resource up because its services failed (`yield_state`). */
+    bool member_gave_up;
     bool maintenance;
     /**
      * Another member wants to give up the primary role, and asks for a node to take it over (see

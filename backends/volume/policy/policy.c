@@ -1,5 +1,7 @@
 #include "backends/volume/policy/policy.h"
 
+#include <sys/param.h>
+
 /* Within this time, DRBD's transient states end and the other members learn of a change. */
 #define SETTLE_MS 3000
 
@@ -17,6 +19,9 @@
 
 /* How long a former primary asks the other members to replace it. */
 #define HEIR_MS 30000
+
+/* After services have worked for this long, their next failure is a new one. */
+#define PROVEN_MS 30000
 
 /*
  * Return whether a condition has been true for at least ms milliseconds.
@@ -193,6 +198,13 @@ static enum volume_priority find_limit(const struct volume_facts *facts,
         return PRIORITY_FULL;
     if (fitness != VOLUME_FIT)
         return PRIORITY_UNFIT;
+    /*
+     * When two masters meet, the higher priority or address wins, even without preemption. Several
+     * standbys keep their priorities until an election, since these choose among them.
+     */
+    if (!facts->primary && facts->peers.primary &&
+        (facts->master_silent || (!facts->preempts && facts->peers.all == 1)))
+        return PRIORITY_STANDBY;
     if (facts->primary || facts->peers.with_disks || facts->uses_quorum)
         return PRIORITY_FULL;
     return facts->ahead ? PRIORITY_AHEAD : PRIORITY_SECOND_CHOICE;
@@ -221,7 +233,7 @@ static bool is_worth_offering(const struct volume_facts *facts, enum volume_fitn
  * the resource well leaves the election. It stays out for as long as another node is known to be
  * ready. If no node is known to be ready, it stays out only once, for the duration of one election.
  */
-void policy_address_step(struct address_state *state, const struct volume_facts *facts)
+static void follow_fitness(struct address_state *state, const struct volume_facts *facts)
 {
     const enum volume_fitness fitness = policy_fitness(facts);
     const bool master = facts->instance == STANDING_MASTER;
@@ -231,6 +243,7 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
         *state = (struct address_state){
             .limit = find_limit(facts, facts->primary ? VOLUME_FIT : fitness),
             .waits = fitness != VOLUME_FIT,
+            .deaf_since = state->deaf_since,
             .unfit_since = state->unfit_since};
         return;
     }
@@ -260,6 +273,44 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
     state->gives_way =
         (has_taker && (master || state->gives_way)) || facts->now < state->offer_ends;
     state->waits = state->gives_way;
+}
+
+/*
+ * Return whether this node has missed the advertisements of a primary that lives. A dead primary
+ * looks the same, until DRBD or the device group misses it. Their time began with the silence.
+ */
+static bool is_deaf(struct address_state *state, const struct volume_facts *facts)
+{
+    const bool suspects = facts->master_silent && !facts->primary && facts->peers.primary &&
+                          (facts->other_masters || !all_peers_report(facts));
+    const uint64_t proof_ms = facts->other_masters ? MIN(facts->member_down_ms, facts->peer_down_ms)
+                                                   : facts->peer_down_ms;
+    return lasts(suspects, &state->deaf_since, facts->now,
+                 proof_ms - MIN(proof_ms, facts->master_down_ms / 2));
+}
+
+void policy_address_step(struct address_state *state, const struct volume_facts *facts)
+{
+    follow_fitness(state, facts);
+    state->deaf = is_deaf(state, facts);
+    state->gives_way |= state->deaf;
+}
+
+void policy_yield_step(struct yield_state *state, const struct volume_facts *facts)
+{
+    if (lasts(facts->works || facts->members.ready_serving, &state->works_since, facts->now,
+              PROVEN_MS))
+        state->gave_up = false;
+    else if (facts->follows && facts->failing && facts->peers.primary)
+        state->gave_up = true;
+}
+
+bool policy_may_yield(const struct yield_state *state, const struct volume_facts *facts)
+{
+    if (!facts->follows)
+        return facts->clustered;
+    return !state->gave_up && !facts->member_gave_up && !policy_peer_is_behind(facts) &&
+           (facts->members.ready || !all_peers_report(facts));
 }
 
 /* Resources without a VRRP instance. */

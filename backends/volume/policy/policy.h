@@ -93,7 +93,8 @@ enum volume_priority {
     PRIORITY_FULL,
     PRIORITY_UNFIT,
     PRIORITY_SECOND_CHOICE, /**< The node is disconnected from its peers, or diskless on purpose. */
-    PRIORITY_AHEAD, /**< The node is disconnected from its peers, and has the newest data. */
+    PRIORITY_AHEAD,   /**< The node is disconnected from its peers, and has the newest data. */
+    PRIORITY_STANDBY, /**< The node is ready, but must lose each election against the primary. */
 };
 
 /**
@@ -104,6 +105,8 @@ struct address_state {
     enum volume_priority limit; /**< Result: the limit for the VRRP priority. */
     bool gives_way;             /**< Result: this node stays out of the VRRP election. */
     bool waits; /**< Result: do not promote now, because a better node may take over. */
+    bool deaf;  /**< Result: this node gives way, because it does not hear a primary that lives. */
+    uint64_t deaf_since; /**< Since when this node has suspected that, or 0. */
     /**
      * Since when the node's fitness has been below VOLUME_FIT or its services have been failing, or
      * 0.
@@ -117,8 +120,24 @@ struct address_state {
     enum volume_fitness offered_as;
 };
 
-/** Update the result fields `limit`, `gives_way` and `waits` of `state` from `facts`. */
+/** Update the result fields of `state` from `facts`. */
 void policy_address_step(struct address_state *state, const struct volume_facts *facts);
+
+/** Remembers that a move has not helped the services of a resource that follows VRRP. */
+struct yield_state {
+    /** The node has passed the role on for its services, and they have worked nowhere since. */
+    bool gave_up;
+    uint64_t works_since; /**< Since when the services have worked on some node, or 0. */
+};
+
+/** Update `state` from `facts`. */
+void policy_yield_step(struct yield_state *state, const struct volume_facts *facts);
+
+/**
+ * Return whether a primary whose services fail should let a peer try. If the services have failed
+ * there too, the cause is likely in the data. The volume then stays mounted, for its repair.
+ */
+bool policy_may_yield(const struct yield_state *state, const struct volume_facts *facts);
 
 /**
  * The state of passing the primary role between members, for a resource without a VRRP instance.
