@@ -34,7 +34,7 @@ done
 """
 ANSWERS = {r"\[y/N\] $": "y", r"(New password.*|Again): $": "correct horse"}
 NO_VALUE = re.compile(r"= No Such |\A.*= No more variables")
-POSTGRESQL = re.compile(r"(?<=postgresql[@/])\d+(?=[-/]main)")
+POSTGRESQL = re.compile(r"(?<=postgresql[@/])\d+(?=[-/]main)|(?<=pg_conftool )\d+")
 # A reader repeats these until the node has come that far.
 LOOKS = re.compile(r"(curl|snmpwalk|snmptable) |(sudo )?noria( --member \w+| -H \S+)?"
                    r"( +#.*|$| (status|servers|diagnose|cluster|vrrp|volumes|storage|alarms|graph|"

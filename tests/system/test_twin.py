@@ -6,6 +6,7 @@ figure and the faulty one.
 
 import json
 import pathlib
+import runpy
 import subprocess
 import sys
 import tempfile
@@ -89,3 +90,22 @@ def test_an_equally_bad_keepalived_excuses_no_broken_promise(kind, event, unserv
         cwd=SOURCE / "tests/twin", stdout=subprocess.PIPE, text=True, check=False)
     assert done.returncode == bool(breach)
     assert not breach or f"{kind}, {event}, recipe: {breach}\n" in done.stdout
+
+
+WELL, CRITICAL = ["well", "All is well"], ["critical", "Something does not serve"]
+
+
+@pytest.mark.parametrize("spans, more, breach", [
+    ([[0, 20, *WELL], [21, 54, *CRITICAL], [55, 80, *WELL]], {}, None),
+    ([[0, 20, *WELL], [21, 57, *CRITICAL], [58, 80, *WELL]], {}, "clients are served"),
+    ([[0, 20, *WELL], [21, 57, *CRITICAL], [58, 80, *WELL]], {"risks": [[45, 50]]}, None),
+    ([[0, 20, *WELL], [21, 80, "well", "In progress"]], {}, "clients are unserved"),
+    ([[0, 10, *WELL], [30, 80, *WELL]], {}, None),
+    ([[0, 71, "warning", "Something is down"]], {}, "the repair was at 40 s"),
+    ([[0, 10, *WELL]], {}, "does not answer"),
+    ([[0, 80, *WELL]], {"outages": [], "alarms": [[5, "alpha", "vrrp-fault"]]}, "send a trap")])
+def test_a_status_that_clients_do_not_see_breaks_the_law(spans, more, breach):
+    report = {"statuses": {"alpha": spans}, "outages": [[10, 40]], "repaired": 40, "risks": [],
+              "alarms": [], **more}
+    found = runpy.run_path(SOURCE / "tests/twin/status_law.py")["find_breaches"](report, True)
+    assert [breach in one for one in found] == [True] * bool(breach)

@@ -3,9 +3,10 @@
 import re
 import time
 
-from cluster_nodes import CANNOT_START, DISKS, ENDS_AT_ONCE, KIND, MOUNT_POINT
+from cluster_nodes import BAD_FILE, CANNOT_START, DISKS, ENDS_AT_ONCE, KIND, MOUNT_POINT
 
 EVENTS = {}
+PLANNED = ("move", "busy-move", "move-to-standby", "move-to-banned")
 
 
 def event(function):
@@ -28,7 +29,7 @@ def primary_reboots(cluster, primary, standby):
 @event
 def standby_reboots(cluster, primary, standby):
     standby.shut_down()
-    time.sleep(15)  # DRBD would have missed its peer by then
+    time.sleep(8)  # DRBD would have missed its peer by then
     cluster.await_service(primary)
 
 
@@ -64,12 +65,34 @@ def service_ends_at_once(cluster, primary, standby):
 
 
 @event
+def minor_starts_nowhere(cluster, primary, _standby):
+    """A bad file on the volume stops another service. The client's service has to run on."""
+    def has_given_up():
+        text = primary.sh("crm_mon -1 --inactive")
+        return re.search(r"minor.*Stopped", text) and "minor" in text.partition("Failed Res")[2]
+
+    with cluster.at_risk():
+        primary.sh(f"touch {BAD_FILE}; systemctl kill --signal=KILL minor")
+        cluster.wait(has_given_up, "pacemaker to give the minor service up", 3)
+        primary.sh("crm_resource --wait")
+        cluster.await_service(cluster.wait(cluster.primary, "a primary"))
+        cluster.primary().sh(f"rm {BAD_FILE}")
+        cluster.side.clean_up(primary)
+
+
+@event
+def move(cluster, primary, standby):
+    cluster.side.move(primary)
+    cluster.await_service(standby)
+
+
+@event
 def busy_move(cluster, primary, standby):
     primary.sh(f"systemd-run --working-directory={MOUNT_POINT} sleep 1000")
     cluster.side.move_away(primary)
     cluster.await_service(standby)
-    if primary.on:
-        cluster.side.take_back(primary)
+    cluster.await_resets()
+    cluster.side.take_back(primary)
 
 
 @event
@@ -107,30 +130,39 @@ def move_to_banned(cluster, primary, standby):
     cluster.side.clear(standby)
 
 
-@event
-def one_returns(cluster, primary, standby):
+def return_alone(cluster, first, second):
     """After a forced promotion, DRBD 8.4 mostly finds a split brain when the other node returns."""
     def read_links():
-        return primary.read_drbd() + standby.read_drbd()
+        return first.read_drbd() + second.read_drbd()
 
     cluster.on_both(lambda node: node.switch_off())
-    primary.switch_on()
-    cluster.side.go_on_alone(primary)
-    cluster.await_service(primary)
-    standby.switch_on()
-    cluster.wait(lambda: cluster.side.has_instance(standby) and
-                 re.search("StandAlone|Connected", read_links()), "the disks to meet")
-    if "StandAlone" in read_links():
-        cluster.side.end_split_brain(primary, standby)
+    first.switch_on()
+    cluster.side.go_on_alone(first)
+    cluster.await_service(first)
+    with cluster.at_risk():
+        second.switch_on()
+        cluster.wait(lambda: cluster.side.has_instance(second) and
+                     re.search("StandAlone|Connected", read_links()), "the disks to meet")
+        if "StandAlone" in read_links():
+            cluster.side.end_split_brain(first, second)
+
+
+@event
+def primary_returns(cluster, primary, standby):
+    return_alone(cluster, primary, standby)
+
+
+@event
+def standby_returns(cluster, primary, standby):
+    return_alone(cluster, standby, primary)
 
 
 @event
 def replacement(cluster, primary, standby):
-    standby.switch_off()
-    cluster.await_outage()
-    cluster.await_service(primary)
+    primary.switch_off()
+    cluster.await_service(standby)
     for disk in DISKS:
-        standby.blank(disk.name)
-    standby.install(KIND, standby.installation)
-    standby.switch_on()
-    cluster.side.replace(standby)
+        primary.blank(disk.name)
+    primary.install(KIND, primary.installation)
+    primary.switch_on()
+    cluster.side.replace(primary)

@@ -8,11 +8,12 @@ import sys
 import tempfile
 from pathlib import Path
 
-from rigs import BUILD, TESTS, Run, install
+import status_law
+from rigs import BUILD, MODULES, Run, install
 
-sys.path += [str(TESTS / one) for one in ("drill", "system", "bench")]
+sys.path += MODULES.split(":")
 
-from cluster_events import EVENTS  # noqa: E402
+from cluster_events import EVENTS, PLANNED  # noqa: E402
 from cluster_sides import SIDES  # noqa: E402
 
 SLACK = 1.2
@@ -32,7 +33,7 @@ def parse_arguments():
     return arguments
 
 
-def find_breaches(own, stock):
+def find_breaches(name, own, stock):
     """How Noria's result breaks the rule. Without the stock's result, only lost records count."""
     if errors := [one["error"] for one in (own, stock) if "error" in one]:
         return errors
@@ -41,6 +42,8 @@ def find_breaches(own, stock):
         breaches.append(SLOWER)
     if own and stock and own["fenced"] > stock["fenced"]:
         breaches.append("more nodes are fenced")
+    if own:
+        breaches += status_law.find_breaches(own["status"], name in PLANNED)
     return breaches
 
 
@@ -54,13 +57,13 @@ def report(results):
     """Print the table, the breaches and the ratio; whether the rule holds."""
     rows = {name: [results.get((name, side), {}) for side in SIDES] for name in EVENTS}
     breaches = {name: found for name, (stock, own) in rows.items()
-                if (found := find_breaches(own, stock))}
+                if (found := find_breaches(name, own, stock))}
     print("Each side has: unserved seconds, lost records, fenced nodes. '!' breaks the rule.\n")
-    print(f"{'event':22}" + "".join(f"{side:>16}" for side in SIDES))
+    print(f"{'event':22}" + "".join(f"{side:>16}" for side in SIDES) + "   worst status")
     for name, row in rows.items():
         if any(row):
             print(f"{name:22}" + "".join(f"{format_cell(one):>16}" for one in row)
-                  + " !" * (name in breaches))
+                  + f" {'!' if name in breaches else ' '} {status_law.find_worst(row)}")
     print()
     for name, found in breaches.items():
         print(f"{name}: {'; '.join(found)}")
@@ -73,7 +76,7 @@ def report(results):
 def replay_slower(run):
     """The sides share the processors, so one may have slowed the other. Play each alone."""
     names = [name for name in EVENTS if find_breaches(
-        run.results.get((name, "noria"), {}), run.results.get((name, "stock"), {})) == [SLOWER]]
+        name, *(run.results.get((name, side), {}) for side in ("noria", "stock"))) == [SLOWER]]
     if names:
         print(f"Played again, one side at a time: {', '.join(names)}.", flush=True)
     for side in SIDES:

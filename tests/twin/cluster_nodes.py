@@ -16,6 +16,7 @@ CIB_DISK = Disk("cib", 16)  # pacemaker has to own its files, which the host's f
 DISKS = [DISK, CIB_DISK]
 MOUNT_POINT = "/srv/data"
 CANNOT_START, ENDS_AT_ONCE = "/run/cannot-start", "/run/ends-at-once"  # they break the service
+BAD_FILE = f"{MOUNT_POINT}/bad"  # it breaks the minor service, on any node
 KEPT = ("/etc/corosync", "/etc/drbd.d")
 
 SERVICE = f"""[Service]
@@ -23,8 +24,12 @@ ExecStartPre=/usr/bin/test ! -e {CANNOT_START}
 ExecStart=/bin/sh -c 'test ! -e {ENDS_AT_ONCE} && exec python3 -S {HERE}/records.py \
 {MOUNT_POINT}/records'
 """
+MINOR_SERVICE = f"""[Service]
+ExecStartPre=/usr/bin/test ! -e {BAD_FILE}
+ExecStart=/bin/sleep infinity
+"""
 
-# It asks the host to switch a node off. A guest caches the host's files, but not its listings.
+# It asks the host to reset a node. A guest caches the host's files, but not its listings.
 FENCE_AGENT = """#!/bin/sh
 while IFS== read -r key value; do
     case $key in action) action=$value ;; nodename) node=$value ;; esac
@@ -50,6 +55,9 @@ MOUNT_CIB = """blkid "$1" || mkfs.ext4 -q "$1"
 mount "$1" /var/lib/pacemaker/cib
 chown -R hacluster:haclient /var/lib/pacemaker/cib
 """
+FOLLOW_JOURNAL = """until [ -e /run/log/journal/*/system.journal ]; do sleep 0.5; done
+exec journalctl --directory=/run/log/journal --follow --lines=all --output=short-precise
+"""
 
 
 class ClusterNode(Node):
@@ -57,12 +65,13 @@ class ClusterNode(Node):
 
     CARD = "depth=128,gro=1"  # without gro, a card cuts off large frames, and DRBD crawls
     MEMORY = "768M"  # on Debian 13, the coordinator runs out of 512M
+    enabled = ("corosync", "pacemaker")  # the units that the node's packages have enabled
 
     def plug_disks(self, swapped=()):
         super().plug_disks()
         with open(self.folder / f"disks.{self.number}", "a", encoding="utf-8") as arguments:
-            arguments.writelines(f"ubd{index}={self.image(disk.name)}\n"
-                                 for index, disk in enumerate(DISKS))
+            arguments.writelines(f"ubd{index}{'c' * disk.shared}={self.image(disk.name)}\n"
+                                 for index, disk in enumerate(self.disks))
 
     def address_on(self, link):
         return KIND.node(self.number, link)
@@ -82,30 +91,36 @@ class ClusterNode(Node):
             f"ip address add {self.address_on(link)}/24 dev vec{index}\n"
             for index, link in enumerate(LINKS, 1)))
         self.write(f"{UNITS}/records.service", SERVICE)
+        self.write(f"{UNITS}/minor.service", MINOR_SERVICE)
         self.write("/etc/corosync/corosync.conf", files.SAMPLE_CLUSTER)
         units = self.system / UNITS.lstrip("/")
         wanted = units / "multi-user.target.wants"
         wanted.mkdir()
         (wanted / "networking.service").symlink_to(f"{UNITS}/networking.service")
-        for name in ("corosync.service", "pacemaker.service"):
-            (wanted / name).symlink_to(f"/lib/systemd/system/{name}")
+        for name in self.enabled:
+            self.enable_unit(name)
         for needless in ("getty.target", "systemd-logind.service"):
             (units / needless).symlink_to("/dev/null")
+
+    def mount_state(self):
+        self.must("sh", "-ec", MOUNT_CIB, "sh", self.device(CIB_DISK.name))
+
+    def start_units(self):
+        self.sh(f"systemd-tmpfiles --create --prefix=/run; mkdir -p {MOUNT_POINT}; "
+                f"sh {HERE}/start.sh {self.system} {' '.join(KEPT)}")
 
     def boot(self):
         self.mount_debian()
         self.put("/usr/sbin/fence_twin", FENCE_AGENT.format(folder=self.folder), 0o755)
         self.put("/sbin/drbd-helper", DRBD_HELPER, 0o755)
         self.must("modprobe", "drbd", "usermode_helper=/sbin/drbd-helper")
-        self.must("sh", "-ec", MOUNT_CIB, "sh", self.device(CIB_DISK.name))
+        self.mount_state()
         self.spawn("systemd", "env", "-i", PATH, f"N={self.number}", "unshare", "--pid", "--mount",
                    "--fork", "--mount-proc", "sh", str(SOURCE / "tests/system/scenes/boot.sh"),
                    self.name, str(self.installation), str(SOURCE))
         self.systemd = self.must("sh", "-c", FIND_SYSTEMD).strip()
-        self.sh(f"systemd-tmpfiles --create --prefix=/run; mkdir -p {MOUNT_POINT}; "
-                f"sh {HERE}/start.sh {self.system} {' '.join(KEPT)}")
-        self.spawn("journal", "journalctl", "--directory=/run/log/journal", "--follow",
-                   "--lines=all", "--output=short-precise")
+        self.spawn("journal", "sh", "-c", FOLLOW_JOURNAL)
+        self.start_units()
 
     def read_drbd(self):
         return self.ask("look", ["/proc/drbd"], {}, False)["texts"].get("/proc/drbd", "")

@@ -6,7 +6,6 @@ import re
 import runpy
 import shlex
 import subprocess
-import time
 
 from cluster_nodes import DISK, KIND, MOUNT_POINT
 from rigs import TESTS
@@ -20,18 +19,24 @@ WITH_STATES_AS_WORDS = runpy.run_path(
     TESTS.parent / "integrations/resource-agents/drbd_handler.py")["WITH_STATES_AS_WORDS"]
 
 
+def has_settled(node):
+    """Whether pacemaker runs all resources, has nothing to do, and bans no node."""
+    text = node.run(*node.beside_systemd("crm_mon -1 --inactive --include=bans")).text
+    return ("Online: [ alpha bravo ]" in text and ("Unpromoted:" in text) == ("Promoted:" in text)
+            and not re.search("Stopped|FAILED|prevents|ing (alpha|bravo)", text))
+
+
 class Side:
     """What is common to both sides."""
 
     def __init__(self, cluster):
         self.cluster, self.key = cluster, os.urandom(128)
 
-    def has_settled(self):
-        """Whether pacemaker runs all resources, has nothing to do, and bans no node."""
-        alpha = self.cluster.alpha
-        text = alpha.run(*alpha.beside_systemd("crm_mon -1 --inactive --include=bans")).text
-        return ("Online: [ alpha bravo ]" in text and "Unpromoted:" in text and
-                not re.search("Stopped|FAILED|prevents|ing (alpha|bravo)", text))
+    @staticmethod
+    def await_monitor(node):
+        """Pacemaker asks systemd about the service."""
+        node.sh("dbus-monitor --system member=LoadUnit | "
+                "{ grep -qm 1 records.service; pkill -x dbus-monitor; }")
 
     @staticmethod
     def stop_cluster(node):
@@ -53,7 +58,7 @@ class Side:
 class Stock(Side):
     """By pcs, with the resource agents of DRBD and of the package resource-agents."""
 
-    # The service's monitor is as frequent as Noria's. pcs would choose a minute.
+    # The monitors are as frequent as on Noria's side. pcs would choose a minute.
     RESOURCES = f"""stonith create power fence_twin {POWER} --force
 resource create copy ocf:linbit:drbd drbd_resource=data \
 op monitor interval=9s role=Promoted monitor interval=10s role=Unpromoted
@@ -62,6 +67,7 @@ resource create files ocf:heartbeat:Filesystem device=/dev/drbd0 directory={MOUN
 fstype=ext4 --group service
 resource create records systemd:records op monitor interval=9s --group service --force
 resource create address ocf:heartbeat:IPaddr2 ip={KIND.virtual} --group service
+resource create minor systemd:minor op monitor interval=9s --group service --force
 constraint colocation add service with Promoted data
 constraint order promote data then start service"""
 
@@ -74,7 +80,7 @@ constraint order promote data then start service"""
         node.write("/etc/drbd.d/data.res", f"""resource data {{
   device /dev/drbd0; disk {node.device(DISK.name)}; meta-disk internal;
   disk {{ fencing resource-and-stonith; c-min-rate 20M; c-plan-ahead 0; resync-rate 20M; }}
-  net {{ ping-timeout {PING_TENTHS}; }}
+  net {{ ping-int 2; ping-timeout {PING_TENTHS}; connect-int 2; }}
   handlers {{
     fence-peer "sh /etc/drbd.d/run-script /usr/lib/drbd/crm-fence-peer.sh";
     after-resync-target "sh /etc/drbd.d/run-script /usr/lib/drbd/crm-unfence-peer.sh";
@@ -115,13 +121,10 @@ constraint order promote data then start service"""
                  (folder / "cib").read_text())
 
     def is_ready(self):
-        return self.has_settled()
+        return has_settled(self.cluster.alpha)
 
-    @staticmethod
-    def await_monitor(node):
-        """Pacemaker asks systemd about the service."""
-        node.sh("dbus-monitor --system member=LoadUnit | "
-                "{ grep -qm 1 records.service; pkill -x dbus-monitor; }")
+    def move(self, node):
+        node.sh(f"pcs resource move data {self.cluster.other(node).name} --promoted")
 
     @staticmethod
     def move_away(node):
@@ -196,11 +199,11 @@ class Noria(Side):
         alpha.commit([
             *(f"set volume data node {node.name} address {node.address_on('inside')}:7788"
               for node in cluster.nodes),
-            f"set volume data net-options ping-timeout {PING_TENTHS}",
+            f"set volume data net-options ping-int 2 ping-timeout {PING_TENTHS}",
+            "set volume data net-options connect-int 2",
             "set volume data resync-options c-min-rate 20480 c-plan-ahead 0 resync-rate 20480",
             f"set volume data volume 0 minor 0 disk {alpha.device(DISK.name)}",
-            f"set volume data volume 0 file-system type ext4 mount-point {MOUNT_POINT} create true",
-            "set volume data service records unit records.service"])
+            f"set volume data volume 0 file-system type ext4 mount-point {MOUNT_POINT} create true"])
         cluster.wait(lambda: "Inconsistent/Inconsistent" in alpha.read_drbd(), "the disks to meet")
         alpha.configure(["call volume data primary confirm use-local-data"])
         cluster.await_sync()
@@ -211,22 +214,23 @@ class Noria(Side):
             "set volume data cluster-manager pacemaker",
             "set cluster clone data promotable true member copy provider noria type volume",
             "set cluster clone data member copy parameter resource value data",
-            "set cluster resource address provider heartbeat type IPaddr2 parameter ip value "
-            + KIND.virtual,
-            "set cluster colocation near-data resource address with data with-role Promoted",
-            "set cluster order data-first first data first-action promote then address "
+            "set cluster group service member records class systemd type records "
+            "operation monitor 9s",
+            "set cluster group service member address provider heartbeat type IPaddr2 "
+            f"parameter ip value {KIND.virtual}",
+            "set cluster group service member minor class systemd type minor operation monitor 9s",
+            "set cluster colocation near-data resource service with data with-role Promoted",
+            "set cluster order data-first first data first-action promote then service "
             "then-action start"])
 
     def is_ready(self):
         text = self.cluster.alpha.noria("group").text
         return (text.count("in sync") == 2 and re.search(r"^data .* redundant ", text, re.M) and
-                self.has_settled())
+                has_settled(self.cluster.alpha))
 
-    @staticmethod
-    def await_monitor(node):
-        """Python reads the resource agent at its start, so wait for the rest of its run, too."""
-        node.await_run("/usr/lib/ocf/resource.d/noria/volume")
-        time.sleep(1)
+    def move(self, node):
+        node.configure([f"call cluster resource data move node {self.cluster.other(node).name} "
+                        "wait 3m", "call cluster resource data clear"])
 
     @staticmethod
     def move_away(node):
@@ -261,7 +265,8 @@ class Noria(Side):
 
     @staticmethod
     def clean_up(node):
-        node.noria("call", "cluster", "resource", "data", "cleanup")
+        for resource in ("data", "service"):
+            node.noria("call", "cluster", "resource", resource, "cleanup")
 
     def go_on_alone(self, node):
         """clusters.md, "A node returns alone"."""
@@ -281,6 +286,7 @@ class Noria(Side):
         node.sh("systemctl enable --now noriad")
         survivor.configure([f"group remove {node.name}"])
         self.invite(survivor, node)
+        self.cluster.watcher.admit(node)
 
 
 SIDES = {"stock": Stock, "noria": Noria}

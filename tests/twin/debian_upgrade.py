@@ -13,8 +13,7 @@ import sys
 import time
 from pathlib import Path
 
-import cluster_play
-import play
+import playing
 from cluster_pair import Cluster
 from debian_releases import DEBIAN_12, DEBIAN_13
 from kinds import KINDS, MINOR
@@ -29,8 +28,6 @@ FIRST_VALUE = 10
 
 class Directors:
     """The recipe for NAT. Its commits change the weight of the minor service's real server."""
-
-    describe = staticmethod(play.describe)
 
     def __init__(self, folder):
         self.pair = Pair(folder, KINDS["nat"], "recipe")
@@ -58,8 +55,6 @@ class Directors:
 
 class Volume:
     """A service on a volume under pacemaker. Its commits change an option in the CIB."""
-
-    describe = staticmethod(cluster_play.describe)
 
     def __init__(self, folder):
         self.pair = Cluster(folder, "noria")
@@ -178,7 +173,7 @@ def main(folder, name):
             Operator(service).upgrade_pair(this)
         print(json.dumps(pair.result))
     except (NoEffect, Unreachable):
-        service.describe(pair)
+        playing.describe(pair)
         sys.exit(1)
     finally:
         pair.rack.close()

@@ -9,6 +9,7 @@ directors for their own HAProxies, which use the real servers on the inside link
 import dataclasses
 
 NODES = ("alpha", "bravo")
+CLIENT_NODE = "client"  # a third guest, for a client that needs a kernel
 LINKS = ("outside", "inside")  # at eth0 and eth1
 WEB, MINOR, SHOP, JOB = 80, 8443, 8080, 8444  # the ports of the virtual servers
 WEIGHTS = {"a": 1, "b": 1}  # of the real servers of WEB and SHOP; c serves the other ports

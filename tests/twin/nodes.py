@@ -8,7 +8,7 @@ from datetime import datetime
 from pathlib import Path
 
 import files
-from kinds import GREEDY_CHECK, LINKS, NODES
+from kinds import CLIENT_NODE, GREEDY_CHECK, LINKS, NODES
 from machines import SOURCE, Machine
 from waiting import need, wait
 
@@ -25,7 +25,7 @@ class Node(Machine):
 
     def __init__(self, folder, number, disks):
         super().__init__(folder, number, disks)
-        self.name = NODES[number - 1]
+        self.name = (*NODES, CLIENT_NODE)[number - 1]
         self.kind = self.installation = self.systemd = None
         self.root = None  # the root folder of another Debian, for the next boot
         self.address_logs = []  # one for each boot
@@ -127,7 +127,11 @@ class Node(Machine):
         self.succeeds("systemctl --no-block reboot")  # the shutdown may end this command
         wait(lambda: self.ask("look", [], {}, False)["children"]["systemd"] is not None,
              f"the shutdown of {self.name}", pause=0.5)
+        self.flush_disks()
         self.switch_off()
+
+    def flush_disks(self):
+        """Write out what the guest has mounted for the node. The host's folders need nothing."""
 
     def upgrade(self, installation):
         """What the packages do."""

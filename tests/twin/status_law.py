@@ -7,6 +7,7 @@ STATUSES = ("well", "warning", "critical")
 NOTICE = 15  # seconds for the status to follow the beginning or the end of an outage
 RECOVERY = 30  # seconds from the repair until all members are well
 EARLY = 2  # seconds; a client finds an outage only by its next request
+SILENCE = 3  # seconds without an answer, from which a member counts as away
 
 
 def list_spans(report):
@@ -30,22 +31,31 @@ def is_justified(first, last, causes):
     return False
 
 
-def find_breaches(report, planned=False, notice=NOTICE):
-    """A sentence for each breach. 'notice' is the documented time of a slower check."""
+def find_return(spans, moment):
+    """Since when a member has answered without a break. It could notice nothing before that."""
+    for first, last, *_ in reversed(spans):
+        if first < moment < last + SILENCE:
+            moment = first
+    return moment
+
+
+def find_breaches(report, planned):
+    """A sentence for each breach."""
     breaches = []
     for member, first, last, status, summary in list_spans(report):
         says = f"from {first:g} to {last:g} s, {member} is {status} ({summary})"
         if status == "critical" and not is_justified(first, last,
                                                      report["outages"] + report["risks"]):
             breaches.append(f"{says}, although clients are served")
-        if status == "well" and any(max(first, start + notice) <= min(last, end - EARLY)
+        aware = max(first, find_return(report["statuses"][member], first) + NOTICE)
+        if status == "well" and any(max(aware, start + NOTICE) <= min(last, end - EARLY)
                                     for start, end in report["outages"]):
             breaches.append(f"{says}, although clients are unserved")
         if status != "well" and last > report["repaired"] + RECOVERY:
             breaches.append(f"{says}, although the repair was at {report['repaired']:g} s")
     breaches += [f"{member} does not answer after the repair"
                  for member, spans in report["statuses"].items()
-                 if not spans or spans[-1][1] < report["repaired"]]
+                 if not spans or spans[-1][1] + SILENCE < report["repaired"]]
     if planned:
         breaches += [f"at {moment:g} s, planned work makes {member} send a trap ({text})"
                      for moment, member, text in report["alarms"]]

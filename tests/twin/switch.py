@@ -34,7 +34,14 @@ class Switch:
             run(self.inside, "ip -batch -", [
                 f"link add name {link} up type bridge mcast_snooping 0",
                 *(f"tuntap add {link}{number} mode tap\nlink set {link}{number} master {link} up"
-                  for number in (1, 2))])
+                  for number in range(1, len(rack.machines) + 1))])
+
+    @contextlib.contextmanager
+    def port_blocked(self, node, link):
+        """A node's port forwards nothing, but keeps its carrier, as under spanning tree."""
+        run(self.inside, f"ip link set {link}{node.number} nomaster")
+        yield
+        run(self.inside, f"ip link set {link}{node.number} master {link}")
 
     def separate_nodes(self, whether, links=LINKS):
         """The nodes do not hear each other, but both reach all other hosts."""

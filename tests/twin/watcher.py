@@ -9,7 +9,7 @@ import socket
 import time
 
 import snmp_packet
-from status_law import RECOVERY, STATUSES
+from status_law import RECOVERY, SILENCE, STATUSES
 from switch import Host
 
 NORIA = ".1.3.6.1.4.1.32473.1"
@@ -17,7 +17,6 @@ POLL = snmp_packet.message(snmp_packet.GET, [  # noriaAgentVerdict, and its summ
     (f"{NORIA}.1.1.{scalar}.0", snmp_packet.NOTHING) for scalar in (11, 12)])
 ALARM_RAISED, STATUS_CHANGE = f"{NORIA}.0.9", f"{NORIA}.0.14"
 PERIOD = 1  # seconds between two polls
-SILENCE = 3  # seconds without an answer that end a span
 
 
 class Watcher(Host):
@@ -72,19 +71,21 @@ class Watcher(Host):
         packet, (address, *_) = self.receiver.recvfrom(1 << 16)
         _, (_, _, trap), *objects = snmp_packet.answer_of(packet)[2]
         name = snmp_packet.oid_text(trap)
-        if name == ALARM_RAISED or (name == STATUS_CHANGE and objects[0][2] != b"\0"):
+        is_critical = name == STATUS_CHANGE and STATUSES[objects[0][2][0]] == "critical"
+        if name == ALARM_RAISED or is_critical:
             texts = [value.decode(errors="replace") for _, tag, value in objects
                      if tag == snmp_packet.STRING and value]
             self.alarms.append((time.monotonic(), self.names.get(address, address),
                                 " ".join(texts)))
 
-    def is_well(self):
-        return all(spans and spans[-1][2] == "well" and time.monotonic() - spans[-1][1] < SILENCE
+    def is_well(self, since):
+        return all(spans and spans[-1][2] == "well" and
+                   spans[-1][1] > max(since, time.monotonic() - SILENCE)
                    for spans in self.spans.values())
 
     def await_well(self, since):
         """Wait until all members are well, or a little longer than the law allows."""
-        while not self.is_well() and time.monotonic() < since + RECOVERY + SILENCE:
+        while not self.is_well(since) and time.monotonic() < since + RECOVERY + SILENCE:
             time.sleep(PERIOD / 4)
 
     def report(self, began, repaired, outages, risks):
