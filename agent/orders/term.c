@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "agent/orders/starts.h"
 #include "base/clock.h"
 
 #define SECOND INT64_C(1000000000)
@@ -19,8 +20,7 @@ int64_t term_end(int64_t since, int64_t until)
 {
     if (!term_is_duration(since, until))
         return until;
-    const int64_t begin = clock_restated(since), now = clock_now();
-    return (begin < now ? begin : now) + (until - since);
+    return order_start(since, until) + (until - since);
 }
 
 int64_t term_rest(int64_t since, int64_t until)

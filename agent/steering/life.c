@@ -3,6 +3,7 @@
  */
 #include <stdlib.h>
 
+#include "agent/orders/starts.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/member_drain.h"
 #include "agent/transaction/transaction.h"
@@ -34,6 +35,7 @@ static void on_turn(uv_idle_t *turn)
     if (!steering->shared && steering->agent->group)
         shared_orders_open(steering);
     shared_orders_turn(steering);
+    order_starts_save();
     serving_enforce(steering);
     steering_tell(steering);
     replies_send(steering);
@@ -77,6 +79,7 @@ void steering_start(struct agent *agent)
     agent->steering = steering;
     steering->ways = ways_open(agent->options.run_dir);
     serving_open(steering);
+    order_starts_open(&agent->loop, agent->options.state_dir);
     steering_orders_open(steering);
     hosts_open(steering);
     steering->verdicts =
@@ -112,6 +115,7 @@ void steering_stop(struct agent *agent)
     orders_close(steering->hosts.orders);
     shared_orders_close(steering);
     state_file_close(steering->verdicts);
+    order_starts_close();
     transactions_unfollow(agent->transactions, &steering->transactions);
     transactions_unfollow(agent->transactions, &steering->typed);
     renames_unfollow(agent->transactions, &steering->renames);

@@ -38,6 +38,11 @@ def seconds_of(text):
     return datetime.datetime.fromisoformat(text).timestamp()
 
 
+def end_of(member, address):
+    with member.session() as session:
+        return order_of(session, address)["until"]
+
+
 @pytest.fixture(name="stepped")
 def fixture_stepped(daemon_factory):
     daemon = daemon_factory(null="all")
@@ -103,6 +108,12 @@ def test_resilience_an_invitation_keeps_its_lifetime(group_factory):
     with alpha.session() as session:
         ends = session.get("virtual-servers/virtual-server/real-server/order/until")
     assert list(map(seconds_of, ends)) == pytest.approx([time.time() + YEAR + 1800] * 2, abs=120)
+    # The drain's date is in bravo's future. Its end stays put there, also through a restart.
+    end = end_of(bravo, ONE)
+    bravo.stop()
+    bravo.start()
+    assert end_of(bravo, ONE) == end
+    alpha.wait_for_present(bravo)
     # The later of a host's drain and a real server's order wins, on both members.
     for first, second in (pair, (bravo, alpha)):
         first.do("drain", "--host", ONE)
