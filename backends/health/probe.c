@@ -156,6 +156,10 @@ static void tell_lack(const struct probe_run *run, const struct probe_result *re
              check_address_text(&run->target.address, address),
              socket_address_port(&run->target.address), result->error);
     health_engine_lacks(probe->settings->engine, error);
+    struct probe_subscriber *one;
+    LIST_FOREACH(one, &probe->subscribers, link)
+        if (one->unable)
+            one->unable(one);
 }
 
 /* The checker may still be at work further up the stack, so the run is freed later. */

@@ -56,6 +56,8 @@ struct probe_subscriber {
      * @return Whether the next run should come early, after the probe's retry interval.
      */
     bool (*noted)(struct probe_subscriber *subscriber, const struct probe_result *result);
+    /** Called instead of noted() for CHECK_UNABLE, under the same rule. May be NULL. */
+    void (*unable)(struct probe_subscriber *subscriber);
 };
 
 /** Results of a probe, guarded by health_engine.lock. */

@@ -25,6 +25,8 @@ static bool learn_check(struct health_check *check)
     const struct probe_status *status = probe_status(check->subscriber.probe);
     const struct probe_subscriber *one = status->runs ? LIST_NEXT(&check->subscriber, link) : NULL;
     for (; one; one = LIST_NEXT(one, link)) {
+        if (one->noted != check_noted) /* The subscriber is no real server's check. */
+            continue;
         const struct health_check *other = check_of((struct probe_subscriber *)one);
         /* Without either it is down for alpha, and not by a result. */
         if (other->verdict.state != STEERING_UNCHECKED && (other->since || status->failures)) {

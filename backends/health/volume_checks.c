@@ -15,6 +15,7 @@ struct volume_check {
     struct agent *agent;
     char *name, *path; /* The service's name and instance path. Owned. */
     struct health_volume_observation seen;
+    bool unable; /* The last run could not be made. The alarm check-degraded says why. */
 };
 
 struct volume_checks {
@@ -39,7 +40,14 @@ static void publish(struct agent *agent, const char *path,
 static void publish_result(struct volume_check *check)
 {
     check->seen.error = probe_status(check->subscriber.probe)->error;
-    publish(check->agent, check->path, &check->seen);
+    publish(check->agent, check->path, check->unable ? NULL : &check->seen);
+}
+
+static void on_unable(struct probe_subscriber *subscriber)
+{
+    struct volume_check *check = (struct volume_check *)subscriber;
+    check->unable = true;
+    publish_result(check);
 }
 
 static bool on_result(struct probe_subscriber *subscriber, const struct probe_result *result)
@@ -47,12 +55,14 @@ static bool on_result(struct probe_subscriber *subscriber, const struct probe_re
     struct volume_check *check = (struct volume_check *)subscriber;
     struct health_volume_observation *seen = &check->seen;
     const bool passed = result->ending == CHECK_PASSED;
+    check->unable = false;
     if (passed && seen->has_passed && !seen->failures)
         return false;
     seen->has_passed |= passed;
     seen->failures = passed ? 0 : seen->failures + 1;
     publish_result(check);
-    return !passed && (!seen->has_passed || seen->failures <= seen->retry);
+    /* Retries are a second apart, so their number covers the start period. */
+    return !passed && seen->failures <= (seen->has_passed ? seen->retry : seen->start_period);
 }
 
 /* Until the volume backend knows the service's state, an alarm of the previous agent stays. */
@@ -65,7 +75,7 @@ static void follow_service(struct volume_check *check)
         publish_result(check);
     } else if (!started) {
         probe_unsubscribe(&check->subscriber);
-        check->seen.has_passed = false;
+        check->unable = check->seen.has_passed = false;
         check->seen.failures = 0;
         publish(check->agent, check->path, NULL);
     }
@@ -104,6 +114,7 @@ void volume_checks_swap(struct health_engine *engine, struct volume_checks **che
         if (former && former->subscriber.probe == check->subscriber.probe) {
             check->seen.has_passed = former->seen.has_passed;
             check->seen.failures = former->seen.failures;
+            check->unable = former->unable;
         }
         follow_service(check);
     }
@@ -165,7 +176,7 @@ static enum outcome add_service(struct health_engine *engine, struct volume_chec
     }
     char *name = xstrdup(leaf_value(service, "name"));
     const struct volume_check check = {
-        .subscriber.noted = on_result,
+        .subscriber = {.noted = on_result, .unable = on_unable},
         .agent = checks->agent,
         .name = name,
         .path = xstrdup(path),

@@ -21,6 +21,13 @@ def ask_for_password(connection):
     connection.sendall(b"R\0\0\0\x08\0\0\0\x03")
 
 
+def reject(connection):
+    """Answer as a PostgreSQL whose pg_hba.conf has no line for the client."""
+    fields = b"SFATAL\0C28000\0Mno pg_hba.conf entry\0\0"
+    connection.recv(1000)
+    connection.sendall(b"E" + (4 + len(fields)).to_bytes(4, "big") + fields)
+
+
 def hang(connection):
     while connection.recv(1000):
         pass
@@ -44,7 +51,7 @@ def test_a_service_is_checked_only_while_it_is_started(host):
     assert host.call("<secondary/>") == "" and not host.condition(FAILED)
     assert "check port" in commit(host, f"set {CHECK} tcp")
     assert "does not exist" in commit(host, f"set {CHECK} command path /no/such")
-    database = Listener(ask_for_password)
+    database = Listener(reject)
     assert commit(host, f"set {CHECK} port {database.port} postgresql") == ""
     assert host.call("<primary/>") == ""
     eventually(lambda: not host.condition(FAILED), "the first pass")
@@ -74,6 +81,25 @@ def test_a_service_that_hangs_is_critical_and_is_left_alone(router, host):
     assert "exit status 1" in host.alarm(FAILED)
     assert commit(host, f"delete {CHECK}") == "" and FAILED not in host.active()
     assert host.calls() == []
+
+
+@pytest.mark.named("volume_checks")
+def test_a_check_that_never_passes_slows_down_and_is_not_critical_if_it_cannot_run(host):
+    runs = []
+    database = Listener(lambda connection: runs.append(connection.recv(1000)))
+    password = host.daemon.folder / "password"
+    password.touch(0o600)
+    password.write_text("secret")
+    host.serve_ready(service("db"))
+    assert commit(host, f"set {CHECK} port {database.port} start-period 1 delay-loop 60 "
+                        f"postgresql username olga password-file {password}") == ""
+    host.alarm(FAILED)
+    remains(lambda: len(runs) <= 2, "no retry follows the start period", 2)
+    password.unlink()
+    host.restart()
+    assert str(password) in host.alarm("check-degraded")
+    host.no_alarm(FAILED)
+    remains(lambda: host.status() != 2, "the status is not critical", 2)
 
 
 @pytest.mark.named("volume_checks")

@@ -27,6 +27,7 @@
     X(libpq, PQstatus)                                                                             \
     X(libpq, PQsocket)                                                                             \
     X(libpq, PQerrorMessage)                                                                       \
+    X(libpq, PQsetErrorVerbosity)                                                                  \
     X(libpq, PQsetNoticeReceiver)                                                                  \
     X(libpq, PQsslStruct)                                                                          \
     X(libpq, PQsendQuery)                                                                          \
@@ -120,6 +121,17 @@ static bool is_verified(PGconn *connection, const char *host)
             X509_check_host(certificate, host, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) == 1);
 }
 
+/*
+ * Whether the server has asked for a password, or refused the login (SQLSTATE class 28). A server
+ * that starts or stops refuses a client before that. libpq gives the SQLSTATE of a login only in a
+ * verbose message: "FATAL:  28000: ...".
+ */
+static bool wants_account(const PGconn *connection)
+{
+    return libpq.PQconnectionNeedsPassword(connection) ||
+           strstr(libpq.PQerrorMessage(connection), ":  28");
+}
+
 /* @return Whether the login has succeeded; if not, the run has ended. */
 static bool log_in(struct check_job *job, PGconn *connection, const char *host)
 {
@@ -133,8 +145,7 @@ static bool log_in(struct check_job *job, PGconn *connection, const char *host)
     while (status != PGRES_POLLING_OK) {
         if (libpq.PQstatus(connection) == CONNECTION_BAD ||
             !wait_for_server(connection, status == PGRES_POLLING_READING ? POLLIN : POLLOUT)) {
-            /* A server that starts or stops refuses a client before it asks for a password. */
-            if (!login->username && libpq.PQconnectionNeedsPassword(connection))
+            if (!login->username && wants_account(connection))
                 check_pass(job);
             else
                 end_with_its_error(job, connection);
@@ -204,6 +215,8 @@ static void talk(struct check_job *job)
     const char *host = login->server_name ? login->server_name : address;
     PGconn *connection = start_connection(job, address, host);
     libpq.PQsetNoticeReceiver(connection, ignore, NULL);
+    if (!login->username)
+        libpq.PQsetErrorVerbosity(connection, PQERRORS_VERBOSE);
     if (log_in(job, connection, host)) {
         if (login->query)
             run_query(job, connection, login->query);
