@@ -488,7 +488,10 @@ static void judge_state(struct look *look, const struct subject *subject)
     }
 }
 
-/* Whether a resource serves nowhere, and no order explains that. A migrating resource serves. */
+/*
+ * Whether a resource serves nowhere, and no order explains that. A clone changes its role. Another
+ * resource changes by a migration, and serves meanwhile.
+ */
 static bool is_interrupted(const struct subject *subject, const struct condition *condition)
 {
     const struct cluster_resource *resource = subject->resource;
@@ -496,7 +499,7 @@ static bool is_interrupted(const struct subject *subject, const struct condition
            !subject->disabled && !resource->orphaned &&
            !count_places(resource, CLUSTER_RESOURCE_STARTED) &&
            !count_places(resource, CLUSTER_RESOURCE_PROMOTED) &&
-           !count_places(resource, CLUSTER_RESOURCE_CHANGING);
+           (subject->clone || !count_places(resource, CLUSTER_RESOURCE_CHANGING));
 }
 
 static void judge_resource(struct look *look, const struct subject *subject)

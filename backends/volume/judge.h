@@ -30,6 +30,7 @@ enum volume_work {
     WORK_AHEAD = 32,
     WORK_SEEKS_HEIR = 64, /**< The node gives up its role, and another node should take it. */
     WORK_GAVE_UP = 128,   /**< See yield_state.gave_up. */
+    WORK_STARTS = 256,    /**< The node is primary, and has yet to start a service. */
 };
 
 /**

@@ -53,6 +53,18 @@ static bool claims_newest(const struct volume *volume, const struct volume_runti
     return volume->table.complete && policy_claims_newest(&facts);
 }
 
+static bool starts_services(const struct volume *volume, const struct volume_runtime *runtime)
+{
+    struct ledger_service service;
+    if (runtime->settled || !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name)))
+        return false;
+    CHILDREN(volume_node_of(volume, runtime->name), "service", node)
+        if (!ledger_service_get(runtime->ledger, leaf_value(node, "name"), &service) ||
+            service.state != SERVICE_RUNNING)
+            return true;
+    return false;
+}
+
 /*
  * Announce to the other group members what this node is doing with a resource, such as an
  * operator's order to disconnect. An order that has ended is still announced until the DRBD peers
@@ -74,6 +86,7 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
                        work[runtime->told_order] | (releases ? WORK_RELEASE : 0) |
                            (claims_newest(volume, runtime) ? WORK_AHEAD : 0) |
                            (runtime->yield.gave_up ? WORK_GAVE_UP : 0) |
+                           (starts_services(volume, runtime) ? WORK_STARTS : 0) |
                            (runtime->succession.seeks_heir ? WORK_SEEKS_HEIR : 0));
 }
 
@@ -133,17 +146,17 @@ static void note_outage(struct volume *volume, struct volume_runtime *runtime,
 }
 
 /* Whether a node stops or starts the resource's services, or VRRP has yet to choose a node. */
-static bool is_moving(const struct volume_observation *seen, struct service_peers members)
+static bool is_moving(const struct volume *volume, const struct volume_observation *seen)
 {
     const struct volume_runtime *runtime = seen->runtime;
     if (!seen->resource || runtime->order.kind || !child_node(seen->node, "service"))
         return false;
     if (drbd_is_primary(seen->resource))
-        return runtime->releasing || !runtime->settled;
+        return runtime->releasing || starts_services(volume, runtime);
     for (size_t i = 0; i < seen->peer_count; i++)
-        if (seen->peers[i].work & WORK_RELEASE)
+        if (seen->peers[i].work & (WORK_RELEASE | WORK_STARTS))
             return true;
-    return members.settling || (*runtime->instance && seen->unserved);
+    return *runtime->instance && seen->unserved;
 }
 
 /*
@@ -192,7 +205,7 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     read_peers_work(volume->backend->agent, &seen);
     seen.recovering = (seen.recovering || (*runtime->instance && now < runtime->yields_until)) &&
                       !runtime->yield.works_since;
-    seen.moving = is_moving(&seen, peers);
+    seen.moving = is_moving(volume, &seen);
     volume_judge(&seen, &judgement);
     conditions_publish(volume->backend->agent, path, &judgement);
 }

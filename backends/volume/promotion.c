@@ -64,6 +64,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
     facts.now = uv_now(volume->backend->loop);
     volume_recall(runtime, &facts);
     facts.failing = facts.now < runtime->yields_until;
+    facts.gave_up = runtime->yield.gave_up;
     facts.works = facts.primary && runtime->settled && !runtime->on_trial;
     facts.releasing = runtime->releasing;
     facts.maintenance = readiness_in_maintenance(agent);

@@ -81,16 +81,16 @@ void volume_set_on_trial(struct volume *volume, struct volume_runtime *runtime, 
 void volume_service_failed(struct volume *volume, struct volume_runtime *runtime, const char *fault)
 {
     const uint64_t now = uv_now(volume->backend->loop);
-    runtime->failures = now - runtime->failed_at < FAILURES_MS ? runtime->failures + 1 : 1;
+    const bool is_new = now - runtime->failed_at >= FAILURES_MS;
+    runtime->failures = is_new ? 1 : runtime->failures + 1;
+    runtime->yield.gave_up = runtime->yield.gave_up && !is_new;
     runtime->failed_at = now;
     runtime->settled = false;
     runtime->move_again = now + AGAIN_MOST_MS;
     volume_runtime_set_fault(volume, runtime, VOLUME_FAULT_ROLE, fault);
-    if (runtime->failures == 1)
-        runtime->yield.gave_up = false;
     const struct volume_facts facts =
         volume_gather(volume, runtime, volume_node_of(volume, runtime->name));
-    if (runtime->failures < FAILURES_MOST || !policy_may_yield(&runtime->yield, &facts))
+    if (runtime->failures < FAILURES_MOST || !policy_may_yield(&facts))
         return;
     log_warning(AREA_VOLUME, "%s: its services have failed %u times: the peer is to take over",
                 runtime->name, runtime->failures);

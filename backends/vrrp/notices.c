@@ -86,7 +86,9 @@ static bool has_master_fallen_silent(const struct vrrp *vrrp, const struct vrrp_
     const struct lyd_node *node =
         lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, item->name);
     const uint64_t silence_ms = uv_now(vrrp->backend->loop) - item->heard_at;
-    return !item->heard_at || (item->heard_priority && silence_ms >= 2 * vrrp_interval_ms(node));
+    if (!item->heard_at) /* listener.c never hears a peer behind a router. */
+        return !child_node(node, "unicast-peer");
+    return item->heard_priority && silence_ms >= 2 * vrrp_interval_ms(node);
 }
 
 void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before)

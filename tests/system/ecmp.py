@@ -51,8 +51,12 @@ def manual(beginning):
 
 
 def recipe_of(director, beginning="router id"):
-    """The manual's file of a routing daemon, with the director's own router ID."""
-    return re.sub(r"(router.id) 192\.0\.2\.11", rf"\1 {director.address}", manual(beginning))
+    """The manual's file of a routing daemon, with the director's own router ID.
+
+    A guest whose host is busy needs a longer hold time.
+    """
+    text = manual(beginning).replace("hold time 6;", "hold time 240;")
+    return re.sub(r"(router.id) 192\.0\.2\.11", rf"\1 {director.address}", text)
 
 
 def with_bfd(configuration):
@@ -62,8 +66,8 @@ def with_bfd(configuration):
 
 
 def with_quick_retry(configuration):
-    """By default, a director's bird waits for a minute after a session has failed."""
-    return configuration.replace("64513;", "64513; error wait time 1, 1;")
+    """The page's bird waits for up to half a minute after a session has failed."""
+    return configuration.replace("error wait time 5, 30", "error wait time 1, 1")
 
 
 def shell(node, text):

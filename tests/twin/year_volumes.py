@@ -152,7 +152,7 @@ class Gfs2(Pacemaker):
     disks = [Disk("shared", 512, shared=True)]
     packages = ("pacemaker", "dlm", "lvmlockd", "lvmlocks")
     upgraded = ("lvmlockd lvmlocks", "dlm", "corosync")
-    early = ("modprobe -a dm-mod dlm gfs2; systemctl start systemd-udevd; "
+    early = ("systemctl start systemd-udevd; modprobe -a dm-mod dlm gfs2; "
              "mountpoint /sys/kernel/config || mount -t configfs configfs /sys/kernel/config")
     words = {"/dev/sdc": "/dev/ubda", "20G": "400M"}
     SERVICE = f"""[Unit]

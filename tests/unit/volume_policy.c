@@ -57,6 +57,7 @@ static void pass(struct node *node, struct volume_facts facts, unsigned seconds)
     while (seconds--) {
         const bool gave_way = node->address.gives_way;
         facts.now = node->now += 1000;
+        facts.gave_up = node->yield.gave_up;
         node->stale = policy_bypass_step(&node->bypass, &facts) || node->stale;
         policy_address_step(&node->address, &facts);
         policy_succession_step(&node->succession, &facts);
@@ -377,6 +378,7 @@ static void the_address_stays_with_a_connected_primary(void **state)
         {"two masters", {UNHEARD, SERVED, .other_masters = 1}, 3, PRIORITY_STANDBY, true},
         {"the primary stops slowly", {UNHEARD, SERVED}, 60, PRIORITY_STANDBY, false},
         {"the primary may be dead", {UNHEARD, .preempts = true}, 18, PRIORITY_STANDBY, false},
+        {"a former master", {STANDBY, BACKUP, .master_silent = true}, 60, PRIORITY_STANDBY, false},
         {"the primary lives", {UNHEARD}, 21, PRIORITY_STANDBY, true},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
@@ -393,14 +395,16 @@ static void a_service_that_starts_nowhere_stays_where_it_is(void **state)
 {
     struct node node = {0};
     struct volume_facts primary = {GOOD, CURRENT_PEER, MASTER, TAKER, .primary = true};
-    assert_true(policy_may_yield(&node.yield, &primary));
-    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED_BADLY, .failing = true}, 60);
-    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED_BADLY}, 3600);
-    assert_false(policy_may_yield(&node.yield, &primary));
-    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED}, 31);
-    assert_true(policy_may_yield(&node.yield, &primary));
+    assert_true(policy_may_yield(&primary));
     primary.member_gave_up = true;
-    assert_false(policy_may_yield(&node.yield, &primary));
+    assert_false(policy_may_yield(&primary));
+    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED_BADLY, .failing = true}, 60);
+    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED_BADLY, .preempts = true}, 3600);
+    assert_true(node.yield.gave_up);
+    assert_int_equal(node.address.limit, PRIORITY_STANDBY);
+    pass(&node, (struct volume_facts){STANDBY, BACKUP, SERVED, .preempts = true}, 32);
+    assert_false(node.yield.gave_up);
+    assert_int_equal(node.address.limit, PRIORITY_FULL);
 }
 
 int main(void)

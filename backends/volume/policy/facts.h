@@ -50,6 +50,7 @@ struct volume_facts {
      */
     bool met, ahead, last_copy;
     bool failing;   /**< The resource's services have failed repeatedly. */
+    bool gave_up;   /**< See yield_state.gave_up. */
     bool works;     /**< The resource is primary, and its mounts and services are in order. */
     bool releasing; /**< A demotion is under way. */
 

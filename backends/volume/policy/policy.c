@@ -23,6 +23,10 @@
 /* After services have worked for this long, their next failure is a new one. */
 #define PROVEN_MS 30000
 
+/* A second master stays at least so long. The first one has to learn of it, to regain its clients.
+ */
+#define REPORT_MS 1000
+
 /*
  * Return whether a condition has been true for at least ms milliseconds.
  * @param since When the condition became true. The caller keeps it between calls.
@@ -203,7 +207,7 @@ static enum volume_priority find_limit(const struct volume_facts *facts,
      * standbys keep their priorities until an election, since these choose among them.
      */
     if (!facts->primary && facts->peers.primary &&
-        (facts->master_silent || (!facts->preempts && facts->peers.all == 1)))
+        (facts->master_silent || facts->gave_up || (!facts->preempts && facts->peers.all == 1)))
         return PRIORITY_STANDBY;
     if (facts->primary || facts->peers.with_disks || facts->uses_quorum)
         return PRIORITY_FULL;
@@ -281,12 +285,13 @@ static void follow_fitness(struct address_state *state, const struct volume_fact
  */
 static bool is_deaf(struct address_state *state, const struct volume_facts *facts)
 {
-    const bool suspects = facts->master_silent && !facts->primary && facts->peers.primary &&
+    const bool suspects = (facts->instance == STANDING_MASTER || state->deaf_since) &&
+                          facts->master_silent && !facts->primary && facts->peers.primary &&
                           (facts->other_masters || !all_peers_report(facts));
     const uint64_t proof_ms = facts->other_masters ? MIN(facts->member_down_ms, facts->peer_down_ms)
                                                    : facts->peer_down_ms;
-    return lasts(suspects, &state->deaf_since, facts->now,
-                 proof_ms - MIN(proof_ms, facts->master_down_ms / 2));
+    const uint64_t passed_ms = MIN(proof_ms, facts->master_down_ms / 2);
+    return lasts(suspects, &state->deaf_since, facts->now, MAX(proof_ms - passed_ms, REPORT_MS));
 }
 
 void policy_address_step(struct address_state *state, const struct volume_facts *facts)
@@ -298,18 +303,20 @@ void policy_address_step(struct address_state *state, const struct volume_facts 
 
 void policy_yield_step(struct yield_state *state, const struct volume_facts *facts)
 {
-    if (lasts(facts->works || facts->members.ready_serving, &state->works_since, facts->now,
-              PROVEN_MS))
+    /* A peer that sends no report shows only by keeping the role that its services work. */
+    const bool works = facts->works || facts->members.ready_serving ||
+                       (facts->peers.primary && !all_peers_report(facts));
+    if (lasts(works, &state->works_since, facts->now, PROVEN_MS))
         state->gave_up = false;
     else if (facts->follows && facts->failing && facts->peers.primary)
         state->gave_up = true;
 }
 
-bool policy_may_yield(const struct yield_state *state, const struct volume_facts *facts)
+bool policy_may_yield(const struct volume_facts *facts)
 {
     if (!facts->follows)
         return facts->clustered;
-    return !state->gave_up && !facts->member_gave_up && !policy_peer_is_behind(facts) &&
+    return !facts->gave_up && !facts->member_gave_up && !policy_peer_is_behind(facts) &&
            (facts->members.ready || !all_peers_report(facts));
 }
 

@@ -137,7 +137,7 @@ void policy_yield_step(struct yield_state *state, const struct volume_facts *fac
  * Return whether a primary whose services fail should let a peer try. If the services have failed
  * there too, the cause is likely in the data. The volume then stays mounted, for its repair.
  */
-bool policy_may_yield(const struct yield_state *state, const struct volume_facts *facts);
+bool policy_may_yield(const struct volume_facts *facts);
 
 /**
  * The state of passing the primary role between members, for a resource without a VRRP instance.
