@@ -423,7 +423,8 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
                       "'systemctl start %s'.",
                       engine);
     /* A device group needs the package corosync, whose sample cluster nobody has asked for. */
-    if (!state || !state->engine || (state->sample && !configured)) {
+    if (!state || !state->engine ||
+        (state->sample && (!configured || strcmp(state->engine, engine) != 0))) {
         if (!configured && device_of(facts)) /* A quorum device has no effect without nodes. */
             judgement_saw(judgement, device_of(facts));
     } else if (state->membership == CLUSTER_SERVICE_RUNNING) {

@@ -65,7 +65,8 @@ static enum outcome check_manager(const struct cluster *cluster, struct error *e
 static enum outcome check_engine(const struct cluster *cluster, const struct change_set *changes,
                                  const struct cluster_engine *engine, struct error *err)
 {
-    const char *running = cluster->state ? cluster->state->engine : NULL;
+    const char *running =
+        cluster->state && cluster_state_runs(cluster->state) ? cluster->state->engine : NULL;
     for (size_t i = 0; running && strcmp(running, engine->name) != 0 && i < changes->count; i++)
         if (changes->changes[i].unit->list)
             return refuse(err, TAG_IN_USE, CLUSTER_TOP "/engine",

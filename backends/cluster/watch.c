@@ -9,6 +9,7 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/heartbeat/engine.h"
 #include "backends/cluster/pacemaker/engine.h"
+#include "backends/cluster/pacemaker/nodes.h"
 
 /*
  * If both engines are running, the backend keeps using the one that it already uses. If both appear
@@ -23,6 +24,24 @@ static bool runs(const struct cluster_seat *seat)
 }
 
 /*
+ * Whether an engine runs more than corosync's sample, which each member of a device group has.
+ * Until pacemaker has answered, only corosync's file tells the sample.
+ */
+static bool runs_cluster(const struct cluster_seat *seat)
+{
+    return runs(seat) && !seat->state->sample &&
+           (seat->engine != &pacemaker_engine || seat->state->manager == CLUSTER_SERVICE_RUNNING ||
+            !nodes_file_is_sample());
+}
+
+static bool is_preferred(const struct cluster_seat *seat, const struct cluster_seat *other)
+{
+    if (runs_cluster(seat) != runs_cluster(other))
+        return runs_cluster(seat);
+    return seat->engine == seat->cluster->engine;
+}
+
+/*
  * Choose the cluster engine that the backend uses, which is normally the one that is running.
  * @return NULL if no engine is known to be running, and at least one has not reported its state
  *     yet.
@@ -34,7 +53,7 @@ static struct cluster_seat *choose(struct cluster *cluster)
     for (size_t i = 0; i < CLUSTER_ENGINES; i++) {
         struct cluster_seat *seat = &cluster->seats[i];
         silent = silent || !seat->state;
-        if (runs(seat) && (!chosen || seat->engine == cluster->engine))
+        if (runs(seat) && (!chosen || is_preferred(seat, chosen)))
             chosen = seat;
     }
     return chosen || silent ? chosen : &cluster->seats[0];
@@ -43,7 +62,7 @@ static struct cluster_seat *choose(struct cluster *cluster)
 static const char *find_rival(const struct cluster *cluster, const struct cluster_seat *chosen)
 {
     for (size_t i = 0; i < CLUSTER_ENGINES; i++)
-        if (&cluster->seats[i] != chosen && runs(&cluster->seats[i]))
+        if (&cluster->seats[i] != chosen && runs_cluster(&cluster->seats[i]))
             return cluster->seats[i].engine->name;
     return NULL;
 }
