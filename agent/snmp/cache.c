@@ -102,6 +102,11 @@ void snmp_cache_free(struct snmp_cache *cache)
     free(cache);
 }
 
+static bool is_status(const struct lysc_node *top)
+{
+    return !strcmp(top->name, "verdict");
+}
+
 /* All of one container and of the lists in it. */
 static enum outcome read_state(struct agent *agent, const struct lysc_node *top,
                                struct operational *state, struct error *err)
@@ -111,7 +116,7 @@ static enum outcome read_state(struct agent *agent, const struct lysc_node *top,
 
     for (size_t i = 0; i < schema->unit_count; i++) {
         choices[i].wanted = choices[i].all = schema->units[i].top == top;
-        choices[i].named = !strcmp(top->name, "verdict"); /* it is empty unless it is named */
+        choices[i].named = is_status(top); /* it is empty unless it is named */
     }
     return operational_read_bare(agent, choices, state, err);
 }
@@ -161,7 +166,8 @@ static void refresh(struct snmp_cache *cache, struct cached *table, uint64_t now
     const int64_t used = processor_ms();
     enum outcome outcome = read_source(cache, source, &err);
     now = uv_hrtime();
-    uint64_t lifetime = LIFETIME_PER_COST * (now - began);
+    /* The status has no rows to walk, and a busy node must not go on saying that it is well. */
+    const uint64_t lifetime = (is_status(source->top) ? 1 : LIFETIME_PER_COST) * (now - began);
     source->expires = now + (lifetime > LIFETIME_MIN ? lifetime : LIFETIME_MIN);
     source->rests = now + (uint64_t)(processor_ms() - used) * 1000000;
     if (outcome != DONE && !source->failed)
