@@ -20,6 +20,12 @@
  */
 #define PAUSE_SECONDS 5
 
+/*
+ * At a shutdown, systemd unmounts the volumes while the agent still runs. So a member in
+ * maintenance raises its alarm only after this time.
+ */
+#define SHUTDOWN_SECONDS 90
+
 enum {
     CHANGING,
     STOPPED,
@@ -81,8 +87,8 @@ differs(const struct storage_group_seen *seen, struct judgement *judgement, cons
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     judgement_add_for(judgement, DIFFERS, seen->node,
-                      "The volume group %s is not as it is configured: %s", seen->group->name,
-                      text);
+                      "The volume group %s is not as it is configured: %s", seen->group->name, text)
+        ->delay = seen->maintenance ? SHUTDOWN_SECONDS : 0;
 }
 
 static bool wants_read_only(const struct storage_volume *volume)

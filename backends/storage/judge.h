@@ -44,6 +44,7 @@ struct storage_group_seen {
     bool outdated;       /**< LVM's metadata have changed since its last report. */
     /** A commit, or an operator's start or stop of a group, has run during the observation. */
     bool changing;
+    bool maintenance;  /**< This member of a device group is in maintenance. */
     bool usage_silent; /**< statfs(2) of some file system has not returned. */
     bool locking;      /**< The kernel shows that this node has joined the group's lockspace. */
     /** The state of the sanlock lease. It is SANLOCK_RENEWED unless sanlock reports otherwise. */

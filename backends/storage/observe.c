@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
+#include "agent/readiness/readiness.h"
 #include "backends/storage/judge.h"
 #include "base/milliseconds.h"
 #include "base/mount_line.h"
@@ -66,6 +67,7 @@ static void observe_group(const struct sources *from, struct storage_group_seen 
     AUTO_FREE struct storage_volume_seen *volumes = xcalloc(group->volume_count, sizeof(*volumes));
     seen.group = group;
     seen.volumes = volumes;
+    seen.maintenance = readiness_in_maintenance(storage->backend->agent);
     seen.there = lvm_group_find(from->report, group->name);
     seen.locking = group->shared && kernel_has_locks(group);
     if (group->sanlock && answers->sanlock)
