@@ -146,8 +146,11 @@ static void follow(ll_cluster_t *heartbeat)
         while (heartbeat->llc_ops->msgready(heartbeat))
             take_message(heartbeat);
         char *text = read_state(heartbeat, &moves);
-        if (!text)
+        /* A Heartbeat that ends during the query would seem to manage no resources. */
+        if (!text || (last && strstr(last, "\nresources ") && !strstr(text, "\nresources "))) {
+            free(text);
             break;
+        }
         fputs(last && !strcmp(last, text) ? "same\n" : text, stdout);
         fflush(stdout);
         free(last);
