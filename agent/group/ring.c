@@ -178,6 +178,9 @@ static void note_presence(struct group *group)
         if (peer->since)
             log_notice(AREA_GROUP, "member %s is %s", peer->name, present ? "present" : "away");
         group->has_met = group->has_met || (present && !own);
+        /* A new member can break the ring while it is busy with the group's configuration. */
+        if (present && !peer->was_present)
+            memset(group->stability.breaks, 0, sizeof(group->stability.breaks));
         peer->was_present = peer->was_present || present;
         peer->present = present;
         peer->since = clock_now();

@@ -45,6 +45,7 @@ void volume_judge_takeover(const struct volume_observation *seen, struct judgeme
     struct condition *condition =
         judgement_add(judgement, obstacles[takeover].kind, seen->path, "%s cannot take over: %s.",
                       seen->own, obstacles[takeover].reason);
-    if (takeover == TAKEOVER_JOINING || takeover == TAKEOVER_NO_RESOURCE)
+    if (takeover == TAKEOVER_JOINING || takeover == TAKEOVER_NO_RESOURCE ||
+        takeover == TAKEOVER_NO_INSTANCE)
         condition->delay = JOINING_SECONDS;
 }
