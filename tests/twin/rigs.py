@@ -9,6 +9,8 @@ import threading
 import time
 from pathlib import Path
 
+from balancer import balance
+
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parent
 BUILD = Path(os.environ.get("NORIA_BUILD", TESTS.parent / "build" / "release"))
@@ -32,6 +34,7 @@ class Run:
         self.folder, self.program = folder, HERE / program
         self.results, self.turn = {}, threading.Lock()
         self.next_start = 0
+        threading.Thread(target=balance, daemon=True).start()
 
     def play_on_new_pair(self, installation, words, names):
         """Returns the events that are left because an earlier one has spoilt the pair."""
