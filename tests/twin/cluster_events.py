@@ -166,3 +166,4 @@ def replacement(cluster, primary, standby):
     primary.install(KIND, primary.installation)
     primary.switch_on()
     cluster.side.replace(primary)
+    cluster.await_sync()

@@ -34,7 +34,7 @@ def find_breaches(event, result):
     if "error" in result:
         return [result["error"]]
     breaches = ["acknowledged records are lost"] if result["lost"] else []
-    if result["fenced"] and event != "units-restart":
+    if result["fenced"]:
         breaches.append("a running node is fenced")
     return breaches + status_law.find_breaches(result["status"], event in PLANNED)
 

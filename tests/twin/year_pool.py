@@ -61,6 +61,7 @@ class Pool(Recipe):
 
     def build(self):
         self.follow(self.alpha, "getting-started.md", "systemctl enable --now noriad")
+        self.follow(self.alpha, "compute.md", "chattr")
         self.follow(self.alpha, "compute.md", "cluster-name lab")
         # A guest has less than the page's 16 CPUs and 62 GiB.
         self.alpha.sh("echo SlurmdParameters=config_overrides >>/etc/slurm/slurm.conf; "

@@ -117,8 +117,9 @@ class Pacemaker(Recipe):
     def await_takeover(self, node):
         """A node that boots before its fencing would be reset once more."""
         survivor = self.other(node)
-        self.wait(lambda: survivor.succeeds(f"crm_mon -1 | grep 'OFFLINE: . {node.name}'"),
-                  f"pacemaker to give {node.name} up", 3)
+        with self.at_risk():  # until then, the node might still write
+            self.wait(lambda: survivor.succeeds(f"crm_mon -1 | grep 'OFFLINE: . {node.name}'"),
+                      f"pacemaker to give {node.name} up", 3)
         super().await_takeover(node)
 
     def is_ready(self):

@@ -176,5 +176,15 @@ WantedBy=multi-user.target
             node.sh("systemctl daemon-reload; systemctl enable --now records")
         return TwoWriters(self.switch)
 
+    def restart_units(self, node):
+        """storage.md has the group stopped for this: the daemons do not end while they hold locks."""
+        node.sh("systemctl stop records")
+        node.configure(["call storage volume-group shop stop"])
+        for unit in self.upgraded:
+            node.sh(f"systemctl try-restart {unit}")
+        node.configure(["call storage volume-group shop start"])
+        node.sh("systemctl start records")
+        self.rest()
+
     def is_ready(self):
         return min(self.writer.answered.values()) > time.monotonic() - QUIET and super().is_ready()
