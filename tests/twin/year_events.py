@@ -9,7 +9,7 @@ from waiting import need
 from year_volumes import POSTGRES, VERSION
 
 CUT = 15  # seconds
-HEAD_START = 10  # seconds by which one node returns before the other
+HEAD_START = 20  # seconds by which one node returns before the other
 EVENTS, COMMON = {}, []
 PLANNED = ("agent-restart", "patch")
 
@@ -56,9 +56,13 @@ def other_loses_power(recipe, _active, other):
 
 
 def black_out(recipe, first):
+    def come_back(node):
+        """The first node's boot may wait for the second node."""
+        time.sleep(0 if node is first else HEAD_START)
+        node.switch_on()
+
     recipe.on_both(lambda node: node.switch_off())
-    first.switch_on()
-    time.sleep(HEAD_START)
+    recipe.on_both(come_back)
 
 
 @event

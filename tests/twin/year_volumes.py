@@ -108,9 +108,9 @@ class MountWriter(Writer):
         super().__init__(switch, guest.address_on("outside"))
         self.guest = guest
 
-    def list_stored(self):
+    def count_lost(self):
         self.guest.must("sysctl", "vm.drop_caches=3")
-        return super().list_stored()
+        return super().count_lost()
 
 
 class Nfs(OnVolume, Pacemaker):
