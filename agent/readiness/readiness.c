@@ -6,6 +6,7 @@
 
 #include "agent/readiness/gate.h"
 #include "agent/readiness/internal.h"
+#include "agent/steering/standing.h"
 #include "base/milliseconds.h"
 
 /* Time that the members need after a rename to report on the service under its new name. */
@@ -267,7 +268,10 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
         return DONE;
     const struct service_peers peers = readiness_peers(agent, kind, name);
     const struct service_state own = report_fitness(services->own, kind, name);
-    served = served || peers.serving || peers.away || peers.unknown;
+    /* A member that is away may be master without its agent, but then it advertises. */
+    const bool silent =
+        kind == SERVICE_INSTANCE && standing_get(agent, STANDING_MASTER_SILENT, name, 0);
+    served = served || peers.serving || (peers.away && !silent) || peers.unknown;
     if (own.readiness != READINESS_NOT || own.serves || !served ||
         (!peers.ready_serving && share_fault(&own, &peers)))
         return DONE;

@@ -27,8 +27,8 @@ struct agent;
 /** 1 while another node is VRRP master and this node could be, and otherwise 0. */
 #define STANDING_MASTER_ELSEWHERE "vrrp-master-elsewhere"
 /**
- * 1 if this node has become master because the advertisements ceased, and has heard none since.
- * The former master may then be dead, or only out of earshot.
+ * 1 from when a master's advertisements have ceased without a resignation, until this node hears
+ * one again. That master may be dead, or only cut off.
  */
 #define STANDING_MASTER_SILENT "vrrp-master-silent"
 /**

@@ -94,6 +94,8 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
     const bool succeeded = seen.fail_over && *item->successor;
     seen.successor_silent =
         succeeded && now - item->heard_at > SUCCESSOR_MS + 4 * vrrp_interval_ms(seen.node);
+    if (seen.successor_silent)
+        vrrp_tell_master_silent(vrrp, item, true);
     if (item->group || *item->member_of)
         observe_group(item, &seen);
     if (!item->group) {
