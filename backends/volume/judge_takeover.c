@@ -46,6 +46,6 @@ void volume_judge_takeover(const struct volume_observation *seen, struct judgeme
         judgement_add(judgement, obstacles[takeover].kind, seen->path, "%s cannot take over: %s.",
                       seen->own, obstacles[takeover].reason);
     if (takeover == TAKEOVER_JOINING || takeover == TAKEOVER_NO_RESOURCE ||
-        takeover == TAKEOVER_NO_INSTANCE)
+        takeover == TAKEOVER_NO_INSTANCE || takeover == TAKEOVER_OUTDATED)
         condition->delay = JOINING_SECONDS;
 }

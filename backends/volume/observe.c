@@ -145,18 +145,22 @@ static void note_outage(struct volume *volume, struct volume_runtime *runtime,
     uv_mutex_unlock(&volume->lock);
 }
 
-/* Whether a node stops or starts the resource's services, or VRRP has yet to choose a node. */
+/* Whether a node stops or starts the resource's services, or no node has been chosen yet. */
 static bool is_moving(const struct volume *volume, const struct volume_observation *seen)
 {
     const struct volume_runtime *runtime = seen->runtime;
-    if (!seen->resource || runtime->order.kind || !child_node(seen->node, "service"))
+    const bool clustered = volume_is_clustered(seen->node);
+    if (!seen->resource || runtime->order.kind ||
+        (!clustered && !child_node(seen->node, "service")))
         return false;
     if (drbd_is_primary(seen->resource))
         return runtime->releasing || starts_services(volume, runtime);
     for (size_t i = 0; i < seen->peer_count; i++)
         if (seen->peers[i].work & (WORK_RELEASE | WORK_STARTS))
             return true;
-    return *runtime->instance && seen->unserved;
+    const bool ordered = seen->maintenance || seen->takeover == TAKEOVER_RESTING ||
+                         seen->takeover == TAKEOVER_UNMANAGED || seen->takeover == TAKEOVER_BANNED;
+    return seen->unserved && (clustered ? !ordered : *runtime->instance);
 }
 
 /*

@@ -18,6 +18,8 @@ PATIENCE = 300
 class ServiceRig:
     """A subclass builds the service, and says when the service is at rest."""
 
+    grace = 0  # seconds for which a service that has started still makes its clients wait
+
     def __init__(self, rack):
         self.rack = rack
         self.nodes = self.alpha, self.bravo = rack.machines[:2]
@@ -135,4 +137,6 @@ class ServiceRig:
             "lost": self.writer.count_lost(), "fenced": len(self.fenced), "began": clock,
             "outages": [[round(start - began, 1), round(end - began, 1)] for start, end in outages]}
         if self.watcher:
-            self.result["status"] = self.watcher.report(began, self.repaired, outages, self.risks)
+            self.result["status"] = self.watcher.report(
+                began, max([self.repaired, *(end for _, end in outages)]),
+                [(start, end - self.grace) for start, end in outages], self.risks + outages)

@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+import time
 
 from cluster_nodes import KIND
 from waiting import need
@@ -95,6 +96,8 @@ class Pool(Recipe):
             with self.at_risk():
                 event(*arguments)
                 self.power_up()
+                now = time.monotonic()
+                self.wait(lambda: self.writer.has_run_since(now), "a new job to run")
 
         self.job = self.writer.submit("exec sleep 9999$SLURM_JOB_ID")
         process, boot = self.wait(find_job, "a running job"), read_boot()

@@ -118,6 +118,7 @@ class Nfs(OnVolume, Pacemaker):
     packages = ("pacemaker", "nfs-server", "rpcbind")
     upgraded = ("nfs-server", "corosync")
     words = {"/dev/vg0/files": "/dev/ubda"}
+    grace = 15  # the page's grace time, and the time-out of its mount
 
     def build(self):
         self.found_group()
