@@ -40,10 +40,11 @@ def find_guests(process):
 
 
 def read_idle_seconds():
-    """By processor."""
+    """By processor. Programs with a low priority give way, so their time counts as idle."""
     rows = {row[0]: row for row in map(str.split, Path("/proc/stat").read_text().splitlines())}
-    return {number: int(rows[f"cpu{number}"][4]) / os.sysconf("SC_CLK_TCK")
-            for number in os.sched_getaffinity(0)}
+    return {number: (int(nice) + int(idle)) / os.sysconf("SC_CLK_TCK")
+            for number in os.sched_getaffinity(0)
+            for _, _, nice, _, idle, *_ in [rows[f"cpu{number}"]]}
 
 
 def read_use(guest):

@@ -5,7 +5,8 @@ from machines import Disk
 
 SYSTEM_DISK = Disk("system", 256)
 KEPT = """/etc/default /etc/postgresql /etc/ha.d /etc/lvm /etc/dlm /etc/bird /etc/slurm /etc/munge
-/etc/nfs.conf /var/lib/pacemaker /var/lib/corosync /var/lib/heartbeat /var/lib/slurm""".split()
+/etc/nfs.conf /etc/exports
+/var/lib/pacemaker /var/lib/corosync /var/lib/heartbeat /var/lib/slurm""".split()
 
 # This disk loses what the guest has not written when the power fails, as a real one does.
 MOUNT_SYSTEM = """disk=$1

@@ -116,7 +116,8 @@ class MountWriter(Writer):
 class Nfs(OnVolume, Pacemaker):
     guests, disks = 3, [Disk("data", 32)]
     packages = ("pacemaker", "nfs-server", "rpcbind")
-    upgraded = ("nfs-server", "corosync")
+    upgraded = ("nfs-server nfsdcld", "corosync")
+    early = "/lib/systemd/system-generators/rpc-pipefs-generator /run/systemd/system /run /run"
     words = {"/dev/vg0/files": "/dev/ubda"}
     grace = 15  # the page's grace time, and the time-out of its mount
 
