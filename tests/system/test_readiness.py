@@ -467,3 +467,17 @@ def test_readiness_has_the_remaining_master_announce_after_a_cut(pair):
     alpha.mend()  # bravo hears alpha long before its own next advertisement
     wait_for(lambda: not bravo.holds(), "one master", pause=0.2)
     wait_for(lambda: alpha.answerer() == "alpha", "the announcement", 10, pause=0.2)
+
+
+def test_take_back_is_not_refused_when_no_master_is_left(pair):
+    alpha, bravo = pair
+    alpha.do("group", "maintenance")
+    bravo.comes_to_serve()
+    alpha.stop_service()
+    bravo.kill()
+    wait_for(lambda: "away" in alpha.noria("group").out, "bravo to be away", pause=0.5)
+    assert "is not ready" in refusal(alpha, "group", "take-back")
+    Node(bravo.number, bravo).kill_keepalived()
+    wait_for(lambda: "vrrp-successor-lost" in alpha.alarms(), "the alarm", pause=1)
+    alpha.noria("group", "take-back")
+    wait_for(alpha.holds, "the address", pause=0.2)
