@@ -203,7 +203,8 @@ class Noria(Side):
             "set volume data net-options connect-int 2",
             "set volume data resync-options c-min-rate 20480 c-plan-ahead 0 resync-rate 20480",
             f"set volume data volume 0 minor 0 disk {alpha.device(DISK.name)}",
-            f"set volume data volume 0 file-system type ext4 mount-point {MOUNT_POINT} create true"])
+            f"set volume data volume 0 file-system type ext4 mount-point {MOUNT_POINT} "
+            "create true"])
         cluster.wait(lambda: "Inconsistent/Inconsistent" in alpha.read_drbd(), "the disks to meet")
         alpha.configure(["call volume data primary confirm use-local-data"])
         cluster.await_sync()

@@ -9,7 +9,7 @@ import threading
 import time
 from pathlib import Path
 
-from balancer import balance
+from processors import balance
 
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parent

@@ -179,7 +179,7 @@ WantedBy=multi-user.target
         return TwoWriters(self.switch)
 
     def restart_units(self, node):
-        """storage.md has the group stopped for this: the daemons do not end while they hold locks."""
+        """storage.md stops the group for this: the daemons do not end while they hold locks."""
         node.sh("systemctl stop records")
         node.configure(["call storage volume-group shop stop"])
         for unit in self.upgraded:
