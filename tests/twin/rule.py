@@ -63,8 +63,9 @@ def find_breaches(results, kind, name, side):
 def find_doubtful(results):
     """The kinds and events that break the rule only in ways that a starved guest can cause."""
     breaking = {key for key in results if find_client_breaches(results, *key)}
-    certain = {key[:2] for key in breaking
-               if "error" in results[key] or results[key]["lost_by_sort"] not in DOUBTFUL_LOSSES}
+    certain = {key[:2] for key in breaking if "error" in results[key] or (
+        results[key]["lost_by_sort"] not in DOUBTFUL_LOSSES and
+        any("connections" in breach for breach in find_client_breaches(results, *key)))}
     return sorted({key[:2] for key in breaking} - certain)
 
 
