@@ -6,7 +6,6 @@
 
 #include "agent/readiness/gate.h"
 #include "agent/readiness/internal.h"
-#include "agent/steering/standing.h"
 #include "base/milliseconds.h"
 
 /* Time that the members need after a rename to report on the service under its new name. */
@@ -259,6 +258,14 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     return REFUSED;
 }
 
+static bool is_master_silent(const struct services *services, const char *instance)
+{
+    for (const struct readiness_follower *one = services->followers; one; one = one->next)
+        if (one->is_master_silent)
+            return one->is_master_silent(one->arg, instance);
+    return false;
+}
+
 enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind, const char *name,
                                     bool served, struct error *err)
 {
@@ -269,8 +276,7 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
     const struct service_peers peers = readiness_peers(agent, kind, name);
     const struct service_state own = report_fitness(services->own, kind, name);
     /* A member that is away may be master without its agent, but then it advertises. */
-    const bool silent =
-        kind == SERVICE_INSTANCE && standing_get(agent, STANDING_MASTER_SILENT, name, 0);
+    const bool silent = kind == SERVICE_INSTANCE && is_master_silent(services, name);
     served = served || peers.serving || (peers.away && !silent) || peers.unknown;
     if (own.readiness != READINESS_NOT || own.serves || !served ||
         (!peers.ready_serving && share_fault(&own, &peers)))

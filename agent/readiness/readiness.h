@@ -196,6 +196,8 @@ struct readiness_follower {
      * says that the backend's conditions are fresh. May be NULL.
      */
     bool (*refresh)(void *arg, const struct readiness_question *question);
+    /** Whether the advertisements of a VRRP instance's master have ceased. May be NULL. */
+    bool (*is_master_silent)(void *arg, const char *instance);
     /** Refuse a maintenance of this member, unless the maintenance is forced. May be NULL. */
     enum outcome (*check_maintenance)(void *arg, struct error *err);
     /**

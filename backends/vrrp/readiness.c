@@ -175,12 +175,20 @@ static bool refresh(void *arg, const struct readiness_question *question)
     return vrrp_account_since(arg, question->since);
 }
 
+static bool is_master_silent(void *arg, const char *instance)
+{
+    const struct vrrp *vrrp = arg;
+    return standing_get(vrrp->backend->agent, STANDING_MASTER_SILENT, instance, 0);
+}
+
 void vrrp_holds_open(struct vrrp *vrrp)
 {
     uv_timer_init(vrrp->backend->loop, &vrrp->holds);
     vrrp->holds.data = vrrp;
-    vrrp->readiness =
-        (struct readiness_follower){.changed = on_changed, .refresh = refresh, .arg = vrrp};
+    vrrp->readiness = (struct readiness_follower){.changed = on_changed,
+                                                  .refresh = refresh,
+                                                  .is_master_silent = is_master_silent,
+                                                  .arg = vrrp};
     readiness_follow(vrrp->backend->agent, &vrrp->readiness);
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
