@@ -29,7 +29,7 @@ class Submitter(Writer):
         super().__init__(switch)
 
     def slurm(self, *command):
-        """What a command prints; nothing if it fails."""
+        """Run a command of Slurm, and return its standard output."""
         done = subprocess.run([*self.inside, "env", f"SLURM_CONF={self.conf}", "timeout", "8",
                                *command], capture_output=True, text=True, check=False)
         return done.stdout.strip()

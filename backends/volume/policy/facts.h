@@ -68,7 +68,7 @@ struct volume_facts {
     struct service_peers members;
     /** The number of other members that are ready to become master of the VRRP instance. */
     unsigned address_takers;
-    unsigned other_masters; /**< The number of other members that are its master. */
+    unsigned other_masters; /**< The number of other members that are VRRP master. */
     /** Another member has given the resource up because its services failed (`yield_state`). */
     bool member_gave_up;
     bool maintenance;
