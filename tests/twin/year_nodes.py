@@ -14,6 +14,7 @@ shift
 blkid "$disk" || mkfs.ext4 -q "$disk"
 mkdir -p /run/system /etc/dlm /etc/postgresql
 mount "$disk" /run/system
+cd / # or 'cp -a --parents' of Debian 12 does not find the parents
 [ -e /run/system/etc ] || { rm -f /etc/slurm/slurm.conf; cp -a --parents "$@" /run/system; }
 """
 
