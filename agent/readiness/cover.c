@@ -34,19 +34,25 @@ static bool is_in_maintenance(const struct cover_facts *facts)
     return report_duty(facts->reports->members->report) == DUTY_MAINTENANCE;
 }
 
+static bool serves_well(const json_t *report, enum service_kind kind, const char *name)
+{
+    const struct service_state state = report_fitness(report, kind, name);
+    return state.serves && state.readiness < READINESS_NOT &&
+           !json_object_get(report_part(report, REPORT_OUTAGES, kind), name);
+}
+
 static bool covers_service(const struct cover_facts *facts, enum service_kind kind,
                            const char *name)
 {
     const struct reports *reports = facts->reports;
-    bool served = false, unheard = reports->away || reports->count == 1;
+    bool served = serves_well(facts->departed, kind, name);
+    bool unheard = reports->away || reports->count == 1;
     for (size_t i = 0; i < reports->count; i++) {
         const json_t *report = reports->members[i].report;
-        const struct service_state state = report_fitness(report, kind, name);
-        const bool fails = state.readiness >= READINESS_NOT ||
-                           json_object_get(report_part(report, REPORT_OUTAGES, kind), name);
-        if (state.serves && (i == 0 || fails))
+        const bool serves = report_fitness(report, kind, name).serves;
+        if (serves && (i == 0 || !serves_well(report, kind, name)))
             return false;
-        served |= state.serves;
+        served |= serves;
         unheard |= !report;
     }
     return served || (unheard && facts->meeting);

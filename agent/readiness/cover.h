@@ -17,8 +17,10 @@ struct cover_facts {
     const struct snapshot *running;    /**< This member's configuration. */
     const struct snapshot *configured; /**< The whole group's configuration. */
     const struct reports *reports;
-    /** The agent has just started in maintenance, so the others' reports may still be to come. */
+    /** The agent has just started, so the others' reports may still be to come. */
     bool meeting;
+    /** The last report of a member whose agent has just left, and may be restarting, or NULL. */
+    const json_t *departed;
 };
 
 /**

@@ -39,6 +39,14 @@ static void list_reports(struct services *services)
     services_wake_at(services, milliseconds_now());
 }
 
+/* The engines of a peer go on serving while its agent restarts. The caller holds the lock. */
+static void note_departure(struct services *services, const struct services_peer *peer)
+{
+    json_decref(services->departed);
+    services->departed = peer->hangs ? NULL : json_incref(peer->report);
+    services->departed_at = milliseconds_now();
+}
+
 static void on_changed(void *arg, const uint32_t *present, size_t present_count)
 {
     struct services *services = arg;
@@ -58,6 +66,8 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
             json_incref(peers[kept++].report);
         } else {
             services->reports.away++;
+            if (known)
+                note_departure(services, known);
         }
     }
     for (size_t i = 0; i < services->peer_count; i++)

@@ -69,7 +69,9 @@ struct services {
     struct reports reports;
     struct services_peer peers[GROUP_MEMBERS_MAX];
     size_t peer_count;
-    uint32_t self; /**< This node's member id, or 0 if it is in no group. */
+    json_t *departed;    /**< The report of the peer that left last, or NULL. One reference. */
+    int64_t departed_at; /**< When that peer left, by milliseconds_now(). Guarded by `lock`. */
+    uint32_t self;       /**< This node's member id, or 0 if it is in no group. */
     /** The number of this node's last request that all members assess readiness again. */
     json_int_t asked;
 

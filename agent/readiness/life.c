@@ -7,7 +7,7 @@
 #include "agent/readiness/judge.h"
 #include "base/milliseconds.h"
 
-/* How long an agent that starts in maintenance waits for the other members' reports. */
+/* How long the members may need to exchange their reports when an agent restarts. */
 #define MEETING_MS 15000
 
 static enum cover find_cover(void *arg, const struct condition *condition)
@@ -19,12 +19,19 @@ static enum cover find_cover(void *arg, const struct condition *condition)
         return COVER_NONE;
     AUTO_SNAPSHOT struct snapshot *running = agent_running(services->agent);
     AUTO_SNAPSHOT struct snapshot *configured = agent_configured(services->agent);
-    const struct cover_facts facts = {
-        services->agent->schema, running, configured, &services->reports,
-        maintenance && milliseconds_now() - services->started < MEETING_MS};
+    const int64_t lately = milliseconds_now() - MEETING_MS;
     uv_mutex_lock(&services->lock);
+    const struct cover_facts facts = {
+        .schema = services->agent->schema,
+        .running = running,
+        .configured = configured,
+        .reports = &services->reports,
+        .meeting = services->started > lately,
+        .departed = services->departed_at > lately ? services->departed : NULL,
+    };
+    const bool has_peers = services->reports.count > 1 || services->reports.away;
     const enum cover cover =
-        services->reports.count > 1 || facts.meeting ? cover_find(&facts, condition) : COVER_NONE;
+        has_peers || (maintenance && facts.meeting) ? cover_find(&facts, condition) : COVER_NONE;
     uv_mutex_unlock(&services->lock);
     return cover;
 }
@@ -72,6 +79,7 @@ void services_release(struct services *services)
     for (size_t i = 0; i < services->peer_count; i++)
         json_decref(services->peers[i].report);
     json_decref(services->assessor.result);
+    json_decref(services->departed);
     json_decref(services->own);
     uv_mutex_destroy(&services->assessor.running);
     uv_mutex_destroy(&services->lock);

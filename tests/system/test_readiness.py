@@ -311,6 +311,10 @@ def test_a_fault_is_critical_only_if_no_other_member_serves(pair):
     alpha.wait_until("ready", bravo)
     bravo.stop_service()
     wait_for_lost_quorum(bravo, "warning")
+    for member in pair:
+        member.restart()
+        alpha.wait_until("ready", bravo)
+        wait_for_lost_quorum(bravo, "warning")
     assert "critical alarm" not in bravo.log()
     bravo.do("group", "maintenance")
     wait_for_lost_quorum(bravo, "well")

@@ -282,6 +282,7 @@ static void a_fault_is_lowered_only_while_another_member_serves_well(void **stat
         const char *resource, *own, *other;
         enum cover expected;
         bool meeting;
+        const char *departed;
     } cases[] = {
         {&kinds[BROKEN], SERVER("web"), "{", WORKS, COVER_WARNING},
         {&kinds[BROKEN], SERVER("web"), "{'duty':1", WORKS, COVER_WARNING},
@@ -294,6 +295,9 @@ static void a_fault_is_lowered_only_while_another_member_serves_well(void **stat
         {&kinds[BROKEN], SERVER("web"), RESTS ",'gateways':{'web':['b']}", WORKS, COVER_NONE},
         {&kinds[BROKEN], SERVER("web"), RESTS, "no report", COVER_NONE},
         {&kinds[BROKEN], SERVER("web"), RESTS, "no report", COVER_NOTE, true},
+        {&kinds[BROKEN], SERVER("web"), "{", "no report", COVER_WARNING, .departed = WORKS},
+        {&kinds[BROKEN], SERVER("web"), "{", "no report", COVER_NONE, .departed = WORKS FAILS},
+        {&kinds[BROKEN], SERVER("web"), WORKS, "no report", COVER_NONE, .departed = WORKS},
         {&kinds[BROKEN], SERVER("range"), RESTS, WORKS, COVER_NOTE},
         {&kinds[BROKEN], SERVER("far"), RESTS, WORKS, COVER_NONE},
         {&kinds[BROKEN], SERVER("mark"), RESTS, WORKS, COVER_NONE},
@@ -309,10 +313,13 @@ static void a_fault_is_lowered_only_while_another_member_serves_well(void **stat
     for (size_t i = 0; i < COUNT(cases); i++) {
         json_t *own = parse_report(cases[i].own), *other = parse_report(cases[i].other);
         const struct reports reports = {{{"alpha", own}, {"bravo", other}}, 2};
-        const struct cover_facts facts = {schema, running, running, &reports, cases[i].meeting};
+        json_t *departed = cases[i].departed ? parse_report(cases[i].departed) : NULL;
+        const struct cover_facts facts = {schema,   running,          running,
+                                          &reports, cases[i].meeting, departed};
         const struct condition fault = {cases[i].kind, ALARM_CRITICAL,
                                         .resource = (char *)cases[i].resource};
         assert_int_equal(cover_find(&facts, &fault), cases[i].expected);
+        json_decref(departed);
         json_decref(own);
         json_decref(other);
     }
