@@ -203,7 +203,10 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     seen.maintenance = readiness_in_maintenance(volume->backend->agent);
     const struct service_peers peers =
         readiness_peers(volume->backend->agent, SERVICE_VOLUME, runtime->name);
-    seen.unserved = (peers.present || peers.away) && !peers.serving && !peers.unknown;
+    /* A member that returns sends its report a little later. An outage lasts until then. */
+    runtime->unserved =
+        (peers.present || peers.away) && !peers.serving && (!peers.unknown || runtime->unserved);
+    seen.unserved = runtime->unserved;
     note_outage(volume, runtime, &seen);
     volume_tell_work(volume, runtime);
     read_peers_work(volume->backend->agent, &seen);
