@@ -82,6 +82,12 @@ string(REGEX REPLACE "^/usr/lib/" "lib/" ocf_destination ${NORIA_OCF_ROOT})
 set(handler ${CMAKE_INSTALL_PREFIX}/lib/ocf/lib/noria/drbd-handler)
 noria_setting(NORIA_DRBD_HANDLER ${handler} ${handler})
 
+# The fence agent of dlm_controld on a node that has this library of pacemaker 3.
+set(handler ${CMAKE_INSTALL_PREFIX}/lib/ocf/lib/noria/dlm-fence)
+noria_setting(NORIA_DLM_FENCE ${handler} ${handler})
+noria_path(NORIA_FENCING_LIBRARY /usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/libstonithd.so.56
+  /usr/lib64/libstonithd.so.56)
+
 # The folders that a new slurm.conf names.
 noria_path(NORIA_SLURMCTLD_STATE /var/lib/slurm/slurmctld /var/spool/slurm/ctld /var/spool/slurmctld)
 noria_path(NORIA_SLURMD_SPOOL /var/lib/slurm/slurmd /var/spool/slurm/d /var/spool/slurmd)

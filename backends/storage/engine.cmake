@@ -3,6 +3,8 @@ if(NOT NORIA_STORAGE)
   return()
 endif()
 
+noria_install_agent(dlm-fence lib/ocf/lib/noria dlm-fence)
+
 # The first and the last version of lvmlockd that waits for ever where '--adopt 1' finds locks.
 set(LVMLOCKD_WAITS_FROM 2.03.25)
 set(LVMLOCKD_WAITS_TO 2.03.40)

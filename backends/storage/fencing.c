@@ -17,6 +17,7 @@
 #include "base/file.h"
 #include "base/string_match.h"
 #include "base/text.h"
+#include "distribution.h"
 
 #define DLM_CONF "/etc/dlm/dlm.conf"
 #define DLM_CONF_MARK "# Noria writes this file: what others change in it is lost.\n"
@@ -81,6 +82,9 @@ static char *make_conf(const struct lyd_node *node)
     text_printf(&conf,
                 DLM_CONF_MARK "enable_helper=1\nenable_startup_fencing=0\nenable_fencing=%d\n",
                 fencing && strcmp(fencing, "none") != 0);
+    /* The default, dlm_stonith, cannot reach pacemaker 3 without this script. */
+    if (same_string(fencing, "cluster-manager") && !access(NORIA_FENCING_LIBRARY, F_OK))
+        text_add_string(&conf, "fence_all " NORIA_DLM_FENCE "\n");
     if (same_string(fencing, "agent")) {
         text_printf(&conf, "fence_all %s", leaf_value(node, "fence-agent"));
         for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
