@@ -103,6 +103,7 @@ static enum outcome group_start(struct backend *backend, const struct snapshot *
     group_summaries_open(group);
     load(group);
     group_put(group, &group->membership);
+    group_recall_duties(group);
     group_start_ring(group);
     backend_report_up(backend);
     return DONE;

@@ -131,7 +131,7 @@ enum group_duty { GROUP_DUTY_UNKNOWN, GROUP_IN_SERVICE, GROUP_IN_MAINTENANCE };
 void group_set_duty(struct group *group, uint32_t member, enum group_duty duty);
 
 /**
- * Return the maintenance state that a member has reported since this agent started. Any thread.
+ * Return the maintenance state that a member has last reported. Any thread.
  * @param group May be NULL.
  */
 enum group_duty group_duty_of(struct group *group, const char *member);

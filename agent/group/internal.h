@@ -267,6 +267,9 @@ void group_end_ring(struct group *group);
  */
 void group_restart_ring(struct group *group);
 
+/** At the agent's start, read which members were in maintenance when it stopped (duty.c). */
+void group_recall_duties(struct group *group);
+
 /* The following functions are defined in exchange.c. */
 
 /** Start listening to the channel RING_MEMBERS, on which members exchange their member lists. */

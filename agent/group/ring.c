@@ -93,28 +93,6 @@ void group_set_sync_state(struct group *group, uint32_t member, const char *stat
     group_observe(group);
 }
 
-void group_set_duty(struct group *group, uint32_t member, enum group_duty duty)
-{
-    struct group_peer *peer = group_peer(group, member);
-    uv_mutex_lock(&group->lock);
-    if (peer)
-        peer->duty = duty;
-    uv_mutex_unlock(&group->lock);
-}
-
-enum group_duty group_duty_of(struct group *group, const char *member)
-{
-    enum group_duty duty = GROUP_DUTY_UNKNOWN;
-    if (!group)
-        return duty;
-    uv_mutex_lock(&group->lock);
-    for (size_t i = 0; i < group->peer_count; i++)
-        if (!strcmp(group->peers[i].name, member))
-            duty = group->peers[i].duty;
-    uv_mutex_unlock(&group->lock);
-    return duty;
-}
-
 size_t group_present_count(const struct group *group)
 {
     size_t count = 0;

@@ -163,7 +163,7 @@ void readiness_end_hand_over(struct agent *agent);
  */
 bool readiness_member_in_maintenance(struct agent *agent, const char *member);
 
-/** Whether a member has reported its maintenance state since this agent started. */
+/** Whether this agent knows the maintenance state of a member. */
 bool readiness_member_has_told(struct agent *agent, const char *member);
 
 /**

@@ -280,6 +280,7 @@ def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
     bravo.comes_to_serve(SECOND)
     alpha.power_off()
     if command == "maintenance":
+        bravo.restart()
         wait_for(lambda: "away, maintenance" in bravo.noria("group").out, "its state", pause=0.5)
         assert bravo.noria("status").status == 0
     alpha.start()
