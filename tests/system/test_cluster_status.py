@@ -137,6 +137,19 @@ def test_the_verdict_notices_each_daemon_that_hangs(alone):
         wait_until_well(agent)
 
 
+def test_a_single_error_of_crm_mon_is_no_alarm(alone, tmp_path):
+    node, agent = alone
+    wait_until_well(agent)
+    script, before = tmp_path / "crm_mon", len(agent.log())
+    script.write_text("#!/bin/sh\numount --lazy /usr/sbin/crm_mon\nexit 105\n")
+    script.chmod(0o755)
+    node.run("mount", "--bind", str(script), "/usr/sbin/crm_mon")
+    for value, state in (("on", "standby"), ("off", "online")):
+        node.run("crm_standby", "-v", value)
+        wait_for(lambda: look(agent, "node", "node-1", "state") == state, state)
+    assert "backend-down" not in agent.log()[before:]
+
+
 def test_the_verdict_needs_crm_mon(alone):
     """One that hangs is replaced by the next question."""
     node, agent = alone

@@ -38,6 +38,9 @@
 /* The delay before crm_mon is retried, after it has exited or got no reply. */
 #define RETRY_MS 10000
 
+/* The delay before a first error of crm_mon is checked by another query. */
+#define CONFIRM_MS 1000
+
 /*
  * The long-running crm_mon reads the state before it subscribes to changes, and misses any change
  * in between. To catch such a change, the state is queried again this many milliseconds after
@@ -91,6 +94,7 @@ struct pacemaker {
     uint64_t subscribed;
     struct lyd_node *result; /**< The result of the last query, or NULL. */
     bool answered;           /**< The latest query has shown whether pacemaker is running. */
+    bool doubted;            /**< The latest query has ended with a first error. */
     char reason[PROGRAM_ENDING_SIZE + 32]; /**< Why pacemaker's state is unknown, or "". */
     char last_line[64]; /**< The last line that the long-running crm_mon printed. */
     struct pacemaker_commands commands;
@@ -201,6 +205,14 @@ static void on_answer(void *arg, const struct program_result *result)
     struct pacemaker *pacemaker = arg;
     pacemaker->query = NULL;
     pace_end(&pacemaker->pace);
+    /* A query fails with various errors if pacemaker starts or stops in the middle of it. */
+    pacemaker->doubted = !pacemaker->doubted && pacemaker->answered && !result->fault &&
+                         !result->late && result->status && result->status != NOT_CONNECTED &&
+                         pacemaker->corosync == CLUSTER_SERVICE_RUNNING;
+    if (pacemaker->doubted) {
+        ask_in(pacemaker, CONFIRM_MS);
+        return;
+    }
     if (pacemaker->corosync == CLUSTER_SERVICE_RUNNING)
         take_answer(pacemaker, result);
     pacemaker_commands_answer(&pacemaker->commands, pacemaker->queries);
