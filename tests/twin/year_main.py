@@ -21,8 +21,8 @@ def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("words", nargs="*", metavar="WORD", default=os.getenv("ONLY", "").split(),
                         help="play only these: " + ", ".join([*RECIPES, *EVENTS]))
-    parser.add_argument("--rigs", type=int, default=len(os.sched_getaffinity(0)),
-                        help="how many recipes run side by side (one for each processor)")
+    parser.add_argument("--rigs", type=int, default=len(os.sched_getaffinity(0)) * 3 // 2,
+                        help="how many recipes run side by side (three for two processors)")
     parser.add_argument("--logs", type=Path, help="keep the logs and results.json in this folder")
     arguments = parser.parse_args()
     if unknown := set(arguments.words) - {*RECIPES, *EVENTS}:

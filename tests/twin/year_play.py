@@ -12,9 +12,9 @@ from year_events import EVENTS
 from year_pool import Pool
 from year_volumes import ClusteredDatabase, Database, Gfs2, Nfs
 
-# The longest come first.
-RECIPES = {"nfs": Nfs, "gfs2": Gfs2, "db-pacemaker": ClusteredDatabase, "db-vrrp": Database,
-           "heartbeat": Heartbeat, "slurm": Pool, "bgp": Bgp}
+# The long ones come first. Those with pacemaker need the most processor time, so they are spread.
+RECIPES = {"nfs": Nfs, "gfs2": Gfs2, "slurm": Pool, "heartbeat": Heartbeat,
+           "db-pacemaker": ClusteredDatabase, "bgp": Bgp, "db-vrrp": Database}
 
 
 def main(folder, installation, name, *names):

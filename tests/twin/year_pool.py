@@ -10,6 +10,7 @@ from writer import Writer
 from year_recipe import Recipe
 
 HEAD, NODE = (KIND.node(number, "outside") for number in (1, 2))
+SAVING = 7  # seconds; slurmctld begins to save a new job after at most five
 
 
 class Submitter(Writer):
@@ -101,6 +102,7 @@ class Pool(Recipe):
 
         self.job = self.writer.submit("exec sleep 9999$SLURM_JOB_ID")
         process, boot = self.wait(find_job, "a running job"), read_boot()
+        time.sleep(SAVING)
         super().play(play_at_risk)
         need(read_boot() != boot or find_job() == process, "a running job has ended")
         self.writer.slurm("scancel", self.job)
