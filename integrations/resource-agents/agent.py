@@ -31,7 +31,6 @@ YANG = "urn:ietf:params:xml:ns:yang:1"
 END = b"]]>]]>"
 SOCKET = "/run/noria/netconf.sock"
 NORIA_DRBD_HANDLER = "/usr/lib/ocf/lib/noria/drbd-handler"  # set by dist/distribution.cmake
-BEGUN = time.monotonic()
 
 # noriad ends an order at the next boot if its reason begins with these words.
 REASON = "ordered by the cluster manager"
@@ -132,10 +131,17 @@ def parameter(name: str, otherwise: str = "") -> str:
     return os.environ.get(f"OCF_RESKEY_{name}") or otherwise
 
 
+def find_start() -> float:
+    """When this process began, by time.monotonic(). On a busy node, Python starts slowly."""
+    ticks = pathlib.Path("/proc/self/stat").read_bytes().rpartition(b")")[2].split()[19]
+    age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(ticks) / os.sysconf("SC_CLK_TCK")
+    return time.monotonic() - age
+
+
 def deadline(share: float = 1) -> float:
     """When a share of the action's time is over. Pacemaker gives the time in milliseconds."""
     limit = int(parameter("CRM_meta_timeout")) / 1000
-    return BEGUN + share * max(limit - 2, 1)
+    return find_start() + share * max(limit - 2, 1)
 
 
 def run_tool(*command: str) -> str:
@@ -544,7 +550,7 @@ def insist(work: Callable[[Session], None]) -> None:
         except OSError as error:
             failure = explain(error)
             passes = (failure.status == GENERIC
-                      and time.monotonic() < BEGUN + float(parameter("noria_wait", "inf")))
+                      and time.monotonic() < find_start() + float(parameter("noria_wait", "inf")))
         if not passes or time.monotonic() + 1 > end:
             raise said if said and passes else failure
         time.sleep(1)

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import shutil
+import socket
 import subprocess
 import tempfile
 import time
@@ -85,6 +86,15 @@ def test_the_cluster_agents_pass_the_tests_of_ocf(agents, daemon, kind, paramete
                           capture_output=True, text=True, timeout=120, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "passed all tests" in done.stdout
+
+
+def test_the_cluster_agents_count_a_slow_start_against_their_time_out(agents, tmp_path):
+    """The time-out is 4 s, and the agent gives up 2 s earlier."""
+    with socket.create_server(str(tmp_path / "silent"), family=socket.AF_UNIX) as silent:
+        began = time.monotonic()
+        done = run(agents, "vrrp", "start", prefix=("sh", "-c", 'sleep 2; exec "$@"', "sh"),
+                   instance="web", socket=silent.getsockname())
+    assert done.returncode == 1 and time.monotonic() - began < 4
 
 
 def test_the_cluster_agents_do_what_they_say(agents, daemon):
