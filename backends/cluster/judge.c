@@ -206,6 +206,8 @@ static void judge_node(const struct cluster_facts *facts, const struct cluster_n
     } else if (node->leaving) {
         judgement_add(judgement, KIND_NODE_STUCK, NODE(name), "Node %s is shutting down.", name)
             ->delay = 2 * TRANSITION_S;
+        /* The node is pending afterwards. This time must not count against that state's delay. */
+        judgement_qualify(judgement, "shutdown");
     } else if (node->state == CLUSTER_NODE_STANDBY) {
         judgement_add(judgement, KIND_STANDBY, NODE(name), "In standby.");
         add_inactive(facts, name, "in standby", judgement);
@@ -434,6 +436,26 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
     } else {
         judge_silence(state, KIND_ENGINES_COMPETE, judgement);
     }
+}
+
+bool cluster_judge_recovery(const struct cluster_facts *facts, struct judgement *judgement)
+{
+    const struct cluster_state *state = facts->state;
+    bool known =
+        state->manager == CLUSTER_SERVICE_RUNNING && (state->coordinator || !facts->elects);
+    for (size_t i = 0; i < judgement->count; i++) {
+        struct condition *condition = &judgement->conditions[i];
+        if (condition->kind == &kinds[KIND_INTERRUPTED]) {
+            condition->delay = 0;
+            return true;
+        }
+        known = known && condition->kind != &kinds[KIND_RESOURCE_UNKNOWN];
+    }
+    if (!known)
+        judgement_add(judgement, KIND_INTERRUPTED, CLUSTER_TOP,
+                      "The cluster was down on this node. Its resources are not known to run yet.")
+            ->delay = 0;
+    return !known;
 }
 
 void cluster_judge_drift(const char *differences, const char *failure, struct judgement *judgement)

@@ -114,6 +114,13 @@ bool cluster_is_configured(const struct schema *schema, const struct snapshot *c
 void cluster_judge(const struct cluster_facts *facts, struct judgement *judgement);
 
 /**
+ * Keep a cluster that was down from being well before its resources run. Otherwise each step of its
+ * start would get a grace time of its own. Call it after cluster_judge(), for a running cluster.
+ * @return Whether the recovery still lasts.
+ */
+bool cluster_judge_recovery(const struct cluster_facts *facts, struct judgement *judgement);
+
+/**
  * Add to `judgement` the status conditions that result from comparing the cluster with the
  * configuration, and set its `topic` to drift.
  * @param differences The names of what differs, or "" if nothing does.

@@ -490,11 +490,15 @@ static void judge_state(struct look *look, const struct subject *subject)
 
 /*
  * Whether a resource serves nowhere, and no order explains that. A clone changes its role. Another
- * resource changes by a migration, and serves meanwhile.
+ * resource changes by a migration, and serves meanwhile. Heartbeat cannot migrate, and does not
+ * tell where its resources are during a move.
  */
-static bool is_interrupted(const struct subject *subject, const struct condition *condition)
+static bool is_interrupted(const struct look *look, const struct subject *subject,
+                           const struct condition *condition)
 {
     const struct cluster_resource *resource = subject->resource;
+    if (!look->facts->elects && resource->state == CLUSTER_RESOURCE_CHANGING)
+        return true;
     return condition->kind->wait == WAIT_PENDING && condition->kind->nature == CONDITION_FAULT &&
            !subject->disabled && !resource->orphaned &&
            !count_places(resource, CLUSTER_RESOURCE_STARTED) &&
@@ -512,7 +516,7 @@ static void judge_resource(struct look *look, const struct subject *subject)
     const size_t next = look->judgement->count;
     judge_state(look, subject);
     if (look->judgement->count > next &&
-        is_interrupted(subject, &look->judgement->conditions[next]))
+        is_interrupted(look, subject, &look->judgement->conditions[next]))
         look->interrupted = name;
     if (resource->managed || look->state->maintenance == CLUSTER_YES)
         return;
@@ -592,7 +596,7 @@ static void judge_all(struct look *look)
     judge_volumes(look);
     if (look->interrupted)
         judgement_add(look->judgement, KIND_INTERRUPTED, CLUSTER_TOP,
-                      "Resource %s does not serve at present.", look->interrupted);
+                      "Resource %s is not known to serve at present.", look->interrupted);
 }
 
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement)

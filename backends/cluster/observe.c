@@ -18,6 +18,9 @@
 
 #define AGAIN_MS 25000
 
+/* A node that boots joins a running cluster within this time. */
+#define DOWN_MS 7000
+
 /*
  * How long a cluster state counts as fresh. This allows for the 15 s that a reply may take, after
  * which the engine itself reports the timeout.
@@ -82,6 +85,23 @@ static uint64_t find_resting(const struct cluster *cluster)
     return resting;
 }
 
+/* A recovery begins when the cluster runs with quorum again, after a longer time without. */
+static void note_recovery(struct cluster *cluster)
+{
+    const struct cluster_state *state = cluster->state;
+    const int64_t now = milliseconds_now();
+    if (!cluster->configured || cluster->is_new) {
+        cluster->recovering = false;
+        cluster->down_since = 0;
+    } else if (!state || !state->engine || state->sample || state->quorate == CLUSTER_NO) {
+        cluster->recovering = false;
+        cluster->down_since = cluster->down_since ? cluster->down_since : now;
+    } else if (cluster->down_since) {
+        cluster->recovering = now - cluster->down_since > DOWN_MS;
+        cluster->down_since = 0;
+    }
+}
+
 void cluster_observe(struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
@@ -109,6 +129,8 @@ void cluster_observe(struct cluster *cluster)
     struct judgement judgement = {.table = &cluster_conditions,
                                   .fresh_until = find_fresh_until(cluster)};
     cluster_judge(&facts, &judgement);
+    note_recovery(cluster);
+    cluster->recovering = cluster->recovering && cluster_judge_recovery(&facts, &judgement);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
     cluster_takeover_publish(cluster->backend->agent, &facts);
     /* The storage backend starts no locks in a sample that a commit is about to replace. */

@@ -19,6 +19,7 @@
 static char first_text[1024];    /* of the last judgement */
 static bool first_is_outage;     /* of the last judgement */
 static bool interrupted;         /* the last judgement ended with that kind */
+static bool recovering;          /* the cluster was down, and has not recovered */
 static const char *volumes = ""; /* that are configured beside the cluster */
 
 #include <cmocka.h>
@@ -66,6 +67,7 @@ static const char *judge(struct cluster_state *state, const char *configuration)
                                         .elects = state && state->quorate != CLUSTER_UNTOLD};
     struct judgement judgement = {.table = &cluster_conditions};
     cluster_judge(&facts, &judgement);
+    recovering = recovering && cluster_judge_recovery(&facts, &judgement);
     snprintf(first_text, sizeof(first_text), "%s",
              judgement.count ? judgement.conditions[0].text : "");
     first_is_outage = judgement.count && judgement.conditions[0].outage;
@@ -314,6 +316,7 @@ static void judge_calls_only_an_active_heartbeat_well(void **unused)
         heartbeat_status_add(report, haresources, last, state);
         assert_int_equal(!*judge(state, "<engine>heartbeat</engine>" CONFIGURED("resource", "web")),
                          !node && !link && strcmp(which, "transition") != 0);
+        assert_true(interrupted || strcmp(which, "transition") != 0);
     }
 }
 
@@ -415,6 +418,20 @@ static void each_step_of_a_move_is_an_interruption(void **unused)
     }
 }
 
+static void a_recovery_lasts_until_the_resources_run(void **state)
+{
+    static const struct scene steps[] = {{.daemon = "starting_daemons"},
+                                         {.resources = RESOURCE("db", "Unknown", "", "")},
+                                         {.resources = STOPPED("db")}};
+    recovering = true;
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        judge(state_of(steps[i]), NULL);
+        assert_true(recovering && interrupted);
+    }
+    assert_string_equal(judge(state_of((struct scene){.resources = DB("Started", "a")}), NULL), "");
+    assert_false(recovering);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -428,6 +445,7 @@ int main(void)
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),
+        cmocka_unit_test(a_recovery_lasts_until_the_resources_run),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
     };
