@@ -1,15 +1,13 @@
 """Plays the same events on a cluster with the stock resource agents and on one with Noria."""
 
 import argparse
-import concurrent.futures
 import os
-import shutil
 import sys
-import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import status_law
-from rigs import BUILD, MODULES, Run, install
+from rigs import MODULES, choose, conduct
 
 sys.path += MODULES.split(":")
 
@@ -83,26 +81,18 @@ def replay_slower(run):
         run.play("this", [side], names)
 
 
-def main():
-    arguments = parse_arguments()
-    sides, names = ([name for name in all_names if name in arguments.words] or list(all_names)
-                    for all_names in (SIDES, EVENTS))
-    folder = (arguments.logs or Path(tempfile.mkdtemp(prefix="noria-twin."))).resolve()
-    folder.mkdir(parents=True, exist_ok=True)
-    install(BUILD, folder / "this")
-    run = Run(folder, "cluster_play.py")
-    rigs = [([side], names[first::arguments.rigs]) for first in range(arguments.rigs)
+def play_all(run, arguments):
+    sides, events = (choose(arguments.words, names) for names in (SIDES, EVENTS))
+    rigs = [([side], events[first::arguments.rigs]) for first in range(arguments.rigs)
             for side in sides]
-    with concurrent.futures.ThreadPoolExecutor(len(rigs)) as threads:
+    with ThreadPoolExecutor(len(rigs)) as threads:
         list(threads.map(lambda rig: run.play("this", *rig), rigs))
     replay_slower(run)
-    run.save()
-    holds = report(run.results)
-    if not holds:
-        print(f"The logs are in {folder}.", file=sys.stderr)
-    elif not arguments.logs:
-        shutil.rmtree(folder)
-    return not holds
+
+
+def main():
+    arguments = parse_arguments()
+    return conduct("cluster_play.py", arguments.logs, lambda run: play_all(run, arguments), report)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -67,3 +68,27 @@ class Run:
     def save(self):
         (self.folder / "results.json").write_text(json.dumps(
             {" ".join(key): result for key, result in self.results.items()}, indent=1))
+
+
+def choose(words, names):
+    """The names that are among the words of the command line, or else all names."""
+    return [name for name in names if name in words] or list(names)
+
+
+def conduct(program, logs, play, report):
+    """Have `play` fill a run of this tree's build, and `report` judge it. Return an exit status.
+
+    Without a folder for the logs, they are kept only after a failure.
+    """
+    folder = (logs or Path(tempfile.mkdtemp(prefix="noria-twin."))).resolve()
+    folder.mkdir(parents=True, exist_ok=True)
+    install(BUILD, folder / "this")
+    run = Run(folder, program)
+    play(run)
+    run.save()
+    holds = report(run.results)
+    if not holds:
+        print(f"The logs are in {folder}.", file=sys.stderr)
+    elif not logs:
+        shutil.rmtree(folder)
+    return int(not holds)

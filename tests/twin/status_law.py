@@ -8,6 +8,7 @@ NOTICE = 15  # seconds for the status to follow the beginning or the end of an o
 RECOVERY = 30  # seconds from the repair until all members are well
 EARLY = 2  # seconds; a client finds an outage only by its next request
 SILENCE = 3  # seconds without an answer, from which a member counts as away
+LATE = "although the repair was at"  # words of the breach of RECOVERY
 
 
 def list_spans(report):
@@ -52,7 +53,7 @@ def find_breaches(report, planned):
                                     for start, end in report["outages"]):
             breaches.append(f"{says}, although clients are unserved")
         if status != "well" and last > report["repaired"] + RECOVERY:
-            breaches.append(f"{says}, although the repair was at {report['repaired']:g} s")
+            breaches.append(f"{says}, {LATE} {report['repaired']:g} s")
     breaches += [f"{member} does not answer after the repair"
                  for member, spans in report["statuses"].items()
                  if not spans or spans[-1][1] + SILENCE < report["repaired"]]

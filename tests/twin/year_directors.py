@@ -69,8 +69,14 @@ class Heartbeat(Recipe):
     def active(self):
         return self.list_holders()[0]
 
+    def patch(self, node):
+        """After take-back, Heartbeat moves the resources to the node that they prefer."""
+        super().patch(node)
+        self.wait(lambda: self.list_holders() == [self.alpha], "alpha to serve")
+
     def is_ready(self):
         return (super().is_ready() and len(self.list_holders()) == 1 and
+                not any("In progress" in node.noria().text for node in self.nodes) and
                 all(node.noria("cluster").text.count("online") == 2 for node in self.nodes))
 
 

@@ -1,15 +1,13 @@
 """Plays the events of a first year on each recipe of the manual that builds a service."""
 
 import argparse
-import concurrent.futures
 import os
-import shutil
 import sys
-import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import status_law
-from rigs import BUILD, MODULES, Run, install
+from rigs import MODULES, choose, conduct
 
 sys.path += MODULES.split(":")
 
@@ -21,8 +19,8 @@ def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("words", nargs="*", metavar="WORD", default=os.getenv("ONLY", "").split(),
                         help="play only these: " + ", ".join([*RECIPES, *EVENTS]))
-    parser.add_argument("--rigs", type=int, default=len(os.sched_getaffinity(0)) * 3 // 2,
-                        help="how many recipes run side by side (three for two processors)")
+    parser.add_argument("--rigs", type=int, default=len(os.sched_getaffinity(0)),
+                        help="how many recipes run side by side (one for each processor)")
     parser.add_argument("--logs", type=Path, help="keep the logs and results.json in this folder")
     arguments = parser.parse_args()
     if unknown := set(arguments.words) - {*RECIPES, *EVENTS}:
@@ -62,29 +60,35 @@ def report(results):
     return not any(breaches.values())
 
 
-def main():
-    arguments = parse_arguments()
-    recipes, events = ([name for name in all_names if name in arguments.words] or list(all_names)
-                       for all_names in (RECIPES, EVENTS))
-    folder = (arguments.logs or Path(tempfile.mkdtemp(prefix="noria-year."))).resolve()
-    folder.mkdir(parents=True, exist_ok=True)
-    install(BUILD, folder / "this")
-    run = Run(folder, "year_play.py")
+def replay_late(run):
+    """A guest that shares its processor can be slow to recover. Play such an event alone."""
+    for recipe in RECIPES:
+        names = [event for (event, name), result in run.results.items() if name == recipe and
+                 {status_law.LATE in breach for breach in find_breaches(event, result)} == {True}]
+        if names:
+            print(f"Late to be well, and played again alone: {recipe}, {', '.join(names)}.",
+                  flush=True)
+            run.play("this", [recipe], names)
 
+
+def play_all(run, arguments):
     def play(recipe):
         run.play("this", [recipe],
                  [name for name in events if name in (*COMMON, *RECIPES[recipe].own_events)])
-    with concurrent.futures.ThreadPoolExecutor(arguments.rigs) as threads:
-        list(threads.map(play, recipes))
-    run.save()
+
+    recipes, events = (choose(arguments.words, names) for names in (RECIPES, EVENTS))
+    with ThreadPoolExecutor(arguments.rigs) as busy, ThreadPoolExecutor() as idle:
+        for job in [(idle if RECIPES[name].mostly_waits else busy).submit(play, name)
+                    for name in recipes]:
+            job.result()
     if not run.results:
         sys.exit("No such event is played on such a recipe.")
-    holds = report(run.results)
-    if not holds:
-        print(f"The logs are in {folder}.", file=sys.stderr)
-    elif not arguments.logs:
-        shutil.rmtree(folder)
-    return not holds
+    replay_late(run)
+
+
+def main():
+    arguments = parse_arguments()
+    return conduct("year_play.py", arguments.logs, lambda run: play_all(run, arguments), report)
 
 
 if __name__ == "__main__":

@@ -12,9 +12,9 @@ from year_events import EVENTS
 from year_pool import Pool
 from year_volumes import ClusteredDatabase, Database, Gfs2, Nfs
 
-# The long ones come first. Those with pacemaker need the most processor time, so they are spread.
-RECIPES = {"nfs": Nfs, "gfs2": Gfs2, "slurm": Pool, "heartbeat": Heartbeat,
-           "db-pacemaker": ClusteredDatabase, "bgp": Bgp, "db-vrrp": Database}
+# The recipes with pacemaker need the most processor time. In this order, they seldom overlap.
+RECIPES = {"nfs": Nfs, "db-vrrp": Database, "heartbeat": Heartbeat, "gfs2": Gfs2,
+           "db-pacemaker": ClusteredDatabase, "bgp": Bgp, "slurm": Pool}
 
 
 def main(folder, installation, name, *names):

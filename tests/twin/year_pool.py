@@ -54,7 +54,7 @@ class Pool(Recipe):
     upgraded = ("munge", "slurmctld", "slurmd")
     words = {"head": "alpha", "n[1-40]": "bravo", "n7": "bravo", "10.0.0.254": HEAD,
              "10.0.0.[1-40]": NODE}
-    redundant = False
+    redundant, mostly_waits = False, True
 
     def __init__(self, folder):
         super().__init__(folder)

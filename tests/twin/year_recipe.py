@@ -30,6 +30,7 @@ class Recipe(ServiceRig):
     upgraded = ()  # the units that the upgrades of the recipe's packages restart
     own_events = ()
     redundant = True  # whether one node serves alone
+    mostly_waits = False  # such a recipe needs no processor of its own
 
     def __init__(self, folder):
         super().__init__(Rack(folder, [*self.disks, SYSTEM_DISK], self.guests, YearNode))

@@ -184,6 +184,7 @@ WantedBy=multi-user.target
         node.configure(["call storage volume-group shop stop"])
         for unit in self.upgraded:
             node.sh(f"systemctl try-restart {unit}")
+        self.wait(lambda: node.succeeds("corosync-quorumtool"), "the quorum", 2)
         node.configure(["call storage volume-group shop start"])
         node.sh("systemctl start records")
         self.rest()
