@@ -6,6 +6,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/paths.h"
+#include "backends/cluster/volume_services.h"
 #include "base/string_match.h"
 #include "base/text.h"
 
@@ -372,6 +373,7 @@ static void judge_running_manager(const struct cluster_facts *facts, struct judg
     }
     if (state->fencing == CLUSTER_NO && !leaf_flag(settings_of(facts), "without-fencing"))
         judgement_add(judgement, KIND_FENCING_UNAVAILABLE, CLUSTER_TOP, "No node can be fenced.");
+    cluster_services_judge(facts, judgement);
     cluster_judge_resources(facts, judgement);
 }
 

@@ -14,6 +14,7 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/takeover.h"
+#include "backends/cluster/volume_services.h"
 #include "base/milliseconds.h"
 
 #define AGAIN_MS 25000
@@ -133,6 +134,7 @@ void cluster_observe(struct cluster *cluster)
     cluster->recovering = cluster->recovering && cluster_judge_recovery(&facts, &judgement);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
     cluster_takeover_publish(cluster->backend->agent, &facts);
+    cluster_services_publish(cluster->backend->agent, &facts);
     /* The storage backend starts no locks in a sample that a commit is about to replace. */
     standing_set(cluster->backend->agent, "cluster-sample", "", runs && state->sample);
     if (!runs)

@@ -219,6 +219,10 @@ bool cluster_volume_loses_service(const struct lyd_node *before, const struct ly
     static const char *const leaves[] = {"name", "unit", "start-command", "user", NULL};
     const struct lyd_node *wanted = child_node(after, "service");
     CHILDREN(before, "service", former) {
+        if (child_node(former, "cluster-resource")) /* The agent only checks such a service. */
+            continue;
+        while (child_node(wanted, "cluster-resource"))
+            wanted = wanted->next;
         if (!wanted || wanted->schema != former->schema || differ(former, wanted, leaves))
             return true;
         wanted = wanted->next;

@@ -1,6 +1,6 @@
 /*
- * The checks of the services on replicated volumes. A check runs while the volume backend says that
- * its service should answer (STANDING_SERVICE). Its result is only a condition: nothing is
+ * The checks of the services on replicated volumes. A check runs while its service should
+ * answer (STANDING_SERVICE). Its result is only a condition: nothing is
  * restarted or moved. Core thread.
  */
 #ifndef NORIA_HEALTH_VOLUME_CHECKS_H

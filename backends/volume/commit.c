@@ -110,7 +110,7 @@ static char *describe_use(const struct lyd_node *node)
             text_printf(&text, "%u %s %s %s\n", mount.minor, mount.type, mount.point,
                         mount.options);
     }
-    CHILDREN(node, "service", entry) {
+    EACH_OWN_SERVICE(node, entry) {
         ledger_service_read(entry, &service);
         text_printf(&text, "%s %s %s %s\n", service.name, service.unit, service.user,
                     service.start);

@@ -470,8 +470,9 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
     const bool primary = drbd_is_primary(seen->resource);
     const struct ledger_service *failed = ledger_find_failed(ledger);
     const char *fault = failed ? failed->fault : NULL;
-    const size_t configured = lookup_count(seen->node, "service");
-    size_t running = 0;
+    size_t configured = 0, running = 0;
+    EACH_OWN_SERVICE(seen->node, service)
+        configured++;
     for (size_t i = 0; i < ledger->service_count; i++)
         running += ledger->services[i].state == SERVICE_RUNNING;
     /*

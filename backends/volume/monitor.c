@@ -237,7 +237,7 @@ static void add_services(struct monitor *monitor, struct volume_runtime *runtime
             add_service(monitor, LOOK_FAILED, runtime, i, service);
     }
     unsigned count = 0;
-    CHILDREN(!primary && ledger_is_empty(runtime->ledger) ? resource : NULL, "service", node) {
+    EACH_OWN_SERVICE(!primary && ledger_is_empty(runtime->ledger) ? resource : NULL, node) {
         ledger_service_read(node, &other);
         add_service(monitor, LOOK_STANDBY, runtime, count++, &other)->node = node;
     }

@@ -58,7 +58,7 @@ static bool starts_services(const struct volume *volume, const struct volume_run
     struct ledger_service service;
     if (runtime->settled || !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name)))
         return false;
-    CHILDREN(volume_node_of(volume, runtime->name), "service", node)
+    EACH_OWN_SERVICE(volume_node_of(volume, runtime->name), node)
         if (!ledger_service_get(runtime->ledger, leaf_value(node, "name"), &service) ||
             service.state != SERVICE_RUNNING)
             return true;
@@ -93,7 +93,7 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
 void volume_tell_services(struct volume *volume, const struct volume_runtime *runtime, bool serves)
 {
     struct ledger_service service;
-    CHILDREN(volume_node_of(volume, runtime->name), "service", node) {
+    EACH_OWN_SERVICE(volume_node_of(volume, runtime->name), node) {
         if (!child_node(node, "check"))
             continue;
         AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));

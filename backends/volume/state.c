@@ -163,7 +163,7 @@ static void add_services(struct lyd_node *node, const struct volume_runtime *run
 {
     struct ledger_service service;
 
-    CHILDREN(node, "service", child) {
+    EACH_OWN_SERVICE(node, child) {
         if (!ledger_service_get(runtime->ledger, leaf_value(child, "name"), &service))
             service.state = SERVICE_STOPPED;
         else if (service.state == SERVICE_RUNNING && runtime->on_trial)

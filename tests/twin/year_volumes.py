@@ -90,7 +90,7 @@ class Database(OnVolume):
 class ClusteredDatabase(Database, Pacemaker):
     packages = ("pacemaker", "postgresql")
     upgraded = (POSTGRES, "corosync")  # pacemaker restarts with corosync
-    own_events = ()
+    own_events = ("frozen",)
 
     def build(self):
         self.found_group()

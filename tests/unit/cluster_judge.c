@@ -327,11 +327,12 @@ static void judge_calls_only_an_active_heartbeat_well(void **unused)
     "<resource><name>disk</name><provider>noria</provider><type>volume</"                          \
     "type><parameter><name>resource</name><value>" VOLUME "</value></parameter></resource>"
 
-#define VOLUME                                                                                     \
+#define VOLUME VOLUME_WITH("")
+#define VOLUME_WITH(MORE)                                                                          \
     "<volumes xmlns='urn:noria:yang:noria-volume'><resource><name>web</name>"                      \
     "<cluster-manager>pacemaker</cluster-manager><node><name>a</name>"                             \
     "<address>10.0.0.1</address><port>7788</port></node><volume><number>0</number>"                \
-    "<minor>0</minor><disk>/dev/sdb</disk></volume></resource></volumes>"
+    "<minor>0</minor><disk>/dev/sdb</disk></volume>" MORE "</resource></volumes>"
 
 static void judge_misses_the_resource_of_a_volume(void **unused)
 {
@@ -418,6 +419,16 @@ static void each_step_of_a_move_is_an_interruption(void **unused)
     }
 }
 
+static void judge_misses_the_resource_of_a_service(void **unused)
+{
+    static const struct scene scenes[] = {{"resource-missing", NULL, DISK},
+                                          {"", NULL, DISK DB("Started", "a")}};
+    volumes =
+        VOLUME_WITH("<service><name>x</name><cluster-resource>db</cluster-resource></service>");
+    check(scenes, COUNT(scenes));
+    volumes = "";
+}
+
 static void a_recovery_lasts_until_the_resources_run(void **state)
 {
     static const struct scene steps[] = {{.daemon = "starting_daemons"},
@@ -442,6 +453,7 @@ int main(void)
         cmocka_unit_test(judge_misses_only_a_configured_cluster),
         cmocka_unit_test(judge_finds_what_is_missing_or_too_much),
         cmocka_unit_test(judge_misses_the_resource_of_a_volume),
+        cmocka_unit_test(judge_misses_the_resource_of_a_service),
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),

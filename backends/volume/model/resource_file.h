@@ -75,6 +75,11 @@ const struct lyd_node *volume_place_of(const struct lyd_node *resource, unsigned
 /** Return whether a cluster manager decides a resource's role. */
 bool volume_is_clustered(const struct lyd_node *resource);
 
+/** Loop over the services that the agent starts and stops. The cluster runs the others. */
+#define EACH_OWN_SERVICE(RESOURCE, NAME)                                                           \
+    CHILDREN(RESOURCE, "service", NAME)                                                            \
+        if (!child_node(NAME, "cluster-resource"))
+
 /** Return whether DRBD is configured to fence a peer that the primary has lost. */
 bool volume_fences(const struct lyd_node *resource);
 

@@ -141,7 +141,7 @@ size_t services_count_right(const struct ledger *ledger, const struct lyd_node *
 {
     struct ledger_service wanted;
     size_t count = 0;
-    CHILDREN(resource, "service", node) {
+    EACH_OWN_SERVICE(resource, node) {
         if (count == ledger->service_count)
             break;
         const struct ledger_service *service = &ledger->services[count];
@@ -209,7 +209,7 @@ bool services_start(struct ledger *ledger, const struct lyd_node *resource,
 {
     struct ledger_service service;
     size_t index = 0;
-    CHILDREN(resource, "service", node) {
+    EACH_OWN_SERVICE(resource, node) {
         ledger_service_read(node, &service);
         service.state = SERVICE_RUNNING;
         /*
