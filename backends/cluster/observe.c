@@ -94,7 +94,8 @@ static void note_recovery(struct cluster *cluster)
     if (!cluster->configured || cluster->is_new) {
         cluster->recovering = false;
         cluster->down_since = 0;
-    } else if (!state || !state->engine || state->sample || state->quorate == CLUSTER_NO) {
+    } else if (!state || !state->engine || state->sample || state->quorate == CLUSTER_NO ||
+               state->manager == CLUSTER_SERVICE_STOPPED) {
         cluster->recovering = false;
         cluster->down_since = cluster->down_since ? cluster->down_since : now;
     } else if (cluster->down_since) {
