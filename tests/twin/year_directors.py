@@ -52,6 +52,7 @@ class Connector(Writer):
 class Heartbeat(Recipe):
     packages = ("heartbeat",)
     upgraded = ("corosync", "heartbeat")
+    limits = {"active-reboots": 30}
 
     def build(self):
         for name in "ab":
@@ -85,6 +86,7 @@ class Bgp(Recipe):
 
     packages = ("bird",)
     upgraded = ("corosync", "bird")
+    limits = {"active-loses-power": 10, "patch": 0}
     words = {"192.0.2.254": KIND.client}
 
     def build(self):

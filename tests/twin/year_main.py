@@ -1,6 +1,7 @@
 """Plays the events of a first year on each recipe of the manual that builds a service."""
 
 import argparse
+import math
 import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -28,12 +29,14 @@ def parse_arguments():
     return arguments
 
 
-def find_breaches(event, result):
+def find_breaches(event, recipe, result):
     if "error" in result:
         return [result["error"]]
     breaches = ["acknowledged records are lost"] if result["lost"] else []
     if result["fenced"]:
         breaches.append("a running node is fenced")
+    if result["unserved"] > (limit := RECIPES[recipe].limits.get(event, math.inf)):
+        breaches.append(f"the client is unserved for more than {limit} s")
     return breaches + status_law.find_breaches(result["status"], event in PLANNED)
 
 
@@ -45,7 +48,7 @@ def format_cell(result, breaches):
 
 def report(results):
     """Print the table and the breaches; whether there are none."""
-    breaches = {key: find_breaches(key[0], result) for key, result in results.items()}
+    breaches = {key: find_breaches(*key, result) for key, result in results.items()}
     recipes = [name for name in RECIPES if any(name == key[1] for key in results)]
     print("Each recipe has: unserved seconds, worst status. '!' breaks a law.\n")
     print(f"{'event':21}" + "".join(f"{name:>14}" for name in recipes))
@@ -60,15 +63,18 @@ def report(results):
     return not any(breaches.values())
 
 
+def is_only_late(breaches):
+    return breaches and all(status_law.LATE in breach for breach in breaches)
+
+
 def replay_late(run):
     """A guest that shares its processor can be slow to recover. Play such an event alone."""
+    late = [key for key, result in run.results.items() if is_only_late(find_breaches(*key, result))]
     for recipe in RECIPES:
-        names = [event for (event, name), result in run.results.items() if name == recipe and
-                 {status_law.LATE in breach for breach in find_breaches(event, result)} == {True}]
-        if names:
-            print(f"Late to be well, and played again alone: {recipe}, {', '.join(names)}.",
+        if events := [event for event, name in late if name == recipe]:
+            print(f"Late to be well, and played again alone: {recipe}, {', '.join(events)}.",
                   flush=True)
-            run.play("this", [recipe], names)
+            run.play("this", [recipe], events)
 
 
 def play_all(run, arguments):

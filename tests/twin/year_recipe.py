@@ -29,6 +29,7 @@ class Recipe(ServiceRig):
     words = {}  # in addition to WORDS
     upgraded = ()  # the units that the upgrades of the recipe's packages restart
     own_events = ()
+    limits = {}  # the most unserved seconds of some events, on a busy machine
     redundant = True  # whether one node serves alone
     mostly_waits = False  # such a recipe needs no processor of its own
 

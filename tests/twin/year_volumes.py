@@ -71,6 +71,8 @@ class Database(OnVolume):
     upgraded = ("corosync", "keepalived", POSTGRES)
     words = {"/dev/vg0/db": "/dev/ubda", "15": VERSION}
     own_events = ("nodes-apart", "frozen", "starts-nowhere")
+    # With DRBD's default timers, a loss of power costs 20 s.
+    limits = {"active-loses-power": 15, "other-cut-off": 3, "nodes-apart": 8}
 
     def prepare_database(self):
         self.on_both(lambda node: node.sh(INSTALL_POSTGRES))
@@ -90,7 +92,7 @@ class Database(OnVolume):
 class ClusteredDatabase(Database, Pacemaker):
     packages = ("pacemaker", "postgresql")
     upgraded = (POSTGRES, "corosync")  # pacemaker restarts with corosync
-    own_events = ("frozen",)
+    own_events, limits = ("frozen",), {"other-cut-off": 3}
 
     def build(self):
         self.found_group()
