@@ -10,10 +10,12 @@ import time
 
 from cluster import CLUSTER, look
 from cluster_service_guests import Pacemaker
+from daemon import BUILD
 from netconf import wait_for
 from pair_cluster import prepare_cluster, two_nodes
 from rig import DISK, keep_folder, play_pair
 from shared_storage import StorageNode, file_system, group, logical, storage
+from volume import run
 
 LONG = 200  # seconds: a guest is slow, and may share two processors with other work
 CONFIGURATION = "/etc/corosync"
@@ -57,6 +59,7 @@ def prepare():
     agent = pathlib.Path("/usr/sbin/fence_lab")
     agent.write_text(FENCE_AGENT, encoding="ascii")
     agent.chmod(0o755)
+    run("install", "-Dt", "/usr/lib/ocf/lib/noria", str(BUILD / "resource-agents/dlm-fence"))
     node = StorageNode(shared=True, replicated=False)
     node.daemon.state = keep_folder("state")
     kept = keep_folder("kept")

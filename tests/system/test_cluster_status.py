@@ -15,6 +15,7 @@ from test_cluster_alarms import configure, resource
 from test_cluster_heartbeat_files import configuration
 from test_cluster_nodes import nodes
 from verdict import Verdict
+from write_back import holds_with_defaults
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
 
@@ -93,6 +94,10 @@ def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
             configure(agent, RESOURCES)
         here = agents[0]
         assert wait_until_well(here) == set()
+        with here.session() as session:
+            holds_with_defaults(session, lambda: cluster.nodes[0].run(
+                "sh", "-c", "cat /etc/corosync/corosync.conf; cibadmin -Q -o resources; "
+                "cibadmin -Q -o constraints"))
         for node in ("node-1", "node-2"):
             order(here, "move", resource="pg-clone", content=f"<node>{node}</node>")
             places = look(here, "resource", "pg", "on-node")
@@ -194,6 +199,9 @@ def test_the_verdict_follows_heartbeat(tmp_path, daemon_factory):
     with configured(cluster, daemon_factory, configuration()) as agents:
         node, here = cluster.nodes[0], agents[0]
         wait_until_well(here)
+        with here.session() as session:
+            holds_with_defaults(session, lambda: node.run(
+                "cat", "/etc/ha.d/ha.cf", "/etc/ha.d/haresources"))
         order(here, "standby", node="node-1")
         assert wait_until_well(here) == {"cluster-standby"}
         order(here, "online", node="node-1")

@@ -8,6 +8,7 @@ from health import Listener
 from volume import run
 from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
 from volume_host import BASE, eventually, remains, service
+from write_back import holds_with_defaults
 
 pytestmark = pytest.mark.kernel
 
@@ -51,10 +52,17 @@ def test_a_service_is_checked_only_while_it_is_started(host):
     assert host.call("<secondary/>") == "" and not host.condition(FAILED)
     assert "check port" in commit(host, f"set {CHECK} tcp")
     assert "does not exist" in commit(host, f"set {CHECK} command path /no/such")
+    assert "cluster-manager" in commit(host, "set volume r0 service db cluster-resource db")
     database = Listener(reject)
     assert commit(host, f"set {CHECK} port {database.port} postgresql") == ""
     assert host.call("<primary/>") == ""
     eventually(lambda: not host.condition(FAILED), "the first pass")
+
+
+def test_write_back_of_defaults_changes_nothing_in_drbd(host):
+    host.serve_ready(service("db"))
+    with host.daemon.session() as session:
+        holds_with_defaults(session, lambda: run("drbdsetup", "show", "r0"))
 
 
 @pytest.mark.named("volume_checks")
