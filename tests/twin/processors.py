@@ -1,4 +1,4 @@
-"""Moves guests from a full processor to an idle one.
+"""Moves guests from a full processor to one that is idle, or has fewer busy guests.
 
 The lab ties each guest to one processor, which makes it four times as fast. But the rigs of a run
 often keep their first nodes busy at the same time, and these may share a processor.
@@ -12,6 +12,7 @@ from pathlib import Path
 
 PERIOD = 0.4  # seconds, on average
 FULL, IDLE = 0.1, 0.45  # idle shares of a processor's time
+BUSY = 0.3  # the share of the time in which the kernel of a busy guest runs, or waits to run
 SEARCHES_EVERY = 5  # periods between two searches for guests
 
 
@@ -48,9 +49,9 @@ def read_idle_seconds():
 
 
 def read_use(guest):
-    """A kernel's processor, and the clock ticks that it has run; see proc_pid_stat(5)."""
-    fields = read_words(f"/proc/{guest}/stat")
-    return (int(fields[38]), int(fields[13]) + int(fields[14])) if fields else (None, 0)
+    """A kernel's processor, and the seconds that it has run or waited to run."""
+    fields, nanoseconds = (read_words(f"/proc/{guest}/{name}") for name in ("stat", "schedstat"))
+    return int(fields[38]) if fields else None, sum(map(int, nanoseconds[:2])) / 1e9
 
 
 def move(guest, processor):
@@ -65,11 +66,17 @@ def balance_once(guests):
     seconds = random.uniform(0.5, 1.5) * PERIOD  # or two runs would move their guests in step
     time.sleep(seconds)
     shares = {number: (now - idle[number]) / seconds for number, now in read_idle_seconds().items()}
-    target = max(shares, key=shares.get)
-    busy = {guest: ticks - used[guest] for guest in guests
-            for processor, ticks in [read_use(guest)] if shares.get(processor, 1) < FULL}
-    if shares[target] > IDLE and sum(busy.values()) > 0:
-        move(random.choices(list(busy), list(busy.values()))[0], target)
+    demands = {number: {} for number in shares}
+    for guest in guests:
+        processor, now = read_use(guest)
+        if processor in demands and now > used[guest]:
+            demands[processor][guest] = (now - used[guest]) / seconds
+    busy = {number: sum(one > BUSY for one in demands[number].values()) for number in shares}
+    order = sorted(shares, key=lambda number: (max(shares[number], FULL), -busy[number]))
+    source, target = order[0], order[-1]
+    if shares[source] < FULL and demands[source] and (
+            shares[target] > IDLE or busy[source] > busy[target] + 1):
+        move(random.choices(list(demands[source]), list(demands[source].values()))[0], target)
 
 
 def balance():
