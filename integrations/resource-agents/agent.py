@@ -144,11 +144,11 @@ def deadline(share: float = 1) -> float:
     return find_start() + share * max(limit - 2, 1)
 
 
-def run_tool(*command: str) -> str:
-    """The output of a program of DRBD or pacemaker."""
+def run_tool(*command: str, share: float = 0.8) -> str:
+    """The output of a program of DRBD or pacemaker, which gets a share of the action's time."""
     try:
         return subprocess.check_output(command, text=True,
-                                       timeout=max(deadline(0.8) - time.monotonic(), 1))
+                                       timeout=max(deadline(share) - time.monotonic(), 1))
     except (OSError, subprocess.SubprocessError) as error:
         raise Failure(GENERIC, str(error)) from error
 
@@ -324,7 +324,7 @@ class Volume:
 
     def is_primary_in_kernel(self) -> bool:
         return os.path.exists("/proc/drbd") and f" resource name:{self.name} role:Primary" in \
-            run_tool("drbdsetup", "events2", "--now", "all")
+            run_tool("drbdsetup", "events2", "--now", "all", share=1)
 
     def promote(self, session: Session, migrates: bool = False) -> None:
         """A failed mount or service keeps the resource from this node, as a failed start does.
