@@ -486,7 +486,9 @@ static void judge_instances(const struct group_observation *seen, struct judgeme
         if (!leaf_flag(entry->node, "enabled") || find_role(seen, GROUP_MASTER, name) ||
             (heard && may_have_silent_master(seen)))
             continue;
-        if (json_string_length(heard))
+        /* A member's advertisements may come before its summary. */
+        if (json_string_length(heard) &&
+            !roster_find_address(&seen->membership->roster, json_string_value(heard)))
             judgement_add(judgement, NO_MASTER, GROUP_PATH,
                           "The master of the VRRP instance %s is outside the group, so no commit "
                           "or order reaches its clients. Its address is %.46s. Stop keepalived "
