@@ -140,7 +140,10 @@ static void on_adapted(void *arg, const char *name, const char *fault)
 {
     struct volume_plan *plan = arg;
     if (fault && !goes_back(plan)) {
-        undo(plan, "The file systems and services cannot be changed for ", name, fault);
+        undo(plan,
+             "The file systems and services cannot be changed, and the attempt may have "
+             "interrupted them, on the volume ",
+             name, fault);
         return;
     }
     if (fault && !plan->unwell[plan->at])

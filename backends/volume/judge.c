@@ -147,9 +147,11 @@ static void judge_peer(const struct volume_observation *seen, const char *peer,
                !(runtime->awaits_peers && excuse_start(seen, NOT_CONNECTED, judgement))) {
         /* The grace period after the resource came up counts towards the alarm delay. */
         const bool late = runtime->awaits_peers && seen->age >= alarm_delay(seen);
+        const char *state = link ? link->state : "StandAlone";
         judgement_add(judgement, NOT_CONNECTED, seen->path,
-                      "%s is not connected to %s (%s): changes are not replicated.", runtime->name,
-                      peer, link ? link->state : "StandAlone")
+                      "%s is not connected to %s (%s): changes are not replicated.%s",
+                      runtime->name, peer, state,
+                      strcmp(state, "StandAlone") ? "" : " DRBD does not try again: call connect.")
             ->delay = late ? 0 : alarm_delay(seen);
     }
 }
