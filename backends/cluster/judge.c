@@ -172,6 +172,13 @@ static void add_inactive(const struct cluster_facts *facts, const char *name, co
         ->delay = cluster_inactive_delay(facts);
 }
 
+/* Whether a node is a member of the device group that is in maintenance. */
+static bool is_resting(const struct cluster_facts *facts, const struct cluster_node *node)
+{
+    const size_t index = (size_t)(node - facts->state->nodes);
+    return index < 64 && facts->resting >> index & 1;
+}
+
 /*
  * Add the status conditions for a node that is offline. pacemaker does not distinguish a node that
  * was stopped from a node that has never started.
@@ -185,10 +192,8 @@ static void judge_offline(const struct cluster_facts *facts, const struct cluste
                       node->fenced ? ", and was fenced" : "");
         return;
     }
-    const size_t index = (size_t)(node - facts->state->nodes);
-    const bool rests = index < 64 && facts->resting >> index & 1;
-    judgement_add(judgement, rests ? KIND_MAINTENANCE : KIND_NODE_STOPPED, NODE(node->name),
-                  "The cluster is stopped on node %s.", node->name);
+    judgement_add(judgement, is_resting(facts, node) ? KIND_MAINTENANCE : KIND_NODE_STOPPED,
+                  NODE(node->name), "The cluster is stopped on node %s.", node->name);
     add_inactive(facts, node->name, "stopped", judgement);
 }
 
@@ -390,6 +395,17 @@ static void judge_silence(const struct cluster_state *state, enum cluster_kind f
     hold_from(first_held, judgement);
 }
 
+/* The node's resources move away meanwhile, unless a maintenance has moved them before. */
+static void judge_shutdown(const struct cluster_facts *facts, const struct cluster_node *local,
+                           struct judgement *judgement)
+{
+    judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP, "pacemaker is shutting down.")
+        ->delay = 2 * TRANSITION_S;
+    if (!is_resting(facts, local))
+        judgement_add(judgement, KIND_INTERRUPTED, CLUSTER_TOP,
+                      "This node's resources are not known to serve during its shutdown.");
+}
+
 static void judge_manager(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
@@ -402,8 +418,7 @@ static void judge_manager(const struct cluster_facts *facts, struct judgement *j
     else if (state->manager != CLUSTER_SERVICE_STARTING)
         judge_silence(state, KIND_MANAGER_DOWN, judgement);
     else if (local && local->leaving)
-        judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP, "pacemaker is shutting down.")
-            ->delay = 2 * TRANSITION_S;
+        judge_shutdown(facts, local, judgement);
     else
         judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP,
                       "Not all daemons of pacemaker run on this node.");

@@ -198,6 +198,10 @@ static void judge_calls_only_a_running_manager_well(void **unused)
     struct cluster_state *state = state_of((struct scene){.resources = STOPPED("web")});
     state->coordinator = NULL;
     assert_string_equal(judge(state, NULL), "manager-stuck");
+    state = state_of((struct scene){.daemon = "shutting_down"});
+    cluster_node(state, "a")->local = cluster_node(state, "a")->leaving = true;
+    assert_string_equal(judge(state, NULL), "manager-stuck");
+    assert_true(interrupted);
     state = state_of((struct scene){0});
     state->manager = CLUSTER_SERVICE_STOPPED;
     assert_string_equal(judge(state, NULL), "manager-down");
