@@ -92,17 +92,16 @@ class Pool(Recipe):
         def read_boot():
             return self.bravo.must("cat", "/proc/sys/kernel/random/boot_id")
 
-        def play_at_risk(*arguments):
+        def play_until_a_job_runs(*arguments):
             """The pool's only node may be away. Jobs are then accepted, but none runs."""
-            with self.at_risk():
-                event(*arguments)
-                self.power_up()
-                now = time.monotonic()
-                self.wait(lambda: self.writer.has_run_since(now), "a new job to run")
+            event(*arguments)
+            self.power_up()
+            now = time.monotonic()
+            self.wait(lambda: self.writer.has_run_since(now), "a new job to run")
 
         self.job = self.writer.submit("exec sleep 9999$SLURM_JOB_ID")
         process, boot = self.wait(find_job, "a running job"), read_boot()
         time.sleep(SAVING)
-        super().play(play_at_risk)
+        super().play(play_until_a_job_runs)
         need(read_boot() != boot or find_job() == process, "a running job has ended")
         self.writer.slurm("scancel", self.job)
