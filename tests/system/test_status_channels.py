@@ -30,7 +30,8 @@ def find_disagreements(row):
 @pytest.mark.guests
 @pytest.mark.named("channels")
 @pytest.mark.needs("prometheus")
-def test_all_channels_tell_the_same_status():
+def test_all_channels_tell_the_same_status(monkeypatch):
+    monkeypatch.syspath_prepend(TESTS / "twin")
     rigs = runpy.run_path(str(TESTS / "twin/rigs.py"))
     with tempfile.TemporaryDirectory(prefix="channels.", dir="/tmp") as name:
         folder = pathlib.Path(name)  # pytest's own is too long for sockets, and closed to Munin
