@@ -14,7 +14,7 @@ void cluster_services_judge(const struct cluster_facts *facts, struct judgement 
                 judgement_add(judgement, KIND_RESOURCE_MISSING,
                               cluster_status_path("resource", name).text,
                               "A service of the volume %s names %s, but the cluster has no single "
-                              "resource or member of that name. So nothing is checked.",
+                              "resource or member of that name. The service's check does not run.",
                               leaf_value(entry->node, "name"), name);
         }
 }
