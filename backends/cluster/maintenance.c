@@ -16,6 +16,9 @@
 
 #define AGAIN_MS 2000
 
+/* Heartbeat can lose an order. Its engine repeats an order only while somebody waits for it. */
+#define HEARTBEAT_WAIT_S 12
+
 static struct orders *book_of(const struct cluster *cluster)
 {
     return cluster->orders.books[CLUSTER_BOOK_STANDBY].orders;
@@ -52,6 +55,8 @@ static void tell_engine(struct cluster *cluster)
     const struct cluster_command command = {.verb = standby ? CLUSTER_STANDBY : CLUSTER_ONLINE,
                                             .ends = standby ? CLUSTER_SETTLE : CLUSTER_STANDBY,
                                             .target = cluster->maintenance.node,
+                                            .wait =
+                                                cluster->engine->by_files ? HEARTBEAT_WAIT_S : 0,
                                             .done = on_done,
                                             .arg = cluster};
     cluster->engine->command(cluster->watcher, &command);

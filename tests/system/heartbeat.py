@@ -31,6 +31,15 @@ esac
 exit 0
 """
 
+# Takes the place of the function by which Heartbeat's scripts send a message.
+LOSSY = r"""
+ha_clustermsg() {
+    message=$(cat)
+    rm "/run/lose-$(echo "$message" | sed -n 's/^t=//p')" 2>/dev/null ||
+        printf '>>>\n%s\n<<<\n' "$message" >>"$HA_FIFO"
+}
+"""
+
 # What Heartbeat runs where it cannot stop a resource: that is not to end the host.
 HARMFUL = ("/usr/bin/pgrep", "/bin/systemctl", "/lib/systemd/systemd")
 
@@ -60,6 +69,12 @@ class HeartbeatNode(Node):
 
     def start(self):
         self.run("setpriv", "--bounding-set", "-sys_boot", "/usr/libexec/heartbeat/heartbeat")
+
+    def lose_message(self, kind):
+        """The next message of this kind from one of Heartbeat's scripts does not arrive."""
+        with open(self.folder / "ha.d" / "shellfuncs", "a", encoding="utf-8") as functions:
+            functions.write(LOSSY)
+        self.run("touch", f"/run/lose-{kind}")
 
     def held(self):
         """Which resources the node has, in Heartbeat's words."""

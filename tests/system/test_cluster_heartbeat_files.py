@@ -1,16 +1,19 @@
 """Clusters of Heartbeat that are configured by NETCONF."""
 
 import base64
+import contextlib
+import os
 import re
 import shutil
+import signal
 
 import pytest
 
 from cli import advice_of, noria
-from cluster import CLUSTER, look
+from cluster import CLUSTER, look, order
 from heartbeat import HeartbeatCluster
 from manual import command_lines
-from netconf import RpcError, item, items, wait_for
+from netconf import RpcError, item, items, stays, wait_for
 from test_cluster import drift
 
 pytestmark = pytest.mark.once  # the cluster's own programs take the time
@@ -128,6 +131,41 @@ def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_fact
         assert "here: /etc/ha.d/haresources. " in wait_for(lambda: drift(agents[0]), "the alarm")
         assert "# by hand" in edited.read_text()
         agents[0].stop()
+
+
+@pytest.mark.named("heartbeat_loses")
+def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, daemon_factory):
+    def runs_on(node):
+        files = node.run("ls", "/run")
+        return "$HOME-web" in files and "lose-" not in first.run("ls", "/run")
+
+    def is_started():
+        return runs_on(first) and look(agents[0], "resource", "web", "state") == "started"
+
+    with HeartbeatCluster(tmp_path, start=False) as cluster:
+        first, second = cluster.nodes
+        agents = [daemon_factory(prefix=node.prefix) for node in cluster.nodes]
+        first.lose_message("ip-request-resp")
+        for agent in agents:
+            with agent.session() as session:
+                session.set(configuration())
+        wait_for(is_started, "the first start")
+
+        first.lose_message("ask_resources")
+        assert order(agents[0], "standby", node="node-1")["settled"] == "true"
+        assert runs_on(second) and not runs_on(first)
+
+        first.lose_message("ip-request-resp")
+        for pid in second.pids("heartbeat"):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        wait_for(is_started, "the takeover")
+
+        first.run(MANAGER, "givegroup", "disk")
+        wait_for(lambda: look(agents[0], "resource", "web", "state") == "stopped", "the stop", 90)
+        stays(lambda: not runs_on(first), "a group that a person has stopped", 5)
+        for agent in agents:
+            agent.stop()
 
 
 def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_factory):

@@ -58,6 +58,7 @@ def test_a_member_of_a_group_in_maintenance_keeps_no_resource_of_heartbeat(membe
 
     def has_disk(member):
         return "it's $HOME-disk" in member.node.run("ls", "/run")
+    first.node.lose_message("ask_resources")
     first.do("group", "maintenance")
     assert not has_disk(first)
     wait_for(lambda: has_disk(second), "the other node to take over")

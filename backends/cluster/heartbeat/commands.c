@@ -1,5 +1,9 @@
 /*
  * Standby and takeover with Heartbeat.
+ *
+ * Heartbeat's scripts write a message to its FIFO in three pieces. An alarm interrupts the reader
+ * each second, and a message that is incomplete at that moment is lost. Heartbeat also ignores a
+ * request while either node is busy. So a request is repeated while the resources stay in place.
  */
 #include "backends/cluster/heartbeat/commands.h"
 
@@ -23,6 +27,9 @@
  */
 #define LIMIT_MS 10000
 
+/* After so long without a move, a request is repeated. */
+#define REPEAT_MS 5000
+
 /* Sets of resources, by the node that they prefer. */
 enum { SET_LOCAL = 1, SET_FOREIGN = 2, SET_ALL = 3 };
 
@@ -37,6 +44,7 @@ struct heartbeat_command {
     bool here;               /**< The resources move to this node, not away from it. */
     struct program *program; /**< The running program, or NULL. */
     uv_timer_t *due;         /**< The timeout for the resources to settle. */
+    uv_timer_t *repeat;      /**< Sends the request again. */
 };
 
 /* Report a command's outcome, remove the command from the list, and free it. */
@@ -44,9 +52,11 @@ static void finish(struct heartbeat_command *command, enum outcome outcome, bool
                    struct error *err)
 {
     LIST_REMOVE(command, link);
+    program_cancel(command->program);
     command->order.done(command->order.arg, outcome, settled, err);
     error_clear(err);
     timer_free(command->due);
+    timer_free(command->repeat);
     free(command);
 }
 
@@ -68,6 +78,16 @@ static void on_due(uv_timer_t *timer)
     struct heartbeat_command *command = timer->data;
     struct error err = {0};
     finish(command, DONE, is_settled(command), &err);
+}
+
+static void start(struct heartbeat_command *command);
+
+static void on_repeat(uv_timer_t *timer)
+{
+    struct heartbeat_command *command = timer->data;
+    if (!command->program && heartbeat_runs(command->commands->watch) &&
+        !command->commands->watch->moves)
+        start(command);
 }
 
 static void follow(struct heartbeat_command *command)
@@ -198,6 +218,15 @@ static enum outcome plan(struct heartbeat_command *command, const struct cluster
     return DONE;
 }
 
+/* Earlier commands are no longer repeated, because they may contradict the new one. */
+static void repeat_only(struct heartbeat_command *command)
+{
+    for (struct heartbeat_command *earlier = LIST_NEXT(command, link); earlier;
+         earlier = LIST_NEXT(earlier, link))
+        uv_timer_stop(earlier->repeat);
+    uv_timer_start(command->repeat, on_repeat, REPEAT_MS, REPEAT_MS);
+}
+
 void heartbeat_commands_begin(struct heartbeat_commands *commands,
                               const struct cluster_command *order)
 {
@@ -215,6 +244,9 @@ void heartbeat_commands_begin(struct heartbeat_commands *commands,
     command->order.target = command->order.node = NULL;
     LIST_INSERT_HEAD(&commands->list, command, link);
     command->due = timer_new(commands->watch->host->loop, command);
+    command->repeat = timer_new(commands->watch->host->loop, command);
+    if (command->set)
+        repeat_only(command);
     if (is_settled(command))
         finish(command, DONE, true, &err);
     else if (command->set)
@@ -237,7 +269,6 @@ void heartbeat_commands_end(struct heartbeat_commands *commands)
     for (struct heartbeat_command *command; (command = LIST_FIRST(&commands->list));) {
         struct error err = {0};
         // NOLINTNEXTLINE(clang-analyzer-unix.Malloc): finish() also changes the list's head
-        program_cancel(command->program);
         finish(command,
                fail(&err, TAG_OPERATION_FAILED, NULL, "The agent no longer watches the cluster."),
                false, &err);

@@ -2,6 +2,9 @@
  * Resources are reported as stopped only when two consecutive passes of the status check find
  * stopped resources. One pass is not enough, because Heartbeat reports that a node owns its groups
  * a moment before it starts them.
+ *
+ * Heartbeat starts the groups that prefer this node by a message to itself, which it can lose (see
+ * commands.c). It then owns groups that run nowhere, and never tries again.
  */
 #include "backends/cluster/heartbeat/probe.h"
 
@@ -13,26 +16,28 @@
 #include "agent/program/program.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/haresources.h"
+#include "backends/cluster/model/area.h"
 #include "base/process.h"
 #include "base/timer.h"
 
 /*
  * The intervals between passes over the resources. SOON_MS applies after a change, or after a
  * resource was first found stopped. STOPPED_MS applies while a resource stays stopped, and USUAL_MS
- * otherwise. LIMIT_MS is the timeout of one check.
+ * otherwise. LIMIT_MS is the timeout of one check, and START_LIMIT_MS that of a group's start.
  */
 #define SOON_MS 2000
 #define STOPPED_MS 10000
 #define USUAL_MS 60000
 
 #define LIMIT_MS 30000
+#define START_LIMIT_MS 120000
 
 /* The exit status of "ResourceManager status" for a resource that does not run. */
 #define NOT_RUNNING 3
 
 bool heartbeat_is_running(const struct heartbeat_probe *probe)
 {
-    const long own = probe->program ? program_pid(probe->program) : -1;
+    const long own = probe->program && !probe->starts ? program_pid(probe->program) : -1;
     AUTO_CLOSEDIR DIR *processes = opendir("/proc");
     for (struct dirent *one; processes && (one = readdir(processes));) {
         const struct process_stat process = process_read((pid_t)strtol(one->d_name, NULL, 10));
@@ -58,18 +63,61 @@ static void end_round(struct heartbeat_probe *probe)
     free(probe->names);
     free(probe->found);
     probe->names = probe->next = probe->found = NULL;
+    probe->starts = false;
 }
 
 static void begin_round(uv_timer_t *timer);
+static void ask(struct heartbeat_probe *probe);
+
+/* List the names that add() chooses from haresources, and go to the first one. */
+static void list_names(struct heartbeat_probe *probe,
+                       void (*add)(void *arg, const struct haresource *resource))
+{
+    AUTO_FREE char *haresources = haresources_read();
+    if (haresources)
+        haresources_each(haresources, add, probe);
+    probe->next = probe->names ? probe->names + 1 : NULL;
+}
+
+static void add_missed_group(void *arg, const struct haresource *resource)
+{
+    struct heartbeat_probe *probe = arg;
+    if (resource->name != resource->group || !heartbeat_is_local(resource->node) ||
+        !heartbeat_is_stopped(probe->watch, resource->name))
+        return;
+    log_warning(AREA_CLUSTER, "Heartbeat has taken the group %s, which does not run; starting it",
+                resource->group);
+    append(&probe->names, resource->group);
+}
+
+static void start_missed_groups(uv_timer_t *timer)
+{
+    struct heartbeat_probe *probe = timer->data;
+    probe->starts = true;
+    if (heartbeat_runs(probe->watch))
+        list_names(probe, add_missed_group);
+    ask(probe);
+}
+
+static bool holds_local(const struct heartbeat_watch *watch)
+{
+    return !strcmp(watch->held, "all") || !strcmp(watch->held, "local");
+}
 
 static void conclude(struct heartbeat_probe *probe)
 {
     const bool found = probe->found, sure = probe->suspects && !heartbeat_is_running(probe);
-    if (!found || sure)
+    const bool missed = found && sure && probe->awaits_start;
+    if (!found || sure) {
         heartbeat_watch_set_stopped(probe->watch, probe->found);
+        probe->awaits_start = !holds_local(probe->watch);
+    }
     probe->suspects = found;
     end_round(probe);
-    uv_timer_start(probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
+    if (missed && holds_local(probe->watch))
+        uv_timer_start(probe->due, start_missed_groups, 0, 0);
+    else
+        uv_timer_start(probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
 }
 
 static void on_answer(void *arg, const struct program_result *result);
@@ -77,15 +125,20 @@ static void on_answer(void *arg, const struct program_result *result);
 static void ask(struct heartbeat_probe *probe)
 {
     char *end = probe->next ? strchr(probe->next, ' ') : NULL;
-    char *arguments[] = {HEARTBEAT_MANAGER, "status", probe->next, NULL};
-    struct program_options options = {
-        .arguments = arguments, .limit_ms = LIMIT_MS, .done = on_answer, .arg = probe};
+    char *arguments[] = {HEARTBEAT_MANAGER, probe->starts ? HEARTBEAT_TAKE_GROUP : "status",
+                         probe->next, NULL};
+    struct program_options options = {.arguments = arguments,
+                                      .limit_ms = probe->starts ? START_LIMIT_MS : LIMIT_MS,
+                                      .done = on_answer,
+                                      .arg = probe};
     if (end) {
         *end = '\0';
         probe->program = program_start(probe->watch->host->loop, &options);
-    }
-    if (!probe->program)
+    } else if (probe->starts) {
+        heartbeat_probe_resume(probe);
+    } else {
         conclude(probe);
+    }
 }
 
 static void on_answer(void *arg, const struct program_result *result)
@@ -117,10 +170,7 @@ static void begin_round(uv_timer_t *timer)
     struct heartbeat_probe *probe = timer->data;
     if (!*probe->held || !heartbeat_runs(probe->watch))
         return;
-    AUTO_FREE char *haresources = haresources_read();
-    if (haresources)
-        haresources_each(haresources, add_name, probe);
-    probe->next = probe->names ? probe->names + 1 : NULL;
+    list_names(probe, add_name);
     ask(probe);
 }
 
@@ -144,6 +194,7 @@ void heartbeat_probe_follow(struct heartbeat_probe *probe)
     const bool idle = !probe->program && !uv_is_active((uv_handle_t *)probe->due);
     const bool same = !strcmp(probe->held, held);
     snprintf(probe->held, sizeof(probe->held), "%s", held);
+    probe->awaits_start = probe->awaits_start || !holds_local(probe->watch);
     if (!same)
         heartbeat_watch_set_stopped(probe->watch, NULL);
     if (!probe->paused && (idle || !same))

@@ -65,6 +65,8 @@ static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
     const struct cluster_state *known = watch->state;
     if (known && known->membership != CLUSTER_SERVICE_RUNNING && known->reason == reason)
         return;
+    if (!reason)
+        *watch->held = '\0'; /* the next Heartbeat begins without groups */
     struct cluster_state *state = cluster_state_new();
     state->engine = reason ? heartbeat_engine.name : NULL;
     state->membership = reason ? CLUSTER_SERVICE_UNKNOWN : CLUSTER_SERVICE_STOPPED;
@@ -87,12 +89,24 @@ bool heartbeat_runs(const struct heartbeat_watch *watch)
     return watch->state && watch->state->membership == CLUSTER_SERVICE_RUNNING;
 }
 
-bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred)
+bool heartbeat_is_local(const char *node)
 {
     struct utsname own;
     uname(&own);
+    return !strcasecmp(node, own.nodename);
+}
+
+bool heartbeat_is_stopped(const struct heartbeat_watch *watch, const char *resource)
+{
+    char word[260];
+    snprintf(word, sizeof(word), " %.255s ", resource);
+    return watch->stopped && strstr(watch->stopped, word);
+}
+
+bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred)
+{
     return !strcmp(watch->held, "all") ||
-           !strcmp(watch->held, strcasecmp(preferred, own.nodename) ? "foreign" : "local");
+           !strcmp(watch->held, heartbeat_is_local(preferred) ? "local" : "foreign");
 }
 
 static void add_failure(struct cluster_state *state, const struct cluster_resource *resource,
@@ -114,9 +128,7 @@ static void note_stopped(const struct heartbeat_watch *watch, struct cluster_sta
         struct cluster_resource *resource = &state->resources[i];
         struct cluster_node *node =
             resource->place_count ? cluster_node(state, resource->places[0].node) : NULL;
-        char word[260];
-        snprintf(word, sizeof(word), " %.255s ", resource->name);
-        if (!node || !node->local || !strstr(watch->stopped, word))
+        if (!node || !node->local || !heartbeat_is_stopped(watch, resource->name))
             continue;
         resource->state = CLUSTER_RESOURCE_STOPPED;
         resource->failed = true;

@@ -50,6 +50,12 @@ void heartbeat_watch_begin(struct heartbeat_watch *watch);
 /** Return whether Heartbeat is running, according to the last report. */
 bool heartbeat_runs(const struct heartbeat_watch *watch);
 
+/** Return whether `node` is this node's name. */
+bool heartbeat_is_local(const char *node);
+
+/** Return whether a resource is listed in watch->stopped. */
+bool heartbeat_is_stopped(const struct heartbeat_watch *watch, const char *resource);
+
 /** Return whether this node currently owns the groups whose preferred node is `preferred`. */
 bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred);
 
