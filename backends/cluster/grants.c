@@ -29,6 +29,7 @@ static const struct granted_program programs[] = {
     {.name = NORIA_HEARTBEAT_SCRIPTS "/ResourceManager"},
     {.name = NORIA_HEARTBEAT_SCRIPTS "/hb_standby"},
     {.name = NORIA_HEARTBEAT_SCRIPTS "/hb_takeover"},
+    {.name = NORIA_HEARTBEAT_SCRIPTS "/req_resource"},
     {.name = NULL},
 };
 

@@ -121,6 +121,8 @@ static void report_remaining(const struct cluster *cluster, const struct cluster
                  local->resources > 1 ? "s" : "", has_taker ? "" : ", as no other node is online");
     else if (local && local->state == CLUSTER_NODE_ONLINE && !cluster->engine->by_files)
         snprintf(text, sizeof(text), "the cluster's node, which is not in standby yet");
+    else if (cluster->maintenance.busy && !cluster->maintenance.standby)
+        snprintf(text, sizeof(text), "the cluster's node, whose last standby is still ending");
     else if (is_any_stopping(state))
         snprintf(text, sizeof(text), "a resource of the cluster that is stopping");
     readiness_set_remaining(agent, "cluster",

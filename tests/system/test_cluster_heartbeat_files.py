@@ -156,9 +156,13 @@ def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, da
         assert runs_on(second) and not runs_on(first)
 
         first.lose_message("ip-request-resp")
+        first.lose_message("resource")
         for pid in second.pids("heartbeat"):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
+        wait_for(lambda: "lose-" not in first.run("ls", "/run"), "both losses")
+        stays(lambda: first.held() == "transition", "a takeover without an end", 3)
+        first.run("env", "HA_NICEFAILBACK=yes", "/usr/share/heartbeat/mach_down", "node-2")
         wait_for(is_started, "the takeover")
 
         first.run(MANAGER, "givegroup", "disk")

@@ -3,7 +3,7 @@
  *
  * Heartbeat's scripts write a message to its FIFO in three pieces. An alarm interrupts the reader
  * each second, and a message that is incomplete at that moment is lost. Heartbeat also ignores a
- * request while either node is busy. So a request is repeated while the resources stay in place.
+ * request while either node is busy. So a request is repeated once if nothing moves.
  */
 #include "backends/cluster/heartbeat/commands.h"
 
@@ -224,7 +224,7 @@ static void repeat_only(struct heartbeat_command *command)
     for (struct heartbeat_command *earlier = LIST_NEXT(command, link); earlier;
          earlier = LIST_NEXT(earlier, link))
         uv_timer_stop(earlier->repeat);
-    uv_timer_start(command->repeat, on_repeat, REPEAT_MS, REPEAT_MS);
+    uv_timer_start(command->repeat, on_repeat, REPEAT_MS, 0);
 }
 
 void heartbeat_commands_begin(struct heartbeat_commands *commands,

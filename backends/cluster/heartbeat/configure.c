@@ -27,6 +27,10 @@
 #include "base/string_match.h"
 #include "distribution.h"
 
+/* The actions of Heartbeat's ResourceManager that stop and start a group. */
+#define GIVE_GROUP "givegroup"
+#define TAKE_GROUP "takegroup"
+
 /*
  * The timeout of each command. It is generous, because resources can take a long time to start and
  * to stop.
@@ -369,10 +373,10 @@ static void add_groups(struct configuration *configuration, bool takes)
     for (size_t i = 0; i < groups->count; i++)
         if (is_changed(configuration, &groups->groups[i], takes) &&
             heartbeat_holds(configuration->watch, groups->groups[i].node))
-            command_queue_add(
-                configuration->queues[takes ? START_GROUPS : STOP_GROUPS], groups->groups[i].key,
-                ARGUMENTS(HEARTBEAT_MANAGER, takes ? HEARTBEAT_TAKE_GROUP : HEARTBEAT_GIVE_GROUP,
-                          groups->groups[i].key));
+            command_queue_add(configuration->queues[takes ? START_GROUPS : STOP_GROUPS],
+                              groups->groups[i].key,
+                              ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE_GROUP : GIVE_GROUP,
+                                        groups->groups[i].key));
 }
 
 /*

@@ -15,10 +15,6 @@
 /** Heartbeat's program that starts and stops groups. */
 #define HEARTBEAT_MANAGER NORIA_HEARTBEAT_SCRIPTS "/ResourceManager"
 
-/** The actions of that program that stop and start a group. */
-#define HEARTBEAT_GIVE_GROUP "givegroup"
-#define HEARTBEAT_TAKE_GROUP "takegroup"
-
 /** A resource group of haresources. It owns all its strings. */
 struct heartbeat_group {
     char *node; /**< The group's preferred node. */

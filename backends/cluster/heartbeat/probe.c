@@ -4,7 +4,8 @@
  * a moment before it starts them.
  *
  * Heartbeat starts the groups that prefer this node by a message to itself, which it can lose (see
- * commands.c). It then owns groups that run nowhere, and never tries again.
+ * commands.c). It then owns groups that run nowhere, and never tries again. The agent repeats
+ * the message rather than starting the group, so that Heartbeat orders the start with its moves.
  */
 #include "backends/cluster/heartbeat/probe.h"
 
@@ -23,21 +24,24 @@
 /*
  * The intervals between passes over the resources. SOON_MS applies after a change, or after a
  * resource was first found stopped. STOPPED_MS applies while a resource stays stopped, and USUAL_MS
- * otherwise. LIMIT_MS is the timeout of one check, and START_LIMIT_MS that of a group's start.
+ * otherwise. LIMIT_MS is the timeout of one check.
  */
 #define SOON_MS 2000
 #define STOPPED_MS 10000
 #define USUAL_MS 60000
 
 #define LIMIT_MS 30000
-#define START_LIMIT_MS 120000
 
 /* The exit status of "ResourceManager status" for a resource that does not run. */
 #define NOT_RUNNING 3
 
+/* The script that has Heartbeat start a group. With the variable, the peer is not asked first. */
+#define REQUEST NORIA_HEARTBEAT_SCRIPTS "/req_resource"
+static const struct program_variable as_owner[] = {{"HA_DONTASK", "yes"}, {NULL, NULL}};
+
 bool heartbeat_is_running(const struct heartbeat_probe *probe)
 {
-    const long own = probe->program && !probe->starts ? program_pid(probe->program) : -1;
+    const long own = probe->program ? program_pid(probe->program) : -1;
     AUTO_CLOSEDIR DIR *processes = opendir("/proc");
     for (struct dirent *one; processes && (one = readdir(processes));) {
         const struct process_stat process = process_read((pid_t)strtol(one->d_name, NULL, 10));
@@ -63,7 +67,7 @@ static void end_round(struct heartbeat_probe *probe)
     free(probe->names);
     free(probe->found);
     probe->names = probe->next = probe->found = NULL;
-    probe->starts = false;
+    probe->requests = false;
 }
 
 static void begin_round(uv_timer_t *timer);
@@ -90,10 +94,10 @@ static void add_missed_group(void *arg, const struct haresource *resource)
     append(&probe->names, resource->group);
 }
 
-static void start_missed_groups(uv_timer_t *timer)
+static void request_missed_groups(uv_timer_t *timer)
 {
     struct heartbeat_probe *probe = timer->data;
-    probe->starts = true;
+    probe->requests = true;
     if (heartbeat_runs(probe->watch))
         list_names(probe, add_missed_group);
     ask(probe);
@@ -107,15 +111,15 @@ static bool holds_local(const struct heartbeat_watch *watch)
 static void conclude(struct heartbeat_probe *probe)
 {
     const bool found = probe->found, sure = probe->suspects && !heartbeat_is_running(probe);
-    const bool missed = found && sure && probe->awaits_start;
+    const bool missed = found && sure && probe->watch->awaits_start;
     if (!found || sure) {
         heartbeat_watch_set_stopped(probe->watch, probe->found);
-        probe->awaits_start = !holds_local(probe->watch);
+        probe->watch->awaits_start = !holds_local(probe->watch);
     }
     probe->suspects = found;
     end_round(probe);
     if (missed && holds_local(probe->watch))
-        uv_timer_start(probe->due, start_missed_groups, 0, 0);
+        uv_timer_start(probe->due, request_missed_groups, 0, 0);
     else
         uv_timer_start(probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
 }
@@ -125,16 +129,18 @@ static void on_answer(void *arg, const struct program_result *result);
 static void ask(struct heartbeat_probe *probe)
 {
     char *end = probe->next ? strchr(probe->next, ' ') : NULL;
-    char *arguments[] = {HEARTBEAT_MANAGER, probe->starts ? HEARTBEAT_TAKE_GROUP : "status",
-                         probe->next, NULL};
-    struct program_options options = {.arguments = arguments,
-                                      .limit_ms = probe->starts ? START_LIMIT_MS : LIMIT_MS,
+    char *status[] = {HEARTBEAT_MANAGER, "status", probe->next, NULL};
+    char *request[] = {REQUEST, probe->next, NULL};
+    struct program_options options = {.arguments = probe->requests ? request : status,
+                                      .variables = probe->requests ? as_owner : NULL,
+                                      .unconfined = true,
+                                      .limit_ms = LIMIT_MS,
                                       .done = on_answer,
                                       .arg = probe};
     if (end) {
         *end = '\0';
         probe->program = program_start(probe->watch->host->loop, &options);
-    } else if (probe->starts) {
+    } else if (probe->requests) {
         heartbeat_probe_resume(probe);
     } else {
         conclude(probe);
@@ -194,7 +200,8 @@ void heartbeat_probe_follow(struct heartbeat_probe *probe)
     const bool idle = !probe->program && !uv_is_active((uv_handle_t *)probe->due);
     const bool same = !strcmp(probe->held, held);
     snprintf(probe->held, sizeof(probe->held), "%s", held);
-    probe->awaits_start = probe->awaits_start || !holds_local(probe->watch);
+    if (*probe->watch->held && !holds_local(probe->watch))
+        probe->watch->awaits_start = true;
     if (!same)
         heartbeat_watch_set_stopped(probe->watch, NULL);
     if (!probe->paused && (idle || !same))

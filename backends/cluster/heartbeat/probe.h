@@ -2,7 +2,7 @@
  * Checks whether resources really run, by calling the status action of the scripts that the agent
  * has written. This is needed because Heartbeat reports only which groups a node owns, and keeps
  * reporting a group after one of its resources has stopped. If Heartbeat has taken a group over
- * without starting it, the check starts that group, once. Core thread.
+ * without starting it, the check asks for that start, once. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_PROBE_H
 #define NORIA_CLUSTER_HEARTBEAT_PROBE_H
@@ -31,9 +31,7 @@ struct heartbeat_probe {
     char *found;
     bool paused;
     bool suspects; /**< The previous pass found stopped resources. */
-    /** This node has lacked the groups that prefer it, and no pass has judged them since. */
-    bool awaits_start;
-    bool starts; /**< This pass starts the groups in `names`, and checks nothing. */
+    bool requests; /**< This pass has Heartbeat start the groups in `names`, and checks nothing. */
 };
 
 /** Initialise the periodic status check of resources. `probe` must be zeroed. */

@@ -66,7 +66,7 @@ static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
     if (known && known->membership != CLUSTER_SERVICE_RUNNING && known->reason == reason)
         return;
     if (!reason)
-        *watch->held = '\0'; /* the next Heartbeat begins without groups */
+        watch->awaits_start = true; /* the next Heartbeat begins without groups */
     struct cluster_state *state = cluster_state_new();
     state->engine = reason ? heartbeat_engine.name : NULL;
     state->membership = reason ? CLUSTER_SERVICE_UNKNOWN : CLUSTER_SERVICE_STOPPED;

@@ -34,6 +34,8 @@ struct heartbeat_watch {
      */
     char held[16];
     bool moves; /**< Resources are moving between the nodes. */
+    /** This node has lacked the groups that prefer it, and their status was not checked since. */
+    bool awaits_start;
     /**
      * The resources that Heartbeat has assigned to this node but that are not running, in the form
      * " a b ". Owned.
