@@ -293,6 +293,7 @@ static void run_next(struct command_queue *queue)
         arguments_add_all(&all, (const char *const *)command->subjects.list);
     const struct program_options options = {
         .arguments = all.list,
+        .unconfined = runner->unconfined,
         .output_max = runner->errors_only ? 0 : kept,
         .errors_max = kept,
         .joined = !runner->errors_only,

@@ -66,6 +66,7 @@ struct command_runner {
     unsigned limit_ms;
     /** Discard standard output. If false, the result's output has both streams. */
     bool errors_only;
+    bool unconfined; /**< Run the commands outside the service's sandbox. */
     /** Return why a program failed, as one non-empty line that the caller frees, or NULL. */
     char *(*explain)(const char *name, const struct program_result *result);
     /**

@@ -425,7 +425,7 @@ static void plan_start(struct configuration *configuration)
             queue, "Heartbeat",
             ARGUMENTS("install", "-d", "-o", "hacluster", "-g", "haclient", "/run/heartbeat"));
     command_queue_add(queue, "Heartbeat", (const char *const *)start);
-    /* 'enable' would also write to the folders of SysV, which the agent's sandbox protects. */
+    /* 'enable' would also write to the folders of SysV, which a sandbox may protect. */
     if (start == by_systemd && !is_configured(configuration, configuration->before)) {
         command_queue_add(
             queue, "Heartbeat",
@@ -585,8 +585,12 @@ void heartbeat_configure(const struct heartbeat_watch *watch, struct heartbeat_u
     struct error err = {0};
     struct configuration *configuration = xcalloc(1, sizeof(*configuration));
     configuration->watch = watch;
-    configuration->runner = (struct command_runner){
-        .loop = watch->host->loop, .area = AREA_CLUSTER, .limit_ms = LIMIT_MS, .explain = explain};
+    configuration->runner =
+        (struct command_runner){.loop = watch->host->loop,
+                                .area = AREA_CLUSTER,
+                                .limit_ms = LIMIT_MS,
+                                .unconfined = true, /* resources mount and write */
+                                .explain = explain};
     configuration->before = back ? changes->after : changes->before;
     configuration->back = back;
     configuration->interrupted = interrupted;
