@@ -56,6 +56,7 @@ def recipe_of(director, beginning="router id"):
     A guest whose host is busy needs a longer hold time.
     """
     text = manual(beginning).replace("hold time 6;", "hold time 240;")
+    text = text.replace("timers 2 6", "timers 80 240")
     return re.sub(r"(router.id) 192\.0\.2\.11", rf"\1 {director.address}", text)
 
 

@@ -26,6 +26,8 @@ THREADED = {"test_edit.py", "test_operations.py", "test_confirmed.py", "test_sto
 # From this cost on, a test comes last in the long tier, unless its name shows a promise to users.
 COSTLY = 5
 PROMISES = re.compile("released|upgrade|acknowledged")
+# bird and nftables have no test in the short tier. So these stay on the machine's own system.
+AT_HOME = {"test_announce_is_not_silent_while_packets_come", "test_source_nat_brings_replies_back"}
 
 
 def pytest_addoption(parser):
@@ -143,7 +145,8 @@ def under_sanitizers(items, option):
 
 def can_move(item):
     """Whether a test is of an engine, and needs nothing of the machine's own system."""
-    return engine_of(item.nodeid) and not has(item, "both_debians") and not has(item, "quiet")
+    return (engine_of(item.nodeid) and item.originalname not in AT_HOME and
+            not has(item, "both_debians") and not has(item, "quiet"))
 
 
 def write_plan(items, option):

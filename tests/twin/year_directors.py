@@ -52,7 +52,7 @@ class Connector(Writer):
 class Heartbeat(Recipe):
     packages = ("heartbeat",)
     upgraded = ("corosync", "heartbeat")
-    limits = {"active-reboots": 30}
+    limits = {"active-reboots": 30, "active-loses-power": 30}
 
     def build(self):
         for name in "ab":

@@ -45,13 +45,13 @@ def other_reboots(recipe, _active, other):
 
 @event
 def active_loses_power(recipe, active, _other):
-    active.switch_off()
+    recipe.cut_power(active)
     go_without(recipe, active)
 
 
 @event
 def other_loses_power(recipe, _active, other):
-    other.switch_off()
+    recipe.cut_power(other)
     go_without(recipe, other)
 
 
@@ -61,7 +61,7 @@ def black_out(recipe, first):
         time.sleep(0 if node is first else HEAD_START)
         node.switch_on()
 
-    recipe.on_both(lambda node: node.switch_off())
+    recipe.on_both(recipe.cut_power)
     recipe.on_both(come_back)
 
 
@@ -89,8 +89,10 @@ def cut_off(recipe, node):
 
 
 @event
-def active_cut_off(recipe, active, _other):
+def active_cut_off(recipe, active, other):
     cut_off(recipe, active)
+    if recipe.tracks_gateway:
+        recipe.wait(lambda: recipe.active() is other, "the service to leave that node")
 
 
 @event
@@ -140,4 +142,5 @@ def starts_nowhere(recipe, active, other):
     for _ in range(40):
         time.sleep(1)
         need(recipe.active() is other, "the volume does not stay for its repair")
+    need(all(node.noria().status == 2 for node in recipe.nodes), "a member is not critical")
     other.sh(f"sed -i /mistake/d {file}")

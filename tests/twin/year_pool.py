@@ -21,6 +21,7 @@ class Submitter(Writer):
     def __init__(self, switch, folder):
         self.jobs = folder / "jobs"
         self.jobs.mkdir()
+        self.excused = set()  # the records that Slurm need not have saved
         shutil.copy("/etc/munge/munge.key", folder / "munge.key-file")
         subprocess.run(["munged", "--force", *(f"--{name}={folder}/munge.{name}" for name in (
             "key-file", "socket", "pid-file", "log-file", "seed-file"))], check=True)
@@ -35,25 +36,33 @@ class Submitter(Writer):
                                *command], capture_output=True, text=True, check=False)
         return done.stdout.strip()
 
-    def submit(self, script):
+    def submit(self, name, script):
         return self.slurm("sbatch", "--parsable", "--chdir=/", "--output=/dev/null",
-                          f"--wrap={script}")
+                          f"--job-name={name}", f"--wrap={script}")
 
     def send(self, number):
-        return self.submit(f": >{self.jobs}/{number}")
+        return self.submit(number, f": >{self.jobs}/{number}")
 
     def has_run_since(self, moment):
         return any((self.jobs / str(number)).exists()
                    for number, accepted in self.acknowledged if accepted > moment)
 
     def count_lost(self):
-        return 0  # Pool.play() looks after a running job
+        """An accepted job is lost if it has not run, and is not in the queue."""
+        accepted = {str(number) for number, _ in self.acknowledged if number not in self.excused}
+        queued = self.slurm("squeue", "--noheader", "--format=%j").split()
+        return len(accepted.difference(queued, (file.name for file in self.jobs.iterdir())))
+
+    def excuse_unsaved(self):
+        self.excused.update(number for number, accepted in self.acknowledged
+                            if accepted > time.monotonic() - SAVING)
 
 
 class Pool(Recipe):
     upgraded = ("munge", "slurmctld", "slurmd")
     words = {"head": "alpha", "n[1-40]": "bravo", "n7": "bravo", "10.0.0.254": HEAD,
              "10.0.0.[1-40]": NODE}
+    limits = {"other-loses-power": 0, "patch": 0}
     redundant, mostly_waits = False, True
 
     def __init__(self, folder):
@@ -70,6 +79,11 @@ class Pool(Recipe):
                       "systemctl restart slurmctld")
         self.follow(self.bravo, "compute.md", "SLURMD_OPTIONS")
         return Submitter(self.switch, self.rack.folder)
+
+    def cut_power(self, node):
+        super().cut_power(node)
+        if node is self.alpha:
+            self.writer.excuse_unsaved()
 
     def is_ready(self):
         return self.writer.has_run_since(self.repaired) and self.alpha.noria().ok
@@ -99,7 +113,7 @@ class Pool(Recipe):
             now = time.monotonic()
             self.wait(lambda: self.writer.has_run_since(now), "a new job to run")
 
-        self.job = self.writer.submit("exec sleep 9999$SLURM_JOB_ID")
+        self.job = self.writer.submit("long", "exec sleep 9999$SLURM_JOB_ID")
         process, boot = self.wait(find_job, "a running job"), read_boot()
         time.sleep(SAVING)
         super().play(play_until_a_job_runs)

@@ -31,6 +31,7 @@ class Recipe(ServiceRig):
     own_events = ()
     limits = {}  # the most unserved seconds of some events, on a busy machine
     redundant = True  # whether one node serves alone
+    tracks_gateway = False  # then the service leaves a node that is cut off
     mostly_waits = False  # such a recipe needs no processor of its own
 
     def __init__(self, folder):
@@ -73,6 +74,9 @@ class Recipe(ServiceRig):
     def active(self):
         """The node that serves. Where both serve, it is alpha."""
         return self.alpha
+
+    def cut_power(self, node):
+        node.switch_off()
 
     def await_takeover(self, node):
         """Wait until the service goes on without a node, which is off."""

@@ -71,6 +71,7 @@ class Database(OnVolume):
     upgraded = ("corosync", "keepalived", POSTGRES)
     words = {"/dev/vg0/db": "/dev/ubda", "15": VERSION}
     own_events = ("nodes-apart", "frozen", "starts-nowhere")
+    tracks_gateway = True
     # With DRBD's default timers, a loss of power costs 20 s.
     limits = {"active-loses-power": 15, "other-cut-off": 3, "nodes-apart": 8}
 
@@ -92,7 +93,8 @@ class Database(OnVolume):
 class ClusteredDatabase(Database, Pacemaker):
     packages = ("pacemaker", "postgresql")
     upgraded = (POSTGRES, "corosync")  # pacemaker restarts with corosync
-    own_events, limits = ("frozen",), {"other-cut-off": 3}
+    own_events, tracks_gateway = ("frozen",), False
+    limits = {"active-loses-power": 60, "other-cut-off": 3}  # a frozen primary would cost 90 s
 
     def build(self):
         self.found_group()
@@ -118,10 +120,11 @@ class MountWriter(Writer):
 class Nfs(OnVolume, Pacemaker):
     guests, disks = 3, [Disk("data", 32)]
     packages = ("pacemaker", "nfs-server", "rpcbind")
-    upgraded = ("nfs-server nfsdcld", "corosync")
+    upgraded = ("rpcbind nfs-server nfsdcld", "corosync")
     early = "/lib/systemd/system-generators/rpc-pipefs-generator /run/systemd/system /run /run"
     words = {"/dev/vg0/files": "/dev/ubda"}
     grace = 15  # the page's grace time, and the time-out of its mount
+    limits = {"active-loses-power": 75, "other-cut-off": 3}  # the default grace time is 90 s
 
     def build(self):
         self.found_group()
@@ -159,6 +162,7 @@ class Gfs2(Pacemaker):
     early = ("systemctl start systemd-udevd; modprobe -a dm-mod dlm gfs2; "
              "mountpoint /sys/kernel/config || mount -t configfs configfs /sys/kernel/config")
     words = {"/dev/sdc": "/dev/ubda", "20G": "400M"}
+    limits = {"active-loses-power": 45, "other-loses-power": 45}
     SERVICE = f"""[Unit]
 After=noriad.service
 StartLimitIntervalSec=0
