@@ -48,8 +48,9 @@ static const struct condition_kind kinds[] = {
      * has no readiness, because a move would interrupt a recovery.
      */
     [HEALTH_KIND_NO_ANSWER] = {"noria-health:service-check-failed", "no answer",
-                               .severity = ALARM_CRITICAL, .alarm = true, .delay = 2,
-                               .wait = WAIT_PENDING, .services = SERVICE_BIT(SERVICE_VOLUME),
+                               .severity = ALARM_CRITICAL, .alarm = true,
+                               .delay = HEALTH_NO_ANSWER_DELAY, .wait = WAIT_PENDING,
+                               .services = SERVICE_BIT(SERVICE_VOLUME),
                                .over = "The service answers, or is not checked any more."},
 };
 

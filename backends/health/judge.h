@@ -107,6 +107,9 @@ bool health_certificate_ends_soon(int64_t begin, int64_t end, int64_t now);
  */
 void health_judge(const struct health_observation *observation, struct judgement *judgement);
 
+/** The seconds from the failure of a volume's service until its alarm. */
+#define HEALTH_NO_ANSWER_DELAY 2
+
 /** What is known of the check of a started service on a volume. The strings are borrowed. */
 struct health_volume_observation {
     const char *service;

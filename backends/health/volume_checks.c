@@ -61,8 +61,10 @@ static bool on_result(struct probe_subscriber *subscriber, const struct probe_re
     seen->has_passed |= passed;
     seen->failures = passed ? 0 : seen->failures + 1;
     publish_result(check);
-    /* Retries are a second apart, so their number covers the start period. */
-    return !passed && seen->failures <= (seen->has_passed ? seen->retry : seen->start_period);
+    /* Retries are a second apart. They go on until the alarm, so that it has a recent result. */
+    const unsigned retries =
+        seen->has_passed ? seen->retry + HEALTH_NO_ANSWER_DELAY : seen->start_period;
+    return !passed && seen->failures <= retries;
 }
 
 /* Until the volume backend knows the service's state, an alarm of the previous agent stays. */

@@ -92,6 +92,16 @@ def test_a_service_that_hangs_is_critical_and_is_left_alone(router, host):
 
 
 @pytest.mark.named("volume_checks")
+def test_a_service_that_restarts_quickly_raises_no_alarm(host):
+    database, answers = Listener(reject), [lambda connection: connection.recv(1000)] * 2
+    host.serve_ready(service("db", f"<check><port>{database.port}</port><postgresql/></check>"))
+    eventually(lambda: not host.condition(FAILED), "the first pass")
+    database.answer = lambda connection: (answers.pop() if answers else reject)(connection)
+    eventually(lambda: not answers, "two failed runs")
+    remains(lambda: FAILED not in "".join(host.alarm_history()), "no alarm is raised", 4)
+
+
+@pytest.mark.named("volume_checks")
 def test_a_check_that_never_passes_slows_down_and_is_not_critical_if_it_cannot_run(host):
     runs = []
     database = Listener(lambda connection: runs.append(connection.recv(1000)))
