@@ -11,6 +11,7 @@
  */
 #define PASSING_S 5   /* A daemon does not reply while it restarts. */
 #define PING_S 10     /* The controllers are pinged again within this time. */
+#define RESUMING_S 10 /* A resumed node counts as silent at first. The next read may wait 5 s. */
 #define STARTING_S 30 /* slurmctld restarts, and its nodes register again. */
 
 /*
@@ -57,7 +58,7 @@ enum kind {
 static const struct condition_kind kinds[] = {
     [KIND_NODE_DOWN] = {"noria-compute:compute-node-down", "down", ALARM(ALARM_MAJOR)},
     [KIND_NODE_SILENT] = {"noria-compute:compute-node-silent", "silent", ALARM(ALARM_MAJOR),
-                          PENDING(PASSING_S)},
+                          PENDING(RESUMING_S)},
     [KIND_NODE_REBOOTED] = {"noria-compute:compute-node-rebooted", "rebooted", ALARM(ALARM_MAJOR)},
     [KIND_NODE_DRAINED] = {"noria-compute:compute-node-drained", "failed", ALARM(ALARM_MAJOR)},
     [KIND_NODE_UNKNOWN] = {"compute-node-unknown", "unknown", UNKNOWN(STARTING_S)},
