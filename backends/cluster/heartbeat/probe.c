@@ -35,9 +35,8 @@
 /* The exit status of "ResourceManager status" for a resource that does not run. */
 #define NOT_RUNNING 3
 
-/* The script that has Heartbeat start a group. With the variable, the peer is not asked first. */
+/* The script that has Heartbeat start a group. With HA_DONTASK, the peer is not asked first. */
 #define REQUEST NORIA_HEARTBEAT_SCRIPTS "/req_resource"
-static const struct program_variable as_owner[] = {{"HA_DONTASK", "yes"}, {NULL, NULL}};
 
 bool heartbeat_is_running(const struct heartbeat_probe *probe)
 {
@@ -131,6 +130,9 @@ static void ask(struct heartbeat_probe *probe)
     char *end = probe->next ? strchr(probe->next, ' ') : NULL;
     char *status[] = {HEARTBEAT_MANAGER, "status", probe->next, NULL};
     char *request[] = {REQUEST, probe->next, NULL};
+    const struct cluster_node *local = cluster_node_local(probe->watch->state);
+    const struct program_variable as_owner[] = {
+        {"HA_DONTASK", "yes"}, {"HA_CURHOST", local ? local->name : ""}, {NULL, NULL}};
     struct program_options options = {.arguments = probe->requests ? request : status,
                                       .variables = probe->requests ? as_owner : NULL,
                                       .unconfined = true,
