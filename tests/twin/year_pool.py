@@ -21,7 +21,7 @@ class Submitter(Writer):
     def __init__(self, switch, folder):
         self.jobs = folder / "jobs"
         self.jobs.mkdir()
-        self.excused = set()  # the records that Slurm need not have saved
+        self.accounted = set()  # the jobs that Slurm has listed, or need not have saved
         shutil.copy("/etc/munge/munge.key", folder / "munge.key-file")
         subprocess.run(["munged", "--force", *(f"--{name}={folder}/munge.{name}" for name in (
             "key-file", "socket", "pid-file", "log-file", "seed-file"))], check=True)
@@ -48,14 +48,14 @@ class Submitter(Writer):
                    for number, accepted in self.acknowledged if accepted > moment)
 
     def count_lost(self):
-        """An accepted job is lost if it has not run, and is not in the queue."""
-        accepted = {str(number) for number, _ in self.acknowledged if number not in self.excused}
-        queued = self.slurm("squeue", "--noheader", "--format=%j").split()
-        return len(accepted.difference(queued, (file.name for file in self.jobs.iterdir())))
+        """An accepted job is lost if it has not run, and Slurm does not know it."""
+        accepted = {str(number) for number, _ in self.acknowledged}
+        self.accounted.update(self.slurm("squeue", "-h", "--states=all", "--format=%j").split())
+        return len(accepted.difference(self.accounted, (file.name for file in self.jobs.iterdir())))
 
     def excuse_unsaved(self):
-        self.excused.update(number for number, accepted in self.acknowledged
-                            if accepted > time.monotonic() - SAVING)
+        self.accounted.update(str(number) for number, accepted in self.acknowledged
+                              if accepted > time.monotonic() - SAVING)
 
 
 class Pool(Recipe):
@@ -88,12 +88,17 @@ class Pool(Recipe):
     def is_ready(self):
         return self.writer.has_run_since(self.repaired) and self.alpha.noria().ok
 
+    def has_drained(self):
+        """Older jobs do not count: Slurm may still list one that has died in a blackout."""
+        jobs = self.writer.slurm("squeue", "-h", "-w", "bravo", "--format=%A").split()
+        return all(int(job) < int(self.job) for job in jobs)
+
     def patch(self, _head):
         """The node has no agent, so compute.md's orders take the place of a maintenance."""
         drain, resume = self.read("compute.md", "n7 drain").commands
         self.alpha.sh(f"{drain.text}; systemctl restart noriad")
         self.writer.slurm("scancel", self.job)
-        self.wait(lambda: not self.writer.slurm("squeue", "-h", "-w", "bravo"), "the jobs' end")
+        self.wait(self.has_drained, "the jobs' end")
         self.bravo.shut_down()
         self.bravo.switch_on()
         self.alpha.sh(resume.text)
