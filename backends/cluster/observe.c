@@ -86,7 +86,10 @@ static uint64_t find_resting(const struct cluster *cluster)
     return resting;
 }
 
-/* A recovery begins when the cluster runs with quorum again, after a longer time without. */
+/*
+ * A recovery begins when the cluster runs with quorum again, after a longer time without. That time
+ * includes the first election: the node that boots last has its quorum at once.
+ */
 static void note_recovery(struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
@@ -100,7 +103,8 @@ static void note_recovery(struct cluster *cluster)
         cluster->down_since = cluster->down_since ? cluster->down_since : now;
     } else if (cluster->down_since) {
         cluster->recovering = now - cluster->down_since > DOWN_MS;
-        cluster->down_since = 0;
+        if (cluster->recovering || state->coordinator || cluster->engine->by_files)
+            cluster->down_since = 0;
     }
 }
 
