@@ -82,6 +82,12 @@ def agent_restart(recipe, _active, _other):
         recipe.rest()
 
 
+@event
+def patch(recipe, active, _other):
+    """This precedes the cuts. Within a minute of them, it could rightly raise group-unstable."""
+    recipe.patch(active)
+
+
 def cut_off(recipe, node):
     with recipe.switch.port_blocked(node, "outside"):
         time.sleep(CUT)
@@ -99,11 +105,6 @@ def active_cut_off(recipe, active, other):
 def other_cut_off(recipe, active, other):
     cut_off(recipe, other)
     need(recipe.active() is active, "the service has left a healthy node")
-
-
-@event
-def patch(recipe, active, _other):
-    recipe.patch(active)
 
 
 @event
