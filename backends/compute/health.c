@@ -3,8 +3,9 @@
  * and maintenance.
  *
  * A node's drain reason shows who has drained it. The agent's reasons begin with "noria: ", and a
- * node with any other reason is never touched. The node's state is queried again right before each
- * drain or resume, because somebody else may have drained it in the meantime.
+ * node with any other reason is never touched, unless the controller's boot has caused it. The
+ * node's state is queried again right before each drain or resume, because somebody else may have
+ * drained it in the meantime.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +15,8 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
 #include "backends/compute/compute.h"
+#include "base/clock.h"
+#include "base/milliseconds.h"
 #include "base/string_match.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -55,9 +58,12 @@ static void on_ordered(void *arg, const struct command_fault *fault)
     end(automatic);
 }
 
+/* Return whether the agent may end a node's drain. */
 static bool is_ours(const struct compute_node *node)
 {
-    return node->flags & COMPUTE_DRAIN && node->reason && starts_with(node->reason, REASON_OURS);
+    return node->flags & COMPUTE_DRAIN && node->reason &&
+           (starts_with(node->reason, REASON_OURS) ||
+            compute_reason_is_forgotten_job(node, clock_in(-milliseconds_now() * 1000000)));
 }
 
 /* Return whether a node is neither drained nor down, and has no reason set. */
@@ -185,13 +191,17 @@ static bool is_in_maintenance(const struct compute *compute, const struct comput
     return readiness_member_in_maintenance(compute->backend->agent, member_of(node));
 }
 
-/* Whether the cause for which the agent drained a node has ended. */
+/* Whether the cause of a drain has ended, for a node that is_ours() accepts. */
 static bool is_over(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], name[REASON_SIZE];
     const char *address = node->address ? node->address : "";
     if (is_in_maintenance(compute, node))
         return false;
+    if (!starts_with(node->reason, REASON_OURS)) {
+        CLEANUP(error_clear) struct error err = {0};
+        return compute_may_resume(compute, node, &err) == DONE;
+    }
     if (!strcmp(node->reason, REASON_MAINTENANCE))
         return readiness_member_has_told(compute->backend->agent, member_of(node));
     /*

@@ -145,3 +145,12 @@ def starts_nowhere(recipe, active, other):
         need(recipe.active() is other, "the volume does not stay for its repair")
     need(all(node.noria().status == 2 for node in recipe.nodes), "a member is not critical")
     other.sh(f"sed -i /mistake/d {file}")
+
+
+@own_event
+def duplicate_job(recipe, active, other):
+    """After a loss of power, Slurm drains a node for this reason only by chance."""
+    recipe.cut_power(active)
+    active.switch_on()
+    recipe.wait(lambda: active.succeeds(
+        f"scontrol update nodename={other.name} state=drain reason='Duplicate jobid'"), "the drain")

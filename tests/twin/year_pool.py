@@ -62,6 +62,7 @@ class Pool(Recipe):
     upgraded = ("munge", "slurmctld", "slurmd")
     words = {"head": "alpha", "n[1-40]": "bravo", "n7": "bravo", "10.0.0.254": HEAD,
              "10.0.0.[1-40]": NODE}
+    own_events = ("duplicate-job",)
     limits = {"other-loses-power": 0, "patch": 0}
     redundant, mostly_waits = False, True
 

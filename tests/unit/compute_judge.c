@@ -7,6 +7,7 @@
 #include "tests/unit/given.h"
 
 #include "backends/compute/judge.h"
+#include "backends/compute/slurm/reason.h"
 #include "tests/unit/given_judgement.h"
 
 #include <cmocka.h>
@@ -204,9 +205,24 @@ static int forget_pool(void **state)
     return forget_schema(state);
 }
 
+static void only_a_duplicate_job_soon_after_the_boot_is_blamed_on_it(void **unused)
+{
+    const int64_t minute = INT64_C(60) * 1000000000;
+    struct compute_node node = {.base = COMPUTE_IDLE,
+                                .flags = COMPUTE_DRAIN,
+                                .reason = "Duplicate jobid",
+                                .reason_time = "1970-01-01T01:00:00"};
+    assert_true(compute_reason_is_forgotten_job(&node, 59 * minute));
+    assert_false(compute_reason_is_forgotten_job(&node, 49 * minute));
+    assert_false(compute_reason_is_forgotten_job(&node, 61 * minute));
+    node.reason = "Duplicate jobid, and a bad disk";
+    assert_false(compute_reason_is_forgotten_job(&node, 59 * minute));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_duplicate_job_soon_after_the_boot_is_blamed_on_it),
         cmocka_unit_test(judge_calls_only_a_working_node_well),
         cmocka_unit_test(judge_tells_failures_from_orders),
         cmocka_unit_test(judge_calls_only_an_open_partition_with_a_node_well),

@@ -1,7 +1,13 @@
 #include "backends/compute/slurm/reason.h"
 
 #include <fnmatch.h>
+#include <stdio.h>
 #include <string.h>
+
+#include "base/clock.h"
+
+/* For so long after the controller's boot, a duplicate job number is blamed on that boot. */
+#define AFTER_BOOT_NS (INT64_C(600) * 1000000000)
 
 /*
  * A pattern for the node reasons that mean a failure. It covers the texts that Slurm 22.05 to
@@ -44,4 +50,15 @@ bool compute_reason_is_reboot(const struct compute_node *node)
     return has_reason(node, "Node unexpectedly rebooted") ||
            (!(node->flags & (COMPUTE_SILENT | COMPUTE_OFF | COMPUTE_REBOOT)) &&
             has_reason(node, "*reboot issued"));
+}
+
+bool compute_reason_is_forgotten_job(const struct compute_node *node, int64_t boot)
+{
+    char text[CLOCK_TEXT_SIZE];
+    int64_t drained = 0;
+    if (!(node->flags & COMPUTE_DRAIN) || node->base == COMPUTE_DOWN || !node->reason_time ||
+        !has_reason(node, "Duplicate jobid"))
+        return false;
+    snprintf(text, sizeof(text), "%.19sZ", node->reason_time);
+    return clock_of_text(text, &drained) && drained >= boot && drained < boot + AFTER_BOOT_NS;
 }

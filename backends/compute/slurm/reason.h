@@ -29,4 +29,12 @@ bool compute_reason_is_failure(const struct compute_node *node, const char *slur
 /** Return whether the reason of a node that is down says that the node rebooted unexpectedly. */
 bool compute_reason_is_reboot(const struct compute_node *node);
 
+/**
+ * Return whether Slurm has drained a healthy node because the controller had lost power. The
+ * controller then forgets its latest jobs, and uses their numbers again. Slurm drains a node that
+ * still has the earlier job.
+ * @param boot When the controller's machine has booted (base/clock.h).
+ */
+bool compute_reason_is_forgotten_job(const struct compute_node *node, int64_t boot);
+
 #endif
