@@ -1,8 +1,6 @@
 """Clusters of Heartbeat that are configured by NETCONF."""
 
 import base64
-import contextlib
-import os
 import re
 import shutil
 import signal
@@ -157,9 +155,7 @@ def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, da
 
         first.lose_message("ip-request-resp")
         first.lose_message("resource")
-        for pid in second.pids("heartbeat"):
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
+        second.signal(signal.SIGKILL, "heartbeat")
         wait_for(lambda: "lose-" not in first.run("ls", "/run"), "both losses")
         stays(lambda: first.held() == "transition", "a takeover without an end", 3)
         first.run("env", "HA_NICEFAILBACK=yes", "/usr/share/heartbeat/mach_down", "node-2")
