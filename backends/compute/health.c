@@ -58,8 +58,8 @@ static void on_ordered(void *arg, const struct command_fault *fault)
     end(automatic);
 }
 
-/* Return whether the agent may end a node's drain. */
-static bool is_ours(const struct compute_node *node)
+/* The agent ends only its own drains, and the one for a job that Slurm has forgotten. */
+static bool may_end_drain(const struct compute_node *node)
 {
     return node->flags & COMPUTE_DRAIN && node->reason &&
            (starts_with(node->reason, REASON_OURS) ||
@@ -79,7 +79,8 @@ static void on_found(void *arg, const struct command_fault *fault)
     struct compute_state *state =
         automatic->found ? compute_state_parse(automatic->found, NULL, NULL) : NULL;
     const struct compute_node *node = compute_node_find(state, automatic->node);
-    bool drain = *automatic->reason, wanted = node && (drain ? is_free(node) : is_ours(node));
+    bool drain = *automatic->reason;
+    bool wanted = node && (drain ? is_free(node) : may_end_drain(node));
     automatic->found = NULL;
     compute_state_unref(state);
     AUTO_FREE char *text =
@@ -191,7 +192,7 @@ static bool is_in_maintenance(const struct compute *compute, const struct comput
     return readiness_member_in_maintenance(compute->backend->agent, member_of(node));
 }
 
-/* Whether the cause of a drain has ended, for a node that is_ours() accepts. */
+/* Whether the cause of a drain has ended, for a node that may_end_drain() accepts. */
 static bool is_over(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], name[REASON_SIZE];
@@ -270,7 +271,7 @@ void compute_follow_checks(struct compute *compute)
         return;
     for (size_t i = 0; i < state->node_count; i++) {
         const struct compute_node *node = &state->nodes[i];
-        if (is_ours(node) && is_over(compute, node))
+        if (may_end_drain(node) && is_over(compute, node))
             order(compute, node, "");
         else if (is_free(node) && host_names_has(&compute->leaving, node->name))
             order(compute, node, REASON_LEAVING);
