@@ -26,6 +26,9 @@ THREADED = {"test_edit.py", "test_operations.py", "test_confirmed.py", "test_sto
 # From this cost on, a test comes last in the long tier, unless its name shows a promise to users.
 COSTLY = 5
 PROMISES = re.compile("released|upgrade|acknowledged")
+# No other test covers the fence handler beside pacemaker 3, or an engine that is installed late.
+NEVER_COSTLY = {"test_the_handler_does_not_wait_for_a_peer_whose_state_the_cluster_knows",
+                "test_a_pool_is_made_as_the_page_says"}
 # bird and nftables have no test in the short tier. So these stay on the machine's own system.
 AT_HOME = {"test_announce_is_not_silent_while_packets_come", "test_source_nat_brings_replies_back"}
 
@@ -78,6 +81,7 @@ def queue_of(item):
 def is_costly(item):
     """Whether a time limit may keep the long tier from beginning this test."""
     return (queue_of(item) == place_of(item) and not PROMISES.search(item.nodeid) and
+            item.originalname not in NEVER_COSTLY and
             (has(item, "named") or slow_tests.cost(item) >= COSTLY))
 
 
