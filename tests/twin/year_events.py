@@ -114,11 +114,13 @@ def units_restart(recipe, active, other):
 
 
 @own_event
-def nodes_apart(recipe, active, _other):
+def nodes_apart(recipe, active, other):
     """Both nodes reach the clients and the gateway, but hear no advertisement of each other."""
     recipe.switch.separate_nodes(True, ["outside"])
     time.sleep(CUT)
     need(recipe.writer.is_served(3), "the clients do not reach the primary")
+    need("hears no advertisements" in " ".join(other.noria().text.split()),
+         "the standby does not name the fault")
     recipe.switch.separate_nodes(False, ["outside"])
     time.sleep(6)  # an election
     need(recipe.active() is active, "the service has left a healthy node")

@@ -8,12 +8,15 @@
  */
 #include "tests/unit/given.h"
 
+#include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/steering/internal.h"
 #include "backends/cluster/heartbeat/status.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/pacemaker/document.h"
 #include "backends/cluster/pacemaker/status.h"
 #include "backends/cluster/takeover.h"
+#include "backends/cluster/volume_services.h"
 #include "tests/unit/given_judgement.h"
 
 static char first_text[1024];    /* of the last judgement */
@@ -423,14 +426,51 @@ static void each_step_of_a_move_is_an_interruption(void **unused)
     }
 }
 
+#define VOLUME_WITH_SERVICE                                                                        \
+    VOLUME_WITH("<service><name>x</name><cluster-resource>db</cluster-resource></service>")
+
 static void judge_misses_the_resource_of_a_service(void **unused)
 {
     static const struct scene scenes[] = {{"resource-missing", NULL, DISK},
                                           {"", NULL, DISK DB("Started", "a")}};
-    volumes =
-        VOLUME_WITH("<service><name>x</name><cluster-resource>db</cluster-resource></service>");
+    volumes = VOLUME_WITH_SERVICE;
     check(scenes, COUNT(scenes));
     volumes = "";
+}
+
+/* Whether node b runs the check of the service. */
+static bool is_checked(struct scene scene)
+{
+    struct steering steering = {0};
+    struct agent agent = {.steering = &steering};
+    struct snapshot *snapshot = given_snapshot(NULL, VOLUME_WITH_SERVICE);
+    struct cluster_state *state = state_of(scene);
+    const struct cluster_facts facts = {
+        .schema = schema, .configuration = snapshot, .state = state};
+    cluster_node(state, "b")->local = true;
+    cluster_services_publish(&agent, &facts);
+    assert_int_equal(steering.standing.count, 1);
+    const bool checked = steering.standing.facts[0].value;
+    standing_clear(&steering.standing);
+    cluster_state_unref(state);
+    snapshot_unref(snapshot);
+    return checked;
+}
+
+static void a_service_is_checked_only_where_the_cluster_wants_it_to_run(void **unused)
+{
+    static const struct scene paused[] = {
+        {.resources = DB("Started", "a")},
+        {.resources = STOPPED("db")},
+        {.resources = RESOURCE("db", "Started", "target_role='Stopped'", ON("b"))},
+        {.resources = "<resource id='db' managed='false' role='Started'>" ON("b") "</resource>"},
+        {.resources = DB("Started", "b"), .b = "online='true' standby='true'"},
+        {.resources = DB("Started", "b"), .b = "online='true' shutdown='true'"},
+    };
+    assert_true(is_checked((struct scene){.resources = DB("Started", "b")}));
+    for (size_t i = 0; i < COUNT(paused); i++)
+        if (is_checked(paused[i]))
+            fail_msg("scene %zu", i);
 }
 
 static void a_recovery_lasts_until_the_resources_run(void **state)
@@ -458,6 +498,7 @@ int main(void)
         cmocka_unit_test(judge_finds_what_is_missing_or_too_much),
         cmocka_unit_test(judge_misses_the_resource_of_a_volume),
         cmocka_unit_test(judge_misses_the_resource_of_a_service),
+        cmocka_unit_test(a_service_is_checked_only_where_the_cluster_wants_it_to_run),
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),
