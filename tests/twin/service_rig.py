@@ -137,6 +137,8 @@ class ServiceRig:
             "lost": self.writer.count_lost(), "fenced": len(self.fenced), "began": clock,
             "outages": [[round(start - began, 1), round(end - began, 1)] for start, end in outages]}
         if self.watcher:
+            # An outage begins with the last answer. No request fails during the pause after it.
+            failing = [(start + self.writer.pause, end - self.grace) for start, end in outages]
             self.result["status"] = self.watcher.report(
                 began, max([self.repaired, *(end for _, end in outages)]),
-                [(start, end - self.grace) for start, end in outages], self.risks + outages)
+                failing, self.risks + outages)
