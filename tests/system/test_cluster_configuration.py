@@ -31,12 +31,13 @@ THEIRS = """<configuration><crm_config><cluster_property_set id="options">
 </meta_attributes></rsc_defaults></configuration>"""
 
 # What holds in office hours, and there for a set of resources.
-OFFICE = ("<expression><name>{0}-node</name><attribute>#uname</attribute><operation>ne</operation>"
-          "<value>node-9</value></expression><date-expression><name>{0}-time</name>"
+OFFICE = ("<date-expression><name>{0}-time</name>"
           "<operation>date_spec</operation><date-spec><hours>9-16</hours><weekdays>1-5</weekdays>"
           "</date-spec></date-expression>")
 RULES = ("<location><name>office</name><set><name>office-set</name><resource>web</resource>"
          "<resource>same</resource></set><rule><name>office-rule</name><score>7</score>"
+         "<expression><name>office-node</name><attribute>#uname</attribute>"
+         "<operation>ne</operation><value>node-9</value></expression>"
          f"{OFFICE.format('office')}</rule></location><resource-default-set><name>work</name>"
          f"<rule><name>work-rule</name>{OFFICE.format('work')}</rule><option>"
          "<name>resource-stickiness</name><value>9</value></option></resource-default-set>")

@@ -288,6 +288,24 @@ static void settings_of_another_version_are_refused(void **unused)
     assert_commits(renamed);
 }
 
+static void what_pacemaker_3_no_longer_obeys_is_refused_there(void **unused)
+{
+    static const char *const dropped[][2] = {
+        {WEB(ENTRY("rule-set", "s", NODE_RULE("r", "") VALUE("option", "priority", "1"))),
+         "an expression about nodes"},
+        {WEB(VALUE("option", "migration-threshold", "-1")), "a negative migration-threshold"},
+        {WEB(VALUE("option", "restart-type", "restart")), "restart-type"},
+        {VALUE("option", "remove-after-stop", "true"), "remove-after-stop"},
+    };
+    for (size_t i = 0; i < COUNT(dropped); i++) {
+        begin((struct given){.options = PAIR("v", "dc-version", "2.1.5-a3f44794f94")}, "");
+        assert_commits(dropped[i][0]);
+        begin((struct given){.options = PAIR("v", "dc-version", "3.0.0-3.0.0")}, "");
+        assert_refuses(dropped[i][0], dropped[i][1]);
+    }
+    assert_commits(WEB(ENTRY("rule-set", "s", NODE_RULE("r", "") VALUE("parameter", "fake", "1"))));
+}
+
 static void what_the_schema_4_has_dropped_is_explained(void **unused)
 {
     if (access(NORIA_PACEMAKER_SCHEMAS "/pacemaker-4.0.rng", R_OK))
@@ -399,6 +417,7 @@ int main(int argument_count, char **arguments)
         TEST(only_values_change_without_a_base),
         TEST(taking_back_restores_the_values_of_others),
         TEST(settings_of_another_version_are_refused),
+        TEST(what_pacemaker_3_no_longer_obeys_is_refused_there),
         TEST(what_the_schema_4_has_dropped_is_explained),
         TEST(typos_that_pacemaker_would_ignore_are_refused),
         TEST(drift_names_the_setting_and_no_order),

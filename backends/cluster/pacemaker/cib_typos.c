@@ -124,11 +124,35 @@ static enum outcome check_pair(const xmlNode *pair, struct error *err)
                   *of ? " of " : "", of, options->takes ? "" : "one of: ", options->values);
 }
 
+/* Return what pacemaker 3 no longer obeys in an element, and what to do; or NULL. */
+static const char *find_dropped(const xmlNode *element)
+{
+    const xmlNode *set = element->parent;
+    while (xml_is(set, "rule"))
+        set = set->parent;
+    const struct options *options = options_in(set);
+    if (xml_is(element, "rkt"))
+        return "a bundle of rkt. Use podman or docker";
+    if (xml_is(element, "expression") && options == of_resources)
+        return "an expression about nodes in a rule-set of options. Use a location with a rule";
+    if (!xml_is(element, "nvpair"))
+        return NULL;
+    const char *name = cib_pair_name(element), *value = cib_pair_value(element);
+    if (options == of_cluster && !strcmp(name, "remove-after-stop"))
+        return "the option remove-after-stop. Delete it";
+    if (options == of_resources && !strcmp(name, "restart-type"))
+        return "the option restart-type. Use a mandatory order";
+    if (options == of_resources && !strcmp(name, "migration-threshold") && value && *value == '-')
+        return "a negative migration-threshold. Use 1";
+    return NULL;
+}
+
 /* Return what this version of pacemaker would ignore in an element, and what to do; or NULL. */
 static const char *find_ignored(const xmlNode *element, const char *version)
 {
-    if (strverscmp(version, "3") >= 0 && xml_is(element, "rkt"))
-        return "a bundle of rkt. Use podman or docker";
+    const char *dropped = strverscmp(version, "3") >= 0 ? find_dropped(element) : NULL;
+    if (dropped)
+        return dropped;
     if (!xml_is(element, "nvpair") || options_in(element->parent) != of_cluster)
         return NULL;
     const char *name = cib_pair_name(element);
