@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -29,12 +30,18 @@
  */
 #define BEGUN "dlm.conf"
 
-/* Return whether the cluster's configuration turns pacemaker's fencing off. */
-static bool is_fencing_off(const struct schema *schema, const struct snapshot *running)
+/* Return the name of the cluster's option that turns pacemaker's fencing off, or NULL. */
+static const char *find_fencing_off(const struct schema *schema, const struct snapshot *running)
 {
-    const struct lyd_node *option =
-        lookup_node(schema, running, STORAGE_CLUSTER "/option", "stonith-enabled");
-    return option && !leaf_flag(option, "value");
+    static const char *const words_for_false[] = {"false", "off", "no", "n", "0", NULL};
+    const struct lyd_node *option = /* the name since pacemaker 3.0.2 */
+        lookup_node(schema, running, STORAGE_CLUSTER "/option", "fencing-enabled");
+    if (!option)
+        option = lookup_node(schema, running, STORAGE_CLUSTER "/option", "stonith-enabled");
+    for (const char *const *word = words_for_false; *word; word++)
+        if (!strcasecmp(leaf_value_or(option, "value", ""), *word))
+            return leaf_value(option, "name");
+    return NULL;
 }
 
 enum outcome storage_check_fencing(const struct schema *schema, const struct snapshot *running,
@@ -57,11 +64,12 @@ enum outcome storage_check_fencing(const struct schema *schema, const struct sna
     if (!strcmp(fencing, "agent") && !leaf_value(node, "fence-agent"))
         return refuse(err, TAG_MISSING_ELEMENT, STORAGE_TOP "/lock-manager",
                       "Name the program of the fence agent by 'fence-agent'.");
-    if (!strcmp(fencing, "cluster-manager") && is_fencing_off(schema, running))
+    const char *turned_off_by = find_fencing_off(schema, running);
+    if (!strcmp(fencing, "cluster-manager") && turned_off_by)
         return refuse(err, TAG_INVALID_VALUE, STORAGE_TOP "/lock-manager/fencing",
                       "The cluster manager is to fence lost nodes, and the cluster's option "
-                      "stonith-enabled keeps it from that. Remove the option, or set 'fencing' to "
-                      "none.");
+                      "%s keeps it from that. Remove the option, or set 'fencing' to none.",
+                      turned_off_by);
     if (storage_is_lent(schema, running) && !strcmp(fencing, "agent"))
         return refuse(err, TAG_INVALID_VALUE, STORAGE_TOP "/lock-manager/fencing",
                       "With cluster-resources, the cluster manager fences nodes: set 'fencing' to "
