@@ -22,7 +22,9 @@ pytestmark = [pytest.mark.named("debian_upgrade"), pytest.mark.both_debians, pyt
 
 def upgrade(folder, service):
     """What the client has suffered. 'outage' is the longest one, in seconds."""
-    rigs = runpy.run_path(str(TWIN / "rigs.py"))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(TWIN)
+        rigs = runpy.run_path(str(TWIN / "rigs.py"))
     result = json.loads(subprocess.check_output(
         [*rigs["ISOLATED"], sys.executable, TWIN / "debian_upgrade.py", folder, service],
         env={**os.environ, "NORIA_BUILD": str(BUILD), "PYTHONPATH": rigs["MODULES"]}))
