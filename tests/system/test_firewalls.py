@@ -17,7 +17,7 @@ from daemon import Daemon
 from director import director, directors
 from firewall import OF_A_PAIR, Clients, diagnosis, firewall_line, reaches
 from group import wait_until_whole
-from netconf import servers, wait_for
+from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 
 pytestmark = [pytest.mark.needs("ufw and firewalld"),
@@ -155,14 +155,14 @@ def test_firewalld(site):
             firewalld.kill()
 
 
-def test_a_director_that_drops_all_replies_loses_its_route(tmp_path):
+def test_a_director_that_drops_all_replies_raises_an_alarm_and_can_be_drained(tmp_path):
     """The chain is as Docker makes one. Health checks do not pass through it, and succeed."""
-    def is_withdrawn():
+    def has_alarm():
         for _ in range(8):
             knock = network.enter_context(ecmp.socket_in(network.client))
             knock.setblocking(False)
             knock.connect_ex((ecmp.ADDRESS, 80))
-        return network.hops() == {"alpha"}
+        return "replies-missing" in bravo.log()
 
     with ecmp.Site(tmp_path, 2) as network:
         alpha, bravo = network.directors
@@ -176,11 +176,14 @@ def test_a_director_that_drops_all_replies_loses_its_route(tmp_path):
         network.wait_for_hops(alpha, bravo)
         ecmp.shell(bravo.node, "nft 'table ip own { chain forward { "
                                "type filter hook forward priority 0; policy drop; }; }'")
-        wait_for(is_withdrawn, "the router to leave bravo out", 300, 2)
+        wait_for(has_alarm, "bravo's alarm", 180, 2)
+        stays(lambda: network.hops() == {"alpha", "bravo"}, "a guess withdraws no route", 10)
+        bravo.do("group", "maintenance")
+        network.wait_for_hops(alpha)
         assert ecmp.count_lost(network.connect(12)) == 0
-        assert "replies-missing" in bravo.log()
 
         ecmp.shell(bravo.node, "nft delete table ip own")
+        bravo.do("group", "take-back")
         wait_for(lambda: network.hops() == {"alpha", "bravo"}, "bravo's return", 300, 2)
         connections = network.connect(20)
         assert ecmp.count_lost(connections) == 0 and ecmp.carried(bravo, connections)
