@@ -4,11 +4,11 @@ The machine is a container: this one's programs, with changes in memory.
 """
 
 import os
-import re
 import subprocess
 
 import pytest
 
+import manual
 from daemon import BUILD, SOURCE, YANG_DIRS
 from volume import resource, volumes
 
@@ -104,8 +104,8 @@ fi
 
 def commands():
     """What the page says about making a pool."""
-    page = (SOURCE / "docs" / "compute.md").read_text()
-    return re.sub("^ +", "", re.search(r"## Make a pool\n\n((?:    .*\n)+)", page)[1], flags=re.M)
+    return next(block.text for block in manual.blocks("docs/compute.md")
+                if "cluster-name lab" in block.text)
 
 
 def write(path, text):
