@@ -278,9 +278,10 @@ def test_the_log_says_what_it_has_dropped(daemon, session):
         for _ in range(100):
             session.receive()
     times = [wait_for(aged, "the oldest events to be dropped")]
-    for _ in range(2):  # the first stop may still write events, and drop more
+    for _ in range(3):
         daemon.stop()
         daemon.start()
         with daemon.session() as session:  # pylint: disable=redefined-argument-from-local
             times.append(aged())
-    assert times[0] <= times[1] == times[2]
+    # The first stop may still write many events. The few of the later restarts fill at most one file.
+    assert times == sorted(times) and times[2] in (times[1], times[3])
