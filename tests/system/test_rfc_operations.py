@@ -283,5 +283,5 @@ def test_the_log_says_what_it_has_dropped(daemon, session):
         daemon.start()
         with daemon.session() as session:  # pylint: disable=redefined-argument-from-local
             times.append(aged())
-    # The first stop may still write many events. The few of the later restarts fill at most one file.
+    # The first stop may still write many events. The later restarts fill at most one file.
     assert times == sorted(times) and times[2] in (times[1], times[3])
