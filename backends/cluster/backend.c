@@ -157,7 +157,9 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster_observe(cluster);
     cluster_undo_open(cluster);
     cluster->maintenance.follower =
-        (struct readiness_follower){.changed = cluster_maintenance_follow, .arg = cluster};
+        (struct readiness_follower){.changed = cluster_maintenance_follow,
+                                    .check_maintenance = cluster_maintenance_check,
+                                    .arg = cluster};
     readiness_follow(backend->agent, &cluster->maintenance.follower);
     cluster_maintenance_follow(cluster);
     return DONE;

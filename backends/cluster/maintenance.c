@@ -156,3 +156,26 @@ void cluster_maintenance_follow(void *arg)
              (local->resources ? has_taker : lasts))
         give(cluster, local->name, true);
 }
+
+enum outcome cluster_maintenance_check(void *arg, struct error *err)
+{
+    const struct cluster *cluster = arg;
+    const struct cluster_state *state = cluster->state;
+    const struct cluster_node *local =
+        cluster_manager_runs(cluster) ? cluster_node_local(state) : NULL;
+    if (!local || !local->resources)
+        return DONE;
+    for (size_t i = 0; i < state->node_count; i++) {
+        const struct cluster_node *node = &state->nodes[i];
+        if (!node->local && node->state != CLUSTER_NODE_OFFLINE &&
+            node->state != CLUSTER_NODE_UNCLEAN)
+            return DONE;
+    }
+    refuse(err, TAG_OPERATION_FAILED, NULL,
+           "The cluster runs on no other node, so the resources of %s cannot move. "
+           "Nothing was moved; --force overrides this.",
+           local->name);
+    /* A node that boots is offline, too. With this tag, clients try again for a while. */
+    error_set_app_tag(err, "not-ready-yet");
+    return REFUSED;
+}

@@ -32,4 +32,11 @@ struct cluster_maintenance {
  */
 void cluster_maintenance_follow(void *arg);
 
+/**
+ * Refuse a maintenance if this node runs resources and all other nodes of the cluster are away.
+ * A node that is joining or in standby may be online soon, so the maintenance waits for that node.
+ * @param arg The struct cluster.
+ */
+enum outcome cluster_maintenance_check(void *arg, struct error *err);
+
 #endif

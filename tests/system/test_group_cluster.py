@@ -182,6 +182,9 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
         order(second, "online", node="node-2")
     first.commit("set cluster location near-2 score 600")
     stop_cluster(second)
+    wait_for(lambda: look(first, "node", "node-2", "state") == "offline", "the node to leave")
+    refused = first.noria("group", "maintenance", "--timeout", "5s")
+    assert refused.status == 1 and "The cluster runs on no other node" in refused.err
     second.stop()
     second.node.start()
     second.start()
