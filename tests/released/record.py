@@ -13,9 +13,10 @@ import tempfile
 
 from cli import noria
 from daemon import Daemon
-from netconf import AGENT, real, server, servers, wait_for
+from netconf import AGENT, SERVERS, real, server, servers, wait_for
 from test_alarms import ALARMS, agentx, is_active, on_alarm
 from test_host_orders import drain
+from test_resilience_clock import YEAR, own_clock
 from test_steering import act, judge, verdict
 from vrrp import VRRP, action, instance, vrrp
 
@@ -23,8 +24,9 @@ NAME = "shop"
 ADDRESSES = [f"10.0.0.{number}" for number in range(1, 7)]
 REASON = 'two\nlines, a\ttab, "quotes" &amp; an umlaut: ä'
 
-# The file 'availability' names the boot in which it was written. The agent gets a made-up one.
-OTHER_BOOT = ["unshare", "--mount", "sh", "-c", 'echo recorded > "$0/boot" && '
+# The file 'availability' and a cluster manager's orders name the boot in which they were written.
+# The agent gets a made-up one.
+OTHER_BOOT = ["unshare", "--mount", "sh", "-c", 'echo 12345678 > "$0/boot" && '
               'mount --bind "$0/boot" /proc/sys/kernel/random/boot_id && exec "$@"']
 
 
@@ -64,6 +66,26 @@ def drain_and_check(session):
                'select="/m:metrics/m:metric[m:sample]/m:name"/>'), "the first check")
 
 
+def order_as_cluster_manager(session):
+    """The agent recognises these orders by their reason, and marks them with the boot."""
+    reason = "<reason>ordered by the cluster manager</reason>"
+    session.set(servers(server("managed", "<enabled>false</enabled>", "192.0.2.3", 80)))
+    session.rpc(f'<order-virtual-servers xmlns="{SERVERS}"><kind>serve</kind><name>managed</name>'
+                f"{reason}</order-virtual-servers>")
+    session.rpc(action(f"<override-priority><priority>254</priority>{reason}</override-priority>",
+                       "north"))
+
+
+def order_with_clock_ahead(daemon):
+    """The next start finds this order's date in the future, and makes the file 'order-starts'."""
+    prefix = daemon.prefix
+    own_clock(daemon)(30)
+    with daemon.session() as session:
+        session.set(servers(server("timed", real("10.0.2.1", 80), "192.0.2.4", 80)))
+        act(session, "force-down", "10.0.2.1", f"<duration>{70 * YEAR}</duration>", name="timed")
+    daemon.prefix = prefix
+
+
 def find(session):
     judge(session, verdict(ADDRESSES[4], "down", name=NAME) +
           verdict(ADDRESSES[5], "up", name=NAME, more="<weight>3</weight>") +
@@ -91,12 +113,15 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         daemon = Daemon(folder, null="all", configuration=f'<netconf-server xmlns="{AGENT}"/>',
                         prefix=[*OTHER_BOOT, folder])
-        daemon.start().kill()  # for the event unexpected-restart
         daemon.start()
         try:
+            order_with_clock_ahead(daemon)
+            daemon.kill()  # for the event unexpected-restart
+            daemon.start()
             with daemon.session() as session:
                 configure(session)
                 order(session)
+                order_as_cluster_manager(session)
                 find(session)
                 drain_and_check(session)
                 revoke(daemon, session)

@@ -26,8 +26,8 @@ set snmp-agent user ann password 'another example'
 commit --comment users
 """
 # Paths of state data that a restore brings back.
-STATE = ["snmp-agent/engine-id", *(f"history/revision/{leaf}"
-                                   for leaf in ("number", "user", "comment"))]
+STATE = ["snmp-agent/engine-id", "restconf/token[revoked]/name",
+         *(f"history/revision/{leaf}" for leaf in ("number", "user", "comment"))]
 
 
 def do(daemon: Daemon, line: str, text: str | None = None) -> None:
@@ -36,13 +36,16 @@ def do(daemon: Daemon, line: str, text: str | None = None) -> None:
 
 
 def work(daemon: Daemon) -> dict[str, object]:
-    """Commit secrets and a token, with a startup that differs. Return what the node shows."""
+    """Commit secrets and tokens, with a startup that differs. Return what the node shows."""
     do(daemon, "configure", COMMANDS)
     with daemon.session() as session:
         session.rpc("<copy-config><source><running/></source><target><startup/></target>"
                     "</copy-config>")
         do(daemon, "call create-token name deploy user admin")
+        do(daemon, "call create-token name void user admin")
         do(daemon, "configure", "delete virtual-server gone\ncommit\n")
+        session.rpc("<lock><target><running/></target></lock>")  # keeps the revoked token's entry
+        do(daemon, "call revoke-token name void")
         return {"running": session.data("running"), "startup": session.data("startup"),
                 "state": {path: session.get(path) for path in STATE}}
 

@@ -11,7 +11,7 @@ journal behind it, as startup, and as what a pending confirmed commit goes back 
 
 engines.xml has the cluster, the compute pool, storage and volumes. They have no null backend, so a
 commit would change the machine. They go only into startup, which the agent validates and does not
-apply. That validation needs root, corosync, pacemaker and drbdadm.
+apply. That validation needs root, corosync, pacemaker, drbdadm and openssl.
 """
 
 import pathlib
@@ -36,6 +36,9 @@ EXCLUDED = (
 # The agent finds DRBD 9, whatever the kernel has.
 WITH_DRBD = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs modules /sys/module && "
              'mkdir /sys/module/drbd && echo 9.3.3 > /sys/module/drbd/version && exec "$@"', "sh"]
+# The check of a volume's service cannot be disabled, so the validation reads its files.
+MAKE_FILES = ("cd /dev/shm && umask 077 && echo example > password && openssl req -x509 -noenc "
+              "-newkey ed25519 -subj /CN=example -keyout check.key -out check.pem")
 
 
 def paths(element, above=""):
@@ -65,6 +68,7 @@ def main():
     if missing:
         sys.exit("The configuration has no value for:\n" + "\n".join(sorted(missing)))
     with tempfile.TemporaryDirectory() as work, Cluster(work, 1) as cluster:
+        cluster.nodes[0].run("sh", "-c", MAKE_FILES)
         daemon = Daemon(work, null="all", configuration=f'<netconf-server xmlns="{AGENT}"/>',
                         prefix=[*cluster.nodes[0].prefix, *WITH_DRBD])
         daemon.start()

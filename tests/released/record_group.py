@@ -14,6 +14,7 @@ import tempfile
 from group import Member, Network
 from group_sync import edit, in_sync, no_server, server
 from netconf import real
+from test_group_orders import agree
 
 # libyang 2 and 3 print an identity differently, and only libyang 3 sorts lists.
 UNSORTED = "<scheduler>rr</scheduler>" + "".join(real(f"198.51.100.{host}", 80)
@@ -40,11 +41,14 @@ def work(alpha: Member, bravo: Member) -> None:
     share_unsorted(alpha)
     commit(alpha, server("web", 1, more="<scheduler>wrr</scheduler>") +
            server("old", 2, more=UNSORTED) + server("own", 3))
+    commit(alpha, server("local", 6, more=real(bravo.address, 80)))  # the maintenance drains it
     alpha.do("set", "--member", "bravo", "virtual-server", "web", "description", "of bravo")
     alpha.do("set", "--member", "alpha", "virtual-server", "own")
     alpha.do("commit")
     alpha.do("drain", "--host", "198.51.100.11", "--reason", "new disk")
-    bravo.do("group", "maintenance", "--force", "--reason", "new fan")
+    # 'noria group maintenance' would wait for the drain, which does not end with null backends.
+    bravo.do("call", "begin-maintenance", "force", "true", "reason", "new fan")
+    agree([alpha, bravo], {"198.51.100.11": "drain", bravo.address: "drain"})
     bravo.stop()
     commit(alpha, server("web", 1, weight=5) + no_server("old"))
     alpha.stop()

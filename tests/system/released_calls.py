@@ -58,6 +58,13 @@ virtual_server 192.0.2.1 80 {
     lvs_method NAT
     real_server 10.0.0.1 80 { } }
 """,
+    "newer.conf": """
+global_defs { keyword_of_a_later_keepalived }
+virtual_server fwmark 7 {
+    lvs_sched rr
+    lvs_method NAT
+    real_server 10.0.0.1 80 { } }
+""",
     "ldirectord.cf": """
 quiescent=yes
 virtual=192.0.2.1:80
@@ -85,7 +92,7 @@ COMMANDS = [
     *(["noria-import", *more] for more in (
         ["keepalived", "keepalived.conf"], ["-i", "one", "keepalived", "keepalived.conf"],
         ["--config-id", "one", "keepalived", "keepalived.conf"], ["keepalived", "unknown.conf"],
-        ["keepalived", "absent.conf"],
+        ["keepalived", "newer.conf"], ["keepalived", "absent.conf"],
         ["ldirectord", "ldirectord.cf"], ["ipvsadm", "table"],
         ["--format", "xml", "ipvsadm", "table"], ["--format", "json", "ipvsadm", "table"])),
 ]
@@ -181,6 +188,8 @@ REQUESTS = [
     edit(servers(server("web", "<scheduler>none</scheduler>"))),
     edit(servers(server("new"))),
     edit(servers(server("new", "", "192.0.2.1", 80))),
+    edit(servers(server("web", "<local-real-server>true</local-real-server>"))),
+    edit(servers(server("new", "<local-real-server>true</local-real-server>", mark=7))),
     edit('<toaster xmlns="http://example.com/toaster"/>'),
     edit(servers(server("more", "", "192.0.2.9", 80)), "candidate",
          "<default-operation>merge</default-operation><test-option>test-then-set</test-option>"

@@ -9,6 +9,7 @@ from netconf import wait_for
 from test_alarms import LIST, alarm
 from test_host_orders import hosts
 from test_notifications import Subscriber
+from test_resilience_clock import YEAR, seconds_of
 from test_steering import order_of, quorum_lost, sum_of
 
 pytestmark = pytest.mark.short
@@ -50,7 +51,7 @@ def check_steering(session):
 
 def check_all(session, release):
     check_steering(session)
-    assert session.get("vrrp/instance/order/kind") == ["priority"], "the other one is over"
+    assert session.get("vrrp/instance/order/kind") == ["priority"], "the others are over"
     assert session.get("vrrp/instance/order/priority") == ["90"]
     assert session.get("vrrp/instance/order/reason") == ["lines and tabs"]
     assert alarm(session)["is-cleared"] == "false"
@@ -61,6 +62,12 @@ def check_all(session, release):
     if release >= "2026-12-31":
         assert session.get("restconf/token/name") == ["valid", "void"]
         assert session.get("restconf/token[revoked]/name") == ["void"]
+    if release >= "2027-01-02":
+        assert session.get("virtual-servers/virtual-server/order/kind") == ["stand-by"], (
+            "a cluster manager's order ends with its boot")
+        timed = order_of(session, "10.0.2.1", name="timed")
+        span = seconds_of(timed["until"]) - seconds_of(timed["since"])
+        assert 70 * YEAR - span == pytest.approx(30, abs=5), "its clock was 30 seconds ahead"
 
 
 def test_what_a_release_has_stored_is_taken_over(daemon, release):

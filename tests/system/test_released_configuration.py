@@ -15,7 +15,7 @@ RELEASES = sorted((SOURCE / "tests" / "released").glob("*.configuration"))
 # The configuration names ports, and files in /dev/shm.
 ISOLATED = ["unshare", "--net", "--mount", "sh", "-c",
             'mount -t tmpfs files /dev/shm && ip link set lo up && exec "$@"', "sh"]
-ORDERED_BY_USER = {"rule-list", "rule", "argument"}
+ORDERED_BY_USER = {"rule-list", "rule", "argument", "service"}
 IDENTITIES = {"scheduler", "engine"}
 
 

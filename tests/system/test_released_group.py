@@ -7,6 +7,7 @@ import pytest
 from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, servers
+from netconf import wait_for
 
 pytestmark = pytest.mark.short
 
@@ -23,6 +24,13 @@ def check_unsorted(member, scheduler):
         assert sorted(session.get("nacm/groups/group/user-name")) == ["ann", "max", "zoe"]
 
 
+def wait_for_reasons(members, expected):
+    """Wait until the orders in the virtual server 'local' have these reasons."""
+    def reasons(member):
+        return {each.text for each in servers(member)["local"].findall("real-server/order/reason")}
+    wait_for(lambda: all(reasons(member) == expected for member in members), f"{expected} on all")
+
+
 @pytest.mark.parametrize("release", RELEASES, ids=lambda folder: folder.name)
 def test_a_group_of_a_release_is_taken_over(group_factory, release):
     alpha, bravo = members = [group_factory.add() for _ in range(2)]
@@ -35,6 +43,8 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
         shared.add("unsorted")
         check_unsorted(alpha, "rr")
         check_unsorted(bravo, "sh")
+    if release.name >= "2027-01-02":
+        shared.add("local")
     assert set(servers(alpha)) == shared | {"own"} and set(servers(bravo)) == shared
     for member, description in ((alpha, None), (bravo, "of bravo")):
         web = servers(member)["web"]
@@ -46,3 +56,7 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
     if (release / "bravo" / "maintenance").exists():
         assert bravo.status().findtext("duty") == "maintenance"
         assert bravo.status().findtext("maintenance/reason") == "new fan"
+    if release.name >= "2027-01-02":  # a take-back ends only the drain of the maintenance
+        wait_for_reasons(members, {"new disk", "noria group maintenance bravo"})
+        bravo.do("group", "take-back", "--force")
+        wait_for_reasons(members, {"new disk"})
