@@ -22,6 +22,8 @@ from test_readiness import ADDRESS, Director, instance
 from vrrp import Node
 
 THIS_TREE, LAST, OLDER = None, "last", "42a7c5a9"
+# Its digests depend on the version of libyang, and its maintenance drains no real server.
+V0_3_0 = "983b6cf2"
 OWN_SYSTEM = Debian(platform.freedesktop_os_release().get("VERSION_CODENAME"))
 BOTH, NAMED = pytest.mark.both_debians, pytest.mark.named("group_upgrade")
 
@@ -185,13 +187,14 @@ def work_together(new, old, release):
 
 
 @NAMED
-@pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM)], ids=[LAST])
-def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair):
+@pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM), (V0_3_0, OWN_SYSTEM)],
+                         ids=[LAST, V0_3_0])
+def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair, release):
     new, old = pair
     new.commit(f"set virtual-server web real-server {new.address}:80")
     new.do("call", "begin-maintenance")
     upgrade(new, old, OWN_SYSTEM)
-    agree(pair, {})
+    agree(pair, {} if release == V0_3_0 else {new.address: "drain"})
     new.do("call", "begin-maintenance")
     agree(pair, {new.address: "drain"})
     in_sync(old.restart(), new)
@@ -203,6 +206,7 @@ def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair):
 @pytest.mark.parametrize("first", ["standby", "master"])
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id=LAST, marks=BOTH),
+    pytest.param(V0_3_0, DEBIAN_12, DEBIAN_13, id=V0_3_0, marks=[BOTH, NAMED]),
     pytest.param(OLDER, OWN_SYSTEM, OWN_SYSTEM, id=OLDER, marks=NAMED)])
 def test_group_upgrade_loses_no_commit_and_no_request(pair, release, after, first):
     pair[0].commit(*instance("web", 51, ADDRESS))
@@ -237,7 +241,9 @@ def add_server(member, host):
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id="last_on_12_to_13"),
     pytest.param(LAST, DEBIAN_13, DEBIAN_13, id="last_on_13_to_13"),
-    pytest.param(LAST, DEBIAN_13, DEBIAN_12, id="last_on_13_to_12"),
+    pytest.param(V0_3_0, DEBIAN_12, DEBIAN_13, id=f"{V0_3_0}_on_12_to_13"),
+    pytest.param(V0_3_0, DEBIAN_13, DEBIAN_13, id=f"{V0_3_0}_on_13_to_13"),
+    pytest.param(V0_3_0, DEBIAN_13, DEBIAN_12, id=f"{V0_3_0}_on_13_to_12"),
     pytest.param(THIS_TREE, DEBIAN_12, DEBIAN_13, id="this_on_12_to_13")])
 def test_group_upgrade_leaves_a_mixed_pair_quiet(pair, after, first):
     new, old = sorted(pair, key=id_of, reverse=first == "follower")

@@ -28,7 +28,7 @@ class Kind:
     script_weight: int = 0
     script_interval: int = 1
     # Whether corosync's sample cluster runs on Noria's sides. The kinds of the system tests lack
-    # it, because it slows each boot down, and the last release warns of it.
+    # it, because it slows each boot down.
     sample_cluster: bool = True
 
     @property
