@@ -189,17 +189,48 @@ ssh_key() {
 # configure LINE...: set and commit.
 configure() { { printf 'set %s\n' "$@" && echo commit; } | noria configure; }
 
-# A fencing agent in place of IPMI's, which reaches no board and always succeeds.
+# power_switch FIRST SECOND: a fence agent in place of IPMI's. These nodes have the boards 192.0.2.21
+# and 192.0.2.22. The agent resets nothing, but adds the board's node to /run/fenced. It fails without
+# a login, and if pacemaker meant another node.
 power_switch() {
+    printf '%s\n' "192.0.2.21 $1" "192.0.2.22 $2" >/run/boards
     cat >/usr/sbin/fence_ipmilan <<'END'
-#!/bin/sh
-case "$*$(cat)" in *metadata*)
-    echo '<resource-agent name="fence_ipmilan"><parameters><parameter name="port"/>
-<parameter name="ip"/><parameter name="password"/></parameters>
-<actions><action name="reboot"/><action name="monitor"/></actions></resource-agent>' ;;
+#!/bin/bash
+declare -A given
+while IFS== read -r name value; do given[$name]=$value; done
+if [[ $*${given[action]} = *metadata* ]]; then
+    echo '<resource-agent name="fence_ipmilan"><parameters>'
+    printf '<parameter name="%s"/>' port ip lanplus username password
+    echo '</parameters><actions><action name="reboot"/><action name="monitor"/></actions></resource-agent>'
+    exit
+fi
+victim=$(sed -n "s/^${given[ip]} //p" /run/boards)
+[[ $victim && ${given[username]} && ${given[password]} ]] || exit 1
+case ${given[action]} in
+    monitor) ;;
+    reboot | off) echo "$victim" >>/run/fenced && [ "$victim" = "${given[port]}" ] ;;
+    *) exit 1 ;;
 esac
 END
     chmod +x /usr/sbin/fence_ipmilan
+}
+
+# configure_with_fencing LINE...: also set the devices power-1 and power-2, for power_switch.
+configure_with_fencing() {
+    local board node device lines=()
+    while read -r board node; do
+        device="cluster resource power-${board: -1}"
+        lines+=("$device class stonith type fence_ipmilan"
+            "$device parameter pcmk_host_list value $node parameter ip value $board"
+            "$device parameter username value admin secret password value secret")
+    done </run/boards
+    configure "${lines[@]}" "$@"
+}
+
+# What a reset does to a node's cluster.
+restart_cluster() {
+    systemctl kill --signal=KILL pacemaker corosync || :
+    systemctl stop pacemaker corosync && systemctl start pacemaker
 }
 
 # As Debian's package makes it, with a short log.
