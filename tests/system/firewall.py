@@ -6,11 +6,13 @@ import select
 import socket
 
 from cli import noria
-from nftables import TCP, V4, Network, inside, ip, open_socket, reset, sysctl
+from nftables import TCP, UDP, V4, Network, inside, ip, open_socket, reset, sysctl
 
 # What directors send each other, by the words of diagnose: group, type of socket, protocol, port.
 OF_A_PAIR = {"the advertisements of VRRP": ("224.0.0.18", socket.SOCK_RAW, 112, 0),
              "the synchronised connections": ("224.0.0.81", socket.SOCK_DGRAM, 0, 8848)}
+# The ports of a device group with two links.
+OF_A_GROUP = [(TCP, 830), (UDP, 5415), (UDP, 5416)]
 
 
 def reaches(origin, target, source, own, packet, patience):
@@ -27,6 +29,20 @@ def reaches(origin, target, source, own, packet, patience):
         sender.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(source))
         sender.sendto(b"?" * 12, (group, port))
         return bool(select.select([receiver], [], [], patience)[0])
+
+
+def list_closed(origin, target, source, own, ports, patience):
+    """Those ports of one namespace that another cannot reach."""
+    def is_open(protocol, port):
+        with open_socket(target, own, protocol, port) as receiver, \
+                open_socket(origin, source, protocol) as sender:
+            if protocol == TCP:
+                receiver.listen()
+                sender.connect_ex((own, port))
+            else:
+                sender.sendto(b"?", (own, port))
+            return bool(select.select([receiver], [], [], patience)[0])
+    return [port for port in ports if not is_open(*port)]
 
 
 def diagnosis(agent, name):

@@ -15,7 +15,7 @@ import manual
 from cli import follow_advice
 from daemon import Daemon
 from director import director, directors
-from firewall import OF_A_PAIR, Clients, diagnosis, firewall_line, reaches
+from firewall import OF_A_GROUP, OF_A_PAIR, Clients, diagnosis, firewall_line, list_closed, reaches
 from group import wait_until_whole
 from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
@@ -66,6 +66,7 @@ class Site:
         assert "drops" not in firewall_line(self.agent, "direct")
         assert all(reaches("client", None, V4.client, "198.51.100.1", packet, 30)
                    for packet in OF_A_PAIR.values())
+        assert list_closed("client", None, V4.client, "198.51.100.1", OF_A_GROUP, 30) == []
 
 
 @pytest.fixture(name="site", scope="module")
