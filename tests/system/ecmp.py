@@ -21,6 +21,7 @@ import time
 
 from daemon import SOURCE
 from group import Namespaces, Network
+from manual import real_server_commands
 from netconf import wait_for
 
 ADDRESS, ROUTER = "203.0.113.80", "192.0.2.254"
@@ -172,7 +173,8 @@ class Site(contextlib.ExitStack):
         for number, address in enumerate(REALS):
             node = self.add_node(f"web{number}", address)
             self.reals.append(node)
-            shell(node, manual("sysctl -w") + f"ip route add default via {ROUTER}")
+            shell(node, "\n".join([*real_server_commands(ADDRESS),
+                                   f"ip route add default via {ROUTER}"]))
             node.ip(f"address add 2001:db8::{101 + number}/64 dev eth0 nodad",
                     f"address add {ADDRESS_SIX} dev lo", "route add ::/0 via 2001:db8::254")
             listeners.append(socket_in(node, socket.AF_INET6))

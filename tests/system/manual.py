@@ -227,6 +227,13 @@ def command_lines(page):
             yield block.line, "\n".join(edits)
 
 
+def real_server_commands(address):
+    """The set-up for direct routing, for a network namespace: without the files and systemd."""
+    text = PAGES["docs/virtual-servers.md"].read_text()
+    return [re.search(r"(sysctl -w .*) >>", text)[1],
+            re.search(r"ExecStart=(.*)", text)[1].replace("%i", address)]
+
+
 def fill_in(text):
     """The variables that the pages tell the reader to set."""
     return text.replace('"$KEY"', "A" * 172).replace('"$PASSWORD"', "secret")

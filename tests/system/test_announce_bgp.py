@@ -12,6 +12,7 @@ from cli import follow_advice
 from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, manual, recipe_of,
                   set_reachable, shell)
 from group import wait_until_whole
+from manual import real_server_commands
 from netconf import wait_for
 
 pytestmark = [pytest.mark.needs("bird and FRR"),
@@ -167,7 +168,8 @@ def test_announce_is_diagnosed(site):
                  "sloppy-tcp", "bravo +has the same real servers"):
         assert re.search(f"^ok +{line}", out, re.M), out
     assert re.search(f"^look +own ports +port 830 .* on {ADDRESS}", out, re.M), out
-    assert all(line in out for line in manual("sysctl -w").splitlines())
+    assert all(line.replace("replace", "add") in out
+               for line in real_server_commands(f"{ADDRESS}/32"))
     alpha.do("configure", text="set virtual-server web scheduler rr\n"
              "set director main parameters sloppy-tcp false\n"
              "set --member bravo virtual-server web real-server 192.0.2.101 80 weight 2\ncommit\n")

@@ -3,6 +3,7 @@
 import socket
 
 from kinds import KINDS, WEB
+from manual import real_server_commands
 from real_servers import ASK, RealServer
 from switch import run
 from writer import Writer
@@ -92,7 +93,7 @@ class Bgp(Recipe):
     def build(self):
         for name in "ab":
             run(RealServer(self.switch, KIND, name).inside, "sh -e",
-                ["exec >&2", self.read("ecmp.md", "arp_ignore").text])
+                ["exec >&2", *real_server_commands(ROUTED)])
         self.found_group()
         self.follow(self.alpha, "ecmp.md", "announce track-readiness")
         for node in self.nodes:
