@@ -10,6 +10,7 @@ set(NORIA_ENTERPRISE 32473 CACHE STRING "Where NORIA-MIB is registered: N, N.7 o
 option(NORIA_WERROR "Treat warnings as errors" OFF)
 option(NORIA_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(NORIA_SANITIZE_THREADS "Build with ThreadSanitizer" OFF)
+option(NORIA_PRECOMPILE "Precompile the usual headers; this can hide a missing #include" OFF)
 option(NORIA_TESTS "Build the tests" ON)
 option(NORIA_FUZZ "Build the fuzzers (clang only)" OFF)
 
@@ -30,7 +31,8 @@ find_package(Threads REQUIRED)
 include(dist/distribution.cmake)
 include_directories(${CMAKE_BINARY_DIR}/distribution)
 
-add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wno-unused-parameter)
+add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wno-unused-parameter
+                    -Werror=implicit-function-declaration)
 if(NORIA_WERROR)
   add_compile_options(-Werror)
 endif()
@@ -113,13 +115,6 @@ set_source_files_properties(agent/snmp/access.c agent/snmp/notifier.c agent/snmp
   agent/snmp/table.c agent/snmp/engine_id.c PROPERTIES INCLUDE_DIRECTORIES ${CMAKE_BINARY_DIR}/arc)
 add_library(noria STATIC ${sources})
 target_include_directories(noria PUBLIC ${CMAKE_SOURCE_DIR} PRIVATE ${OPENED_INCLUDE_DIRS})
-# This saves a quarter of a build for tests. The other builds find a file that lacks an #include.
-if(NORIA_SANITIZE OR NORIA_SANITIZE_THREADS)
-  target_precompile_headers(noria PRIVATE <stdio.h> <stdlib.h> <string.h> <libyang/libyang.h> <uv.h>)
-  # The kernel's struct sched_param and struct tcp_info clash with the C library's.
-  set_source_files_properties(base/background.c backends/health/io/received.c
-    PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-endif()
 target_link_libraries(noria PUBLIC noria_privilege noria_view PkgConfig::ENGINES PkgConfig::SECCOMP
   Threads::Threads crypt m)
 target_compile_definitions(noria PUBLIC
@@ -139,6 +134,17 @@ include(importer/import.cmake)
 include(cli/grammar/grammar.cmake)
 include(agent/metrics/noria-history/history.cmake)
 include(cli/noria.cmake)
+
+# This saves a fifth of the time. The presets debug and sanitize find a file that lacks an #include.
+if(NORIA_PRECOMPILE)
+  foreach(library noria noria_client noria_import)
+    target_precompile_headers(${library} PRIVATE <stdio.h> <stdlib.h> <string.h> <libyang/libyang.h>)
+  endforeach()
+  target_precompile_headers(noria PRIVATE <uv.h>)
+  # The kernel's struct sched_param and struct tcp_info clash with the C library's.
+  set_source_files_properties(base/background.c backends/health/io/received.c
+    PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+endif()
 
 if(NORIA_TESTS)
   enable_testing()

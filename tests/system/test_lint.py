@@ -8,12 +8,10 @@ import pytest
 
 from daemon import SOURCE
 
-pytestmark = pytest.mark.once
-
 FILES = {"base/inner.h": "", "base/outer.h": '#include "base/inner.h"\n',
          "far.c": '#include "base/outer.h"\n', "base/near.c": '#include "inner.h"\n', "other.c": "",
          ".clang-tidy": "", "tests/lint/old-files": "", "tests/released/build": "last=HEAD\n",
-         ".clang-format": "", "build/release/compile_commands.json": "/tests/unit/",
+         ".clang-format": "", "build/cmake": "#!/bin/sh\n",
          "build/read": "", "build/clang-tidy": '#!/bin/sh\necho "$4" >>build/read\n'}
 
 
@@ -24,7 +22,8 @@ def test_the_linter_reads_each_file_that_a_change_concerns(tmp_path, changed, re
     for name, text in FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    (tmp_path / "build/clang-tidy").chmod(0o755)
+    for program in ("clang-tidy", "cmake"):
+        (tmp_path / "build" / program).chmod(0o755)
     shutil.copy(SOURCE / "tests/lint/run", tmp_path / "tests/lint")
     subprocess.run("git init -q && git add . && git -c user.name=a -c user.email=a@example.net "
                    f"commit -qm release && echo >>{changed} && tests/lint/run c --unreleased",
