@@ -17,27 +17,6 @@ def pytest_addoption(parser, pluginmanager):
                      help="a test that hangs fails after so many seconds")
 
 
-def pytest_configure(config):
-    config.addinivalue_line("markers", "kernel: needs a kernel with ip_vs, so runs in the lab")
-    config.addinivalue_line("markers", "once: costs much in programs of others, so tools/check "
-                            "runs it with the release alone")
-    config.addinivalue_line("markers", "guests: boots guests of its own for minutes, so "
-                            "tools/check begins it early")
-    config.addinivalue_line("markers", "quiet: measures seconds in guests, so tools/check runs it "
-                            "beside no other test")
-    config.addinivalue_line("markers", "short: belongs to the short tier, though it is slow")
-    config.addinivalue_line("markers", "needs(what): needs a package or another thing that the "
-                            "short tier lacks")
-    config.addinivalue_line("markers", "named(word): too slow for each run of the long tier; "
-                            "tools/check WORD runs it")
-    config.addinivalue_line("markers", "both_debians: has a node on Debian 12 and one on Debian 13, "
-                            "so tools/check prepares both")
-    config.addinivalue_line("markers", "packet_filter: needs iptables, which the lab's quicker "
-                            "kernel lacks, so runs with LAB_KERNEL=packaged")
-    config.addinivalue_line("markers", "nftables: needs nftables for IP, which User-Mode Linux "
-                            "lacks, so runs with tools/lab -q")
-
-
 def bounded(item):
     """Have what hangs fail: wherever it waits, the alarm raises an exception there."""
     patience = item.config.getoption("--patience")

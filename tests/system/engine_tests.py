@@ -1,14 +1,8 @@
-"""
-Which engine a system test is about. The long tier runs these tests on Debian 13.
-
-    engine_tests.py RESULTS     count the passed tests of each engine and release (results.py)
-"""
+"""Which engine a system test is about. The default tier runs these tests on Debian 13."""
 
 import collections
-import pathlib
 import platform
 import re
-import sys
 
 # The words with which the names of an engine's files begin, after 'test_'.
 FILES = {
@@ -36,22 +30,18 @@ def engine_of(test):
                  if re.match(rf"test_({'|'.join(words.split())})[_.]", file)), None)
 
 
-def count_passed(results, own_release):
+def count_passed(names, own_release):
     """The number of cases by engine and release. A case counts once, also if two builds ran it."""
-    passed = set(re.findall(r"^(?:ok|again)\t(bookworm|trixie|).*?/(test_\w+\.py::.*)", results,
-                            re.M))
-    return collections.Counter((engine_of(test), release or own_release)
+    passed = {("trixie" if name.startswith("trixie-") else own_release, name.partition("/")[2])
+              for name in names}
+    return collections.Counter((engine_of(test), release)
                                for release, test in passed if engine_of(test))
 
 
-def main(path):
-    own_release = platform.freedesktop_os_release().get("VERSION_CODENAME", "here")
-    counts = count_passed(pathlib.Path(path).read_text(), own_release)
+def table(names):
+    """The lines that count the tests of these names; none if no test is of an engine."""
+    counts = count_passed(names, platform.freedesktop_os_release().get("VERSION_CODENAME", "here"))
     releases = sorted({release for _, release in counts})
-    print(" " * 14 + "".join(f"{release:>10}" for release in releases))
-    for engine in sorted(FILES, key=str.lower):
-        print(f"{engine:14}" + "".join(f"{counts[engine, release]:10}" for release in releases))
-
-
-if __name__ == "__main__":
-    main(sys.argv[1])
+    rows = [f"{engine:14}" + "".join(f"{counts[engine, release]:10}" for release in releases)
+            for engine in sorted(FILES, key=str.lower)]
+    return [" " * 14 + "".join(f"{release:>10}" for release in releases), *rows] if counts else []

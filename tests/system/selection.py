@@ -1,49 +1,54 @@
 """
-A plug-in of pytest: which tests a run takes. tests/README.md has the rule for the tiers.
+A plug-in of pytest: which tests a run takes. Only the markers of a test decide (tests/README.md).
 
 With --plan, no test runs. The chosen tests are sorted into a queue for each build and each place,
-and tools/check starts runs that work through these queues (work_queue.py).
+and tools/check starts runs that work through these queues (work_queue.py). A queue is named
+BUILD-PLACE, or in the release tier BUILD-PLACE-FILE.
 """
 
-import hashlib
 import pathlib
-import re
 
-import slow_tests
+import results
+import summary
 import work_queue
 from engine_tests import engine_of
 
-# So many named cases join the long tier; a file with a guest of its own counts as one.
-NAMED_SHARE = 2
-# One in so many test functions of each file runs under AddressSanitizer. A sanitized program takes
-# several times as long in a guest.
-SAMPLE = {"host": 5, "guests": 5, "lab": 12}
-# The only file that the short tier also runs under AddressSanitizer.
-SANITIZED_IN_SHORT = "test_wires.py"
-# In these files, threads share most: the trees of libyang, snapshots, the journal.
-THREADED = {"test_edit.py", "test_operations.py", "test_confirmed.py", "test_storage.py",
-            "test_reading.py", "test_snmp.py", "test_restconf.py", "test_restconf_credentials.py"}
-# From this cost on, a test comes last in the long tier, unless its name shows a promise to users.
-COSTLY = 5
-PROMISES = re.compile("released|upgrade|acknowledged")
-# No other test covers the fence handler beside pacemaker 3, or an engine that is installed late.
-NEVER_COSTLY = {"test_the_handler_does_not_wait_for_a_peer_whose_state_the_cluster_knows",
-                "test_a_pool_is_made_as_the_page_says"}
-# bird and nftables have no test in the short tier. So these stay on the machine's own system.
-AT_HOME = {"test_announce_is_not_silent_while_packets_come", "test_source_nat_brings_replies_back"}
+MARKERS = (
+    "smoke: belongs to the smoke tier; the default tier also runs it under sanitizers",
+    "release(part, ...): belongs to the release tier, and needs these parts of tools/packages",
+    "sanitized: also runs under AddressSanitizer and UndefinedBehaviorSanitizer",
+    "threads: the release tier also runs it under ThreadSanitizer",
+    "loopback: needs no namespace, so also runs in an ordinary container",
+    "kernel: needs IPVS, DRBD or another module, so runs in the lab",
+    "packet_filter: also needs iptables, so runs with LAB_KERNEL=packaged",
+    "nftables: also needs nftables for IP, so runs with tools/lab -q",
+    "guests: boots guests of its own",
+    "both_debians: has a node on Debian 12 and one on Debian 13",
+)
 
 
 def pytest_addoption(parser):
-    parser.addoption("--tier", choices=["short", "long", "all"],
-                     help="run this tier; the default is each test that is not marked 'named'")
+    parser.addoption("--tier", action="append", choices=["smoke", "default", "release", "all"],
+                     help="run this tier; may be repeated. Without it, all tiers run")
     parser.addoption("--word", default="", help="run the tests whose name holds this word")
-    parser.addoption("--seed", default="", help="any text; it chooses the samples")
     parser.addoption("--alone", action="store_true",
                      help="run the tests that share fixtures, and give each test new ones")
-    parser.addoption("--engines-on", metavar="RELEASE",
-                     help="with --plan: give the engines' tests to the build on this Debian")
-    parser.addoption("--plan", type=pathlib.Path,
-                     help="with --collect-only: write the queues of the tests into this folder")
+    plan = parser.getgroup("plan")
+    plan.addoption("--plan", type=pathlib.Path,
+                   help="with --collect-only: write the queues of the tests into this folder")
+    plan.addoption("--build", default="release", help="the preset of the build to test")
+    plan.addoption("--engines-on", metavar="RELEASE",
+                   help="give the engines' tests to the build on this Debian")
+    plan.addoption("--results", type=pathlib.Path,
+                   help="leave out the tests that the results in this folder have settled")
+    plan.addoption("--no-namespaces", metavar="REASON", help="skip the tests that need them")
+    plan.addoption("--no-guests", metavar="REASON", help="skip the tests of the lab")
+
+
+def pytest_configure(config):
+    config.option.strict_markers = True  # a misspelt marker would move a test to another tier
+    for marker in MARKERS:
+        config.addinivalue_line("markers", marker)
 
 
 def has(item, marker):
@@ -51,12 +56,7 @@ def has(item, marker):
 
 
 def tier_of(item):
-    """'short', 'long' or 'named'."""
-    if has(item, "named"):
-        return "named"
-    if has(item, "needs") or (slow_tests.cost(item) and not has(item, "short")):
-        return "long"
-    return "short"
+    return next((tier for tier in ("release", "smoke") if has(item, tier)), "default")
 
 
 def place_of(item):
@@ -66,121 +66,102 @@ def place_of(item):
     return "guests" if has(item, "guests") else "host"
 
 
-def has_own_guest(item):
-    """The named tests of such a file build on each other, and may leave their guest unusable."""
-    return has(item, "named") and has(item, "kernel")
-
-
-def queue_of(item):
-    """The name of a test's queue, without the build."""
-    if has(item, "quiet"):
-        return "quiet"
-    return f"{place_of(item)}_{item.path.stem}" if has_own_guest(item) else place_of(item)
-
-
-def is_costly(item):
-    """Whether a time limit may keep the long tier from beginning this test."""
-    return (queue_of(item) == place_of(item) and not PROMISES.search(item.nodeid) and
-            item.originalname not in NEVER_COSTLY and
-            (has(item, "named") or slow_tests.cost(item) >= COSTLY))
-
-
-def dice(seed, text):
-    """Not a CRC: it is linear, so tests with names of one length would always be drawn together."""
-    return int(hashlib.sha256(f"{seed} {text}".encode()).hexdigest(), 16)
-
-
-def named_share(items, seed):
-    """Some of the named cases that need nothing beyond the packages of the long tier."""
-    lots = {}
-    for item in items:
-        if has(item, "named") and not has(item, "needs"):
-            lots.setdefault(item.path.name if has_own_guest(item) else item.nodeid, []).append(item)
-    drawn = sorted(lots, key=lambda name: dice(seed, name))[:NAMED_SHARE]
-    return [item for name in drawn for item in lots[name]]
-
-
-def is_meant(item, word):
-    """A named test is meant only by the word of its marker, or by its whole name."""
-    named = item.get_closest_marker("named")
-    if named and "::" not in word:
-        return named.args == (word,)
-    return word in f"system/{item.nodeid}"
+def is_asked_for(tier, option):
+    return not option.tier or "all" in option.tier or tier in option.tier
 
 
 def shares_fixtures(item):
     return any(found[-1].scope == "module" for found in item._fixtureinfo.name2fixturedefs.values())
 
 
-def chosen(items, option):
-    """The tests that run with the release build."""
-    if option.tier == "all":
-        return items
-    if option.tier == "short":
-        return [item for item in items if tier_of(item) == "short"]
-    if option.tier == "long":
-        share = named_share(items, option.seed)
-        return [item for item in items if item in share or tier_of(item) == "long"]
-    return [item for item in items
-            if is_meant(item, option.word) and (not option.alone or shares_fixtures(item))]
-
-
-def sampled(items, seed):
-    """Every so many test functions of each file and place; the seed says where to begin."""
-    files = {}
-    for item in items:
-        files.setdefault((item.path.name, place_of(item)), {})[item.originalname] = None
-    functions = set()
-    for (file, place), names in files.items():
-        first = dice(seed, file) % SAMPLE[place]
-        functions.update((file, name) for name in list(names)[first::SAMPLE[place]])
-    return [item for item in items if (item.path.name, item.originalname) in functions]
-
-
-def under_sanitizers(items, option):
-    """The tests for the builds 'sanitize' and 'thread'."""
-    usual = [item for item in items if is_meant(item, option.word) and not has(item, "once") and
-             place_of(item) in SAMPLE]
-    if option.tier == "short":
-        return [item for item in usual if item.path.name == SANITIZED_IN_SHORT], []
-    threaded = [item for item in usual if item.path.name in THREADED and place_of(item) == "host"]
-    return usual if option.word else sampled(usual, option.seed), threaded
+def is_meant(item, option):
+    return option.word in item.nodeid and (not option.alone or shares_fixtures(item))
 
 
 def can_move(item):
     """Whether a test is of an engine, and needs nothing of the machine's own system."""
-    return (engine_of(item.nodeid) and item.originalname not in AT_HOME and
-            not has(item, "both_debians") and not has(item, "quiet"))
+    return engine_of(item.nodeid) and not has(item, "both_debians")
+
+
+def runs_of(item, option):
+    """Each build that runs a test, with the tier of that run."""
+    tier, place = tier_of(item), place_of(item)
+    yield option.engines_on if option.engines_on and can_move(item) else option.build, tier
+    if option.word or option.build != "release" or tier == "release":
+        return
+    if place in ("host", "lab") and (has(item, "smoke") or has(item, "sanitized")):
+        yield "sanitize", "default" if place == "host" else "release"
+    if place == "host" and has(item, "threads"):
+        yield "thread", "release"
+
+
+def queue_of(item, build, option):
+    """A test of the release tier may leave its guest unusable, so its file has its own queue."""
+    place = place_of(item)
+    if option.no_namespaces and place == "host" and has(item, "loopback"):
+        place = "loopback"
+    return f"{build}-{place}" + (f"-{item.path.stem}" if has(item, "release") else "")
+
+
+def obstacle_of(item, option):
+    """Why this machine cannot run a test, if it cannot."""
+    if has(item, "kernel"):
+        return option.no_guests
+    return None if has(item, "loopback") else option.no_namespaces
+
+
+def packages_of(queue, item):
+    """The parts of tools/packages that a test needs besides those of its tier."""
+    parts = {part for marker in item.iter_markers("release") for part in marker.args}
+    if place_of(item) in ("guests", "nftables"):
+        parts.add("nftables")  # a test cannot download the kernel for qemu: it has no network
+    if queue.startswith("sanitize-") and place_of(item) != "host":
+        parts.add("libasan")
+    return parts
+
+
+def without_settled(queue, tests, settled):
+    """The release tier's tests in one guest build on each other, so they run again together."""
+    left = [item for item in tests if f"{queue}/{item.nodeid}" not in settled]
+    return tests if left and has(left[0], "release") and has(left[0], "kernel") else left
+
+
+def sort_into_queues(items, option):
+    """Also record each test as due or skipped, so that the summary misses none."""
+    queues = {}
+    for item in items:
+        for build, tier in runs_of(item, option):
+            if not is_asked_for(tier, option):
+                continue
+            queue = queue_of(item, build, option)
+            if obstacle := obstacle_of(item, option):
+                results.record(queue, "skip", item.nodeid, obstacle)
+            else:
+                results.record(queue, "due", item.nodeid)
+                queues.setdefault(queue, []).append(item)
+    return queues
 
 
 def write_plan(items, option):
-    builds = {"release": chosen(items, option)}
-    builds["sanitize"], builds["thread"] = under_sanitizers(items, option)
-    if option.tier == "long":  # a slow test runs once, unless the sanitizer may make it skip
-        sanitized = {item for item in builds["sanitize"] if not has(item, "skipif")}
-        builds["release"] = [item for item in builds["release"] if item not in sanitized]
-    if option.engines_on:
-        builds[option.engines_on] = [item for item in builds["release"] if can_move(item)]
-        builds["release"] = [item for item in builds["release"] if not can_move(item)]
-    queues = {}
-    for build, tests in builds.items():
-        may_wait = option.tier == "long" and build not in ("sanitize", "thread")
+    """Write the queues, and beside their folder what tools/check has to prepare for them."""
+    settled = summary.Results(option.results).settled() if option.results else set()
+    parts = set()
+    for queue, tests in sort_into_queues(items, option).items():
+        if tests := without_settled(queue, tests, settled):
+            work_queue.write(option.plan / queue, tests)
         for item in tests:
-            suffix = "_costly" if may_wait and is_costly(item) else ""
-            queues.setdefault(f"{build}-{queue_of(item)}{suffix}", []).append(item)
-    for name, tests in queues.items():
-        batches = work_queue.make_batches(tests)
-        if name.endswith("_costly"):  # a time limit then hits other tests on each day
-            batches.sort(key=lambda batch: dice(option.seed, batch[0].nodeid))
-        work_queue.write(option.plan / name, batches)
-    if any(has(item, "both_debians") for item in builds["release"]):
-        (option.plan / "both-debians").touch()
+            parts |= packages_of(queue, item)
+        if option.engines_on or any(has(item, "both_debians") for item in tests):
+            option.plan.with_suffix(".both-debians").touch()
+    option.plan.with_suffix(".packages").write_text("".join(f"{part}\n" for part in sorted(parts)))
 
 
-def pytest_collection_modifyitems(config, items):
-    if config.option.plan:
-        write_plan(items, config.option)
-    if not config.option.queue:
-        kept = chosen(items, config.option)
+def pytest_collection_modifyitems(session, config, items):
+    option = config.option
+    meant = [item for item in items if is_meant(item, option)]
+    if option.plan and not session.testsfailed:  # else a file could not be imported
+        write_plan(meant, option)
+    elif not option.queue:
+        kept = [item for item in meant if is_asked_for(tier_of(item), option)]
         config.hook.pytest_deselected(items=list(set(items) - set(kept)))
         items[:] = kept

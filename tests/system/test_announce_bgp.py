@@ -15,8 +15,7 @@ from group import wait_until_whole
 from manual import real_server_commands
 from netconf import wait_for
 
-pytestmark = [pytest.mark.needs("bird and FRR"),
-              pytest.mark.kernel, pytest.mark.once]
+pytestmark = pytest.mark.kernel
 
 SIX, MOVING = "2001:db8:1::80", "203.0.113.90"
 
@@ -55,6 +54,7 @@ def test_announce_lets_connections_outlive_a_hand_over(site):
     assert count_lost(connections) == 0
 
 
+@pytest.mark.smoke
 def test_announce_is_not_silent_while_packets_come(site):
     alpha, bravo = site.directors
     connections, done = site.connect(1), threading.Event()
@@ -95,6 +95,7 @@ def test_announce_reaches_the_router_with_ipv6_and_not_by_an_old_configuration(s
     wait_until_whole(alpha, bravo)
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("placing", ["virtual-address", "version vrrp-v2 excluded-address"],
                          ids=["virtual", "excluded"])
 def test_announce_follows_an_address_that_vrrp_hands_over(site, placing):
@@ -194,6 +195,7 @@ def start_frr(site, director, of_debian_13):
         wait_for((folder / f"{program}.vty").exists, program)
 
 
+@pytest.mark.release
 def test_announce_works_with_frr(site):
     alpha, bravo = site.directors
     site.kill_daemons("bravo")

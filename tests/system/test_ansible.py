@@ -10,10 +10,8 @@ from daemon import PERMIT_ADMIN, SOURCE, USER, free_port, make_user
 from netconf import AGENT, BASE, real, server, servers, wait_for
 from playbooks import calm_settings, play_of, player
 
-# Nearly all of the time is Ansible's own start; the agent sees what ncclient sends elsewhere, too.
-pytestmark = [pytest.mark.needs("ansible"),
-              pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
-                                                   reason="ansible is not installed")]
+pytestmark = pytest.mark.skipif(not shutil.which("ansible-playbook"),
+                                reason="ansible is not installed")
 
 WEB = {"name": "web", "address": "192.0.2.10", "port": 80, "scheduler": "wrr",
        "real_servers": [{"address": "10.0.0.1"}, {"address": "10.0.0.2", "weight": 2}]}

@@ -17,9 +17,8 @@ from playbooks import CURRENT, PLAYBOOKS, ansible, fleet_player, host, play_of
 from test_readiness import ADDRESS, Director
 from vrrp import Node
 
-pytestmark = [pytest.mark.needs("ansible"),
-              pytest.mark.once, pytest.mark.skipif(not shutil.which("ansible-playbook"),
-                                                   reason="ansible is not installed")]
+pytestmark = pytest.mark.skipif(not shutil.which("ansible-playbook"),
+                                reason="ansible is not installed")
 
 # In this order their examples run. Those of the last need IPVS: see test_ansible_traffic.py.
 MODULES = ["member", "config", "facts", "backup", "restore", "maintenance", "status", "order"]
@@ -194,8 +193,7 @@ def test_the_collection_with_debians_ansible(machines, tmp_path):
     try_collection(machines, tmp_path, None)
 
 
-@pytest.mark.named("other_ansible")
-@pytest.mark.needs("another ansible-core")
+@pytest.mark.release
 @pytest.mark.skipif(not CURRENT.exists(), reason="needs 'tools/packages current_ansible'")
 def test_the_collection_with_some_other_ansible(machines, tmp_path):
     try_collection(machines, tmp_path, CURRENT)

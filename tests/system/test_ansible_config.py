@@ -22,8 +22,6 @@ from plugins.plugin_utils import group, orders, session as sessions  # noqa: E40
 from plugins.plugin_utils.change import Terms  # noqa: E402
 from plugins.plugin_utils.session import Failure, Unreachable  # noqa: E402
 
-pytestmark = pytest.mark.once
-
 WEB = """virtual-server:
 - {name: web, address: "192.0.2.80:80", persistence: 60, real-server: ["10.0.0.1:80", 10.0.0.2 80]}
 - {name: mail, address: "192.0.2.25:25"}"""

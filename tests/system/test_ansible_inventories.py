@@ -21,12 +21,11 @@ from test_ansible_config import Node
 from plugins.plugin_utils import agreement, schema
 from plugins.plugin_utils.change import Terms
 
-pytestmark = [pytest.mark.needs("ansible"), pytest.mark.once,
-              pytest.mark.skipif(not shutil.which("ansible-playbook"),
-                                 reason="ansible is not installed")]
+pytestmark = pytest.mark.skipif(not shutil.which("ansible-playbook"),
+                                reason="ansible is not installed")
 both_versions = pytest.mark.parametrize("programs", [pytest.param(None, id="debian"), pytest.param(
-    CURRENT, id="current", marks=pytest.mark.skipif(
-        not CURRENT.exists(), reason="needs 'tools/packages current_ansible'"))])
+    CURRENT, id="current", marks=[pytest.mark.release, pytest.mark.skipif(
+        not CURRENT.exists(), reason="needs 'tools/packages current_ansible'")])])
 
 GROUP_VARS = """
 other: "{{ hostvars[groups.directors | difference([inventory_hostname]) | min].ansible_host }}"

@@ -19,8 +19,6 @@ from plugins.plugin_utils import configuration, group, orders, schema, settings,
 from plugins.plugin_utils.change import Terms
 from plugins.plugin_utils.session import BASE, Failure, Refusal, Session, Unreachable, parse
 
-pytestmark = pytest.mark.once
-
 WORDS = ["", "::", "::/0", "::1", "yes", "no", "010", "0300", "1e3", "null", "true", "false", "7",
          "100", "a,b", "a b", " a ", "it's", '"q"', "a'b\"c", "a/b=c%2F", "<&>]]>", "[x]",
          "nvs:x", "noria-vrrp:x", ":x", "é", "a\nb", "5m", "/bin/true", "10.0.0.9", "10.0.0.0/8",

@@ -20,8 +20,7 @@ from test_readiness import directors, instance
 from test_readiness_directors import set_forwarding
 from test_traffic import CLEANUP, set_up_network
 
-pytestmark = [pytest.mark.needs("ansible"),
-              pytest.mark.kernel, pytest.mark.once,
+pytestmark = [pytest.mark.kernel,
               pytest.mark.skipif(not shutil.which("ansible-playbook"),
                                  reason="ansible is not installed")]
 
@@ -165,7 +164,7 @@ def fixture_pair(tmp_path):
         yield alpha, bravo
 
 
-@pytest.mark.named("ansible_members")
+@pytest.mark.release
 def test_ansible_members_change_in_turn_and_no_request_fails(pair, tmp_path):
     """With the settings of docs/ansible.md, and connections that are too young for the sync."""
     alpha = pair[0]

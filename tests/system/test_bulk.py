@@ -5,6 +5,8 @@ import pytest
 from daemon import Daemon
 from netconf import BASE, RpcError, real, server, servers
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 COUNT = 200
 NMDA = ('xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-nmda" '
         'xmlns:ds="urn:ietf:params:xml:ns:yang:ietf-datastores"')

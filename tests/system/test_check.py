@@ -8,9 +8,9 @@ import sys
 import pytest
 
 import engine_tests
-import selection
-import slow_tests
 from daemon import SOURCE
+
+pytestmark = pytest.mark.loopback
 
 TEST = """
 import sanitizer
@@ -33,39 +33,39 @@ def test_it(shared, word, left):
     shared.append(word)
     assert shared == left
 """
-LATE = """
-import pytest
-
-@pytest.fixture(scope="module", autouse=True)
-def shared():
-    yield
-    open("ended", "w").close()
-
-def test_a(pytestconfig): pytestconfig.option.deadline = 0
-def test_b(): pass
-"""
-SLOW_FILE, SLOW_FUNCTION = max(slow_tests.listed(), key=slow_tests.listed().get).split("::")
-TIERS = f"""
-import pytest
-
-pytestmark = pytest.mark.once
+TIERS = """
+from pytest import mark
 
 def test_new(): pass
-def {SLOW_FUNCTION}(): pass
 
-@pytest.mark.kernel
-def test_in_a_guest(): pass
+@mark.smoke
+@mark.loopback
+def test_wire(): pass
 
-@pytest.mark.needs("postfix")
-def test_with_a_server(): pass
+@mark.smoke
+@mark.threads
+def test_engine(): pass
 
-@pytest.mark.named("rare")
-@pytest.mark.parametrize("number", range(20))
-def test_rare(number): pass
+@mark.smoke
+@mark.kernel
+def test_guest(): pass
 
-@pytest.mark.named("rare")
-@pytest.mark.needs("libvirt")
-def test_rare_with_more(): pass
+@mark.smoke
+@mark.release("firewalls")
+@mark.kernel
+@mark.parametrize("step", "ab")
+def test_rare(step): pass
+"""
+RARE = {"release-lab-test_one": ["test_rare[a]", "test_rare[b]"]}
+FAILING_END = """
+import pytest
+
+@pytest.fixture
+def agent():
+    yield
+    raise {}
+
+def test_it(agent): pass
 """
 
 
@@ -86,12 +86,12 @@ def run(folder, tests):
     return [word for word, *_ in pytest_in(folder, "test_one.py") if word not in ("took", "why")]
 
 
-def planned(folder, name, *options):
-    """The tests of TIERS in each queue of the release build. None of them is for a sanitizer."""
-    (folder / SLOW_FILE).write_text(TIERS)
-    pytest_in(folder, "--collect-only", f"--plan={name}", *options)
-    return {queue.name: re.findall(r"::(\S+)", (queue / "batches").read_text())
-            for queue in (folder / name).glob("release-*")}
+def planned(folder, *options):
+    """The tests of TIERS in each queue."""
+    (folder / "test_one.py").write_text(TIERS)
+    pytest_in(folder, "--collect-only", "--plan=plan", *options)
+    return {file.parent.name: re.findall(r"::(\S+)", file.read_text())
+            for file in folder.glob("plan/*/batches")}
 
 
 @pytest.mark.parametrize("log, passes, recorded", [
@@ -114,28 +114,67 @@ def test_a_failed_test_does_not_fail_the_next_by_a_shared_fixture(tmp_path):
     assert run(tmp_path, SHARING) == ["begin", "FAIL", "begin", "ok", "begin", "ok"]
 
 
-def test_each_test_belongs_to_one_tier_and_the_seed_chooses_named_ones(tmp_path):
-    assert planned(tmp_path, "short", "--tier=short") == {
-        "release-host": ["test_new"], "release-lab": ["test_in_a_guest"]}
-    first, second = (planned(tmp_path, seed, "--tier=long", f"--seed={seed}")
-                     for seed in ("a32e45e", "c9ba85a4"))
-    assert first["release-host"] == second["release-host"] == ["test_with_a_server"]
-    assert first != second
-    assert [name.partition("[")[0] for name in first["release-host_costly"]] == [
-        SLOW_FUNCTION, *["test_rare"] * selection.NAMED_SHARE]
-    assert sum(map(len, planned(tmp_path, "all", "--tier=all").values())) == 25
+@pytest.mark.parametrize("error, outcome", [("OSError", ["FAIL"]), ("KeyboardInterrupt", [])])
+def test_a_test_has_not_passed_before_its_fixtures_have_ended(tmp_path, error, outcome):
+    assert run(tmp_path, FAILING_END.format(error)) == ["begin", *outcome]
 
 
-def test_no_test_begins_after_the_deadline_and_the_fixtures_end(tmp_path):
-    (tmp_path / "test_one.py").write_text(LATE)
-    pytest_in(tmp_path, "--collect-only", "--plan=plan")
-    lines = pytest_in(tmp_path, "--queue=plan/release-host")
-    assert [line[1] for line in lines if line[0] == "begin"] == ["release-host/test_one.py::test_a"]
-    assert (tmp_path / "ended").exists() and (tmp_path / "plan/release-host/empty").exists()
+@pytest.mark.parametrize("option, queues", [
+    ("--tier=smoke", {"release-host": ["test_wire", "test_engine"], "release-lab": ["test_guest"]}),
+    ("--tier=default", {"release-host": ["test_new"],
+                        "sanitize-host": ["test_wire", "test_engine"]}),
+    ("--tier=release", {**RARE, "sanitize-lab": ["test_guest"], "thread-host": ["test_engine"]}),
+    ("--word=re", {**RARE, "release-host": ["test_wire"]})])
+def test_the_markers_give_each_run_one_tier_and_a_word_finds_any(tmp_path, option, queues):
+    assert planned(tmp_path, option) == queues
+    assert (tmp_path / "results").read_text().count("due\t") == sum(map(len, queues.values()))
+
+
+def test_a_misspelt_marker_gives_no_plan(tmp_path):
+    (tmp_path / "test_two.py").write_text("import pytest\npytestmark = pytest.mark.smoek\n")
+    assert not planned(tmp_path) and not (tmp_path / "plan.packages").exists()
+
+
+def test_the_plan_names_the_packages_of_the_release_tier(tmp_path):
+    planned(tmp_path)
+    assert (tmp_path / "plan.packages").read_text().split() == ["firewalls", "libasan"]
+
+
+@pytest.mark.parametrize("no_guests, lab, skipped", [
+    ("", {"release-lab": ["test_guest"]}, []), ("no guest", {}, [("test_guest", "no guest")])])
+def test_a_container_runs_what_it_can_and_skips_the_rest(tmp_path, no_guests, lab, skipped):
+    assert planned(tmp_path, "--tier=smoke", "--no-namespaces=no right",
+                   f"--no-guests={no_guests}") == {"release-loopback": ["test_wire"], **lab}
+    assert re.findall(r"skip.*::(\w+)\t(.*)", (tmp_path / "results").read_text()) == [
+        ("test_engine", "no right"), *skipped]
+
+
+def test_a_resumed_plan_has_the_tests_that_are_not_settled(tmp_path):
+    (tmp_path / "earlier").mkdir()
+    (tmp_path / "earlier" / "0").write_text("".join(
+        f"{word}\trelease-{place}/test_one.py::test_{name}\n" for word, place, name in (
+            ("ok", "host", "new"), ("FAIL", "host", "wire"), ("report", "host", "engine"),
+            ("ok", "lab", "guest"), ("ok", "lab-test_one", "rare[a]"))))
+    assert planned(tmp_path, "--word=test", "--results=earlier") == {
+        "release-host": ["test_wire"], **RARE}
+
+
+@pytest.mark.parametrize("lines, passed, failed", [
+    (["ok\tb"], 2, 0), ([], 1, 1), (["begin\tb"], 1, 1), (["FAIL\tb"], 1, 1),
+    (["FAIL\tb", "ok\tb"], 1, 0), (["report\tb", "ok\tb"], 1, 1),
+    (["skip\tb\tneeds FUSE"], 1, 0), (["skip\tb\tbird is not installed"], 1, 1),
+], ids=["passes", "never begins", "never ends", "fails", "is repeated", "has a report", "skips",
+        "lacks a package"])
+def test_the_summary_accounts_for_each_test_that_was_due(tmp_path, lines, passed, failed):
+    (tmp_path / "0").write_text("\n".join(["ok\ta", "due\tb", *lines]))
+    done = subprocess.run([sys.executable, SOURCE / "tests/system/summary.py", tmp_path, "long",
+                           "1"], capture_output=True, text=True, check=False)
+    assert done.stdout.endswith(f"\n{passed} passed, {failed} failed\n")
+    assert done.returncode == failed
 
 
 def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp_path):
-    tests = "import pytest\npytestmark = pytest.mark.once\ndef test_a(): pass\n"
+    tests = "import pytest\ndef test_a(): pass\n"
     (tmp_path / "test_snmp_x.py").write_text(tests)
     (tmp_path / "test_vrrp_x.py").write_text(
         tests + "@pytest.mark.both_debians\ndef test_b(): pass\n")
@@ -143,46 +182,28 @@ def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp
     assert {file.parent.name: file.read_text().split() for file in tmp_path.glob("plan/*/*")} == {
         "trixie-host": ["test_vrrp_x.py::test_a"],
         "release-host": ["test_snmp_x.py::test_a", "test_vrrp_x.py::test_b"]}
-    assert (tmp_path / "plan" / "both-debians").exists()
+    assert (tmp_path / "plan.both-debians").exists()
 
 
-def test_each_engine_has_slow_tests_for_debian_13():
-    assert set(map(engine_tests.engine_of, slow_tests.listed())) == {*engine_tests.FILES, None}
+def test_each_engine_has_tests_for_debian_13():
+    files = os.listdir(SOURCE / "tests" / "system")
+    assert set(map(engine_tests.engine_of, files)) == {*engine_tests.FILES, None}
 
 
 def test_passed_tests_are_counted_by_engine_and_release():
-    assert engine_tests.count_passed("".join(f"{line}\n" for line in (
-        "ok\trelease-host/tests/system/test_cluster.py::a[x/y]",
-        "ok\tsanitize-host/tests/system/test_cluster.py::a[x/y]",
-        "ok\ttrixie-host/tests/system/test_cluster_heartbeat.py::a",
-        "ok\ttrixie/release-host/tests/system/test_cluster_heartbeat.py::b",
-        "FAIL\ttrixie-host/tests/system/test_cluster.py::b",
-        "ok\trelease-host/tests/system/test_snmp.py::a")), "bookworm") == {
+    assert engine_tests.count_passed([
+        "release-host/tests/system/test_cluster.py::a[x/y]",
+        "sanitize-host/tests/system/test_cluster.py::a[x/y]",
+        "trixie-host/tests/system/test_cluster_heartbeat.py::a",
+        "trixie-lab/tests/system/test_cluster_heartbeat.py::b",
+        "release-host/tests/system/test_snmp.py::a"], "bookworm") == {
             ("pacemaker", "bookworm"): 1, ("Heartbeat", "trixie"): 2}
 
 
-def test_runs_of_one_queue_take_each_test_once_and_miss_none(tmp_path):
+def test_runs_of_one_queue_take_each_test_once(tmp_path):
     (tmp_path / "test_one.py").write_text("def test_a(): pass\ndef test_b(): pass\n")
     (tmp_path / "queue").mkdir()
     (tmp_path / "queue" / "batches").write_text("test_one.py::test_b\ttest_one.py::test_gone\n")
     assert {(word, name) for word, name, *_ in pytest_in(tmp_path, "--queue=queue")
-            if word in ("ok", "FAIL")} == {("ok", "queue/test_one.py::test_b"),
-                                           ("FAIL", "queue/test_one.py::test_gone")}
+            if word in ("ok", "FAIL")} == {("ok", "queue/test_one.py::test_b")}
     assert pytest_in(tmp_path, "--queue=queue") == []
-
-
-def test_the_list_of_slow_tests_follows_a_run_and_keeps_what_did_not_pass():
-    skipped, quickened, *others = slow_tests.listed()
-    found = slow_tests.slow_functions("".join(f"{line}\n" for line in (
-        "took\trelease-host/tests/system/a.py::quick[x/y]\t0.1",
-        "took\trelease-host/tests/system/a.py::slow[1]\t1",
-        "took\trelease-host/tests/system/a.py::slow[2]\t19",
-        f"took\trelease-host/tests/system/{quickened}\t0.1",
-        f"skip\trelease-host/tests/system/{skipped}\tno FUSE",
-        f"took\trelease-host/tests/system/{skipped}\t0")))
-    assert found["a.py::slow"] == 10 and set(found) == {"a.py::slow", skipped, *others}
-
-
-def test_each_listed_slow_test_exists():
-    """A renamed test would go back to the short tier."""
-    assert [name for name in slow_tests.listed() if not slow_tests.exists(name)] == []

@@ -1,17 +1,16 @@
-"""tools/check as a command: wrong arguments, and an interruption, in a tree without tests."""
+"""tools/check as a command: wrong arguments, missing rights, a stop and a resumption."""
 
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
 
 import pytest
 
-from daemon import SOURCE
+from daemon import BUILD, SOURCE
 from netconf import wait_for
-
-pytestmark = pytest.mark.once
 
 # A build that takes long, and whose daemon leaves the group of processes.
 CMAKE = """#!/bin/sh
@@ -19,13 +18,26 @@ setsid sleep 600 &
 echo $$ $! >pids.new && mv pids.new pids
 exec sleep 600
 """
+# A release tier of two tests, which the argument 'stop' kills after the first one.
+TWO_TESTS = """mode=all word= work=$PWD/build/check-all
+source tests/check/jobs
+check first true
+[ "$0" != stop ] || kill -KILL $$
+check second true
+summarise
+"""
+IN_A_CONTAINER = ["setpriv", "--inh-caps=-all", "--bounding-set=-sys_admin,-net_admin"]
 
 
 @pytest.fixture(name="tree")
 def fixture_tree(tmp_path):
-    for folder in ("tools", "tests", "yang", "integrations/ansible"):
+    """A tree without tests."""
+    for folder in ("yang", "integrations/ansible"):
         (tmp_path / folder).mkdir(parents=True)
-    shutil.copy(SOURCE / "tools" / "check", tmp_path / "tools")
+    for file in ("tools/check", "tools/demo", ".ci/run", "tests/check/jobs", "tests/lab/namespaces",
+                 "tests/system/summary.py", "tests/system/engine_tests.py"):
+        (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(SOURCE / file, tmp_path / file)
     for name, text in (("packages", "#!/bin/sh\ntouch installed\nexit 1\n"), ("cmake", CMAKE)):
         (tmp_path / "tools" / name).write_text(text)
         (tmp_path / "tools" / name).chmod(0o755)
@@ -33,7 +45,7 @@ def fixture_tree(tmp_path):
 
 
 @pytest.mark.parametrize("arguments, status", [
-    ("--help", 0), ("long vrrp", 2), ("--times x", 2), ("--sample vrrp", 2), ("--lang", 2),
+    ("--help", 0), ("long vrrp", 2), ("--coverage x", 2), ("--alone", 2), ("--lang", 2),
     ("vrpr", 1)])
 def test_the_check_installs_nothing_for_wrong_arguments(tree, arguments, status):
     done = subprocess.run(["./check", *arguments.split()], cwd=tree / "tools", capture_output=True,
@@ -51,3 +63,45 @@ def test_an_interrupted_check_ends_its_build_and_its_daemons(tree, number):
     assert check.wait(60) == 130
     folders = [pathlib.Path(f"/proc/{pid}/cwd") for pid in (tree / "pids").read_text().split()]
     wait_for(lambda: not any(folder.exists() for folder in folders), "both processes to end")
+
+
+@pytest.mark.parametrize("command, goes_on", [
+    ("tools/check", True), ("tools/demo", True), ("tools/demo --keep", True),
+    ("tools/check long", False), ("tools/demo cluster", False), (".ci/run", False)])
+def test_a_container_hears_of_its_missing_rights_before_apt_runs(tree, command, goes_on):
+    done = subprocess.run([*IN_A_CONTAINER, *command.split()], cwd=tree, capture_output=True,
+                          text=True, check=False, timeout=60)
+    assert "CAP_SYS_ADMIN and CAP_NET_ADMIN" in (done.stdout if goes_on else done.stderr)
+    assert done.returncode != 0 and (tree / "installed").exists() == goes_on
+
+
+def test_a_guest_runs_in_a_container_and_ends_with_the_lab():
+    with subprocess.Popen([*IN_A_CONTAINER, SOURCE / "tools/lab", "--", "sh", "-c",
+                           'modprobe ip_vs && echo "$LAB_SHARE" && sleep 600'],
+                          stdout=subprocess.PIPE, text=True) as lab:
+        folder = pathlib.Path(lab.stdout.readline().strip()).parent
+        assert folder.name.startswith("noria-lab.")
+        search = ["pgrep", "-f", f"uml_dir={folder}/"]
+        assert subprocess.call(search) == 0
+        lab.kill()
+    wait_for(lambda: subprocess.call(search) == 1, "the guest to end")
+    shutil.rmtree(folder)
+
+
+def test_the_demonstration_on_loopback_needs_no_namespace(monkeypatch):
+    monkeypatch.setenv("NORIA_BUILD", str(BUILD.resolve()))
+    shown = subprocess.check_output([*IN_A_CONTAINER, SOURCE / "tests/demo/loopback"], text=True)
+    assert "No traffic was forwarded" in shown.splitlines()[-1]
+
+
+def test_the_release_tier_resumes_until_it_passes_or_the_tree_changes(tree):
+    def run(argument):
+        output = subprocess.run(["bash", "-c", TWO_TESTS, argument], cwd=tree, capture_output=True,
+                                text=True, check=False, timeout=60).stdout
+        return re.findall(r"^(?:ok +)?(first|second|\d+ passed)", output, re.M)
+
+    assert run("stop") == ["first"]
+    assert run("finish") == ["second", "2 passed"]
+    assert run("stop") == ["first"]
+    (tree / "new.c").touch()
+    assert run("finish") == ["first", "second", "2 passed"]

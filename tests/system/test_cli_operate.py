@@ -8,6 +8,8 @@ from cli import Terminal, advice_of, follow_advice, noria
 from netconf import real, server, servers, wait_for
 from test_steering import act, order_of, sum_of
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 ONE, TWO = "10.0.0.1", "10.0.0.2"
 
 
@@ -21,7 +23,6 @@ def fixture_daemon(daemon_factory):
     return daemon
 
 
-@pytest.mark.short
 def test_cli_drains_a_real_server_and_gives_it_back(daemon, session):
     for words in ((f"{ONE}:80",), (ONE,), ("[2001:db8::1]:80",)):
         address = words[0].strip("[").split("]")[0] if "[" in words[0] else ONE

@@ -12,6 +12,8 @@ from test_metrics import settings
 from test_metrics_page import TOKEN, page
 from verdict import Verdict, wait_until_well
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 CLASSES = {"32": "well", "33": "worse", "31;1": "bad", "36": "unknown"}
 
 

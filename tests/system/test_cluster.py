@@ -53,7 +53,7 @@ def fixture_watcher(cluster, daemon_factory):
     return daemon
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_a_cluster_that_runs_is_watched(watcher):
     wait_for(lambda: look(watcher, "resource", "agent", "on-node", "node-2", "state") == "started",
              "the clone")

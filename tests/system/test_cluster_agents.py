@@ -15,8 +15,6 @@ from cluster import Cluster
 from netconf import SERVERS, wait_for
 from vrrp import instance, vrrp
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 CLIENTS = pathlib.Path(__file__).parents[2] / "integrations/resource-agents"
 SERVER = ('<virtual-server><name>{}</name><address>10.9.0.1</address><port>{}</port>'
           "<enabled>false</enabled></virtual-server>")
@@ -200,7 +198,6 @@ def test_the_orders_of_a_cluster_agent_end_with_the_boot(act, daemon, tmp_path):
     assert ordered(daemon) == ["serve", "stand-by"] and priority(daemon) == []
 
 
-@pytest.mark.named("heartbeat_waits")
 def test_heartbeat_waits_briefly_for_a_stopped_agent(act, daemon):
     assert act("virtual-server", "start").returncode == 0
     daemon.kill()

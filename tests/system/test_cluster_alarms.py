@@ -9,8 +9,6 @@ from cluster import CLUSTER, Cluster, dummy, look, order
 from netconf import RpcError, wait_for
 from test_cluster import alarms
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 
 @pytest.fixture(name="cluster", scope="module")
 def fixture_cluster(tmp_path_factory):

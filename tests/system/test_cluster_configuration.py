@@ -268,7 +268,7 @@ def test_a_timed_stop_ends_though_a_trial_has_taken_it_from_the_cluster(agent):
 @pytest.mark.parametrize("release", ["2026-12-25.cluster", "2026-12-26.cluster",
                                      "2026-12-29.cluster", "2026-12-31.cluster",
                                      "2027-01-02.cluster"])
-@pytest.mark.short
+@pytest.mark.smoke
 def test_what_a_release_has_stored_of_the_cluster_is_taken_over(cluster, daemon_factory, release):
     """The older one has no file for its trial, and its timed stops look like those of others."""
     node, older = cluster.nodes[0], release == "2026-12-25.cluster"
@@ -286,7 +286,7 @@ def test_what_a_release_has_stored_of_the_cluster_is_taken_over(cluster, daemon_
     assert not list(daemon.state.glob("*.kept")), daemon.log()
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_drift_of_the_cluster_is_told_when_it_happens(cluster, agent):
     node = cluster.nodes[0]
     commit(agent, resource("web", agent_of(pair("parameter", "fake", 1)))

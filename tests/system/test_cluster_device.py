@@ -11,9 +11,6 @@ from test_cluster import alarms
 from test_cluster_nodes import nodes
 from test_cluster_quorum import kill
 
-# the cluster's own programs take the time
-pytestmark = [pytest.mark.once, pytest.mark.needs("corosync-qdevice")]
-
 SERVER = "10.98.0.254"
 DEVICE = f"<quorum><device><host>{SERVER}</host><tls>off</tls></device></quorum>"
 

@@ -10,8 +10,6 @@ from heartbeat import HeartbeatCluster, names
 from netconf import RpcError, wait_for
 from test_cluster import alarms, text_of
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 ALL = ["mail", "web"]
 
 
@@ -35,7 +33,7 @@ def holder(daemon):
     return list(look(daemon, "resource", "Demo::web", "on-node") or {})
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_a_heartbeat_that_runs_is_watched(watcher):
     found = status(watcher)
     assert found["engine"] == "heartbeat"

@@ -14,8 +14,6 @@ from manual import command_lines
 from netconf import RpcError, item, items, stays, wait_for
 from test_cluster import drift
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 KEY = base64.b64encode(bytes(range(128))).decode()
 MANAGER = "/usr/share/heartbeat/ResourceManager"
 
@@ -131,7 +129,6 @@ def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_fact
         agents[0].stop()
 
 
-@pytest.mark.named("heartbeat_loses")
 def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, daemon_factory):
     def runs_on(node):
         files = node.run("ls", "/run")

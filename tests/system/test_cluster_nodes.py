@@ -14,8 +14,6 @@ from netconf import RpcError, item, items, wait_for
 from test_cluster import drift
 from verdict import Verdict
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 KEY = base64.b64encode(bytes(range(128))).decode()
 
 

@@ -187,7 +187,6 @@ def test_a_commit_at_a_terminal_asks_before_the_cluster_stops_a_service(node, ag
     assert do(agent, "commit") == "Committed.\n"
 
 
-@pytest.mark.once
 def test_the_check_mode_of_ansible_returns_the_preview(node, agent, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", CACHE.name)
     do(agent, f"set cluster resource played {DUMMY}", "commit")

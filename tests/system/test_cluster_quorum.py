@@ -9,8 +9,6 @@ from cluster import CLUSTER, FENCE, Cluster, dummy, look, order
 from netconf import RpcError, wait_for
 from test_cluster import alarms
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 # Where the resources run as long as they can.
 PLACES = {"web": "node-3", "mail": "node-1"}
 

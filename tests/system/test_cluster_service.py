@@ -12,7 +12,7 @@ STEPS = {"pacemaker": ["create", "standby", "the death of the server", *END],
          "heartbeat": ["create", "standby", *END]}
 
 
-@pytest.mark.named("cluster_service")  # it takes minutes, and on a busy machine many
+@pytest.mark.release  # it takes minutes, and on a busy machine many
 @pytest.mark.parametrize("engine", STEPS)
 def test_a_service_of_the_cluster_moves_and_is_mended(engine):
     run = rig.boot("cluster_service_guests.py", engine, memory="768M")

@@ -17,8 +17,6 @@ from test_cluster_nodes import nodes
 from verdict import Verdict
 from write_back import holds_with_defaults
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 SETTINGS = "<without-fencing>true</without-fencing>"
 RESOURCES = (
     "<option><name>stonith-enabled</name><value>false</value></option>"

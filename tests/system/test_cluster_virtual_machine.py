@@ -16,8 +16,7 @@ from health import HASTY, check, checked, wait_state
 from netconf import real, wait_for
 from test_notifications import Subscriber
 
-pytestmark = [pytest.mark.needs("libvirt"),
-              pytest.mark.once, pytest.mark.named("virtual_machine")]
+pytestmark = pytest.mark.release("virtual_machine")
 
 # The agent looks for the name on a line of its own, as 'virsh dumpxml' writes it.
 MACHINE = """<domain type="qemu">

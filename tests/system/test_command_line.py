@@ -6,6 +6,8 @@ import pytest
 
 from daemon import BUILD, SOURCE, YANG_DIRS
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 
 def noriad(*arguments):
     return subprocess.run([BUILD / "noriad", *arguments], capture_output=True, text=True,

@@ -55,7 +55,7 @@ def test_a_pool_that_is_configured_runs_jobs(pool, agent):
     assert "# a laboratory\n" in pool.conf.read_text()
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_a_node_is_drained_while_it_works_and_resumed(pool, agent):
     job = pool.job("-w", "n1")
     wait_for(lambda: pool.job_state(job) == "RUNNING n1", "the job to run")

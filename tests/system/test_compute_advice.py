@@ -2,13 +2,9 @@
 
 import shutil
 
-import pytest
-
 from compute import SETTINGS, Pool
 from netconf import stays, wait_for
 from test_compute_files import commit
-
-pytestmark = pytest.mark.named("compute_advice")
 
 
 def run_job(pool, *options):

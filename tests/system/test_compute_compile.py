@@ -9,8 +9,7 @@ from compilers import begin_build, built, compiled, compilers, start_compilers
 from compute import Pool, action, rows
 from netconf import wait_for
 
-pytestmark = [pytest.mark.needs("distcc"),
-              pytest.mark.kernel, pytest.mark.once]
+pytestmark = pytest.mark.kernel
 
 FILES = 30
 

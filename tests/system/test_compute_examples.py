@@ -9,8 +9,6 @@ import pytest
 from compute import Pool
 from daemon import SOURCE
 
-pytestmark = pytest.mark.once  # no program of ours runs in it
-
 EXAMPLES = SOURCE / "integrations" / "slurm-jobs"
 
 

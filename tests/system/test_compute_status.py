@@ -14,8 +14,6 @@ from test_compute import order
 from test_compute_files import commit
 from verdict import Verdict
 
-pytestmark = pytest.mark.once  # Slurm's own programs take the time
-
 ALONE = "<partition><name>alone</name><nodes>n1</nodes></partition>"
 
 

@@ -14,6 +14,8 @@ from daemon import PERMIT_ADMIN, make_user
 from faults import fill, small_disk
 from netconf import AGENT, BASE, RpcError, item, items, stays, wait_for
 
+pytestmark = [pytest.mark.threads, pytest.mark.sanitized]
+
 A = items(item("a", "<value>new</value>"))
 
 

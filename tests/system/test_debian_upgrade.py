@@ -16,8 +16,7 @@ from test_twin import fixture_folder  # noqa: F401 (a fixture)
 
 TWIN = SOURCE / "tests" / "twin"
 
-pytestmark = [pytest.mark.named("debian_upgrade"), pytest.mark.both_debians, pytest.mark.guests,
-              pytest.mark.once, pytest.mark.needs("the build of a release")]
+pytestmark = [pytest.mark.release, pytest.mark.both_debians, pytest.mark.guests]
 
 
 def upgrade(folder, service):

@@ -39,10 +39,8 @@ def fixture_installation(tmp_path_factory):
 
 def marks_of(scene):
     if "virtual_machine" in scene.name:
-        return [pytest.mark.named("virtual_machine"), pytest.mark.needs("libvirt")]
-    if scene.qemu and scene.slow:  # without KVM, it runs out of time beside the long tier
-        return [pytest.mark.named("manual"), pytest.mark.needs("a quiet machine")]
-    return [pytest.mark.named("manual")] if scene.slow else []
+        return [pytest.mark.release("virtual_machine")]
+    return [pytest.mark.release] if scene.slow else []
 
 
 def play(scene, installation, folder):
@@ -61,7 +59,6 @@ def play(scene, installation, folder):
     assert done.returncode == 0, "look for FAILED in the output"
 
 
-@pytest.mark.once
 @pytest.mark.guests
 @pytest.mark.parametrize("name", [
     pytest.param(name, marks=marks_of(scene)) for name, scene in SCENES.items()])
@@ -75,7 +72,7 @@ def test_each_block_of_the_manual_is_run_or_listed():
         headings = re.findall(r"^#+ (.*)", manual.PAGES[scene.page].read_text(), re.M)
         assert set(scene.sections) <= set(headings), scene.name
         assert not scene.slow or [str(cue.block) for cue in cues if not cue.named] == [], (
-            f"CI seldom plays scenes/{scene.name}.scene: name these blocks there, and run it")
+            f"CI does not play scenes/{scene.name}.scene: name these blocks there, and run it")
     for page, text, test in manual.NOT_RUN:
         assert any(block.text.startswith(text.removeprefix("> ")) or
                    any(command.text.startswith(text) for command in block.commands)
@@ -148,8 +145,6 @@ def page_block(page, text):
     return found
 
 
-@pytest.mark.once
-@pytest.mark.needs("prometheus")
 def test_promtool_accepts_the_configuration_of_the_page(installation, tmp_path):
     text = page_block("docs/metrics.md", "scrape_configs")
     (tmp_path / "prometheus.yml").write_text(text.replace("/usr/", f"{installation}/usr/"))
@@ -169,9 +164,8 @@ def test_the_packages_get_the_enterprise_number_of_the_page():
     assert f"-D{setting}" in planned.split()
 
 
-@pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.named("manual")
+@pytest.mark.release
 def test_the_demonstration_of_the_manual_runs():
     """What tools/demo starts after it has built Noria."""
     done = subprocess.run(

@@ -107,7 +107,7 @@ def test_a_failed_rollback_excuses_one_engine_while_its_alarm_stands():
     assert excuses.given == 1
 
 
-@pytest.mark.once
+@pytest.mark.release
 @pytest.mark.guests
 def test_a_short_day_passes(tmp_path):
     done = drill("--seeds", "1", "--steps", "15", "--shrink", "0", "--logs", tmp_path)
@@ -117,7 +117,6 @@ def test_a_short_day_passes(tmp_path):
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
 
 
-@pytest.mark.once
 @pytest.mark.guests
 def test_a_short_day_of_directors_passes(tmp_path):
     done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path,
@@ -127,7 +126,6 @@ def test_a_short_day_of_directors_passes(tmp_path):
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
 
 
-@pytest.mark.once
 @pytest.mark.guests
 def test_a_short_day_of_nftables_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene limits
@@ -139,9 +137,8 @@ def test_a_short_day_of_nftables_passes(tmp_path):
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
 
 
-@pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.named("day_of_ecmp")
+@pytest.mark.release
 def test_a_short_day_of_ecmp_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene ecmp
         ecmp-drain name=alpha how=drain
@@ -168,7 +165,6 @@ def test_the_ledger_of_a_group_finds_what_is_lost_or_left():
     assert not list(ledger.wrong_leaves({"a", "b", "c"}, {"weight": "2"}))
 
 
-@pytest.mark.once
 @pytest.mark.skipif(os.geteuid() != 0, reason="members need namespaces, and so root")
 def test_a_short_day_of_a_group_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene group

@@ -9,7 +9,7 @@ FAULTS = ["the death of both", "the death of keepalived", "a link that is down",
           "a halt"]
 
 
-@pytest.mark.once
+@pytest.mark.release
 @pytest.mark.guests
 def test_four_guests_outlive_every_fault():
     run = rig.boot("failover_guests.py", nodes=4, memory="512M", seconds=700)

@@ -168,7 +168,6 @@ def test_failover_advice_fits_the_instance(nodes):
         assert not diagnose(node, "synchronisation")
 
 
-@pytest.mark.short
 def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
     with host(bridge, "real", REAL) as name, serving(name):
         first, second = make_pair(nodes, REAL)
@@ -295,6 +294,7 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask)
         assert ask("count") == ask("count") == 8
 
 
+@pytest.mark.release
 def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, ask):
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12", method="tun")
     for node in (first, second):

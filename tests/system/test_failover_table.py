@@ -66,7 +66,6 @@ def test_failover_table_reaches_a_standby_with_every_kind_of_entry(nodes):
     assert read_counters(second) == read_counters(first)
 
 
-@pytest.mark.named("failover_table")
 def test_failover_table_has_no_copies_of_another_master(nodes):
     """Each node is master of one instance. The daemons' group is of IPv6."""
     pair = nodes(1, null=False), nodes(2, null=False)
@@ -89,7 +88,6 @@ def test_failover_table_has_no_copies_of_another_master(nodes):
     stays(each_has_got_one, "the tables", 2, 0.5)
 
 
-@pytest.mark.named("failover_table")
 def test_failover_table_is_not_sent_without_end(nodes, bridge):
     """A host sends bad notes, and then one new request after each answer."""
     ask, sending, sent = 2, 3, 4
@@ -149,7 +147,6 @@ def fixture_waiting(bridge):
         yield Waiting(stack, bridge)
 
 
-@pytest.mark.named("failover_table")
 def test_failover_table_keeps_waiting_clients_through_each_planned_move(nodes, waiting):
     """The kernel's daemon is set to copy no connection, so all depends on the agents."""
     first, second = nodes(1, null=False), nodes(2, null=False)

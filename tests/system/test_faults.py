@@ -125,7 +125,6 @@ def fixture_given(daemon_factory, tmp_path, monkeypatch):
     daemon.process = None
 
 
-@pytest.mark.once  # who is killed has nothing to say to a sanitizer
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_kill_9_at_each_step(given, scenario):
     daemon, before = given
@@ -146,7 +145,7 @@ def test_kill_9_at_each_step(given, scenario):
 
 @pytest.mark.parametrize("scenario", [
     "commit", "confirmed", "taken-back",
-    pytest.param("fold", marks=pytest.mark.once)])  # it has the most steps, with an agent for each
+    "fold"])
 def test_an_error_at_each_step(given, scenario):
     """What is answered with an error is not done; the agent goes on, and a restart finds the same.
 
@@ -176,7 +175,6 @@ def opens_of_the_folder(daemon):
     return {("openat", number) for number, call in enumerate(opens, 1) if "O_DIRECTORY" in call}
 
 
-@pytest.mark.once  # as above, and for the other fault it is a start like any other
 @pytest.mark.parametrize("fault", ["signal=KILL", "error=EIO"])
 def test_a_start_that_takes_a_trial_back_is_broken_off_at_each_step(given, fault, tmp_path):
     daemon, before = given

@@ -20,8 +20,7 @@ from group import wait_until_whole
 from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 
-pytestmark = [pytest.mark.needs("ufw and firewalld"),
-              pytest.mark.kernel, pytest.mark.nftables, pytest.mark.named("firewalls"),
+pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.release("firewalls"),
               pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q")]
 
 ADDRESSES = {"nat": V4.virtual, "direct": V4.direct}

@@ -12,10 +12,8 @@ import pytest
 from daemon import BUILD, SOURCE
 
 
-@pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.named("first_year")
-@pytest.mark.needs("a quiet machine, and an NFS server")
+@pytest.mark.release("first_year")
 def test_each_recipe_survives_its_first_year(monkeypatch, capfd):
     signal.alarm(75 * 60)  # in place of the usual limit of a test
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))

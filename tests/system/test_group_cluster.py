@@ -12,8 +12,6 @@ from group_sync import SYNC, call, commit, edit, in_sync, item
 from netconf import RpcError, wait_for
 from test_cluster_nodes import nodes
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 ADDRESSES = ["10.98.0.1", "10.98.0.2", "10.98.0.3"]
 TRIAL = "<confirmed/><persist>trial</persist>"
 CANCEL = "<cancel-commit><persist-id>trial</persist-id></cancel-commit>"

@@ -10,6 +10,8 @@ from group_sync import (call, commit, edit, in_sync, item, items, running, serve
                         sync_status, weight)
 from netconf import wait_for
 
+pytestmark = pytest.mark.sanitized
+
 REVISION = '<agent xmlns="urn:noria:yang:noria-agent"><revision/></agent>'
 
 

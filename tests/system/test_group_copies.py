@@ -31,7 +31,6 @@ def copy_of(original, network):
     return copy
 
 
-@pytest.mark.once
 def test_group_removal_by_a_minority_needs_a_word_and_reaches_the_others(group_factory):
     alpha, bravo, charlie = group_factory(3)
     alpha.cut()
@@ -75,7 +74,6 @@ def test_group_member_that_was_removed_unawares_is_told_to_leave(group_factory):
     assert "is in the group" in follow(bravo, refusal(bravo, "group", "leave"))
 
 
-@pytest.mark.once
 def test_group_member_from_before_a_join_meets_the_others(group_factory, tmp_path):
     alpha, bravo = group_factory(2)
     bravo.stop()
@@ -228,7 +226,6 @@ def test_group_clone_stays_out_and_leaves_alone(network, pair):
     in_sync(*pair)
 
 
-@pytest.mark.once
 def test_group_member_on_another_machine_waits_for_a_word(group_factory):
     def start_on(uuid):
         alpha.stop()
@@ -283,7 +280,6 @@ def test_group_member_with_a_new_network_card_is_no_clone(pair):
     assert "group-member-cloned" not in bravo.alarms()
 
 
-@pytest.mark.once
 def test_group_clone_with_the_same_mac_address_gives_way(group_factory):
     alpha, bravo = group_factory(2)
     clone = copy_of(bravo, group_factory)
@@ -400,7 +396,6 @@ with manager.connect(host="127.0.0.1", username="lab", password="apple", hostkey
     assert "session-id" in on_node(bravo, "/usr/bin/python3", "-c", client)
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("prefix", ["192.0.2.", "2001:db8::"])
 def test_group_names_a_link_that_loses_large_packets(group_factory, prefix):
     alpha, bravo = group_factory(2, joined=False)

@@ -12,8 +12,6 @@ from heartbeat import HeartbeatCluster
 from netconf import wait_for
 from test_cluster_heartbeat_files import configuration
 
-pytestmark = pytest.mark.once  # the cluster's own programs take the time
-
 DEADTIME = 3  # seconds
 
 

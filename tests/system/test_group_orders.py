@@ -36,7 +36,7 @@ def agree(members, expected):
              pause=0.1)
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_group_order_holds_on_all_and_any_member_ends_it(pair):
     alpha, bravo = pair
     for words in (["drain", "reason", "new disk"], ["force-down"], ["force-up"],

@@ -314,7 +314,6 @@ def test_group_member_without_room_for_a_commit_votes_no(group_factory):
         assert len(servers(bravo)) == 199
 
 
-@pytest.mark.once
 def test_group_changes_its_key_when_the_disk_has_room_again(group_factory):
     alpha, bravo = group_factory(2)
     with Disk(alpha) as disk:

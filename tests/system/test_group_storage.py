@@ -5,7 +5,7 @@ import pytest
 import rig
 from shared_storage import vgremove_hangs_with_sanlock
 
-pytestmark = [pytest.mark.once, pytest.mark.guests]
+pytestmark = pytest.mark.guests
 
 
 def test_one_commit_of_a_group_makes_a_volume_or_a_volume_group():
@@ -14,7 +14,7 @@ def test_one_commit_of_a_group_makes_a_volume_or_a_volume_group():
     assert run.status == 0
 
 
-@pytest.mark.named("group_sanlock")
+@pytest.mark.release
 def test_group_sanlock_volume_is_made_moved_and_destroyed_by_one_commit_each():
     run = rig.boot("group_sanlock_guests.py", disk=512)
     assert run.steps[-1:] == ["move" if vgremove_hangs_with_sanlock() else "destroy"]

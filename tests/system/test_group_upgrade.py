@@ -1,6 +1,6 @@
 """A pair of directors is upgraded member by member, under commits and traffic.
 
-The last release runs on Debian 12, and this tree on Debian 13. Named cases have other mixtures.
+The last release runs on Debian 12, and this tree on Debian 13. The release tier has other mixtures.
 An earlier release is built from git's history, unless NORIA_EARLIER names a tree with its build.
 """
 
@@ -25,7 +25,7 @@ THIS_TREE, LAST, OLDER = None, "last", "42a7c5a9"
 # Its digests depend on the version of libyang, and its maintenance drains no real server.
 V0_3_0 = "983b6cf2"
 OWN_SYSTEM = Debian(platform.freedesktop_os_release().get("VERSION_CODENAME"))
-BOTH, NAMED = pytest.mark.both_debians, pytest.mark.named("group_upgrade")
+BOTH, RARE = pytest.mark.both_debians, pytest.mark.release
 
 # libyang 2 and 3 differ in identities, in the order of lists, and in the case of hex strings.
 WEB = [f"set virtual-server web address {ADDRESS}:80 scheduler rr real-server 127.0.0.2:80",
@@ -35,8 +35,6 @@ TARGET = f"""<snmp-agent xmlns="urn:noria:yang:noria-agent"><target><name>manage
   <remote-user><name>noria</name><engine-id>80:00:1F:88:AB</engine-id>
     <auth><protocol>sha256</protocol><key>{":".join(["AB"] * 32)}</key></auth></remote-user>
 </target></snmp-agent>"""
-
-pytestmark = [pytest.mark.once, pytest.mark.needs("the build of a release")]
 
 
 def install(member, release, debian):
@@ -186,7 +184,7 @@ def work_together(new, old, release):
         assert "value old" in new.do("config", "null", "item", way[0])
 
 
-@NAMED
+@RARE
 @pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM), (V0_3_0, OWN_SYSTEM)],
                          ids=[LAST, V0_3_0])
 def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair, release):
@@ -206,8 +204,8 @@ def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair, rel
 @pytest.mark.parametrize("first", ["standby", "master"])
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id=LAST, marks=BOTH),
-    pytest.param(V0_3_0, DEBIAN_12, DEBIAN_13, id=V0_3_0, marks=[BOTH, NAMED]),
-    pytest.param(OLDER, OWN_SYSTEM, OWN_SYSTEM, id=OLDER, marks=NAMED)])
+    pytest.param(V0_3_0, DEBIAN_12, DEBIAN_13, id=V0_3_0, marks=[BOTH, RARE]),
+    pytest.param(OLDER, OWN_SYSTEM, OWN_SYSTEM, id=OLDER, marks=RARE)])
 def test_group_upgrade_loses_no_commit_and_no_request(pair, release, after, first):
     pair[0].commit(*instance("web", 51, ADDRESS))
     pair[0].comes_to_serve()
@@ -236,7 +234,7 @@ def add_server(member, host):
 
 
 @BOTH
-@NAMED
+@RARE
 @pytest.mark.parametrize("first", ["leader", "follower"])
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id="last_on_12_to_13"),

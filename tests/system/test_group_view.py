@@ -181,7 +181,6 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
     assert "noria group remove bravo" in bravo.start().do("group", "leave")
 
 
-@pytest.mark.once  # a sanitizer's library must be the first one
 def test_group_tells_of_a_clock_that_is_off(group_factory):
     alpha, bravo = group_factory(2)
     library, = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
@@ -259,7 +258,6 @@ def test_group_member_that_reaches_only_some_stays_out(group_factory):
     wait_until_whole(bravo, other)
 
 
-@pytest.mark.once
 def test_group_advises_a_longer_failure_timeout_for_a_ring_that_breaks(group_factory):
     alpha, bravo = group_factory(2)
 

@@ -49,6 +49,7 @@ def test_no_client_is_refused(network, ipvs, daemon, session, scheduler):
             assert new.stdout.readline() == "0\n", limit
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("scheduler", ["dh", "lblc", "lblcr"])
 def test_hashing_of_the_destination_passes_over_a_real_server(network, ipvs, daemon, session,
                                                               scheduler):

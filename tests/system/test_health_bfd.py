@@ -11,7 +11,8 @@ from health import check, checked, status, wait_state
 from netconf import real, stays, wait_for
 from vrrp import run
 
-pytestmark = pytest.mark.skipif(not shutil.which("keepalived"), reason="keepalived is not installed")
+pytestmark = [pytest.mark.skipif(not shutil.which("keepalived"),
+                                 reason="keepalived is not installed"), pytest.mark.sanitized]
 
 # The delay-loop is so long that what is seen soon is not seen by asking.
 RARE = "<warmup>0</warmup><delay-loop>60</delay-loop><timeout>8</timeout><retry>0</retry>"

@@ -9,6 +9,8 @@ from health import QUICK, Listener, check, checked, request_head, status, wait_s
 from netconf import wait_for
 from processes import assert_without_rights, children, hanging, status_of
 
+pytestmark = pytest.mark.sanitized
+
 NAME = "noria-checks"
 
 
@@ -58,7 +60,6 @@ def test_a_crash_changes_no_verdict(daemon, session, listener):
     wait_state(session, listener, "down")
 
 
-@pytest.mark.once
 def test_a_process_that_hangs_changes_no_verdict(daemon, session, listener):
     """Checks that it does not answer are none that have failed, and another one takes its place."""
     session.set(checked("<timeout>1</timeout>", listener.real()))

@@ -18,8 +18,6 @@ from netconf import real, wait_for
 from real_servers import PASSWORD, renew_certificate
 from verdict import Verdict
 
-pytestmark = pytest.mark.needs("real servers and clients of each protocol")
-
 DAY = 86400
 LOGIN = "<username>olga</username><password>{password}</password>"
 VERIFY = "<verify>true</verify><ca-file>{tls}/ca.pem</ca-file>"

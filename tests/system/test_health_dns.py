@@ -7,6 +7,8 @@ import pytest
 
 from health import Datagrams, Listener, hear_and_say, set_check, wait_error, wait_state
 
+pytestmark = pytest.mark.sanitized
+
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):

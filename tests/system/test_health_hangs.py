@@ -193,7 +193,6 @@ def test_each_type_of_the_registry_has_a_row():
     assert set(TYPES) == {*STREAMS, *DATAGRAMS, *PORTLESS}
 
 
-@pytest.mark.needs("real servers of each protocol")
 @pytest.mark.parametrize("kind", [each for each in TYPES if each in STREAMS])
 def test_a_fault_at_any_stage_fails_only_its_own_check(daemon, session, kind):
     name, forms = STREAMS[kind]
@@ -287,7 +286,6 @@ def test_a_body_that_makes_a_simple_pattern_slow(session):
     wait_for_failures(session, listeners, "takes too long")
 
 
-@pytest.mark.once
 def test_a_library_that_does_not_return_keeps_only_one_thread(daemon, session):
     """The server chooses how often SCRAM hashes the password."""
     def ask_too_much(connection):

@@ -13,8 +13,6 @@ from health import HASTY, check, checked, health, status, wait_state
 from netconf import real, server as virtual, servers, wait_for
 from real_servers import PASSWORD
 
-pytestmark = pytest.mark.needs("real servers of each protocol")
-
 LOGIN = f"<username>olga</username><password>{PASSWORD}</password>"
 WRONG = "<username>olga</username><password>wrong</password>"
 SECRET = f"<secret>{PASSWORD}</secret>"

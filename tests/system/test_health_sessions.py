@@ -10,6 +10,8 @@ from health import (HASTY, Listener, check, checked, hear_and_say, lines, set_ch
 from netconf import RpcError, wait_for
 from verdict import Verdict
 
+pytestmark = pytest.mark.sanitized
+
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):

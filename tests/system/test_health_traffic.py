@@ -97,7 +97,7 @@ def test_who_waits_for_a_first_check_is_never_in_the_kernel(webs, daemon, sessio
     assert "steering: " not in daemon.log()
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_requests_go_around_what_fails(webs, session, ipvs):
     session.set(web_servers(TIMES + HTTP))
     until(BOTH, MARGIN)
@@ -283,7 +283,6 @@ def fixture_nginx(webs, tmp_path):
     server.end()
 
 
-@pytest.mark.needs("nginx")
 def test_wrong_and_slow_answers_and_bad_certificates(nginx, webs, session, ipvs):
     page = check("page", "<https><verify>true</verify><server-name>mail.example</server-name>"
                  f"<ca-file>{nginx.authority}</ca-file><low-speed-limit>20000</low-speed-limit>"

@@ -11,7 +11,7 @@ from health import check, health, status
 from netconf import real, server, servers, stays, wait_for
 
 # They wait for a minute each.
-pytestmark = [pytest.mark.kernel, pytest.mark.once]
+pytestmark = [pytest.mark.kernel, pytest.mark.release]
 
 FAR = "198.51.100.11"
 COUNT = 8  # a machine tells of six at once, then of one a second

@@ -116,7 +116,6 @@ def wait_words(session, web, words, name="web", key=None):
 
 
 @pytest.mark.kernel
-@pytest.mark.needs("dnsmasq")
 def test_dr_without_the_address_on_the_loopback(webs, daemon_factory, ipvs):
     daemon = daemon_factory()
     with daemon.session() as session:
@@ -148,7 +147,6 @@ def test_dr_without_the_address_on_the_loopback(webs, daemon_factory, ipvs):
 
 
 @pytest.mark.kernel
-@pytest.mark.needs("dnsmasq")
 def test_what_others_have_is_left_to_them(webs, daemon_factory, ipvs):
     """An operator's services by mark, in the kernel's table and in the configuration."""
     ipvs("-A", "-f", str(FIRST_MARK), "-s", "rr")
@@ -181,7 +179,6 @@ def test_what_others_have_is_left_to_them(webs, daemon_factory, ipvs):
 
 
 @pytest.mark.kernel
-@pytest.mark.needs("dnsmasq")
 def test_tunnels_datagrams_and_ipv6(webs, daemon_factory, ipvs):
     for web in webs:
         run("ip", "netns", "exec", web.name, "sh", "-ec",
@@ -208,7 +205,6 @@ def test_tunnels_datagrams_and_ipv6(webs, daemon_factory, ipvs):
 
 
 @pytest.mark.kernel
-@pytest.mark.needs("dnsmasq")
 def test_a_setting_of_this_node_changes_no_verdict(webs, daemon_factory, ipvs):
     """Where the kernel drops the answers, real servers are not to blame."""
     run("sysctl", "-qw", "net.ipv4.conf.inside.accept_local=0")
@@ -229,7 +225,6 @@ def test_a_setting_of_this_node_changes_no_verdict(webs, daemon_factory, ipvs):
 
 
 @pytest.mark.kernel
-@pytest.mark.needs("dnsmasq")
 def test_a_director_in_another_namespace(webs, daemon_factory, netns):
     """It is on the same network, and does not hold the virtual address, as a backup does."""
     netns("edge")

@@ -13,6 +13,8 @@ from daemon import SOURCE, nacm
 from netconf import RpcError, item, items, wait_for
 from test_access import GROUPS, HASH, RULES
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 HISTORY = "urn:noria:yang:noria-history"
 LIMIT = 50
 FOLDS = 1 << 20  # a journal of so many octets is folded

@@ -11,6 +11,8 @@ from test_status_events import AGES
 from test_steering import OPERATIONS, act, order_of, sum_of
 from verdict import Verdict
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 HOST, OTHER = "10.0.0.1", "10.0.0.2"
 
 

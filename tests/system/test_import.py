@@ -548,7 +548,6 @@ virtual_server 192.0.2.1 80 { protocol TCP
     assert "<log-all-failures>false" not in text
 
 
-@pytest.mark.needs("ldirectord")
 def test_the_sample_of_ldirectord(tmp_path):
     done = run("ldirectord", "/usr/share/doc/ldirectord/examples/ldirectord.cf")
     assert left(done) == ["16 autoreload"]

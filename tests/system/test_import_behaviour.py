@@ -54,7 +54,6 @@ PLACED = (
     + running().replace("VI_1", "VI_2").replace("51", "52").replace(".11 ", ".11 dev far"))
 
 
-@pytest.mark.once
 def test_repeated_addresses_routes_and_rules_are_placed(agent, tmp_path):
     with keepalived(PLACED.replace(";", "\n"), tmp_path, "-P", prefix=ISOLATED):
         wait_for(lambda: len(placed(tmp_path / "main.pid")) == 13, "all to be placed", pause=0.2)
@@ -74,7 +73,6 @@ STATIC = ("static_ipaddress {;192.0.2.11/32 dev lo;192.0.2.11/32 dev lo;};"
           "static_rules {;from 10.7.0.0/16 table 7 preference 70;};")
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("static, count", [(STATIC, 3), ("", 0)], ids=["static", "scripts"])
 def test_a_file_without_instances_does_the_same(agent, tmp_path, tell, static, count):
     text = (f'global_defs {{;startup_script "{tell} up" root;'
@@ -119,7 +117,6 @@ def is_running(pid):
     return False
 
 
-@pytest.mark.once
 def test_each_of_three_fifos_has_its_reader(agent, tell):
     text = "global_defs {;" + "".join(
         f"{kind}notify_fifo {tell.parent}/{kind}fifo {user};"
@@ -154,7 +151,6 @@ def test_a_reader_starts_and_ends_with_the_agent(daemon_factory, tell):
     assert take_told(tell, 1)["read"].startswith("root RS ")
 
 
-@pytest.mark.once
 def test_e_mail_is_about_those_with_smtp_alert(agent, sendmail):
     def server(number, own, *reals):
         return (f"virtual_server 192.0.2.{number} 80 {{;protocol TCP;lb_algo rr;lb_kind NAT;{own};"
@@ -254,7 +250,6 @@ def test_checks_give_their_results(daemon_factory, checks):
 
 
 @pytest.mark.kernel
-@pytest.mark.once
 def test_keepalived_gives_the_same_results(ipvs, checks, tmp_path):
     text, servers, _ = checks
     with keepalived(text.replace(";", "\n"), tmp_path, "-C"):
@@ -285,7 +280,6 @@ def with_bfd(address, more=""):
             + checked("alpha;warmup 0;BFD_CHECK {;name far;}"))
 
 
-@pytest.mark.once
 def test_a_bfd_check_speaks_ipv6_with_keepalived(daemon_factory, neighbor_of):
     neighbor = neighbor_of("6")
     neighbor.start()

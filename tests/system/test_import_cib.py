@@ -15,6 +15,8 @@ from netconf import wait_for
 from test_import import SAME, left, lists, run
 from test_import_cluster import leaves
 
+pytestmark = pytest.mark.sanitized
+
 WRONG = {
     "an entity": ('<!DOCTYPE cib [<!ENTITY x SYSTEM "/etc/hostname">]>\n<cib>&x;</cib>',
                   ["1 DOCTYPE"]),
@@ -87,7 +89,6 @@ def test_cluster_import_lists_what_it_has_never_heard_of():
 
 @pytest.mark.skipif(not (BUILD / "tests" / "unit" / "unit_cluster_plan").exists(),
                     reason="this build has no unit tests, of which one plans the commits")
-@pytest.mark.needs("the unit programs")
 def test_cluster_of_many_parts_is_imported_whole(tmp_path):
     """A commit of it changes nothing, and gives an empty cluster all that this one has."""
     roles = "".join(f'<op id="db-{role}" name="monitor" interval="5" role="{role}"/>'
@@ -243,7 +244,6 @@ def adopted(node, daemon):
     return re.search(r"<cluster.*</cluster>", printed, re.S).group(0)
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("source", (imported, adopted))
 def test_cluster_of_pacemaker_comes_back_as_it_was(source, node, daemon_factory):
     """All that pacemaker's users configure, by the importer and by adoption; the cluster's own

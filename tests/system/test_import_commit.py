@@ -213,7 +213,6 @@ def commit(agent, xml):
     return re.sub(r".*vrrp_notify_fifo.*", "", text)
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("seed", seeds(25))
 def test_random_instances_do_the_same(agent, tmp_path, seed):
     (tmp_path / "flag").write_text("0\n")
@@ -223,7 +222,6 @@ def test_random_instances_do_the_same(agent, tmp_path, seed):
     assert sum("Virtual Router ID" in line for line in theirs) == 4
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("seed", seeds(3))
 def test_random_static_entries_do_the_same(agent, tmp_path, seed):
     text = static_file(seed)
@@ -283,7 +281,6 @@ SAME = {
 }
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("name", SAME)
 def test_a_file_does_the_same(agent, tmp_path, name):
     text, listed = SAME[name]
@@ -345,7 +342,6 @@ def test_what_would_keep_a_commit_back_is_listed():
 
 
 @pytest.mark.kernel
-@pytest.mark.once
 @pytest.mark.parametrize("seed", seeds(3))
 def test_random_virtual_servers_give_the_same_table(ipvs, daemon_factory, tmp_path, seed):
     def table():

@@ -7,6 +7,8 @@ import pytest
 from daemon import BUILD, SANITIZER_OPTIONS, YANG_DIRS
 from test_import import check, left, run, without_space
 
+pytestmark = pytest.mark.sanitized
+
 KEEPALIVED = """virtual_server 192.0.2.10 80 {
     lb_algo rr
     lb_kind NAT

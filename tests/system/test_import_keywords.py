@@ -244,7 +244,6 @@ def test_the_manual_page_is_read():
     assert set(NOTHING_LOST) <= set(WORDS)
 
 
-@pytest.mark.once  # the importer is run some hundred times
 @pytest.mark.parametrize("block", sorted({block for block, _ in WORDS}))
 def test_no_keyword_of_keepalived_is_dropped(block):
     wrong = []
@@ -293,15 +292,12 @@ GLOBAL_ONLY = {"autoreload", "callback", "logfile", "execute", "supervised", "fo
                "maintenancedir", "readdquiescent"}
 
 
-@pytest.mark.needs("ldirectord")
 def test_the_manual_page_of_ldirectord_is_read():
     assert set(OF_LDIRECTORD) <= set(LD_VALUES), set(OF_LDIRECTORD) - set(LD_VALUES)
     assert set(LD_VALUES) - set(OF_LDIRECTORD) == {"schedflags", "load"}  # not in the page
 
 
-@pytest.mark.once  # the importer is run some hundred times
 @pytest.mark.parametrize("where", ["all", "virtual"])
-@pytest.mark.needs("ldirectord")
 def test_no_keyword_of_ldirectord_is_dropped(where):
     wrong = []
     own = {"real", "virtual"} if where == "all" else GLOBAL_ONLY | {"virtual"}

@@ -6,6 +6,8 @@ import pytest
 
 from test_import import DIFFERENT, SAME, lists, run
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 PROXY = """global_defs {
     router_id proxy1
     notification_email {

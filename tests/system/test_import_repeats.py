@@ -8,6 +8,8 @@ from test_import_checks import get, keywords, misc
 from test_import_commit import checked, router, script
 from test_import_scripts import convert
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 
 def served(lines):
     return f"virtual_server 192.0.2.80 80 {{;protocol TCP;lb_algo rr;lb_kind NAT;{lines};}};"

@@ -60,7 +60,6 @@ USERS = {
 }
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("name", USERS)
 def test_hooks_run_as_with_keepalived(agent, tmp_path, tell, name):
     default, first, second = USERS[name]
@@ -123,7 +122,6 @@ def test_a_redirection_that_keepalived_does_not_run_is_listed():
     assert done.stdout.count("/bin/sh -c") == 1
 
 
-@pytest.mark.once
 def test_the_fifo_of_vrrp_gets_its_lines(agent, tell):
     reader = tell.with_name("read")
     reader.write_text('#!/bin/sh\ngrep -m1 -o "INSTANCE .* MASTER " "$1" >"${0%/*}/told/line"\n')

@@ -6,6 +6,8 @@ import pytest
 
 from test_import import DIFFERENT, SAME, check, left, lists, run
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 SPACE = "{urn:noria:yang:noria-storage}"
 
 # As LVM writes it: a volume in two pieces, its snapshot, a thin pool, and what serves it unseen.

@@ -8,6 +8,8 @@ from test_import_commit import assert_same, commit, router, script
 from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
 from vrrp import instance, vrrp
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 
 def password(text, number):
     return router(f"authentication {{;auth_type PASS;auth_pass {text};}}",
@@ -60,7 +62,6 @@ SAME = {
 }
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("name", SAME)
 def test_a_file_does_the_same(agent, tmp_path, name):
     text, listed, parts = SAME[name]

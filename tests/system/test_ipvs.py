@@ -34,6 +34,7 @@ WEB = server("web", "<scheduler>rr</scheduler>" + real("10.0.0.1", 8080, "<weigh
              + real("10.0.0.2", 80), "192.0.2.1", 80)
 
 
+@pytest.mark.smoke
 def test_a_commit_makes_the_service(session, ipvs):
     session.set(servers(WEB))
     assert table(ipvs) == {("TCP", "192.0.2.1:80"): (
@@ -42,6 +43,7 @@ def test_a_commit_makes_the_service(session, ipvs):
     assert session.get("virtual-servers/virtual-server/real-server/effective-weight") == ["3", "1"]
 
 
+@pytest.mark.smoke
 def test_each_change_is_the_smallest_one(session, ipvs):
     session.set(servers(WEB))
     session.set(servers(server("web", real("10.0.0.1", 8080, "<weight>0</weight>"))))
@@ -177,6 +179,7 @@ def test_a_start_makes_the_kernel_what_is_configured(daemon, session, ipvs):
         "rr", {"10.0.0.1:8080": ("Masq", 3), "10.0.0.2:80": ("Masq", 1)})}
 
 
+@pytest.mark.smoke
 def test_kill_9_after_a_commit_loses_nothing(daemon, ipvs):
     for weight in (2, 3, 4):
         with daemon.session() as session:

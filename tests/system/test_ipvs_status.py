@@ -24,7 +24,6 @@ def offered():
     return servers(server("web", f'<announce xmlns="{ANNOUNCE}"/>' + LOCAL, ONE, 80))
 
 
-@pytest.mark.needs("bird")
 def test_verdict_needs_a_routing_daemon_for_an_offer(session, tmp_path):
     def start(stack):
         process = stack.enter_context(subprocess.Popen(

@@ -12,8 +12,6 @@ import real_servers
 from netconf import stays, wait_for
 from test_mail import MailServer, figures, mail, recipient
 
-pytestmark = pytest.mark.needs("postfix")
-
 SELF_TEST = '<emit-self-test xmlns="urn:noria:yang:noria-agent"/>'
 
 

@@ -64,7 +64,6 @@ def fixture_port(session):
     return port
 
 
-@pytest.mark.needs("prometheus")
 def test_metrics_are_what_prometheus_wants(session, port):
     status, kind, text = fetch(port)
     assert status == 200 and kind.startswith("text/plain; version=0.0.4")
@@ -236,7 +235,6 @@ def test_metrics_are_served_while_one_address_has_very_many_connections(port):
         resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
 
 
-@pytest.mark.once  # the limit is half a minute
 def test_metrics_client_that_sends_an_octet_now_and_then_is_cut(port):
     with socket.create_connection(("127.0.0.1", port)) as client:
         client.settimeout(1)

@@ -13,6 +13,8 @@ from processes import assert_without_rights, children, status_of
 from test_metrics import settings
 from test_metrics_page import BEARER, TOKEN, fetch
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):

@@ -19,8 +19,6 @@ from netconf import real, server, servers, wait_for
 from test_metrics import METRICS, settings
 from test_missing_engines import DIRECTOR
 
-pytestmark = pytest.mark.needs("prometheus and munin")
-
 RULES = SOURCE / "integrations" / "prometheus" / "rules.yml"
 DASHBOARD = SOURCE / "integrations" / "prometheus" / "dashboard.json"
 PLUGIN = SOURCE / "integrations" / "munin" / "noria_"
@@ -96,7 +94,6 @@ def expressions():
             for panel in panels for target in panel.get("targets", [])]
 
 
-@pytest.mark.once
 def test_metrics_dashboard_and_rules_ask_for_metrics_that_there_are(agent, prometheus):
     rules = [rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"]]
     [of_the_manual] = [block.text for block in manual.blocks("docs/metrics.md")
@@ -116,7 +113,6 @@ def test_metrics_dashboard_and_rules_ask_for_metrics_that_there_are(agent, prome
     assert any("noria_node_memory" in expression for expression in answered)
 
 
-@pytest.mark.once
 def test_metrics_rules_alert_when_an_engine_is_missing(prometheus):
     def pending():
         return [alert["labels"].get("backend") for alert in prometheus.ask("alerts")["alerts"]
@@ -231,7 +227,6 @@ PAIRS = {
 }
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("case", PAIRS)
 def test_tiles_and_alerts_take_silence_for_no_fact(tmp_path, case):
     series, shown, fires = PAIRS[case]
@@ -289,7 +284,6 @@ class Munin:
                 for graph in self.run(plugin, mode).split("multigraph ")[1:]}
 
 
-@pytest.mark.once
 def test_metrics_are_drawn_by_munin(agent, tmp_path):
     munin = Munin(tmp_path / "node", agent[0])
     assert munin.run("noria_node", "autoconf") == "yes\n"
@@ -308,7 +302,6 @@ def test_metrics_are_drawn_by_munin(agent, tmp_path):
     assert float(munin.graphs("noria_backend")["noria_backend_up"]["metrics.value"]) == 1
 
 
-@pytest.mark.once
 def test_metrics_of_long_names_have_a_field_each(daemon_factory, tmp_path):
     """Real servers of one virtual server differ at the end of their names alone."""
     daemon, port = daemon_factory(null="all"), free_port()
@@ -330,7 +323,6 @@ def test_metrics_of_long_names_have_a_field_each(daemon_factory, tmp_path):
 
 
 @pytest.mark.kernel
-@pytest.mark.once
 def test_metrics_reach_a_munin_master(agent, tmp_path):
     """A node whose name has dots, as docs/munin.md writes it into munin.conf."""
     for parent in (tmp_path, *tmp_path.parents[:2]):

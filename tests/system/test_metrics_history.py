@@ -489,7 +489,6 @@ def test_metrics_history_archives_that_do_not_fit_are_refused(session, archives,
         session.set(f'<metrics-history xmlns="{HISTORY}">{content}</metrics-history>')
 
 
-@pytest.mark.needs("rrdcached")
 def test_metrics_history_by_rrdcached(session, daemon, tmp_path):
     path = tmp_path / "cached"
     with subprocess.Popen(["rrdcached", "-g", "-l", f"unix:{path}", "-p", tmp_path / "pid", "-j",

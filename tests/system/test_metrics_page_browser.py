@@ -11,9 +11,8 @@ from netconf import real, server, servers, wait_for
 from test_metrics import settings
 from test_metrics_page import EVIL, TOKEN
 
-pytestmark = [pytest.mark.needs("chromium"),
-              pytest.mark.once, pytest.mark.skipif(not shutil.which("chromedriver"),
-                                                   reason="chromium-driver is not installed")]
+pytestmark = pytest.mark.skipif(not shutil.which("chromedriver"),
+                                reason="chromium-driver is not installed")
 
 # The least contrast of texts with what is behind them, and which text that is (WCAG 2.1, 1.4.3).
 CONTRAST = """

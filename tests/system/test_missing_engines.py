@@ -84,7 +84,6 @@ def test_a_stored_alarm_of_an_unused_engine_clears(daemon_factory):
         assert alarm(session, "ipvs")["is-cleared"] == "true"
 
 
-@pytest.mark.once
 def test_corosync_may_come_later_and_without_pacemaker(tmp_path, daemon_factory):
     with Cluster(tmp_path, 1, start=False) as cluster:
         node = cluster.nodes[0]

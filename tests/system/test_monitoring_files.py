@@ -20,7 +20,6 @@ def identifiers(mib):
             if len(words) == 4 and words[0] == "NORIA-MIB"}
 
 
-@pytest.mark.needs("smitools")
 def test_zabbix_template_asks_for_objects_of_the_mib_and_names_their_values():
     mib = BUILD / "mibs" / "NORIA-MIB.txt"
     names, text = identifiers(mib), mib.read_text()
@@ -57,7 +56,6 @@ def choose_arc(folder, arc):
     ("99999", "1.3.6.1.4.1.99999", 99999), ("99999.7.0.12", "1.3.6.1.4.1.99999.7.0.12", 99999),
     (".1.3.6.1.4.1.99999.7", "1.3.6.1.4.1.99999.7", 99999),
     ("1.3.6.1.3.4294967295", "1.3.6.1.3.4294967295", 32473), (".2.999.5", "2.999.5", 32473)])
-@pytest.mark.needs("smitools")
 def test_enterprise_arc_is_any_oid(tmp_path, arc, whole, number):
     assert choose_arc(tmp_path, arc).returncode == 0
     assert identifiers(tmp_path / "mibs" / "NORIA-MIB.txt")[f"{whole}.1.1.1.11"] == (

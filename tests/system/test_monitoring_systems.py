@@ -18,8 +18,7 @@ from test_steering import act
 from vrrp import instance, vrrp
 from zabbix import running, zabbix
 
-pytestmark = [pytest.mark.needs("Zabbix, Nagios and Icinga"),
-              pytest.mark.once, pytest.mark.named("monitoring_systems")]
+pytestmark = pytest.mark.release("monitoring_systems")
 
 CHECK_NOW = 6
 DISABLED = "<enabled>false</enabled>"

@@ -16,8 +16,6 @@ from netconf import real, server, servers, wait_for
 from test_snmp import VIRTUAL, wait_for_snmp, walk
 from zabbix import running
 
-pytestmark = pytest.mark.needs("munin")
-
 # For the picture in docs/: more rounds, and where to put what is drawn.
 ROUNDS = int(os.environ.get("MUNIN_ROUNDS", "2"))
 KEEP = os.environ.get("MUNIN_PICTURES")
@@ -52,7 +50,6 @@ def fixture_node(daemon_factory, tmp_path):
                 "env.rs_1_1_weight_warning 5\nenv.vs_1_warning 1000\n").configure(free_port())
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("plugin", PLUGINS)
 def test_each_plugin_has_a_value_for_each_field(node, plugin):
     assert node.run(plugin, "autoconf") == "yes\n"
@@ -69,7 +66,6 @@ def test_each_plugin_has_a_value_for_each_field(node, plugin):
         assert attributes["host_name"] == "127.0.0.1"
 
 
-@pytest.mark.once
 def test_munin_node_configure_links_the_plugins_without_a_complaint(node, tmp_path):
     library, links = tmp_path / "library", tmp_path / "links"
     shutil.copytree(BUILD / "munin", library)
@@ -86,7 +82,6 @@ def test_munin_node_configure_links_the_plugins_without_a_complaint(node, tmp_pa
         assert f"/snmp_127.0.0.1_noria_{plugin}'" in done.stdout
 
 
-@pytest.mark.once
 def test_names_limits_and_one_virtual_server(node):
     virtual = node.fields("virtual_servers", "config")["noria_virtual_connections"]
     assert sorted(value for name, value in virtual.items() if name.endswith(".label")) == [
@@ -104,7 +99,6 @@ def test_names_limits_and_one_virtual_server(node):
     assert backends["up_netconf_server.value"] == "1"
 
 
-@pytest.mark.once
 def test_of_a_volume_that_is_down_nothing_is_known(node):
     described, values = node.fields("volumes", "config"), node.fields("volumes")
     limits = {name: value for graph in described.values() for name, value in graph.items()
@@ -114,7 +108,6 @@ def test_of_a_volume_that_is_down_nothing_is_known(node):
     assert shown == ["U"] * GRAPHS["volumes"]
 
 
-@pytest.mark.once
 def test_what_checks_say_is_drawn(daemon_factory, tmp_path):
     """One virtual server is checked by two checks each, of whose servers one is away."""
     listener, away = Listener(), Listener()
@@ -143,7 +136,6 @@ def test_what_checks_say_is_drawn(daemon_factory, tmp_path):
     listener.close()
 
 
-@pytest.mark.once
 @pytest.mark.parametrize("verdict, duty, limit", [(0, 0, "0:"), (1, 2, "0:"), (2, 2, "1:")])
 def test_planned_work_lifts_a_limit(tmp_path, verdict, duty, limit):
     """snmpd stands in for a node whose virtual server has lost its quorum."""
@@ -161,7 +153,6 @@ def test_planned_work_lifts_a_limit(tmp_path, verdict, duty, limit):
     assert fields["noria_health_quorum"]["vs_1_quorum.critical"] == limit
 
 
-@pytest.mark.once
 def test_no_agent_is_no(node, tmp_path):
     other = Node(tmp_path / "other", free_port(socket.SOCK_DGRAM), "env.timeout 1\n").configure(1)
     assert other.run("agent", "autoconf").startswith("no ")
@@ -171,7 +162,6 @@ def test_no_agent_is_no(node, tmp_path):
         other.run("virtual_servers")
 
 
-@pytest.mark.once
 @pytest.mark.kernel
 def test_a_disabled_virtual_server_is_not_critical(ipvs, daemon_factory, tmp_path):
     daemon = daemon_factory()
@@ -187,8 +177,8 @@ def is_free(port):
         return probe.connect_ex(("127.0.0.1", port)) != 0
 
 
+@pytest.mark.release
 @pytest.mark.kernel
-@pytest.mark.once
 def test_a_master_draws_pictures(move_clock, ipvs, daemon_factory, tmp_path):
     """The guest's clock is put on, five minutes a round."""
     for parent in (tmp_path, *tmp_path.parents[:2]):

@@ -22,8 +22,7 @@ from netconf import SERVERS, RpcError, item, items, real, server, servers, wait_
 from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, inside, ip, nft, open_socket, reset,
                       settings, state, sysctl, virtual)
 
-pytestmark = [pytest.mark.needs("qemu"),
-              pytest.mark.kernel, pytest.mark.nftables,
+pytestmark = [pytest.mark.kernel, pytest.mark.nftables,
               pytest.mark.skipif(os.environ.get("LAB_KIND") == "uml", reason="needs tools/lab -q")]
 
 CONNTRACK = "ipv4/vs/conntrack"
@@ -301,6 +300,7 @@ def test_a_stateful_firewall_passes_replies_also_after_the_last_setting(session,
         nft("delete table inet own")
 
 
+@pytest.mark.release
 def test_diagnose_advises_source_nat_only_where_it_is_not_set(agent, session, network):
     def found_after_a_try(client, wanted):
         """The counters come late, and a client's kernel may send its first packet again."""
@@ -446,6 +446,7 @@ def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
     assert walked[:2] + walked[3:] == ['"web"', "1", "0", "1", "0", "0", "0", "0"]
 
 
+@pytest.mark.release
 def test_a_flush_while_the_agent_is_down_is_drift_but_a_boot_is_not(agent, session, network):
     session.set(servers(virtual("web", nat=True)))
     notes = agent.run / "nftables"
@@ -718,6 +719,7 @@ def expected(wanted, family, client):
             wanted["replies"] or 0)
 
 
+@pytest.mark.release
 def test_random_commits_leave_rules_that_outlive_the_agent(agent, session, network):
     dice, now = random.Random(1), {}
     for _ in range(40):

@@ -13,6 +13,8 @@ from daemon import nacm
 from netconf import NULL, RpcError, item, items, wait_for
 from test_access import HASH
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.threads]
+
 ACTION = "urn:ietf:params:xml:ns:yang:1"
 
 

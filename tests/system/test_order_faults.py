@@ -76,7 +76,6 @@ def ordered(given):
         return read(session)
 
 
-@pytest.mark.once  # who is killed has nothing to say to a sanitizer
 def test_kill_9_at_each_step_of_an_order(given):
     daemon = given[0]
     assert go(given)

@@ -14,6 +14,8 @@ from test_notifications import Subscriber, when
 from test_operations import HASH
 from test_steering import act, action_on, judge, order_of, sum_of, verdict
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 WEB = server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80) +
              real("2001:db8::3", 8080),
              "192.0.2.1", 80)

@@ -13,6 +13,8 @@ import test_wires
 from daemon import BUILD, SOURCE, YANG_DIRS
 from users import Users
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 OLD_KERNEL = str(SOURCE / "tests/portable/old-kernel")
 YUMA = pathlib.Path("/usr/share/yuma/modules")
 

@@ -12,6 +12,8 @@ from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
 from test_limits import met, setting, state
 from users import Users
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 PRIVATE = "urn:ietf:params:netconf:capability:private-candidate:1.0"
 SPACE = "urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"
 DELETE = "<delete-config><target><candidate/></target></delete-config>"

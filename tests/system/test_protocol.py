@@ -12,6 +12,8 @@ import pytest
 from daemon import NACM
 from netconf import AGENT, BASE, NULL, RpcError, item, items, wait_for
 
+pytestmark = pytest.mark.sanitized
+
 
 @pytest.mark.parametrize("versions", [("1.0",), ("1.1",)])
 def test_both_versions(daemon, versions):

@@ -127,8 +127,8 @@ def wait_for_drains(members, *reasons):
              f"the drains {reasons}", pause=0.2)
 
 
+@pytest.mark.release
 @pytest.mark.kernel
-@pytest.mark.named("proxies")
 @pytest.mark.parametrize("family", ["ipv4", "ipv6"])
 def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
     with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
@@ -180,8 +180,8 @@ out.sendto({struct.pack("!BBHBBH", 0, 51, 8 + len(entry), 1, 1, 0) + entry!r}, {
     return "198.18.0.0:1024" in describe_tables(receiver)
 
 
+@pytest.mark.release
 @pytest.mark.kernel
-@pytest.mark.named("proxies")
 def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
         start_proxy(alpha)

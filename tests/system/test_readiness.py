@@ -119,7 +119,6 @@ def refusal(member, *words):
     return " ".join(done.err.split())
 
 
-@pytest.mark.short
 def test_readiness_guards_each_planned_move(pair):
     alpha, bravo = pair
     assert "web vrrp-instance redundant alpha alpha, bravo" in " ".join(alpha.do("group").split())

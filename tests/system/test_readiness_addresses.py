@@ -236,6 +236,7 @@ def test_a_virtual_address_that_is_alone_in_its_subnet_is_diagnosed(site, pair):
         one.do("configure", text="delete virtual-server alone\ncommit\n")
 
 
+@pytest.mark.release
 def test_readiness_notices_a_second_holder_that_tells_nothing(site, pair):
     """A member without the IPVS backend tells no addresses, as one of an earlier version."""
     def alarm():

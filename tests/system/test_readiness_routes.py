@@ -11,8 +11,7 @@ from ecmp import (ADDRESS, REALS, Site, carried, count_lost, recipe_of, set_reac
 from group import wait_until_whole
 from netconf import stays, wait_for
 
-pytestmark = [pytest.mark.needs("bird"),
-              pytest.mark.kernel, pytest.mark.once]
+pytestmark = pytest.mark.kernel
 
 TRACK = "set virtual-server web announce track-readiness {}\ncommit\n"
 
@@ -225,6 +224,7 @@ def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, dir
     alpha.do("configure", text=TRACK.format("false"))
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("absence", ["hang", "drain"])
 def test_readiness_covers_an_agent_that_dies_as_its_route_returns(site, directors, absence):
     alpha, bravo = directors

@@ -14,6 +14,8 @@ from netconf import (AGENT, BASE, NULL, RpcError, Session, item, items, real, se
                      wait_for)
 from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
+pytestmark = pytest.mark.threads
+
 DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
 TAG = "urn:ietf:params:xml:ns:netconf:default:1.0"
 MONITORING = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
@@ -534,7 +536,6 @@ def yanglint(folder, kind, data):
     return done.returncode == 0, done.stderr
 
 
-@pytest.mark.once
 def test_yanglint_takes_what_is_read(daemon_factory, tmp_path):
     daemon = daemon_factory(null="all")
     with daemon.session() as session:

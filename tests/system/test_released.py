@@ -12,7 +12,7 @@ from test_notifications import Subscriber
 from test_resilience_clock import YEAR, seconds_of
 from test_steering import order_of, quorum_lost, sum_of
 
-pytestmark = pytest.mark.short
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
 RELEASES = sorted(folder.name for folder in (SOURCE / "tests" / "released").iterdir()
                   if (folder / "acknowledged").exists())

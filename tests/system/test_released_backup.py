@@ -8,7 +8,7 @@ from cli import noria
 from daemon import SOURCE
 from test_released_configuration import parsed
 
-pytestmark = pytest.mark.short
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.backup"))
 

@@ -8,7 +8,7 @@ from daemon import SOURCE
 from released_calls import WITHOUT_NULL, answer, metrics, objects, prepared, run, run_noria, walk
 from schema_nodes import from_outline, identities, schema_nodes
 
-pytestmark = pytest.mark.short
+pytestmark = pytest.mark.smoke
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 # The wrong results of releases that NEWS.md names as corrected.

@@ -9,7 +9,7 @@ import pytest
 from daemon import SOURCE
 from netconf import server, servers
 
-pytestmark = pytest.mark.short
+pytestmark = pytest.mark.smoke
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.configuration"))
 # The configuration names ports, and files in /dev/shm.

@@ -9,7 +9,7 @@ from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, servers
 from netconf import wait_for
 
-pytestmark = pytest.mark.short
+pytestmark = pytest.mark.smoke
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.group"))
 

@@ -11,8 +11,6 @@ from netconf import stays, wait_for
 from test_group_orders import ONE, TWO, WEB, agree, give
 from test_steering import act, order_of
 
-pytestmark = pytest.mark.once  # a sanitizer's library must be the first one
-
 YEAR = 365 * 86400
 
 

@@ -102,7 +102,6 @@ def test_resilience_a_damaged_journal_is_not_saved_as_a_backup(daemon, tmp_path)
     assert done.status and "is damaged" in done.err and not (tmp_path / "backup").exists()
 
 
-@pytest.mark.once  # LeakSanitizer does not work under strace
 @pytest.mark.parametrize("command", ["backup", "support"])
 def test_resilience_a_saved_file_and_its_name_are_durable(daemon, tmp_path, command):
     trace = tmp_path / "trace"

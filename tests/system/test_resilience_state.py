@@ -243,7 +243,6 @@ def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, 
         assert "changed" in bravo.restart().do("config")
 
 
-@pytest.mark.once
 def test_resilience_a_hanging_write_of_the_members_is_refused_and_undone(group_factory):
     [alpha] = group_factory(1)
     alpha.invite()

@@ -150,7 +150,6 @@ def test_resilience_checks_on_a_hanging_mount_time_out_alone(daemon_factory, sha
 
 @AS_ROOT
 @WITH_FUSE
-@pytest.mark.once
 def test_resilience_commits_and_the_stop_do_not_wait_for_a_mount(daemon_factory, share):
     daemon = daemon_factory(null="all", prefix=OWN_MOUNTS)
     configure(daemon, *server_with(0, f"file path {share}/number"))
@@ -181,7 +180,6 @@ def test_resilience_the_agent_starts_beside_a_hanging_mount(daemon_factory, shar
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_a_known_user_outlasts_the_name_service(daemon_factory, tmp_path):
     daemon = daemon_factory(null="all", prefix=OWN_MOUNTS)
     configure(daemon, *server_with(0, "command path /bin/true user nobody"))
@@ -195,7 +193,6 @@ def test_resilience_a_known_user_outlasts_the_name_service(daemon_factory, tmp_p
         wait_stall(session, "the name service")
 
 
-@pytest.mark.once
 def test_resilience_a_log_that_nobody_reads_stops_nothing(daemon_factory, tmp_path):
     os.mkfifo(tmp_path / "pipe")
     with open(tmp_path / "pipe", "r+b", buffering=0) as pipe:
@@ -214,7 +211,6 @@ def test_resilience_a_log_that_nobody_reads_stops_nothing(daemon_factory, tmp_pa
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_the_stop_does_not_wait_for_the_resolver(daemon_factory, tmp_path):
     """The resolver hangs in its first step, so no query leaves the daemon's own network."""
     os.mkfifo(tmp_path / "silent")
@@ -245,7 +241,6 @@ def test_resilience_checks_go_on_while_noria_root_is_stopped(daemon_factory):
 
 
 @pytest.mark.kernel
-@pytest.mark.once
 def test_resilience_the_kernel_is_steered_while_noria_root_is_stopped(ipvs, netns, daemon_factory):
     daemon, listener, blue = daemon_factory(), Listener(), netns("silent")
     content = health(QUICK + check("it")) + listener.real()
@@ -267,7 +262,6 @@ def test_resilience_the_kernel_is_steered_while_noria_root_is_stopped(ipvs, netn
             wait_for(lambda: not in_use(), "the server out of both tables")
 
 
-@pytest.mark.once
 def test_resilience_a_stopped_noria_checks_is_replaced_at_once(daemon_factory):
     daemon = daemon_factory(null="all")
     configure(daemon, *server_with(0, "http"))
@@ -279,7 +273,6 @@ def test_resilience_a_stopped_noria_checks_is_replaced_at_once(daemon_factory):
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_a_hanging_noria_checks_is_replaced_sooner_than_others(daemon_factory):
     daemon = daemon_factory(null="all")
     configure(daemon, *server_with(0, "http"))
@@ -291,7 +284,6 @@ def test_resilience_a_hanging_noria_checks_is_replaced_sooner_than_others(daemon
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_a_child_without_a_socket_is_silent_when_it_never_wakes_up(daemon_factory):
     daemon = daemon_factory(null="all")
     configure(daemon, "set metrics-history enabled true")
@@ -302,7 +294,6 @@ def test_resilience_a_child_without_a_socket_is_silent_when_it_never_wakes_up(da
         wait_for(lambda: not status_of(process) and not stalls(session), "its successor", 120, 1)
 
 
-@pytest.mark.once
 def test_resilience_a_kill_that_noria_root_has_missed_is_repeated(daemon_factory):
     daemon = daemon_factory(null="all")
     configure(daemon, *server_with(0, "command path /bin/sleep argument 200"),
@@ -316,7 +307,6 @@ def test_resilience_a_kill_that_noria_root_has_missed_is_repeated(daemon_factory
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_noria_log_is_watched_and_replaced_also_by_the_next_agent(nodes):
     def readers():
         return children(node.daemon.process.pid, "noria-log")
@@ -335,7 +325,6 @@ def test_resilience_noria_log_is_watched_and_replaced_also_by_the_next_agent(nod
     assert node.keepalived() == keepalived
 
 
-@pytest.mark.once
 def test_resilience_silent_children_are_named_and_replaced(daemon_factory):
     daemon = daemon_factory(null="all")
     names = [f"noria-{name}" for name in ("history", "http", "snmp", "ssh")]
@@ -353,7 +342,6 @@ def test_resilience_silent_children_are_named_and_replaced(daemon_factory):
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_stopped_children_do_not_outlast_a_restart(daemon_factory):
     daemon = daemon_factory(null="all")
     wait_for_snmp(daemon)
@@ -373,7 +361,6 @@ def test_resilience_stopped_children_do_not_outlast_a_restart(daemon_factory):
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_a_core_that_stands_still_is_reported(daemon_factory, tmp_path):
     port, listener = free_port(), Listener()
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) as systemd:
@@ -404,7 +391,6 @@ def test_resilience_a_core_that_stands_still_is_reported(daemon_factory, tmp_pat
 
 
 @AS_ROOT
-@pytest.mark.once
 def test_resilience_a_stop_ends_though_the_core_stands_still(daemon_factory):
     daemon = daemon_factory(null="all")
     with daemon.session() as session:

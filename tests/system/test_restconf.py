@@ -12,6 +12,8 @@ import pytest
 from netconf import SERVERS, item, items
 from restconf import ALL, DATA, JSON, PATCH_JSON, PATCH_XML, REAL, RUNNING, VS, WEB, XML, Server
 
+pytestmark = pytest.mark.threads
+
 OPERATIONAL = "/restconf/ds/ietf-datastores:operational"
 OPERATIONS = "/restconf/operations"
 NACM = "/ietf-netconf-acm:nacm"
@@ -63,6 +65,8 @@ def test_the_server_tells_of_itself(agent, admin):
     assert PATCH_JSON in options.headers["Accept-Patch"]
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 def test_the_whole_datastore_is_what_netconf_reads(agent, admin):
     def tops(text):
         return sorted(map(ElementTree.tostring, ElementTree.fromstring(text)))
@@ -78,6 +82,7 @@ def test_the_whole_datastore_is_what_netconf_reads(agent, admin):
         assert agent.running() == before
 
 
+@pytest.mark.sanitized
 @pytest.mark.parametrize("path, expected", [
     (RUNNING + REAL, {f"{VS}:real-server": [{"address": "10.0.0.1", "port": 80, "weight": 3}]}),
     (DATA + REAL + "?content=config&", {
@@ -116,6 +121,7 @@ def test_defaults_and_state_are_shown_where_they_belong(admin):
     assert "no-cache" in head.headers["Cache-Control"]
 
 
+@pytest.mark.sanitized
 @pytest.mark.parametrize("accept, expected", [
     ("*/*", JSON), ("application/xml", XML), (f"{JSON};q=0.5, {XML}; charset=utf-8", XML),
     (f"{JSON};q=0, */*", XML), ("text/html," * 500 + "application/*;q=0.1", JSON)],
@@ -126,6 +132,8 @@ def test_accept_chooses_the_format_of_data_and_errors(admin, accept, expected):
             "Content-Type"] == expected
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 def test_each_method_edits_running(agent, admin):
     made = admin.ask("POST", DATA + ALL, entry(**MAIL))
     assert (made.status, made.headers["Location"]) == (201, f"{DATA}{ALL}/virtual-server=mail")
@@ -146,6 +154,7 @@ def test_each_method_edits_running(agent, admin):
     assert "<name>mail</name>" in agent.running()
 
 
+@pytest.mark.sanitized
 def test_keys_are_split_first_and_compared_by_value(admin):
     six = {"name": "six", "address": "2001:db8::9", "port": 80}
     assert admin.ask("POST", DATA + ALL, entry(**six)).status == 201
@@ -254,6 +263,8 @@ REFUSED = [
 ]
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 @pytest.mark.parametrize("accept", [JSON, XML])
 def test_a_refusal_says_why_and_changes_nothing(agent, admin, accept):
     before, wrong = agent.running(), []
@@ -265,6 +276,7 @@ def test_a_refusal_says_why_and_changes_nothing(agent, admin, accept):
     assert agent.running() == before
 
 
+@pytest.mark.sanitized
 def test_media_types_and_malformed_json_are_refused(admin):
     assert admin.ask("GET", DATA + WEB, Accept="text/html").status == 406
     form = admin.ask("PUT", DATA + WEB, "a=b", Content_Type="application/x-www-form-urlencoded")
@@ -275,6 +287,8 @@ def test_media_types_and_malformed_json_are_refused(admin):
         assert answer.status == status and "hush" not in answer.text
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 def test_a_patch_is_one_commit_or_none(agent, admin):
     edits = [("create", "/virtual-server=mail", {"value": entry(**MAIL)}),
              ("merge", "/virtual-server=mail", {"value": entry(description="d")}),
@@ -297,6 +311,7 @@ def test_a_patch_is_one_commit_or_none(agent, admin):
     assert all(f'"{word}"' in told for word in ("admin", "restconf", "127.0.0.1", "swap")), told
 
 
+@pytest.mark.sanitized
 def test_a_patch_in_xml(admin):
     text = ('<yang-patch xmlns="urn:ietf:params:xml:ns:yang:ietf-yang-patch"><patch-id>a&amp;b'
             "</patch-id><edit><edit-id>1</edit-id><operation>create</operation>"
@@ -357,6 +372,8 @@ def test_an_edit_is_notified(agent, admin):
     assert "<username>admin</username>" in told and "<source-host>127.0.0.1<" in told
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 def test_operations_and_actions(admin):
     drain = admin.ask("POST", f"{DATA}{REAL}/noria-operations:drain",
                       {"noria-operations:input": {"reason": "deploy"}})
@@ -383,6 +400,8 @@ def test_operations_and_actions(admin):
     assert admin.get(f"{DATA}{REAL}/weight") == {WEIGHT: 3}
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 def test_access_rules_hold(agent, admin):
     password = f"{DATA}/noria-agent:netconf-server/user=admin/password"
     with agent.client("olga") as olga, agent.client("eve") as eve:
@@ -401,8 +420,7 @@ def test_access_rules_hold(agent, admin):
     assert "public" not in agent.log()
 
 
-@pytest.mark.once
-@pytest.mark.needs("libjson-validator-perl")
+@pytest.mark.release
 def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tmp_path):
     text = admin.ask("GET", "/restconf/openapi.json").text
     state = admin.get(OPERATIONAL)  # the validator may take longer than an idle connection lasts

@@ -78,16 +78,12 @@ def try_ansible(agent, folder, programs):
                       agent.running()) == [("mail", "26")]
 
 
-@pytest.mark.once
 @pytest.mark.skipif(not shutil.which("ansible-playbook"), reason="Ansible is not installed")
-@pytest.mark.needs("ansible")
 def test_debians_ansible(agent, tmp_path):
     try_ansible(agent, tmp_path, None)
 
 
-@pytest.mark.once
-@pytest.mark.named("other_ansible")
-@pytest.mark.needs("another ansible-core")
+@pytest.mark.release
 @pytest.mark.skipif(not OTHER, reason="NORIA_ANSIBLE does not name a folder of programs")
 def test_some_other_ansible(agent, tmp_path):
     """It needs the collection ansible.netcommon, for example by ANSIBLE_COLLECTIONS_PATH."""

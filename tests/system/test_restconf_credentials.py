@@ -14,6 +14,8 @@ from netconf import wait_for
 from restconf import DATA, settings
 from restconf_group import users, wired_pair
 
+pytestmark = pytest.mark.threads
+
 TOKENS = f"{DATA}/noria-restconf:restconf/token"
 NUMBERS = itertools.count()
 

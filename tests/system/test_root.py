@@ -10,6 +10,8 @@ from daemon import BUILD
 from netconf import wait_for
 from processes import children, status_of
 
+pytestmark = pytest.mark.sanitized
+
 KEPT = {"CAP_DAC_OVERRIDE": 1, "CAP_DAC_READ_SEARCH": 2, "CAP_NET_ADMIN": 12}
 
 

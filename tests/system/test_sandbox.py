@@ -13,7 +13,7 @@ from netconf import wait_for
 from service_manager import IN_A_GUEST, SOCKET, booted
 from test_import import run as import_file
 
-pytestmark = [pytest.mark.kernel, pytest.mark.once, IN_A_GUEST]
+pytestmark = [pytest.mark.kernel, IN_A_GUEST]
 
 LOG = pathlib.Path("/run/sandbox.log")
 DISKS = """

@@ -10,6 +10,8 @@ from lxml import etree
 
 from daemon import Daemon
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 MONITORING = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
 YIN = {"y": "urn:ietf:params:xml:ns:yang:yin:1"}
 

@@ -53,6 +53,7 @@ def free_of(name="vg"):
                    name).strip().split(".")[0])
 
 
+@pytest.mark.smoke
 def test_a_commit_makes_all_and_grows_it_in_use(node, disk):
     """From an empty disk to mounted file systems, and to larger ones, without unmounting."""
     content = "".join(logical(kind, size, file_system(kind, f"/mnt/{kind}", gfs2=gfs2))

@@ -16,7 +16,7 @@ from verdict import Verdict
 from volume import run
 
 # It takes minutes, and leaves a cluster without quorum behind.
-pytestmark = [pytest.mark.kernel, pytest.mark.once, pytest.mark.named("storage_cluster")]
+pytestmark = [pytest.mark.kernel, pytest.mark.release]
 
 SIZE = 200
 NONE = "<lock-manager><fencing>none</fencing></lock-manager>"

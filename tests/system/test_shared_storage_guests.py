@@ -8,7 +8,7 @@ import pytest
 import rig
 from daemon import SOURCE
 
-pytestmark = [pytest.mark.once, pytest.mark.guests]
+pytestmark = pytest.mark.guests
 
 
 def test_storage_that_two_nodes_share():
@@ -25,6 +25,7 @@ def test_sanlock_gives_the_volume_of_a_lost_node_to_another():
     assert run.status == 0
 
 
+@pytest.mark.release
 def test_the_cluster_manager_mounts_a_file_system_on_both_nodes():
     """And again on the one that was fenced, when it is back."""
     run = rig.boot("cluster_storage_guests.py", disk=512, returns=True)

@@ -51,7 +51,6 @@ def reads(daemon):
                                                daemon.log())]
 
 
-@pytest.mark.once  # a sanitizer keeps what was freed
 def test_a_start_takes_little_more_memory_than_stays(large):
     resident, most = memory(large)
     assert most < 1.5 * resident, f"{most:.0f} MiB at the peak, {resident:.0f} MiB stay"

@@ -13,6 +13,8 @@ from netconf import RpcError, real, server, servers, wait_for
 from snmp_packet import GET, NOTHING, message
 from vrrp import action, instance, vrrp
 
+pytestmark = pytest.mark.threads
+
 NORIA = ".1.3.6.1.4.1.32473.1.1"
 AGENT_VERSION = f"{NORIA}.1.1.0"
 BACKEND = f"{NORIA}.1.6.1"
@@ -314,7 +316,6 @@ def test_as_a_subagent_of_snmpd_that_comes_and_goes(daemon, snmpd):
         wait_for(snmpd.sees, "the tables in the new snmpd", 60)
 
 
-@pytest.mark.once  # it waits
 def test_a_subagent_outlives_a_master_that_hangs(daemon, snmpd):
     def connections():
         return daemon.log().count("AgentX subagent connected")

@@ -15,6 +15,8 @@ from test_snmp_notify import (COLD_START, SELF_TEST, fixture_receivers,  # noqa:
                               self_test, target)
 from test_snmp_users import agent, user, v3
 
+pytestmark = pytest.mark.sanitized
+
 NAME = "noria-snmp"
 BOOTS, TIME = ".1.3.6.1.6.3.10.2.1.2.0", ".1.3.6.1.6.3.10.2.1.3.0"
 END_OF_VIEW = 0x82

@@ -61,7 +61,6 @@ def shape(values):
             for name, value in values.items() if not PASSING.match(name)}
 
 
-@pytest.mark.once
 def test_host_mibs_have_the_objects_and_values_of_snmpd(node):
     def user_time(ask):
         return int(ask(f"{UCD}.11")[f"{UCD}.11.50.0"].split()[1])
@@ -77,7 +76,6 @@ def test_host_mibs_have_the_objects_and_values_of_snmpd(node):
     assert " snmp: " not in "".join(re.findall(r"(?:warning|error) .*", node.daemon.log()))
 
 
-@pytest.mark.once
 def test_host_mibs_tell_a_full_disk_and_one_that_is_mounted_later(node):
     def disk(name):
         values = node.ours(DISK)

@@ -18,6 +18,8 @@ from snmp_packet import (GAUGE, GET, GETBULK, NOTHING, SET, SEQUENCE, STRING, as
 from test_snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
 from test_snmp_users import agent, user, v3
 
+pytestmark = pytest.mark.sanitized
+
 BAD_COMMUNITIES, BAD_USES, PARSE_ERRORS = (f".1.3.6.1.2.1.11.{n}.0" for n in (4, 5, 6))
 UNKNOWN_USERS, WRONG_DIGESTS = ".1.3.6.1.6.3.15.1.1.3.0", ".1.3.6.1.6.3.15.1.1.5.0"
 COUNTERS = (BAD_COMMUNITIES, BAD_USES, UNKNOWN_USERS, WRONG_DIGESTS)
@@ -71,7 +73,6 @@ def test_a_getbulk_without_end_has_one(daemon):
     assert walk(daemon.snmp_port, f"{NORIA}.1.1")
 
 
-@pytest.mark.once  # it waits
 def test_connections_that_ask_nothing_do_not_take_the_agent_s_descriptors(daemon):
     port = free_port()
     with daemon.session() as session:

@@ -95,6 +95,8 @@ def self_test(session, message):
     session.rpc(f'<emit-self-test xmlns="{AGENT}"><message>{message}</message></emit-self-test>')
 
 
+@pytest.mark.loopback
+@pytest.mark.smoke
 def test_traps_tell_what_happens(daemon, receivers):
     receiver = receivers().start()
     with daemon.session() as session:

@@ -11,6 +11,8 @@ from netconf import real, server, servers, wait_for
 from snmp_packet import GAUGE, SET, exchange, integer, message
 from test_snmp import REAL, VIRTUAL, Snmpd, snmp, subagent_of, wait_for_snmp, walk
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 NO_ACCESS, WRONG_TYPE, WRONG_VALUE, NO_CREATION, COMMIT_FAILED, UNDO_FAILED = 6, 7, 10, 11, 14, 15
 RESOURCE_UNAVAILABLE, NOT_WRITABLE = 13, 17
 ENABLED, WEIGHT = 7, 8

@@ -9,6 +9,8 @@ from health import QUICK, Listener, check, health, wait_state
 from netconf import real, server, servers, wait_for
 from test_snmp import AGENT_VERSION, NORIA, REAL, VIRTUAL, run, snmp, wait_for_snmp, walk
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 CHECK = f"{NORIA}.3.1.1"
 DIRECTOR = f"{NORIA}.9.1.1"
 SCALARS = f"{NORIA}.1"

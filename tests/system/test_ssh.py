@@ -14,6 +14,8 @@ from ncclient.transport.parser import DefaultXMLParser
 from daemon import AGENT, PERMIT_ADMIN
 from netconf import BASE, END, item, items, wait_for
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 PASSWORD = "correct horse"
 
 

@@ -10,6 +10,8 @@ from netconf import wait_for
 from processes import assert_without_rights, children, status_of
 from test_ssh import PASSWORD, connect, hash_of
 
+pytestmark = pytest.mark.sanitized
+
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):

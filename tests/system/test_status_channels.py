@@ -26,10 +26,8 @@ def find_disagreements(row):
                    for cell, expected in zip(cells, row["expected"]))}
 
 
-@pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.named("channels")
-@pytest.mark.needs("prometheus")
+@pytest.mark.release
 def test_all_channels_tell_the_same_status(monkeypatch):
     monkeypatch.syspath_prepend(TESTS / "twin")
     rigs = runpy.run_path(str(TESTS / "twin/rigs.py"))

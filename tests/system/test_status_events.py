@@ -12,8 +12,6 @@ from netconf import wait_for
 from test_notifications import Subscriber
 from verdict import Verdict, wait_until_well
 
-pytestmark = pytest.mark.once  # the agent's timers take the time
-
 AGES = ('<filter type="subtree"><metrics xmlns="urn:noria:yang:noria-metrics"><metric>'
         "<name>order-age-seconds</name></metric></metrics></filter>")
 

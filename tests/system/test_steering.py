@@ -8,6 +8,8 @@ import pytest
 
 from netconf import NULL, SERVERS, RpcError, real, server, servers, wait_for
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 WEB = server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80), "192.0.2.1", 80)
 
 

@@ -13,6 +13,8 @@ import pytest
 from faults import fill, small_disk
 from netconf import RpcError, item, items, wait_for
 
+pytestmark = pytest.mark.threads
+
 
 def active(session, kind):
     """The text of the active alarm of a type, or None."""

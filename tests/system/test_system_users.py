@@ -19,8 +19,6 @@ from netconf import BASE, SERVERS, real, server, servers, wait_for
 from playbooks import fleet_player, play_of
 from test_ssh import hash_of, keygen
 
-pytestmark = pytest.mark.needs("openssh-server")
-
 PASSWORD = "correct horse"
 SET_WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight"
 GROUPS = {"people": 4000, "lb-admins": 4001, "lb-operators": 4002}
@@ -272,7 +270,6 @@ def test_rules_for_a_system_group_get_no_warning(site):
     assert "no group 'lb-adnims'" in said and "no group 'lb-admins'" not in said
 
 
-@pytest.mark.once
 def test_ncclient_logs_in_by_a_password(site):
     text = "by ncclient"
     edit = servers(server("web", f"<description>{text}</description>"))
@@ -283,7 +280,6 @@ def test_ncclient_logs_in_by_a_password(site):
     assert text in done.stdout and text in site.alpha.do("config"), done.stderr
 
 
-@pytest.mark.once
 def test_ansible_reads_by_netconf_get(site, tmp_path):
     variables = {"ansible_port": 22, "ansible_user": "olga", "ansible_password": PASSWORD,
                  "ansible_connection": "ansible.netcommon.netconf",
@@ -302,7 +298,6 @@ def test_ansible_reads_by_netconf_get(site, tmp_path):
     assert "rule-list" not in done.stdout
 
 
-@pytest.mark.once
 def test_the_collection_logs_in_by_a_certificate(site, tmp_path):
     """Its commit on trial also asks bravo, as anna."""
     play = fleet_player(tmp_path, {"directors": {"alpha": {

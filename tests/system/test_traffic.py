@@ -127,7 +127,7 @@ WEB = servers(server("web", "<scheduler>rr</scheduler>" + real("198.51.100.11", 
                      + real("198.51.100.12", 80), "192.0.2.80", 80))
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_requests_alternate_and_are_counted(network, daemon, session):
     # A port of its own: the kernel may still have connections of other tests, and use them again.
     session.set(WEB.replace("<port>80</port>", "<port>82</port>", 1))

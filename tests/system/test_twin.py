@@ -48,10 +48,8 @@ def fixture_folder():
         yield pathlib.Path(name)
 
 
-@pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.quiet
-@pytest.mark.needs("haproxy")
+@pytest.mark.release
 def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
     """This is one test, because the pairs mostly wait, and so run side by side."""
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))

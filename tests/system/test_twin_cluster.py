@@ -18,10 +18,8 @@ LIMITS = {"service-cannot-start": 90, "service-ends-at-once": 90, "busy-move": 6
           "standby-reboots": 10, "move-to-banned": 10, "replacement": 90}
 
 
-@pytest.mark.once
 @pytest.mark.guests
-@pytest.mark.named("twin_cluster")
-@pytest.mark.needs("a quiet machine")
+@pytest.mark.release("twin_cluster")
 def test_a_cluster_serves_its_client_through_everyday_events(folder, monkeypatch):
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))
     done = subprocess.run([sys.executable, SOURCE / "tests/twin/cluster_main.py", "--rigs", "1",

@@ -8,6 +8,8 @@ import pytest
 from daemon import BUILD, SOURCE
 from test_snmp import AGENT_VERSION, snmp, wait_for_snmp
 
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+
 SYS_DESCR = ".1.3.6.1.2.1.1.1.0"
 # dpkg gives the packages the version of the first entry.
 VERSION = re.match(r"noria \((\d+\.\d+\.\d+)", (SOURCE / "debian" / "changelog").read_text())[1]

@@ -65,7 +65,6 @@ def test_write_back_of_defaults_changes_nothing_in_drbd(host):
         holds_with_defaults(session, lambda: run("drbdsetup", "show", "r0"))
 
 
-@pytest.mark.named("volume_checks")
 def test_a_service_that_hangs_is_critical_and_is_left_alone(router, host):
     database = Listener(ask_for_password)
     host.serve_ready(service("db", f"<check><port>{database.port}</port><postgresql/></check>"))
@@ -91,7 +90,6 @@ def test_a_service_that_hangs_is_critical_and_is_left_alone(router, host):
     assert host.calls() == []
 
 
-@pytest.mark.named("volume_checks")
 def test_a_service_that_restarts_quickly_raises_no_alarm(host):
     database, answers = Listener(reject), [lambda connection: connection.recv(1000)] * 2
     host.serve_ready(service("db", f"<check><port>{database.port}</port><postgresql/></check>"))
@@ -101,7 +99,6 @@ def test_a_service_that_restarts_quickly_raises_no_alarm(host):
     remains(lambda: FAILED not in "".join(host.alarm_history()), "no alarm is raised", 4)
 
 
-@pytest.mark.named("volume_checks")
 def test_a_check_that_never_passes_slows_down_and_is_not_critical_if_it_cannot_run(host):
     runs = []
     database = Listener(lambda connection: runs.append(connection.recv(1000)))
@@ -120,7 +117,6 @@ def test_a_check_that_never_passes_slows_down_and_is_not_critical_if_it_cannot_r
     remains(lambda: host.status() != 2, "the status is not critical", 2)
 
 
-@pytest.mark.named("volume_checks")
 def test_under_pacemaker_a_service_that_is_started_by_hand_runs_again(host):
     host.serve_ready(service("db") + service("web"))
     assert commit(host, "set volume r0 cluster-manager pacemaker") == ""

@@ -9,7 +9,7 @@ import rig
 from daemon import SOURCE
 
 
-@pytest.mark.once
+@pytest.mark.release
 @pytest.mark.guests
 def test_a_database_on_a_volume_is_handed_over_and_failed_over():
     run = rig.boot(SOURCE / "tests" / "demo" / "volume_database.py", seconds=600)

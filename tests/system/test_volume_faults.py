@@ -447,7 +447,7 @@ def processes():
     return int(re.search(r"^processes (\d+)", pathlib.Path("/proc/stat").read_text(), re.M)[1])
 
 
-@pytest.mark.once
+@pytest.mark.release
 def test_fifty_resources_at_once(node):
     """The agent calls drbdadm as often as for one, and starts no program to read their state."""
     count = 50

@@ -99,6 +99,7 @@ def test_a_discard_writes_only_to_the_attached_disk(host, peer, tmp_path, identi
     assert checksum(other) == before
 
 
+@pytest.mark.release
 def test_a_connected_primary_of_drbd_9_attaches_as_a_secondary(host, peer):
     if not has_drbd9():
         pytest.skip("the kernel has no DRBD 9")

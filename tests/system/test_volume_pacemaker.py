@@ -102,7 +102,6 @@ def call_handler(node, version, action):
     ).returncode
 
 
-@pytest.mark.once
 def test_the_handler_does_not_wait_for_a_peer_whose_state_the_cluster_knows(tmp_path):
     resources = f"""<clone id="data"><meta_attributes id="options-of-data">
         <nvpair id="promotable" name="promotable" value="true"/></meta_attributes>
@@ -214,9 +213,9 @@ def test_pacemaker_hears_of_each_failure_of_a_service(host, tmp_path):
 
 
 @pytest.mark.guests
-@pytest.mark.once
-@pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=pytest.mark.skipif(
-    "NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules"))])
+@pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=[
+    pytest.mark.release, pytest.mark.skipif("NORIA_DRBD9" not in os.environ,
+                                            reason="NORIA_DRBD9 names no DRBD 9 modules")])])
 def test_no_node_serves_without_an_acknowledged_record(tmp_path, version):
     """The primary dies after the cut of its link, and later again while its peer is current."""
     (tmp_path / "steps").write_text("""scene promotable

@@ -11,7 +11,7 @@ import pytest
 import rig
 from volume_readiness_guests import SCENES
 
-pytestmark = [pytest.mark.once, pytest.mark.guests]
+pytestmark = pytest.mark.guests
 
 
 @functools.cache
@@ -25,6 +25,7 @@ def test_a_pair(name):
     play(2, "").check_scene(name)
 
 
+@pytest.mark.release
 @pytest.mark.skipif("NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules")
 @pytest.mark.parametrize("name", SCENES[3])
 def test_three_nodes_with_drbd9(name):

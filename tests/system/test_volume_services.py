@@ -200,7 +200,7 @@ def test_services_are_started_again_after_a_boot(host):
     assert host.calls() == STARTS
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_commits_start_and_stop_the_services_of_a_primary(host):
     host.serve_ready(service("db"))
     host.calls()

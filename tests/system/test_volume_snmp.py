@@ -91,7 +91,6 @@ def utilities_version():
     return re.search("^DRBDADM_VERSION=(.*)$", run("drbdadm", "--version"), re.M)[1]
 
 
-@pytest.mark.needs("prometheus")
 def test_volume_metrics_have_the_names_of_drbd_reactor(node):
     port = free_port()
     assert node.set(f'<metrics xmlns="{METRICS}"><openmetrics><enabled>true</enabled><port>{port}'

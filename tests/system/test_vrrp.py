@@ -126,7 +126,6 @@ def test_keepalived_is_taken_over_without_the_file_that_names_it(nodes):
     assert "started keepalived" not in node.daemon.log().split("took over")[1]
 
 
-@pytest.mark.once
 def test_a_keepalived_that_hangs_is_told_until_it_has_ended(nodes):
     """It holds the address, though none is configured any more."""
     node = nodes(1)

@@ -10,7 +10,7 @@ from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 
 from vrrp import instance, run
 
 
-@pytest.mark.short
+@pytest.mark.smoke
 def test_a_fail_over_lasts_until_resume(pair):
     first, second = pair
     done = noria(first.daemon, "fail-over", "--reason", "new kernel")

@@ -551,7 +551,6 @@ def fixture_sleeper(tmp_path):
     process.wait(10)
 
 
-@pytest.mark.once
 def test_each_column_is_as_keepalived_has_it(nodes, node, sleeper, tmp_path):
     (tmp_path / "load").write_text("3\n")
     other = nodes(2)

@@ -110,7 +110,6 @@ def test_a_script_follows_a_link_to_the_next_release(nodes, tmp_path):
     wait_for_state(node, "master")
 
 
-@pytest.mark.named("vrrp_lost_files")
 @pytest.mark.parametrize("boots", [True, False], ids=["late", "anew"])
 def test_a_file_is_tracked_again_when_its_folder_returns(nodes, tmp_path, boots):
     node, folder = nodes(1), tmp_path / "service"

@@ -222,7 +222,6 @@ def test_a_password_is_for_those_who_may_read_it_and_in_no_open_file(nodes):
     assert (node.daemon.run / "vrrp" / "keepalived.conf").stat().st_mode & 0o077 == 0
 
 
-@pytest.mark.once
 def test_a_password_beyond_ascii_is_that_of_a_peers_own_keepalived(nodes, tmp_path):
     """Its eighth octet is the first half of a character. With another password both are master."""
     text = ("vrrp_instance web {\ninterface eth0\nvirtual_router_id 51\npriority 100\n"

@@ -190,7 +190,6 @@ vrrp_sync_group both {
 """
 
 
-@pytest.mark.once
 def test_notifications_are_those_of_keepalived(nodes, tmp_path):
     """The import alone puts the agent in keepalived's place behind snmpd."""
     node = nodes(1)

@@ -77,7 +77,6 @@ def test_a_keepalived_that_has_not_answered_is_not_well(nodes, tmp_path):
         wait_until_well(session)
 
 
-@pytest.mark.named("vrrp_static_hangs")
 def test_a_keepalived_that_hangs_is_not_well(nodes):
     """Each node has another of keepalived's two processes stopped."""
     both = nodes(1), nodes(2)

@@ -26,7 +26,6 @@ def pid_of(node, name):
     return int((node.daemon.run / "vrrp" / name).read_text())
 
 
-@pytest.mark.once
 def test_the_verdict_is_not_well_while_keepalived_hangs(pair):
     """Each node has another of keepalived's two processes stopped."""
     pids = [pid_of(node, name) for node, name in zip(pair, ("keepalived.pid", "vrrp.pid"))]

@@ -9,7 +9,7 @@ from test_metrics import scrape, settings
 from test_snmp import NAME, VIRTUAL, wait_for_snmp, walk
 from users import Users
 
-pytestmark = pytest.mark.short
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
 
 @pytest.fixture(name="users")

@@ -22,8 +22,6 @@ from test_vrrp_mibs import INSTANCE, walked
 from vrrp import instance
 from write_back import copy, holds_with_defaults
 
-pytestmark = pytest.mark.once
-
 SEED = os.environ.get("NORIA_SEED", "1")
 ATTEMPTS = 500
 TEXTS = ["", "::", "::/0", "a b", " edge ", "<&>\"", "it's", "ü/,=%2F+", "#x", "yes", "010", "a:b",

@@ -9,8 +9,7 @@ from daemon import SOURCE, nacm
 from netconf import wait_for
 from test_ssh import hash_of
 
-pytestmark = [pytest.mark.needs("yangcli"),
-              pytest.mark.skipif(not shutil.which("yangcli"), reason="yangcli is not installed")]
+pytestmark = pytest.mark.skipif(not shutil.which("yangcli"), reason="yangcli is not installed")
 
 
 @pytest.fixture(name="daemon")

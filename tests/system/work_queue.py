@@ -7,22 +7,15 @@ do. The run then imports that one file of tests: to import them all takes a gues
 """
 
 import itertools
-import math
 import os
 import pathlib
-import time
 
 import pytest
-
-import results
-import slow_tests
 
 
 def pytest_addoption(parser):
     parser.addoption("--queue", type=pathlib.Path,
                      help="run the tests of this queue, beside other runs that name it")
-    parser.addoption("--deadline", type=float, default=math.inf,
-                     help="begin no test of the queue after this time, in seconds since 1970")
 
 
 def batch_of(item):
@@ -30,24 +23,14 @@ def batch_of(item):
     return item.path.name, item.originalname if item.get_closest_marker("guests") else ""
 
 
-def expected_cost(batch):
-    """A named test has no stored cost, and takes minutes."""
-    return sum(300 if item.get_closest_marker("named") else slow_tests.cost(item) or 0.3
-               for item in batch)
-
-
-def make_batches(items):
-    """The costliest batch comes first, so that all runs end at about one time."""
+def write(queue, items):
+    """The batch with the most tests comes first, so that all runs end at about one time."""
     batches = {}
     for item in items:
-        batches.setdefault(batch_of(item), []).append(item)
-    return sorted(batches.values(), key=expected_cost, reverse=True)
-
-
-def write(queue, batches):
+        batches.setdefault(batch_of(item), []).append(item.nodeid)
     queue.mkdir(parents=True)
     (queue / "batches").write_text("".join(
-        "\t".join(item.nodeid for item in batch) + "\n" for batch in batches))
+        "\t".join(batch) + "\n" for batch in sorted(batches.values(), key=len, reverse=True)))
 
 
 def take(queue, name):
@@ -58,24 +41,12 @@ def take(queue, name):
     return True
 
 
-def is_late(session):
-    return time.time() >= session.config.option.deadline
-
-
 def run_batch(session, names):
     file = names[0].partition("::")[0]
-    began, used = time.monotonic(), results.processor_time()
     collected = session.perform_collect([str(session.config.rootpath / file)])
     items = [item for item in collected if item.nodeid in names]
-    for name in set(names) - {item.nodeid for item in items}:
-        results.record(session.config, "FAIL", name, "it was not collected")
     for item, following in itertools.pairwise([*items, None]):
-        if is_late(session):
-            session._setupstate.teardown_exact(None)  # a fixture's failure then fails this run
-            break
         session.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
-    results.record(session.config, "time", file,
-                   f"{time.monotonic() - began:.0f}\t{results.processor_time() - used:.0f}")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -89,7 +60,7 @@ def pytest_runtestloop(session):
     if not queue:
         return None
     for number, line in enumerate((queue / "batches").read_text().splitlines()):
-        if not is_late(session) and take(queue, str(number)):
+        if take(queue, str(number)):
             run_batch(session, line.split("\t"))
     take(queue, "empty")  # tools/check begins no further run
     return True

@@ -1,0 +1,89 @@
+"""
+The summary of tools/check. The exit status is 0 if all tests that were due have passed or skipped.
+
+    summary.py FOLDER MODE SECONDS
+
+Each line of a file in the folder has a word, the name of a test, and perhaps details, between tabs.
+The words are: due, begin, ok, FAIL, skip (with the reason), why (where and how an attempt has
+failed), report (of a sanitizer), and took (the seconds of wall time).
+"""
+
+import collections
+import pathlib
+import sys
+
+import engine_tests
+
+
+class Results:
+    """For each word, `details[word]` has the details by the name of the test."""
+
+    def __init__(self, folder):
+        self.details = collections.defaultdict(dict)
+        for file in pathlib.Path(folder).iterdir():
+            for line in file.read_text(errors="replace").split("\n"):
+                word, name, details = (line.split("\t", 2) + ["", ""])[:3]
+                self.details[word][name] = details
+
+    def names(self, *words):
+        return {name for word in words for name in self.details[word]}
+
+    def settled(self):
+        """The tests that do not run again. A sanitizer's report counts, even if it came once."""
+        return self.names("ok", "skip", "report")
+
+    def failures(self, has_all_packages):
+        """The reason of each failure, by the name of the test."""
+        failed = dict.fromkeys(self.names("due") - self.names("ok", "skip"), "it did not run")
+        for name in self.names("FAIL") - self.names("ok"):
+            failed[name] = self.details["FAIL"][name] or self.details["why"].get(name, "")
+        failed |= dict.fromkeys(self.names("report"), "a sanitizer has reported a fault")
+        for name, reason in self.details["skip"].items():
+            if has_all_packages and reason.endswith("is not installed"):
+                failed[name] = f"{reason}; add its package to tools/packages"
+        return failed
+
+
+def show(heading, lines):
+    if lines:
+        print(f"\n== {heading}", *lines, sep="\n")
+
+
+def with_reasons(reasons):
+    return [f"{name}: {reason}" if reason else name for name, reason in sorted(reasons.items())]
+
+
+def by_file(reasons):
+    counts = collections.Counter((name.partition("::")[0], why) for name, why in reasons.items())
+    return [f"{count:4} of {file}: {why}" for (file, why), count in sorted(counts.items())]
+
+
+def slowest(seconds):
+    names = sorted(seconds, key=lambda name: -float(seconds[name]))
+    return [f"{float(seconds[name]):4.0f} s  {name}" for name in names[:10]]
+
+
+def main(folder, mode, seconds):
+    results = Results(folder)
+    failed = results.failures(has_all_packages=mode in ("smoke", "long"))
+    skipped = {name: why for name, why in results.details["skip"].items() if name not in failed}
+    passed = results.names("ok") - set(failed)
+    repeated = {name: results.details["why"].get(name) for name in passed & results.names("FAIL")}
+    if not (passed or failed or skipped):
+        sys.exit("no test's name holds that word")
+    show("the slowest system tests", slowest(results.details["took"]))
+    if mode in ("smoke", "long", "all"):
+        show("the engines' tests that have passed", engine_tests.table(passed))
+    show("skipped, and what this machine lacks", by_file(skipped))
+    show("passed only when repeated", with_reasons(repeated))
+    show("failed", with_reasons(failed))
+    print(f"\n== in all ({seconds} s)")
+    for tests, outcome in ((skipped, "skipped"), (repeated, "passed only when repeated")):
+        if tests:
+            print(f"{len(tests)} {outcome} (not counted below)")
+    print(f"{len(passed) - len(repeated)} passed, {len(failed)} failed")
+    sys.exit(1 if failed or not passed else 0)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
