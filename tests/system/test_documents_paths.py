@@ -64,3 +64,10 @@ def test_each_page_of_the_manual_is_linked_from_another():
     linked = {name for page in [*pages, SOURCE / "docs" / "README.md"]
               for name in re.findall(r"\]\(([\w-]+\.md)", page.read_text()) if name != page.name}
     assert [page.name for page in pages if page.name not in linked] == []
+
+
+def test_the_map_of_the_system_tests_has_each_file():
+    folder = SOURCE / "tests" / "system"
+    words = re.findall(r"`(\w+)`", (folder / "README.md").read_text().partition("## Markers")[0])
+    assert [file.name for file in folder.glob("test_*.py")
+            if not re.match(rf"test_({'|'.join(words)})[_.]", file.name)] == []
