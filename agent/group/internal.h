@@ -473,7 +473,7 @@ void group_leave(struct backend *backend, struct backend_call *call);
 void group_remove_member(struct backend *backend, struct backend_call *call);
 
 /**
- * Return the index of the invitation with the given password, or -1 if there is none. Any thread,
+ * Return the index of the invitation with the given password or whole token, or -1. Any thread,
  * with the group's lock held.
  */
 int group_find_invitation(const struct membership *membership, const char *password);

@@ -36,7 +36,12 @@ static void hash_password(const char *password, char text[65])
 
 int group_find_invitation(const struct membership *membership, const char *password)
 {
-    char hash[65];
+    char hash[65], secret[GROUP_PASSWORD_SIZE];
+    struct group_token token;
+    if (group_token_read(password, &token) == TOKEN_GOOD) {
+        group_token_password(&token, secret);
+        password = secret;
+    }
     hash_password(password, hash);
     for (size_t i = 0; i < membership->invitation_count; i++)
         if (!CRYPTO_memcmp(membership->invitations[i].hash, hash, sizeof(hash)) &&

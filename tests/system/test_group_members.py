@@ -3,6 +3,7 @@
 import base64
 import os
 import pathlib
+import re
 import signal
 import subprocess
 
@@ -243,3 +244,21 @@ def test_group_join_asks_only_if_there_is_something_to_approve(group_factory):
     bravo.do("group", "join", token, "--dry-run")
     joined = bravo.noria("group", "join", token).out
     assert "web is only in the group: this node gets it" in joined and "has joined" in joined
+
+
+def test_group_is_joined_by_netconf_with_the_whole_token(group_factory):
+    alpha, bravo = group_factory(2, joined=False)
+    with alpha.session() as inviter, bravo.session() as joiner:
+        invitation = inviter.rpc(f'<invite xmlns="{GROUP}"><address>{alpha.address}</address>'
+                                 "</invite>")
+        token = re.search(r">(noria1-\w+)</token>", invitation)[1]
+        join = (f'<join xmlns="{GROUP}"><password>{token}</password><protocol>1</protocol>'
+                f"<version>0.5.0</version><name>bravo</name><address>{bravo.address}</address>"
+                "</join>")
+        with pytest.raises(RpcError, match="does not know the token"):
+            inviter.rpc(join.replace(token, token[:-1]))
+        admission = re.search("<membership.*</configuration>", inviter.rpc(join), re.S)[0]
+        joiner.rpc(f'<enter xmlns="{GROUP}">{admission}</enter>')
+        wait_until_whole(alpha, bravo)
+        with pytest.raises(RpcError, match="has used this token"):
+            inviter.rpc(join)
