@@ -121,6 +121,9 @@ bool group_is_unreadable(const struct group *group);
 void group_set_sync_state(struct group *group, uint32_t member, const char *state,
                           const char *reason);
 
+/** Whether a member is held or in conflict, so that its configuration will stay different. */
+bool group_member_differs(struct group *group, uint32_t member);
+
 /**
  * Whether another member is in maintenance, as it last reported. The value is kept while the member
  * is absent.

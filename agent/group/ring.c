@@ -93,6 +93,12 @@ void group_set_sync_state(struct group *group, uint32_t member, const char *stat
     group_observe(group);
 }
 
+bool group_member_differs(struct group *group, uint32_t member)
+{
+    const struct group_peer *peer = group_peer(group, member);
+    return peer && (!strcmp(peer->sync_state, "held") || !strcmp(peer->sync_state, "conflict"));
+}
+
 size_t group_present_count(const struct group *group)
 {
     size_t count = 0;

@@ -85,6 +85,8 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 {
     struct services *services = arg;
     struct services_peer *peer = find_peer(services, sender);
+    if (sender == services->self)
+        services_claim_delivered(services, data, size);
     if (!peer)
         return;
     peer->silent_ticks = 0;

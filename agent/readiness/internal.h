@@ -30,6 +30,16 @@ struct services_peer {
     json_int_t answering;  /**< The value of `asked` when the running readiness assessment began. */
     /** The value of `answering` when the last readiness assessment finished. */
     json_int_t answered;
+    /** The peer's claim when the ring delivered this node's claim, or 0 (admission.c). */
+    json_int_t earlier_claim;
+};
+
+/** This node's requests for planned moves, and its claim to a turn in the group (admission.c). */
+struct services_admission {
+    struct services_move *moves; /**< Oldest first. Owned. */
+    json_int_t claim;            /**< The number of the last claim. */
+    /** How far the claim for the oldest request has come. */
+    enum { CLAIM_NONE, CLAIM_SENT, CLAIM_DELIVERED, CLAIM_GRANTED } stage;
 };
 
 /** The state of the job that assesses this node's readiness on a helper thread (schedule.c). */
@@ -76,6 +86,7 @@ struct services {
     json_int_t asked;
 
     struct services_assessor assessor;
+    struct services_admission admission;
     struct transactions_follower commits;
     struct rename_follower renames;
     struct services_waiter *waiters; /**< The pending calls of readiness_refresh(), oldest first. */
@@ -157,6 +168,26 @@ void services_send(struct services *services);
  * to assess readiness again. `question` is the number of that request.
  */
 bool services_have_answered(const struct services *services, json_int_t question);
+
+/* Functions of admission.c. */
+
+/**
+ * Like readiness_refresh(), for a call that may move services away from this node. The call first
+ * waits until the group decides no other move, and keeps its turn until it ends. A call with the
+ * input "force" or "dry-run" needs no turn.
+ * @param decide Gets the struct backend_call to use from then on, and must end that call. It is not
+ *     called if no turn comes within some seconds: the call is refused then.
+ */
+void services_await_turn(struct backend_call *call, void (*decide)(void *call));
+
+/** Call it with each message of this node that the ring delivers on RING_READINESS. */
+void services_claim_delivered(struct services *services, const void *data, size_t size);
+
+/**
+ * Begin the request whose turn has come. Refuse those that have waited too long, or all that wait
+ * if the agent stops.
+ */
+void services_admit_moves(struct services *services);
 
 /* Functions of beacon.c. */
 

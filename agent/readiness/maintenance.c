@@ -123,10 +123,27 @@ static void finish(struct move *move, enum duty duty)
         orders_give(move->agent->services->orders, TARGET, &order, on_stored, move->call);
 }
 
+/* A master with another configuration may lack virtual servers that clients use. */
+static enum outcome check_configurations(const struct services *services, const char *instance,
+                                         struct error *err)
+{
+    for (size_t i = 0; i < services->peer_count; i++) {
+        const struct services_peer *peer = &services->peers[i];
+        const struct service_state state = report_state(peer->report, SERVICE_INSTANCE, instance);
+        if (state.readiness != READINESS_UNKNOWN && !state.ordered &&
+            group_member_differs(services->agent->group, peer->member.id))
+            return refuse(err, TAG_OPERATION_FAILED, NULL,
+                          "%s could become master of %s, but has another configuration: 'noria "
+                          "group' says why. Nothing was moved; --force overrides this.",
+                          peer->member.name, instance);
+    }
+    return DONE;
+}
+
 static void check_giving(void *arg, enum service_kind kind, const char *name)
 {
     struct move *move = arg;
-    if (move->outcome != DONE || !report_fitness(move->agent->services->own, kind, name).serves)
+    if (move->outcome != DONE || !reports_rely_on_node(&move->agent->services->reports, kind, name))
         return;
     const struct service_peers peers = readiness_peers(move->agent, kind, name);
     move->outcome = peers.ready || peers.unready || peers.unknown
@@ -135,6 +152,8 @@ static void check_giving(void *arg, enum service_kind kind, const char *name)
                                  "No other member that is present has %s %s. Nothing was moved; "
                                  "--force overrides this.",
                                  service_nouns[kind], name);
+    if (move->outcome == DONE && kind == SERVICE_INSTANCE)
+        move->outcome = check_configurations(move->agent->services, name, &move->call->error);
 }
 
 static void ask_followers(struct move *move)
@@ -162,10 +181,9 @@ static void begin_when_assessed(void *arg)
     finish(&move, duty);
 }
 
-static void assess_for_beginning(void *arg)
+static void assess_for_beginning(void *call)
 {
-    const struct backend_call *call = arg;
-    readiness_refresh(call->backend->agent, begin_when_assessed, arg);
+    services_await_turn(call, begin_when_assessed);
 }
 
 /* Sending a large connection table takes seconds, so the members are assessed afterwards. */

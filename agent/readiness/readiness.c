@@ -233,14 +233,15 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
                                     struct error *err)
 {
     struct service_peers peers = readiness_peers(agent, kind, name);
-    if (peers.ready || peers.unknown || !peers.unready)
+    if (peers.ready || peers.unknown || !peers.unready ||
+        !reports_rely_on_node(&agent->services->reports, kind, name))
         return DONE;
     struct service_state own = report_fitness(agent->services->own, kind, name);
     const bool compared =
         kind == SERVICE_INSTANCE &&
         reports_excuse_shared_faults(&agent->services->reports, name, &own, &peers);
     const bool shared = kind != SERVICE_VOLUME && share_fault(&own, &peers);
-    if (!own.serves || peers.ready || (shared && !compared))
+    if (peers.ready || (shared && !compared))
         return DONE;
     /*
      * The peer's reason names the fault that both members have, which is not why the move is

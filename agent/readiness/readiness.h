@@ -100,8 +100,9 @@ void readiness_override(struct agent *agent, enum service_kind kind, const char 
 
 /**
  * Check whether an operator may move a service away from this node. Call readiness_refresh() first.
- * @return REFUSED if this node serves the service and every other member that has it configured
- *     reports that it is unready. A fault that this node has too does not count.
+ * @return REFUSED if this node serves the service or is about to take it over, and every other
+ *     member that has it configured reports that it is unready. A fault that this node has too does
+ *     not count.
  */
 enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
                                     struct error *err);

@@ -175,6 +175,30 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
     return faults.count && !faults.others;
 }
 
+/* A volume moves only with its VRRP instance, by a cluster manager, or by hand. */
+static bool could_take_over(const json_t *report, enum service_kind kind, const char *name)
+{
+    const struct service_state state = report_state(report, kind, name);
+    if (kind == SERVICE_VOLUME || state.ordered || state.readiness == READINESS_UNKNOWN)
+        return false;
+    return state.readiness != READINESS_NOT ||
+           (kind == SERVICE_INSTANCE && !read_faults(report, name, true).others);
+}
+
+bool reports_rely_on_node(const struct reports *reports, enum service_kind kind, const char *name)
+{
+    bool given_away = false;
+    if (report_fitness(reports->members->report, kind, name).serves)
+        return true;
+    for (size_t i = 1; i < reports->count; i++) {
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        if (state.serves && !state.ordered)
+            return false;
+        given_away |= state.ordered;
+    }
+    return given_away && could_take_over(reports->members->report, kind, name);
+}
+
 json_int_t reports_down_bits(const struct reports *reports)
 {
     json_int_t bits = 0;

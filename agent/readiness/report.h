@@ -9,7 +9,7 @@
  *      "serving": {"vrrp-instance": {"web": true}},
  *      "gateways": {"shop": ["web"]},
  *      "duty": 2, "owner": "root", "reason": "new kernel", "since": NANOSECONDS,
- *      "remaining": {"compute": "2 jobs"}}
+ *      "remaining": {"compute": "2 jobs"}, "claim": 4}
  *
  * "fitness" lists all services of the member, each with an enum readiness that ignores operator
  * overrides ("orders"). A VRRP instance's array may continue with two struct service_faults. The
@@ -18,6 +18,7 @@
  * "outages" has the services with a critical fault, each with the first such fault.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
+ * "claim" is not 0 while the member waits for its turn to decide a move, or has it (admission.c).
  *
  * Readers skip unknown fields. The functions are pure, and their results are borrowed from the
  * report. Any thread.
@@ -37,6 +38,7 @@
 #define REPORT_SERVING "serving"
 #define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"
+#define REPORT_CLAIM "claim"
 
 /**
  * Whether a member is in service, has handed its services over, or is in maintenance. The values
@@ -154,5 +156,11 @@ json_int_t reports_down_bits(const struct reports *reports);
 void reports_each_service(const struct reports *reports, enum service_kind kind,
                           void (*visit)(void *arg, enum service_kind kind, const char *name),
                           void *arg);
+
+/**
+ * Whether clients depend on this node for a service. That is so if the node serves. It is also so
+ * if an operator has ordered another member away, and no third member has taken over yet.
+ */
+bool reports_rely_on_node(const struct reports *reports, enum service_kind kind, const char *name);
 
 #endif

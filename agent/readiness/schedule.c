@@ -92,6 +92,7 @@ static void on_news(uv_timer_t *timer)
     const int64_t pause = (processor_ms() - began) * BUSY_SHARE;
     services->quiet_until = milliseconds_now() + MIN(pause, PERIOD_MS / 2);
     end_waits(services);
+    services_admit_moves(services);
 }
 
 void services_wake_at(struct services *services, int64_t due)
@@ -265,4 +266,5 @@ void readiness_end_assessments(struct agent *agent)
     uv_timer_stop(&services->news);
     services_schedule_ticks(services);
     end_waits(services);
+    services_admit_moves(services);
 }
