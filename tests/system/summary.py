@@ -5,7 +5,8 @@ The summary of tools/check. The exit status is 0 if all tests that were due have
 
 Each line of a file in the folder has a word, the name of a test, and perhaps details, between tabs.
 The words are: due, begin, ok, FAIL, skip (with the reason), why (where and how an attempt has
-failed), report (of a sanitizer), and took (the seconds of wall time).
+failed), report (of a sanitizer), and took (the seconds of wall time). A job has the words started
+and ended. The files have numbers as names, and a later result replaces an earlier one.
 """
 
 import collections
@@ -20,10 +21,12 @@ class Results:
 
     def __init__(self, folder):
         self.details = collections.defaultdict(dict)
-        for file in pathlib.Path(folder).iterdir():
+        for file in sorted(pathlib.Path(folder).iterdir(), key=lambda file: int(file.name)):
             for line in file.read_text(errors="replace").split("\n"):
                 word, name, details = (line.split("\t", 2) + ["", ""])[:3]
                 self.details[word][name] = details
+                if word == "FAIL":
+                    self.details["ok"].pop(name, None)
 
     def names(self, *words):
         return {name for word in words for name in self.details[word]}
@@ -37,6 +40,8 @@ class Results:
         failed = dict.fromkeys(self.names("due") - self.names("ok", "skip"), "it did not run")
         for name in self.names("FAIL") - self.names("ok"):
             failed[name] = self.details["FAIL"][name] or self.details["why"].get(name, "")
+        for output in self.names("started") - self.names("ended"):
+            failed[self.details["started"][output]] = f"this job broke off; see {output}"
         failed |= dict.fromkeys(self.names("report"), "a sanitizer has reported a fault")
         for name, reason in self.details["skip"].items():
             if has_all_packages and reason.endswith("is not installed"):
@@ -68,7 +73,8 @@ def main(folder, mode, seconds):
     failed = results.failures(has_all_packages=mode in ("smoke", "long"))
     skipped = {name: why for name, why in results.details["skip"].items() if name not in failed}
     passed = results.names("ok") - set(failed)
-    repeated = {name: results.details["why"].get(name) for name in passed & results.names("FAIL")}
+    repeated = {name: results.details["why"].get(name)
+                for name in passed & results.names("FAIL", "why")}
     if not (passed or failed or skipped):
         sys.exit("no test's name holds that word")
     show("the slowest system tests", slowest(results.details["took"]))

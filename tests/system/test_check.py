@@ -163,8 +163,9 @@ def test_a_resumed_plan_has_the_tests_that_are_not_settled(tmp_path):
     (["ok\tb"], 2, 0), ([], 1, 1), (["begin\tb"], 1, 1), (["FAIL\tb"], 1, 1),
     (["FAIL\tb", "ok\tb"], 1, 0), (["report\tb", "ok\tb"], 1, 1),
     (["skip\tb\tneeds FUSE"], 1, 0), (["skip\tb\tbird is not installed"], 1, 1),
+    (["ok\tb", "FAIL\tb"], 1, 1), (["started\toutput\tjob", "ok\tb"], 2, 1),
 ], ids=["passes", "never begins", "never ends", "fails", "is repeated", "has a report", "skips",
-        "lacks a package"])
+        "lacks a package", "fails when repeated", "its job breaks off"])
 def test_the_summary_accounts_for_each_test_that_was_due(tmp_path, lines, passed, failed):
     (tmp_path / "0").write_text("\n".join(["ok\ta", "due\tb", *lines]))
     done = subprocess.run([sys.executable, SOURCE / "tests/system/summary.py", tmp_path, "long",

@@ -34,7 +34,7 @@ class Server:
 
 
 @pytest.mark.skipif(not shutil.which("corosync-qnetd") or not shutil.which("corosync-qdevice"),
-                    reason="needs corosync-qnetd and corosync-qdevice")
+                    reason="corosync-qnetd or corosync-qdevice is not installed")
 def test_a_quorum_device_keeps_half_a_cluster_at_work(tmp_path, daemon_factory):
     with Cluster(tmp_path, 2, start=False) as cluster:
         for node in cluster.nodes:
