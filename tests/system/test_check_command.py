@@ -105,3 +105,14 @@ def test_the_release_tier_resumes_until_it_passes_or_the_tree_changes(tree):
     assert run("stop") == ["first"]
     (tree / "new.c").touch()
     assert run("finish") == ["first", "second", "2 passed"]
+
+
+def test_a_container_gets_a_plan_and_the_reason_of_each_skip(tree):
+    shutil.copytree(SOURCE / "tests/system", tree / "tests/system", dirs_exist_ok=True,
+                    ignore=shutil.ignore_patterns("test_*"))
+    (tree / "tests/system/test_one.py").write_text("def test_one(): pass\n")
+    script = """mode=smoke work=$PWD/build/check-smoke no_namespaces=$(tests/lab/namespaces)
+                source tests/check/jobs && plan && summarise"""
+    done = subprocess.run([*IN_A_CONTAINER, "bash", "-c", script], cwd=tree, capture_output=True,
+                          text=True, check=False, timeout=60)
+    assert "test_one.py: namespaces need CAP_SYS_ADMIN and CAP_NET_ADMIN" in done.stdout
