@@ -112,6 +112,7 @@ def test_hosts_that_disagree_commit_nothing(nodes, tmp_path, programs):
     assert "priority 101" in bravo.do("config")
 
 
+@pytest.mark.release
 @both_versions
 def test_hosts_may_differ_where_nothing_is_overwritten(nodes, tmp_path, programs):
     alpha, bravo, charlie = nodes

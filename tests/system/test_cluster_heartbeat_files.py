@@ -129,6 +129,7 @@ def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_fact
         agents[0].stop()
 
 
+@pytest.mark.release
 def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, daemon_factory):
     def runs_on(node):
         files = node.run("ls", "/run")

@@ -131,6 +131,7 @@ def test_the_verdict_misses_a_primary_and_a_resource(alone):
     wait_until_well(agent)
 
 
+@pytest.mark.release
 def test_the_verdict_notices_each_daemon_that_hangs(alone):
     node, agent = alone
     for program in ("corosync", "pacemakerd", "pacemaker-based"):
@@ -165,6 +166,7 @@ def test_the_verdict_needs_crm_mon(alone):
     assert wait_until_well(agent) == {"cluster-standby", "cluster-stop"}
 
 
+@pytest.mark.release
 def test_the_verdict_needs_the_other_programs_of_pacemaker(alone):
     node, agent = alone
     with removed(node, "/usr/sbin/cibadmin"):
@@ -177,6 +179,7 @@ def test_the_verdict_needs_the_other_programs_of_pacemaker(alone):
         wait_for_fault(agent, "cluster-not-running")
 
 
+@pytest.mark.release
 def test_the_verdict_misses_a_cluster_that_does_not_run(alone):
     """Also after a start of the agent, as on a node that was fenced."""
     node, agent = alone

@@ -181,6 +181,7 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
     assert "noria group remove bravo" in bravo.start().do("group", "leave")
 
 
+@pytest.mark.release
 def test_group_tells_of_a_clock_that_is_off(group_factory):
     alpha, bravo = group_factory(2)
     library, = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")

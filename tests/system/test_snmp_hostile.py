@@ -18,8 +18,6 @@ from snmp_packet import (GAUGE, GET, GETBULK, NOTHING, SET, SEQUENCE, STRING, as
 from test_snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
 from test_snmp_users import agent, user, v3
 
-pytestmark = pytest.mark.sanitized
-
 BAD_COMMUNITIES, BAD_USES, PARSE_ERRORS = (f".1.3.6.1.2.1.11.{n}.0" for n in (4, 5, 6))
 UNKNOWN_USERS, WRONG_DIGESTS = ".1.3.6.1.6.3.15.1.1.3.0", ".1.3.6.1.6.3.15.1.1.5.0"
 COUNTERS = (BAD_COMMUNITIES, BAD_USES, UNKNOWN_USERS, WRONG_DIGESTS)
@@ -62,6 +60,7 @@ def test_strangers_do_not_fill_the_log(daemon):
     assert 0 < daemon.log().count("Authentication failed") < 100
 
 
+@pytest.mark.sanitized
 def test_a_getbulk_without_end_has_one(daemon):
     variables = tlv(SEQUENCE, tlv(SEQUENCE, oid(NORIA) + b"\x05\x00"))
     pdu = tlv(GETBULK, integer(1) + integer(0) + integer(0x7FFFFFFF) + variables)
@@ -94,6 +93,7 @@ def test_connections_that_ask_nothing_do_not_take_the_agent_s_descriptors(daemon
     assert not snmp("snmpget", port, AGENT_VERSION, host="tcp:127.0.0.1").returncode
 
 
+@pytest.mark.sanitized
 def test_a_message_without_end_is_not_gathered(daemon):
     port = free_port()
     with daemon.session() as session:
@@ -167,6 +167,7 @@ def test_a_manager_that_takes_answers_late_gets_them_all(daemon):
     thread.join()
 
 
+@pytest.mark.sanitized
 def test_connections_end_with_their_listener(daemon):
     first, second = free_port(), free_port()
     request = message(GET, [(AGENT_VERSION, b"\x05\x00")])
@@ -188,6 +189,7 @@ def test_connections_end_with_their_listener(daemon):
         assert two.recv(1 << 16), "and the other one goes on"
 
 
+@pytest.mark.sanitized
 def test_spoilt_messages_do_no_harm(daemon):
     """Seeded, so that what fails once fails again."""
     dice = random.Random(7)

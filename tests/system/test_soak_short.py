@@ -10,6 +10,7 @@ from daemon import BUILD, SOURCE
 MINUTES = "0.4"
 
 
+@pytest.mark.release
 @pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="a sanitizer keeps what is freed")
 def test_soak_of_all_kinds_of_clients():
     """The program says what it found in its last lines."""
