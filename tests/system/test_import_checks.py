@@ -16,7 +16,7 @@ from test_import_commit import checked, committed
 from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
 from test_import_scripts import convert
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = pytest.mark.smoke
 
 AT_ONCE = "protocol TCP;warmup 0;"
 

@@ -8,7 +8,7 @@ from test_import_commit import assert_same, commit, router, script
 from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
 from vrrp import instance, vrrp
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = pytest.mark.smoke
 
 
 def password(text, number):

@@ -12,7 +12,7 @@ from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
 from test_limits import met, setting, state
 from users import Users
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = pytest.mark.sanitized
 
 PRIVATE = "urn:ietf:params:netconf:capability:private-candidate:1.0"
 SPACE = "urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"
