@@ -421,6 +421,7 @@ def fail_over_to_a_peer_that_is_behind(alpha, bravo):
 @scene
 def fail_over_of_a_busy_volume(alpha, bravo):
     serve_an_address(alpha, bravo)
+    eventually(lambda: bravo.of_instance("master-address") == "10.99.0.1", "bravo to hear alpha")
     pid = alpha.hold()
     assert alpha.order(FAIL_OVER) == ""
     assert str(pid) in alpha.alarm("volume-wrong-role")
