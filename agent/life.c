@@ -293,6 +293,7 @@ void life_end(struct agent *agent)
         return;
     agent->ending = true;
     calls_close(&agent->calls);
+    readiness_end_waits(agent);
     crashes_stop(agent);
     status_watch_stop(agent);
     if (!restconf_stop(agent)) {

@@ -110,10 +110,10 @@ void services_admit_moves(struct services *services)
     readiness_refresh(services->agent, admission->moves->decide, &admission->moves->call);
 }
 
-void services_await_turn(struct backend_call *call, void (*decide)(void *call))
+void move_await_turn(struct backend_call *call, void (*decide)(void *call))
 {
     struct services *services = call->backend->agent->services;
-    if (leaf_flag(call->request, "force") || leaf_flag(call->request, "dry-run")) {
+    if (move_is_forced(call) || leaf_flag(call->request, "dry-run")) {
         readiness_refresh(call->backend->agent, decide, call);
         return;
     }

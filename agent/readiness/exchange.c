@@ -77,7 +77,7 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
     list_reports(services);
     uv_mutex_unlock(&services->lock);
     services_schedule_ticks(services);
-    if (services->self)
+    if (services->self || move_is(services->moves.record, "state", "moving"))
         services_ask(services);
 }
 

@@ -8,10 +8,17 @@
 #include "agent/core/metric.h"
 #include "agent/group/group.h"
 #include "agent/orders/orders.h"
+#include "agent/readiness/move_record.h"
 #include "agent/readiness/report.h"
 #include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
+
+/** How long the members may need to exchange their reports when an agent restarts. */
+#define MEETING_MS 15000
+
+/** The only target of the order that holds the member's duty. */
+#define DUTY_TARGET "member"
 
 /** A heartbeat is a one-byte message that says whether another one follows in a second. */
 enum { HEARTBEAT_LAST = '0', HEARTBEAT_MORE = '1' };
@@ -87,6 +94,7 @@ struct services {
 
     struct services_assessor assessor;
     struct services_admission admission;
+    struct services_moves moves;
     struct transactions_follower commits;
     struct rename_follower renames;
     struct services_waiter *waiters; /**< The pending calls of readiness_refresh(), oldest first. */
@@ -170,15 +178,6 @@ void services_send(struct services *services);
 bool services_have_answered(const struct services *services, json_int_t question);
 
 /* Functions of admission.c. */
-
-/**
- * Like readiness_refresh(), for a call that may move services away from this node. The call first
- * waits until the group decides no other move, and keeps its turn until it ends. A call with the
- * input "force" or "dry-run" needs no turn.
- * @param decide Gets the struct backend_call to use from then on, and must end that call. It is not
- *     called if no turn comes within some seconds: the call is refused then.
- */
-void services_await_turn(struct backend_call *call, void (*decide)(void *call));
 
 /** Call it with each message of this node that the ring delivers on RING_READINESS. */
 void services_claim_delivered(struct services *services, const void *data, size_t size);

@@ -5,10 +5,9 @@
 #include "agent/readiness/cover.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
+#include "agent/readiness/mib/notifications.h"
 #include "base/milliseconds.h"
-
-/* How long the members may need to exchange their reports when an agent restarts. */
-#define MEETING_MS 15000
+#include "base/state_file.h"
 
 static enum cover find_cover(void *arg, const struct condition *condition)
 {
@@ -67,6 +66,7 @@ void readiness_start(struct agent *agent)
     services->renames = (struct rename_follower){.told = services_renamed, .arg = services};
     renames_follow(agent->transactions, &services->renames);
     services_duty_open(services);
+    move_open(services);
     services->started = milliseconds_now();
     conditions_set_cover_finder(agent, find_cover, services);
 }
@@ -79,6 +79,7 @@ void services_release(struct services *services)
     for (size_t i = 0; i < services->peer_count; i++)
         json_decref(services->peers[i].report);
     json_decref(services->assessor.result);
+    json_decref(services->moves.record);
     json_decref(services->departed);
     json_decref(services->own);
     uv_mutex_destroy(&services->assessor.running);
@@ -98,6 +99,7 @@ void readiness_stop(struct agent *agent)
         return;
     conditions_set_cover_finder(agent, NULL, NULL);
     orders_close(services->orders);
+    state_file_close(services->moves.file);
     transactions_unfollow(agent->transactions, &services->commits);
     renames_unfollow(agent->transactions, &services->renames);
     agent->services = NULL;
@@ -136,6 +138,7 @@ const struct backend_ops readiness_backend = {
     .follows = follows,
     .operations = operations,
     .metrics = (const struct metric_source *const[]){&services_duty_source, NULL},
+    .notifications = readiness_notifications,
     .conditions = &readiness_conditions,
     .start = start,
     .prepare = backend_step_nothing,

@@ -14,6 +14,9 @@ extern const struct backend_ops readiness_backend;
  */
 void readiness_start(struct agent *agent);
 
+/** Answer the calls that wait for a planned move. Call it once agent->ending is set. */
+void readiness_end_waits(struct agent *agent);
+
 /**
  * Wait for a running readiness assessment to finish, and start no more. Call it before the backends
  * stop.

@@ -6,15 +6,31 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/event/builder.h"
 #include "agent/metrics/sampler.h"
 #include "agent/readiness/internal.h"
-
-#define TARGET "member"
+#include "agent/readiness/judge.h"
+#include "agent/steering/connection_table.h"
 
 static const struct order_kind kinds[] = {[DUTY_IN_SERVICE] = {.name = "in service"},
                                           [DUTY_HANDED_OVER] = {.name = "handed over"},
                                           [DUTY_MAINTENANCE] = {.name = "in maintenance"},
                                           {0}};
+
+static void notify(const struct services *services, const struct order *order)
+{
+    static const char *const names[] = {"none", MOVE_HAND_OVER, MOVE_MAINTENANCE};
+    char path[sizeof(READINESS_TOP) + GROUP_NAME_SIZE + 32] = READINESS_TOP;
+    if (services->self)
+        snprintf(path, sizeof(path), READINESS_TOP "/status/member[name='%s']",
+                 services->reports.members->name);
+    struct lyd_node *notice = notice_new(services->agent, "noria-operations", "resource-order");
+    notice_add(notice, "resource", path);
+    notice_add(notice, "kind", names[order->kind]);
+    notice_add_nonempty(notice, "owner", order->owner);
+    notice_add_nonempty(notice, "reason", order->reason);
+    event_emit(services->agent, notice);
+}
 
 static bool hold(void *arg, const char *target, const struct order *order, enum order_cause cause)
 {
@@ -23,6 +39,8 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
         log_notice(AREA_GROUP, "this member is %s%s%s%s%s", kinds[order->kind].name,
                    *order->owner ? ", by " : "", order->owner, *order->reason ? ": " : "",
                    order->reason);
+    if (order->kind != services->duty.kind && cause != ORDER_STORED)
+        notify(services, order);
     services->duty = *order;
     atomic_store(&services->maintenance, order->kind == DUTY_MAINTENANCE);
     /* Forget earlier forced takeovers and automatic handovers. */
@@ -75,164 +93,117 @@ bool readiness_member_has_told(struct agent *agent, const char *member)
     return find_duty(agent, member) != GROUP_DUTY_UNKNOWN;
 }
 
-void readiness_end_hand_over(struct agent *agent)
+bool move_repeats_duty(const struct agent *agent, const struct order *order)
 {
-    struct services *services = agent->services;
-    if (services && services->duty.kind == DUTY_HANDED_OVER)
-        orders_set(services->orders, TARGET, &(struct order){0}, NULL, NULL);
+    const struct order *duty = readiness_off_duty(agent);
+    return duty && !order->until && *order->reason && !strcmp(order->reason, duty->reason) &&
+           !strcmp(order->owner, duty->owner);
+}
+
+void readiness_end_hand_over(struct backend_call *call)
+{
+    struct services *services = call->backend->agent->services;
+    struct move_request request = {.call = call, .kind = MOVE_TAKE_BACK};
+    if (!services || services->duty.kind != DUTY_HANDED_OVER)
+        return;
+    order_of_call(call, DUTY_IN_SERVICE, &request.order);
+    move_begin(services, &request);
+    orders_set(services->orders, DUTY_TARGET, &request.order, NULL, NULL);
 }
 
 /* The rpcs. */
 
-/* The state of one rpc call while the services that it would move are checked. */
-struct move {
-    struct backend_call *call;
-    struct agent *agent;
-    enum outcome outcome;
-};
-
-static void answer(void *arg)
-{
-    call_done(arg, DONE);
-}
-
-/*
- * Called when the new maintenance state has been written to disk. The reply to the rpc waits until
- * the engines and the other members have seen that state.
- */
-static void on_stored(void *arg, enum outcome outcome, struct error *err)
+/* The reply waits until the engines and the other members have seen the new duty. */
+static void answer_when_seen(void *arg)
 {
     struct backend_call *call = arg;
-    if (outcome == DONE) {
-        readiness_refresh(call->backend->agent, answer, call);
-        return;
-    }
-    error_move(&call->error, err);
-    call_done(call, outcome);
+    readiness_refresh(call->backend->agent, move_answer, call);
 }
 
-static void finish(struct move *move, enum duty duty)
+static void change_duty(struct backend_call *call, enum duty duty, const char *kind)
 {
-    struct order order;
-    if (move->outcome == DONE)
-        move->outcome = order_of_call(move->call, duty, &order);
-    order.marks = duty == DUTY_MAINTENANCE ? READINESS_DRAINS : 0;
-    if (move->outcome != DONE || leaf_flag(move->call->request, "dry-run"))
-        call_done(move->call, move->outcome);
+    json_auto_t *stranded = json_array();
+    struct move_request request = {.call = call, .kind = kind, .stranded = stranded};
+    enum outcome outcome = order_of_call(call, duty, &request.order);
+    request.order.marks = duty == DUTY_MAINTENANCE ? READINESS_DRAINS : 0;
+    if (outcome == DONE)
+        outcome = move_check_duty(&request, stranded);
+    if (outcome != DONE || leaf_flag(call->request, "dry-run"))
+        call_done(call, outcome);
     else
-        orders_give(move->agent->services->orders, TARGET, &order, on_stored, move->call);
+        move_give(call->backend->agent->services, &request, answer_when_seen);
 }
 
-/* A master with another configuration may lack virtual servers that clients use. */
-static enum outcome check_configurations(const struct services *services, const char *instance,
-                                         struct error *err)
+/* End a call that changes no duty. It may still wait for a move of this kind that is under way. */
+static void join_move(struct backend_call *call, const char *kind)
 {
-    for (size_t i = 0; i < services->peer_count; i++) {
-        const struct services_peer *peer = &services->peers[i];
-        const struct service_state state = report_state(peer->report, SERVICE_INSTANCE, instance);
-        if (state.readiness != READINESS_UNKNOWN && !state.ordered &&
-            group_member_differs(services->agent->group, peer->member.id))
-            return refuse(err, TAG_OPERATION_FAILED, NULL,
-                          "%s could become master of %s, but has another configuration: 'noria "
-                          "group' says why. Nothing was moved; --force overrides this.",
-                          peer->member.name, instance);
-    }
-    return DONE;
+    struct services *services = call->backend->agent->services;
+    if (move_is(services->moves.record, "kind", kind) &&
+        move_is(services->moves.record, "state", "moving") && !leaf_flag(call->request, "dry-run"))
+        move_bind_waiter(services, call);
+    call_done(call, DONE);
 }
 
-static void check_giving(void *arg, enum service_kind kind, const char *name)
-{
-    struct move *move = arg;
-    if (move->outcome != DONE || !reports_rely_on_node(&move->agent->services->reports, kind, name))
-        return;
-    const struct service_peers peers = readiness_peers(move->agent, kind, name);
-    move->outcome = peers.ready || peers.unready || peers.unknown
-                        ? readiness_check_giving(move->agent, kind, name, &move->call->error)
-                        : refuse(&move->call->error, TAG_OPERATION_FAILED, NULL,
-                                 "No other member that is present has %s %s. Nothing was moved; "
-                                 "--force overrides this.",
-                                 service_nouns[kind], name);
-    if (move->outcome == DONE && kind == SERVICE_INSTANCE)
-        move->outcome = check_configurations(move->agent->services, name, &move->call->error);
-}
-
-static void ask_followers(struct move *move)
-{
-    for (const struct readiness_follower *at = move->agent->services->followers; at; at = at->next)
-        if (move->outcome == DONE && at->check_maintenance)
-            move->outcome = at->check_maintenance(at->arg, &move->call->error);
-}
-
-static void begin_when_assessed(void *arg)
+static void decide_beginning(void *arg)
 {
     struct backend_call *call = arg;
-    struct move move = {call, call->backend->agent, DONE};
-    const enum duty duty =
-        leaf_flag(call->request, "hand-over") ? DUTY_HANDED_OVER : DUTY_MAINTENANCE;
-    if (duty == DUTY_HANDED_OVER && readiness_in_maintenance(move.agent)) {
-        call_done(call, DONE);
-        return;
-    }
-    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
-        if (duty_withholds(duty, kind) && !leaf_flag(call->request, "force"))
-            reports_each_service(&move.agent->services->reports, kind, check_giving, &move);
-    if (duty == DUTY_MAINTENANCE && !leaf_flag(call->request, "force"))
-        ask_followers(&move);
-    finish(&move, duty);
+    if (!leaf_flag(call->request, "hand-over"))
+        change_duty(call, DUTY_MAINTENANCE, MOVE_MAINTENANCE);
+    else if (!readiness_in_maintenance(call->backend->agent))
+        change_duty(call, DUTY_HANDED_OVER, MOVE_HAND_OVER);
+    else
+        join_move(call, MOVE_MAINTENANCE);
 }
 
-static void assess_for_beginning(void *call)
+static void await_turn(void *call)
 {
-    services_await_turn(call, begin_when_assessed);
+    move_await_turn(call, decide_beginning);
 }
 
 /* Sending a large connection table takes seconds, so the members are assessed afterwards. */
-static void prepare_move(struct agent *agent, struct backend_call *call)
+static void send_connections(void *arg)
 {
-    const struct readiness_follower *follower = agent->services->followers;
-    while (follower && !follower->prepare_move)
-        follower = follower->next;
-    if (follower && !leaf_flag(call->request, "dry-run"))
-        follower->prepare_move(agent, assess_for_beginning, call);
+    struct backend_call *call = arg;
+    if (leaf_flag(call->request, "dry-run"))
+        await_turn(call);
     else
-        assess_for_beginning(call);
+        connection_table_send(call->backend->agent, await_turn, call);
 }
 
 void services_begin_maintenance(struct backend *backend, struct backend_call *call)
 {
     if (backend->agent->services->self)
-        prepare_move(backend->agent, call);
+        move_run(call, send_connections);
     else
         call_done(call, refuse(&call->error, TAG_OPERATION_FAILED, NULL,
                                "This node is in no device group."));
 }
 
-static void check_taking(void *arg, enum service_kind kind, const char *name)
+static void override(void *agent, enum service_kind kind, const char *name)
 {
-    struct move *move = arg;
-    const struct lyd_node *request = move->call->request;
-    if (leaf_flag(request, "force") && !leaf_flag(request, "dry-run"))
-        readiness_override(move->agent, kind, name);
-    if (!leaf_flag(request, "force") && move->outcome == DONE &&
-        report_state(move->agent->services->own, kind, name).ordered)
-        move->outcome = readiness_check_taking(move->agent, kind, name, false, &move->call->error);
+    readiness_override(agent, kind, name);
 }
 
-/*
- * Finish the rpc end-maintenance. Volumes are not checked, because ending maintenance does not make
- * this member the primary of any volume.
- */
-static void end_when_assessed(void *arg)
+static void decide_end(void *arg)
 {
     struct backend_call *call = arg;
-    struct move move = {call, call->backend->agent, DONE};
+    struct agent *agent = call->backend->agent;
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
-        if (kind != SERVICE_VOLUME)
-            reports_each_service(&move.agent->services->reports, kind, check_taking, &move);
-    finish(&move, DUTY_IN_SERVICE);
+        if (kind != SERVICE_VOLUME && move_is_forced(call) && !leaf_flag(call->request, "dry-run"))
+            reports_each_service(&agent->services->reports, kind, override, agent);
+    if (readiness_off_duty(agent) || orders_is_coming(agent->services->orders, DUTY_TARGET))
+        change_duty(call, DUTY_IN_SERVICE, MOVE_TAKE_BACK);
+    else
+        join_move(call, MOVE_TAKE_BACK);
+}
+
+static void assess_for_end(void *arg)
+{
+    struct backend_call *call = arg;
+    readiness_refresh(call->backend->agent, decide_end, call);
 }
 
 void services_end_maintenance(struct backend *backend, struct backend_call *call)
 {
-    readiness_refresh(backend->agent, end_when_assessed, call);
+    move_run(call, assess_for_end);
 }

@@ -15,10 +15,13 @@
 #ifndef NORIA_READINESS_READINESS_H
 #define NORIA_READINESS_READINESS_H
 
+#include <jansson.h>
+
 #include "agent/event/judgement.h"
 #include "base/outcome.h"
 
 struct agent;
+struct backend_call;
 struct order;
 struct reports;
 
@@ -157,7 +160,7 @@ const struct order *readiness_off_duty(const struct agent *agent);
  * Clear this member's state "handed over", because an operator has resumed one of its services. A
  * member in maintenance stays in maintenance.
  */
-void readiness_end_hand_over(struct agent *agent);
+void readiness_end_hand_over(struct backend_call *call);
 
 /**
  * Whether a member is in maintenance, according to its last report. The member may be this node.
@@ -167,9 +170,12 @@ bool readiness_member_in_maintenance(struct agent *agent, const char *member);
 /** Whether this agent knows the maintenance state of a member. */
 bool readiness_member_has_told(struct agent *agent, const char *member);
 
+/** The engine for readiness_set_remaining() whose work is the connections of clients. */
+#define READINESS_REAL_SERVERS "real-servers"
+
 /**
- * Record what an engine still runs on this member, for the command that waits until the member is
- * idle for maintenance. Services that the node serves are listed without this call.
+ * Record what an engine still runs on this member. A maintenance is done only when nothing
+ * remains. Services that the node serves are listed without this call.
  * @param what A text such as "2 jobs of Slurm", which is copied. NULL means that nothing remains.
  */
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what);
@@ -177,6 +183,8 @@ void readiness_set_remaining(struct agent *agent, const char *engine, const char
 /** A request for fresh observations, on which a move of a service depends. */
 struct readiness_question {
     uint64_t since; /**< Observations must be newer than this time of uv_hrtime(). */
+    /** A member is about to begin a planned move, or to call it done. No old result may decide. */
+    bool decides_move;
     /* The next two fields are private to agent/readiness. */
     const struct reports *reports;
     int64_t down_bits;
@@ -199,13 +207,12 @@ struct readiness_follower {
     bool (*refresh)(void *arg, const struct readiness_question *question);
     /** Whether the advertisements of a VRRP instance's master have ceased. May be NULL. */
     bool (*is_master_silent)(void *arg, const char *instance);
-    /** Refuse a maintenance of this member, unless the maintenance is forced. May be NULL. */
-    enum outcome (*check_maintenance)(void *arg, struct error *err);
     /**
-     * Prepare a maintenance or a hand-over before the members are assessed, and then call `done`.
-     * Only one subscriber may have this callback.
+     * Refuse a maintenance of this member, unless the maintenance is forced. May be NULL.
+     * @param[out] stranded A JSON array that gets the names of the virtual servers that cannot work
+     *     without this member. No waiting would cure that, so they only cause a warning.
      */
-    void (*prepare_move)(struct agent *agent, void (*done)(void *arg), void *arg);
+    enum outcome (*check_maintenance)(void *arg, json_t *stranded, struct error *err);
     void *arg;
     struct readiness_follower *next; /**< Private to agent/readiness. */
 };

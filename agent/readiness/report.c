@@ -187,16 +187,21 @@ static bool could_take_over(const json_t *report, enum service_kind kind, const 
 
 bool reports_rely_on_node(const struct reports *reports, enum service_kind kind, const char *name)
 {
-    bool given_away = false;
+    bool is_vacant = kind == SERVICE_INSTANCE;
     if (report_fitness(reports->members->report, kind, name).serves)
         return true;
     for (size_t i = 1; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         if (state.serves && !state.ordered)
             return false;
-        given_away |= state.ordered;
+        is_vacant |= state.ordered;
     }
-    return given_away && could_take_over(reports->members->report, kind, name);
+    return is_vacant && could_take_over(reports->members->report, kind, name);
+}
+
+json_int_t report_down_bits(const json_t *report, const char *instance)
+{
+    return read_faults(report, instance, true).bits;
 }
 
 json_int_t reports_down_bits(const struct reports *reports)
@@ -208,7 +213,7 @@ json_int_t reports_down_bits(const struct reports *reports)
         const char *name;
         json_object_foreach(instances, name, entry)
         {
-            bits |= read_faults(report, name, true).bits;
+            bits |= report_down_bits(report, name);
         }
     }
     return bits;

@@ -18,6 +18,7 @@
  * "outages" has the services with a critical fault, each with the first such fault.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
+ * "move" is the member's last planned move (move_record.h).
  * "claim" is not 0 while the member waits for its turn to decide a move, or has it (admission.c).
  *
  * Readers skip unknown fields. The functions are pure, and their results are borrowed from the
@@ -146,6 +147,9 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
 bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
                                   struct service_state *own, struct service_peers *peers);
 
+/** Return service_faults.bits of the virtual servers of an instance that are down on a member. */
+json_int_t report_down_bits(const json_t *report, const char *instance);
+
 /**
  * Return the union of service_faults.bits over all members and VRRP instances, for the virtual
  * servers that are down.
@@ -159,7 +163,8 @@ void reports_each_service(const struct reports *reports, enum service_kind kind,
 
 /**
  * Whether clients depend on this node for a service. That is so if the node serves. It is also so
- * if an operator has ordered another member away, and no third member has taken over yet.
+ * if an operator has ordered another member away, and no third member has taken over yet. A VRRP
+ * backup is also needed while no member is master.
  */
 bool reports_rely_on_node(const struct reports *reports, enum service_kind kind, const char *name);
 

@@ -84,6 +84,7 @@ static void on_news(uv_timer_t *timer)
         if (at->changed)
             at->changed(at->arg);
     }
+    move_watch(services);
     if (services->unsent)
         services_send(services);
     conditions_review_covers(services->agent);
@@ -93,6 +94,7 @@ static void on_news(uv_timer_t *timer)
     services->quiet_until = milliseconds_now() + MIN(pause, PERIOD_MS / 2);
     end_waits(services);
     services_admit_moves(services);
+    move_serve_waiters(services);
 }
 
 void services_wake_at(struct services *services, int64_t due)
@@ -169,8 +171,9 @@ static void on_assessed(uv_work_t *work, int status)
 /* Have the backends repeat their old observations. Return whether all of them are fresh now. */
 static bool refresh_observations(const struct services *services)
 {
-    const struct readiness_question question = {services->assessor.questioned, &services->reports,
-                                                reports_down_bits(&services->reports)};
+    const struct readiness_question question = {
+        services->assessor.questioned, move_is_deciding(&services->reports), &services->reports,
+        reports_down_bits(&services->reports)};
     bool fresh = true;
     for (const struct readiness_follower *at = services->followers; at; at = at->next)
         if (at->refresh && !at->refresh(at->arg, &question))
@@ -212,7 +215,8 @@ void services_schedule(struct services *services)
 {
     struct services_assessor *assessor = &services->assessor;
     if (!assessor->working && !assessor->stopped &&
-        (services->self || assessor->wanted || assessor->questioned))
+        (services->self || assessor->wanted || assessor->questioned ||
+         move_is(services->moves.record, "state", "moving")))
         start_timer(&assessor->timer, on_assessment_due, assessor->ended + find_pause(assessor));
 }
 

@@ -52,12 +52,29 @@ static void add_remaining(struct lyd_node *maintenance, const json_t *report)
     }
 }
 
+static void add_move(struct lyd_node *node, const json_t *record)
+{
+    static const char *const texts[] = {"kind", "state", "instance", "owner", "reason", "warning"};
+    const json_t *remaining = json_object_get(record, "remaining");
+    if (!record)
+        return;
+    struct lyd_node *move = state_add_container(node, "move");
+    for (size_t i = 0; i < COUNT(texts); i++)
+        state_add(move, texts[i],
+                  *move_text(record, texts[i]) ? move_text(record, texts[i]) : NULL);
+    state_add_time(move, "since", json_integer_value(json_object_get(record, "since")));
+    state_add_flag(move, "draining", json_is_true(json_object_get(record, "draining")));
+    for (size_t i = 0; i < json_array_size(remaining); i++)
+        state_add(move, "remaining", json_string_value(json_array_get(remaining, i)));
+}
+
 static void add_duty(struct lyd_node *node, const json_t *report)
 {
     static const char *const names[] = {"in-service", "handed-over", "maintenance"};
     if (!node || !report)
         return;
     state_add(node, "duty", names[report_duty(report)]);
+    add_move(node, json_object_get(report, "move"));
     if (report_duty(report) == DUTY_IN_SERVICE)
         return;
     struct lyd_node *maintenance = state_add_container(node, "maintenance");

@@ -398,9 +398,7 @@ void hosts_resume(struct backend *backend, struct backend_call *call)
         !orders_is_coming(steering->hosts.orders, address))
         outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
                          "There is no order for the host %s that could be taken back.", address);
-    if (outcome == DONE)
-        outcome = member_drain_check_resume(steering, address, &call->error);
-    if (outcome == DONE)
+    if (outcome == DONE && !member_drain_outlasts(steering, address, call->reply))
         give(call, address, &order);
     else
         call_done(call, outcome);

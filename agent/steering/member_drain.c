@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
 #include "agent/readiness/readiness.h"
-#include "agent/steering/connection_table.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "base/clock.h"
@@ -41,6 +41,14 @@ static bool is_at(const struct lyd_node *real, const json_t *addresses)
     return json_object_get(addresses, leaf_value(real, "address"));
 }
 
+static bool has_real_server_elsewhere(const struct lyd_node *server, const json_t *addresses)
+{
+    CHILDREN(server, "real-server", real)
+        if (!is_at(real, addresses))
+            return true;
+    return false;
+}
+
 /*
  * Return whether each member has other real servers for a virtual server, and this node has only
  * itself. Such a real server loses its clients with the virtual address, and needs no drain.
@@ -48,15 +56,11 @@ static bool is_at(const struct lyd_node *real, const json_t *addresses)
 static bool serves_only_itself(const struct agent *agent, const struct lyd_node *server,
                                const json_t *own)
 {
-    CHILDREN(server, "real-server", real)
-        if (!is_at(real, own))
-            return false;
+    if (has_real_server_elsewhere(server, own))
+        return false;
     const struct lyd_node *shared =
         lookup_node(agent->schema, steering_typed(agent), SERVERS, leaf_value(server, "name"));
-    CHILDREN(shared, "real-server", real)
-        if (!is_at(real, own))
-            return true;
-    return false;
+    return has_real_server_elsewhere(shared, own);
 }
 
 /* Return a new value for member_drain.hosts, or NULL with errno. */
@@ -100,7 +104,7 @@ static bool is_enough(const struct lyd_node *server, uint64_t weight)
 }
 
 static enum outcome check_server(struct agent *agent, const struct lyd_node *server,
-                                 const json_t *hosts, struct error *err)
+                                 const json_t *hosts, json_t *stranded, struct error *err)
 {
     const char *name = leaf_value(server, "name");
     uint64_t here = 0, elsewhere = 0;
@@ -108,6 +112,10 @@ static enum outcome check_server(struct agent *agent, const struct lyd_node *ser
         *(is_at(real, hosts) ? &here : &elsewhere) += find_weight(agent, name, real);
     if (!here || is_enough(server, elsewhere))
         return DONE;
+    if (!has_real_server_elsewhere(server, hosts)) {
+        json_array_append_new(stranded, json_string(name));
+        return DONE;
+    }
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "Without this member, the virtual server %s would %s: see 'noria servers %s'. Nothing "
            "was moved; --force overrides this.",
@@ -117,7 +125,7 @@ static enum outcome check_server(struct agent *agent, const struct lyd_node *ser
     return REFUSED;
 }
 
-static enum outcome check_maintenance(void *arg, struct error *err)
+static enum outcome check_maintenance(void *arg, json_t *stranded, struct error *err)
 {
     const struct member_drain *drain = arg;
     struct agent *agent = drain->steering->agent;
@@ -127,7 +135,7 @@ static enum outcome check_maintenance(void *arg, struct error *err)
                     strerrordesc_np(errno));
     EACH_ENTRY(agent->schema, agent->running, SERVERS, entry)
         if (json_object_size(hosts) && !leaf_is(entry->node, "enabled", "false") &&
-            check_server(agent, entry->node, hosts, err) != DONE)
+            check_server(agent, entry->node, hosts, stranded, err) != DONE)
             return REFUSED;
     return DONE;
 }
@@ -175,8 +183,8 @@ static void end_drains(struct steering *steering)
     }
 }
 
-enum outcome member_drain_check_resume(const struct steering *steering, const char *address,
-                                       struct error *err)
+bool member_drain_outlasts(const struct steering *steering, const char *address,
+                           struct lyd_node *reply)
 {
     struct agent *agent = steering->agent;
     struct group_member members[GROUP_MEMBERS_MAX];
@@ -185,11 +193,11 @@ enum outcome member_drain_check_resume(const struct steering *steering, const ch
     orders_read(steering->hosts.orders, address, &order);
     for (const struct group_member *member = members; member < members + count; member++)
         if (member->present && is_ordered_by(&order, member->name) &&
-            readiness_member_in_maintenance(agent, member->name))
-            return refuse(err, TAG_OPERATION_FAILED, NULL,
-                          "The maintenance of %s drains %s. 'noria group take-back %s' ends that.",
-                          member->name, address, member->name);
-    return DONE;
+            readiness_member_in_maintenance(agent, member->name)) {
+            state_add(reply, "maintenance-of", member->name);
+            return true;
+        }
+    return false;
 }
 
 /* What remains. */
@@ -282,7 +290,7 @@ static void on_look(uv_timer_t *timer)
         begin_drains(drain, duty);
         list_remaining(drain, &remaining);
     }
-    readiness_set_remaining(agent, "real-servers",
+    readiness_set_remaining(agent, READINESS_REAL_SERVERS,
                             remaining.length ? text_string(&remaining) : NULL);
 }
 
@@ -309,13 +317,11 @@ void member_drain_review(struct steering *steering)
 void member_drain_open(struct steering *steering)
 {
     struct member_drain *drain = xmalloc(sizeof *drain);
-    *drain = (struct member_drain){.steering = steering,
-                                   .duty = {.changed = on_duty,
-                                            .check_maintenance = check_maintenance,
-                                            .prepare_move = connection_table_send,
-                                            .arg = drain},
-                                   .commits = {.ended = on_commit, .arg = drain},
-                                   .look = timer_new(&steering->agent->loop, drain)};
+    *drain = (struct member_drain){
+        .steering = steering,
+        .duty = {.changed = on_duty, .check_maintenance = check_maintenance, .arg = drain},
+        .commits = {.ended = on_commit, .arg = drain},
+        .look = timer_new(&steering->agent->loop, drain)};
     readiness_follow(steering->agent, &drain->duty);
     transactions_follow(steering->agent->transactions, &drain->commits);
     steering->member_drain = drain;

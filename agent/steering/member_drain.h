@@ -12,8 +12,9 @@
 #ifndef NORIA_STEERING_MEMBER_DRAIN_H
 #define NORIA_STEERING_MEMBER_DRAIN_H
 
-#include "base/outcome.h"
+#include <stdbool.h>
 
+struct lyd_node;
 struct steering;
 
 /** Follow this member's maintenance from now on, and set steering->member_drain. */
@@ -26,10 +27,10 @@ void member_drain_close(struct steering *steering);
 void member_drain_review(struct steering *steering);
 
 /**
- * Check that an operator may end the drain of a host.
- * @return REFUSED if the maintenance of a present member would order the drain again.
+ * Return whether the drain of a host outlasts resume-host, because the maintenance of a present
+ * member would order it again. If so, name that member in `reply`.
  */
-enum outcome member_drain_check_resume(const struct steering *steering, const char *address,
-                                       struct error *err);
+bool member_drain_outlasts(const struct steering *steering, const char *address,
+                           struct lyd_node *reply);
 
 #endif

@@ -157,7 +157,7 @@ void cluster_maintenance_follow(void *arg)
         give(cluster, local->name, true);
 }
 
-enum outcome cluster_maintenance_check(void *arg, struct error *err)
+enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error *err)
 {
     const struct cluster *cluster = arg;
     const struct cluster_state *state = cluster->state;

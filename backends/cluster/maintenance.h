@@ -37,6 +37,6 @@ void cluster_maintenance_follow(void *arg);
  * A node that is joining or in standby may be online soon, so the maintenance waits for that node.
  * @param arg The struct cluster.
  */
-enum outcome cluster_maintenance_check(void *arg, struct error *err);
+enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error *err);
 
 #endif

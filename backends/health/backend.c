@@ -43,7 +43,7 @@ static bool confirm_doubted(void *arg, const struct readiness_question *question
     bool fresh = true;
     for (struct health_service *service = NULL;
          (service = hash_table_next(&engine->services, service));)
-        if (readiness_doubts_server(question, service->name) &&
+        if ((question->decides_move || readiness_doubts_server(question, service->name)) &&
             !service_confirm(service, question->since))
             fresh = false;
     return fresh;

@@ -457,7 +457,7 @@ static void observe_director(struct ipvs_engine *engine, const struct snapshot *
     struct order order;
     if (node && (engine->path || ipvs_engine_is_up(engine)))
         judgement_saw(judgement, node);
-    orders_read(engine->directors->orders, engine->name, &order);
+    ipvs_director_drain_read(engine->directors, engine->name, &order);
     if (order.kind)
         ipvs_judge(&(struct ipvs_observation){.topic = IPVS_TOPIC_ORDER,
                                               .director = engine->name,

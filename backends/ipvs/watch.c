@@ -9,6 +9,7 @@
 #include "agent/event/conditions.h"
 #include "agent/readiness/readiness.h"
 #include "backends/ipvs/addresses/holders.h"
+#include "backends/ipvs/announce/drain.h"
 #include "backends/ipvs/director/announcer.h"
 #include "backends/ipvs/director/guard.h"
 #include "backends/ipvs/director/placement.h"
@@ -169,6 +170,7 @@ static void follow_members(void *arg)
     const struct ipvs_directors *directors = arg;
     for (size_t i = 0; i < directors->count; i++) {
         ipvs_placement_review(directors->engines[i]->placement);
+        ipvs_director_drain_follow_duty(directors->engines[i]);
         ipvs_announcer_follow_readiness(directors->engines[i]->announcer);
         guard_review(directors->engines[i]->guard);
     }

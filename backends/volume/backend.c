@@ -15,6 +15,7 @@
 #include "backends/volume/judge.h"
 #include "backends/volume/metrics.h"
 #include "backends/volume/mib/tables.h"
+#include "backends/volume/moves.h"
 #include "backends/volume/volume.h"
 #include "base/timer.h"
 
@@ -86,6 +87,8 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     standing_follow(backend->agent, &volume->standing);
     volume->readiness = (struct readiness_follower){.changed = on_readiness, .arg = volume};
     readiness_follow(backend->agent, &volume->readiness);
+    move_set_engine(backend->agent, SERVICE_VOLUME,
+                    &(struct move_engine){.watch = volume_watch_move, .arg = volume});
     volume_file_recall(volume);
     volume_watch(volume);
     volume_observe(volume, NULL);
@@ -104,6 +107,7 @@ static void volume_stop(struct backend *backend)
     struct volume_job *leaving = volume_leave_plan(volume);
     standing_unfollow(backend->agent, &volume->standing);
     readiness_unfollow(backend->agent, &volume->readiness);
+    move_set_engine(backend->agent, SERVICE_VOLUME, NULL);
     atomic_store(&volume->ending, true);
     volume_watch_end(volume);
     volume_refresh_end(volume);

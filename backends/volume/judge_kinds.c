@@ -45,7 +45,7 @@ static const struct condition_kind kinds[] = {
     [IO_FAILS] = {"volume-io-fails", "failing", .severity = ALARM_CRITICAL,
                   .readiness = READINESS_NOT},
     /*
-     * The command for a planned hand-over (cli/operate/giver.c) reads the next two conditions. The
+     * The command of 0.4.0 reads the next two conditions. The
      * delay of NOT_RELEASED leaves time for two retries of the demotion.
      */
     [RELEASING] = {"volume-releasing", "handing over", .nature = CONDITION_PENDING},

@@ -16,6 +16,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
+#include "agent/readiness/move.h"
 #include "agent/replica/peers.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
@@ -181,6 +182,7 @@ static void vrrp_stop(struct backend *backend)
 {
     struct vrrp *vrrp = backend->data;
     orders_close(vrrp->orders);
+    move_set_engine(backend->agent, SERVICE_INSTANCE, NULL);
     backend->data = NULL;
     steering_unfollow(backend->agent, &vrrp->follower);
     standing_unfollow(backend->agent, &vrrp->standing);

@@ -204,7 +204,8 @@ static void judge_fail_over(const struct vrrp_observation *seen, struct judgemen
         judgement_add_for(judgement, HANDING_OVER, seen->node,
                           "keepalived has not carried out the fail-over that %s has ordered.",
                           order->owner);
-    else if (seen->successor_silent)
+    /* The other members must know of the order at once, before they decide a move of their own. */
+    if (seen->item->state == VRRP_FAULT && seen->successor_silent)
         judgement_add_for(judgement, SUCCESSOR_LOST, seen->node,
                           "This node has handed the addresses over to %s, and hears no master any "
                           "more.",

@@ -16,6 +16,7 @@
 #include "agent/transaction/operations.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
+#include "backends/vrrp/moves.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
 
@@ -113,7 +114,14 @@ void vrrp_orders_write(struct vrrp *vrrp)
     guard_review(vrrp->guard);
 }
 
-/* The member's duty and the instance's volumes come before the order that is stored. */
+/* The addresses stay with the only current data. */
+static bool is_recalled(const struct vrrp *vrrp, const char *name)
+{
+    return move_is_recalled(vrrp->backend->agent, name) &&
+           !standing_get(vrrp->backend->agent, STANDING_PEER_BEHIND, name, 0);
+}
+
+/* The member's duty, volumes and an undone move come before the order that is stored. */
 static struct order overrule(const struct vrrp *vrrp, const char *name, struct order order)
 {
     const struct order *duty = readiness_off_duty(vrrp->backend->agent);
@@ -126,6 +134,11 @@ static struct order overrule(const struct vrrp *vrrp, const char *name, struct o
                                .since = clock_now(),
                                .owner = "noriad",
                                .reason = "another node is to serve its volume"};
+    } else if (order.kind != VRRP_ORDER_FAIL_OVER && is_recalled(vrrp, name)) {
+        order = (struct order){.kind = VRRP_ORDER_FAIL_OVER,
+                               .since = clock_now(),
+                               .owner = "noriad",
+                               .reason = "another member undoes its move"};
     }
     return order;
 }
@@ -158,13 +171,20 @@ static void note_order(struct vrrp *vrrp, struct vrrp_item *item, struct order o
 void vrrp_orders_follow_duty(struct vrrp *vrrp)
 {
     const struct order *duty = readiness_off_duty(vrrp->backend->agent);
-    if (vrrp->off_duty_since == (duty ? duty->since : 0))
-        return;
+    const bool changed = vrrp->off_duty_since != (duty ? duty->since : 0);
     vrrp->off_duty_since = duty ? duty->since : 0;
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
-        if (!item->group)
+        struct order stored;
+        if (item->group)
+            continue;
+        orders_read(vrrp->orders, item->name, &stored);
+        if (stored.kind == VRRP_ORDER_FAIL_OVER && move_repeats_duty(vrrp->backend->agent, &stored))
+            orders_forget(vrrp->orders, item->name);
+        const bool recalled = is_recalled(vrrp, item->name);
+        if (changed || item->recalled != recalled)
             note_order(vrrp, item, vrrp_order_in_force(vrrp, item->name));
+        item->recalled = recalled;
     }
 }
 
@@ -209,6 +229,8 @@ static const struct orders_type type = {
 void vrrp_orders_open(struct vrrp *vrrp)
 {
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
+    move_set_engine(vrrp->backend->agent, SERVICE_INSTANCE,
+                    &(struct move_engine){vrrp_watch_move, vrrp->orders, vrrp});
 }
 
 void vrrp_order_add(const struct order *order, struct lyd_node *node)
@@ -226,18 +248,16 @@ static void give(struct backend *backend, struct backend_call *call, const struc
     orders_give_call(vrrp->orders, leaf_value(lyd_parent(call->request), "name"), order, call);
 }
 
-/* An action that may move addresses goes by the members' present readiness. */
-static void assess_first(struct backend_call *call, void (*then)(void *call))
+/* Outside a group, the agent watches a fail-over only for a client that waits for the outcome. */
+static bool is_watched(const struct backend_call *call)
 {
-    if (replica_in_group(call->backend->agent))
-        readiness_refresh(call->backend->agent, then, call);
-    else
-        then(call);
+    return !readiness_off_duty(call->backend->agent) &&
+           (replica_in_group(call->backend->agent) || leaf_value(call->request, "wait"));
 }
 
 static enum outcome check_giving(struct backend_call *call)
 {
-    if (leaf_flag(call->request, "force") || leaf_value(call->request, "confirm"))
+    if (move_is_forced(call))
         return DONE;
     return readiness_check_giving(call->backend->agent, SERVICE_INSTANCE,
                                   leaf_value(lyd_parent(call->request), "name"), &call->error);
@@ -302,8 +322,11 @@ static void fail_over(void *arg)
 {
     struct backend_call *call = arg;
     struct backend *backend = call->backend;
+    const char *name = leaf_value(lyd_parent(call->request), "name");
     struct order order;
-    if (check_volumes(backend, call) != DONE || check_giving(call) != DONE ||
+    if (check_volumes(backend, call) != DONE ||
+        (!move_is_forced(call) &&
+         move_check_service(backend->agent, SERVICE_INSTANCE, name, &call->error) != DONE) ||
         order_of_call(call, VRRP_ORDER_FAIL_OVER, &order) != DONE) {
         call_done(call, REFUSED);
         return;
@@ -315,17 +338,25 @@ static void fail_over(void *arg)
     if (!child_node(call->request, "until-resume"))
         order.until =
             order.since + strtoll(leaf_value(call->request, "hold-time"), NULL, 10) * SECOND;
-    give(backend, call, &order);
+    if (is_watched(call))
+        move_instance(call, name, &order);
+    else
+        give(backend, call, &order);
 }
 
 static void assess_for_fail_over(void *call)
 {
-    assess_first(call, fail_over);
+    if (is_watched(call))
+        move_await_turn(call, fail_over);
+    else
+        fail_over(call);
 }
 
 /* A large table takes seconds to send, so the members are assessed afterwards. */
-void vrrp_fail_over(struct backend *backend, struct backend_call *call)
+static void send_connections(void *arg)
 {
+    struct backend_call *call = arg;
+    struct backend *backend = call->backend;
     struct vrrp *vrrp = backend->data;
     const struct vrrp_item *item = vrrp_states_find(
         &vrrp->states, false, leaf_value(lyd_parent(call->request), "name"), false);
@@ -333,6 +364,11 @@ void vrrp_fail_over(struct backend *backend, struct backend_call *call)
         connection_table_send(backend->agent, assess_for_fail_over, call);
     else
         assess_for_fail_over(call);
+}
+
+void vrrp_fail_over(struct backend *backend, struct backend_call *call)
+{
+    move_run(call, send_connections);
 }
 
 /* Whether an instance can have another priority for a time. */
@@ -398,11 +434,23 @@ static void resume(void *arg)
         call_done(call, outcome);
         return;
     }
-    readiness_end_hand_over(backend->agent);
-    give(backend, call, &order);
+    const struct vrrp *vrrp = backend->data;
+    struct order stored;
+    orders_read(vrrp->orders, name, &stored);
+    readiness_end_hand_over(call);
+    if (stored.kind == VRRP_ORDER_FAIL_OVER && is_watched(call))
+        move_instance(call, name, &order);
+    else
+        give(backend, call, &order);
+}
+
+static void assess_for_resume(void *arg)
+{
+    struct backend_call *call = arg;
+    readiness_refresh(call->backend->agent, resume, call);
 }
 
 void vrrp_resume(struct backend *backend, struct backend_call *call)
 {
-    readiness_refresh(backend->agent, resume, call);
+    move_run(call, assess_for_resume);
 }

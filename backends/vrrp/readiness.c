@@ -79,7 +79,7 @@ static void on_changed(void *arg)
 {
     struct vrrp *vrrp = arg;
     bool due = false;
-    /* A client may begin a maintenance without a fail-over before it. */
+    /* The checks of a move may have taken so long that new connections no longer follow. */
     if (readiness_off_duty(vrrp->backend->agent) && !vrrp->off_duty_since)
         connection_table_send(vrrp->backend->agent, NULL, NULL);
     vrrp_orders_follow_duty(vrrp);

@@ -52,6 +52,7 @@ static const struct event_sentence sentences[] = {
      "The order on {resource} has ended[, taken back by {owner}]"},
     {"resource-order", "owner", "*", "{owner} ordered {kind} for {resource}" TERMS},
     {"resource-order", NULL, NULL, "The order {kind} holds for {resource}" TERMS},
+    {"planned-move", NULL, NULL, "The {kind}[ of {instance}][ by {owner}] is {state}[: {reason}]"},
     {"drain-progress", "event", "ended", "Real server " REAL " has drained"},
     {"drain-progress", "event", "timed-out",
      "The drain of real server " REAL " has timed out[; connections cut off: {connections-left}]"},

@@ -52,6 +52,7 @@ struct target {
     bool here;        /* This member has some of the real servers. */
     bool elsewhere;   /* Some of the real servers are placed only on other members. */
     uint64_t reached; /* How many real servers an action on a whole virtual server has concerned. */
+    bool stays;       /* A maintenance goes on draining the host that was to resume. */
     bool lacking;     /* Some member of the device group has not received the drain or resume. */
 };
 
@@ -491,6 +492,12 @@ static enum status order(struct session *session, int argc, char **argv, struct 
     AUTO_FREE char *xml = make_request(target, argv[0]);
     enum outcome outcome = session_call(session, xml, &reply, &err);
     target->lacking = group_print_lacking(reply);
+    const char *member = data_text(reply, "maintenance-of");
+    target->stays = *member;
+    if (target->stays)
+        terminal_print(
+            PLAIN, "The maintenance of %s still drains %s. 'noria group take-back %s' ends that.\n",
+            member, target->host, member);
     target->reached = data_number(reply, "real-servers");
     return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
@@ -557,7 +564,7 @@ enum status operate_resume(struct session *session, int argc, char **argv)
         terminal_error("no fail-over is in force");
     }
     enum status status = order(session, argc, argv, &target);
-    if (status == STATUS_WELL)
+    if (status == STATUS_WELL && !target.stays)
         print_resumed(session, &target);
     else if (status == STATUS_WARNING && target.host)
         mention_single_drains(session, target.host);

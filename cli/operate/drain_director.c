@@ -24,14 +24,21 @@ static const char filter_drains[] =
     "<effective-parameters><run-estimation/></effective-parameters>"
     "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/></director></directors>";
 
-enum outcome director_read_offers(struct session *session, struct lyd_node **servers,
-                                  struct error *err)
+/* The parameters for draining a director. The struct owns none of its strings. */
+struct director_drain {
+    const char *name;
+    const char *reason;   /* May be NULL. */
+    const char *duration; /* In seconds. NULL means until the drain is cancelled. */
+    bool force;           /* Skip the check that the members of the group are ready. */
+};
+
+static enum outcome director_read_offers(struct session *session, struct lyd_node **servers,
+                                         struct error *err)
 {
     return session_get(session,
-                       FILTER_SERVERS_BEGIN
-                       "<virtual-server><name/><director/><address/><member><address/></member>"
-                       "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/>"
-                       "</virtual-server>" FILTER_SERVERS_END,
+                       FILTER_SERVERS_BEGIN "<virtual-server><name/><director/>"
+                                            "<announce xmlns=\"" ANNOUNCE_NAMESPACE "\"/>"
+                                            "</virtual-server>" FILTER_SERVERS_END,
                        servers, err);
 }
 
@@ -131,7 +138,7 @@ static enum status check_routes(struct session *session, const char *name)
     return announcing && !routes ? STATUS_WELL : STATUS_WARNING;
 }
 
-enum status director_drain(struct session *session, const struct director_drain *drain)
+static enum status director_drain(struct session *session, const struct director_drain *drain)
 {
     const char *member = session_member(session);
     struct format until = {""};
@@ -141,12 +148,8 @@ enum status director_drain(struct session *session, const struct director_drain 
     terminal_print(PLAIN, "The director %s%s%s offers no address%s%s, and goes on forwarding. ",
                    drain->name, member ? " of " : "", member ? member : "",
                    *until.text ? " until " : "", until.text);
-    if (drain->ending)
-        terminal_print(PLAIN, "'%s' takes it back.\n", drain->ending);
-    else
-        terminal_print(PLAIN, "'noria %s%s%sresume --director %s' takes it back.\n",
-                       member ? "--member " : "", member ? member : "", member ? " " : "",
-                       drain->name);
+    terminal_print(PLAIN, "'noria %s%s%sresume --director %s' takes it back.\n",
+                   member ? "--member " : "", member ? member : "", member ? " " : "", drain->name);
     fflush(stdout);
     return check_routes(session, drain->name);
 }
@@ -173,7 +176,9 @@ static enum outcome read_progress(struct session *session, const char *name,
     return outcome;
 }
 
-enum status director_wait_for_silence(struct session *session, const char *name, double seconds)
+/* A timeout of 0 means no limit. */
+static enum status director_wait_for_silence(struct session *session, const char *name,
+                                             double seconds)
 {
     struct progress last = {0}, now;
     struct error err = {0};

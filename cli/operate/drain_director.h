@@ -10,32 +10,11 @@
 /** The XML namespace of the YANG module noria-announce. */
 #define ANNOUNCE_NAMESPACE "urn:noria:yang:noria-announce"
 
-/** The parameters for draining a director. The struct owns none of its strings. */
-struct director_drain {
-    const char *name;
-    const char *reason;   /**< May be NULL. */
-    const char *duration; /**< In seconds. NULL means until the drain is cancelled. */
-    /**
-     * The command to show to the user for ending the drain. NULL means 'noria resume --director'.
-     */
-    const char *ending;
-    bool force; /**< Skip the check that the members of the group are ready. */
-};
-
 /** Return whether the arguments of drain or resume include the option --director. */
 bool director_is_named(int argc, char **argv);
 
 /** Run 'noria drain --director' or 'noria resume --director', according to argv[0]. */
 enum status director_drain_command(struct session *session, int argc, char **argv);
-
-/** Drain a director, and print the result. */
-enum status director_drain(struct session *session, const struct director_drain *drain);
-
-/**
- * Wait until a draining director receives no more packets from clients, and print the result.
- * @param seconds The timeout. 0 means no limit.
- */
-enum status director_wait_for_silence(struct session *session, const char *name, double seconds);
 
 /**
  * End the drains of all directors.
@@ -52,14 +31,6 @@ void director_mention_drains(struct session *session);
  * 'drain' or 'resume' that matched no virtual server.
  */
 void director_suggest_option(struct session *session, const char *command, const char *word);
-
-/**
- * Read the name, director, addresses and announce container of every virtual server.
- * @param[out] servers The virtual-servers container, or NULL. The caller frees it with
- *     lyd_free_all().
- */
-enum outcome director_read_offers(struct session *session, struct lyd_node **servers,
-                                  struct error *err);
 
 /**
  * Return the name of a virtual server's director. The string points into the server's tree, or is

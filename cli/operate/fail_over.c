@@ -1,36 +1,28 @@
 /*
  * noria fail-over: hand the addresses of VRRP instances to another node, until 'noria resume'.
- *
- * A VRRP backup sends no packets, so the only way to find out whether one exists is to try a
- * fail-over. The first fail-over request therefore expires by itself. Once another node has
- * advertised as master, a second request makes the fail-over permanent.
+ * The agent watches the move, and undoes it if no other node takes over.
  */
 #include "cli/operate/fail_over.h"
 
 #include <getopt.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/cleanup_tree.h"
 #include "base/milliseconds.h"
 #include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/look/display.h"
-#include "cli/operate/giver.h"
 #include "cli/operate/losses.h"
 #include "cli/operate/operate.h"
 #include "cli/progress.h"
 #include "view/data.h"
 #include "view/format.h"
 
-#define LOOK_MS 100
+#define AGAIN_US 500000
 
-/*
- * How long to wait, in addition to one advertise-interval, for a peer to take over and for its
- * advertisement to reach the agent.
- */
-#define PATIENCE_MS 3000
+/* The services of a volume may take minutes to stop and to start. */
+#define WAIT "<wait>600</wait>"
 
 /* How long a move waits for the node that is to take over, if that node is still getting ready. */
 #define READY_MS 15000
@@ -45,7 +37,7 @@ static struct lyd_node *read_instances(struct session *session, bool *read)
     struct lyd_node *data = NULL;
     *read = session_get(session,
                         "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
-                        "<advertise-interval/><order/></instance></vrrp>",
+                        "<order/></instance></vrrp>",
                         &data, &err) == DONE;
     if (!*read)
         command_failed(&err);
@@ -54,8 +46,7 @@ static struct lyd_node *read_instances(struct session *session, bool *read)
 
 enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err)
 {
-    for (const int64_t deadline = milliseconds_now() + READY_MS;;
-         progress_pause(5 * LOOK_MS * 1000)) {
+    for (const int64_t deadline = milliseconds_now() + READY_MS;; progress_pause(AGAIN_US)) {
         const enum outcome outcome = session_call(session, xml, NULL, err);
         if (outcome == DONE || !same_string(err->app_tag, "not-ready-yet") ||
             milliseconds_now() > deadline)
@@ -78,119 +69,55 @@ static char *write_action(const char *action, const char *input, const struct fa
     return capture_end(&xml);
 }
 
-/*
- * Call an action on a VRRP instance. An older agent does not know the leaf "force", so that leaf is
- * sent only in a second attempt, after the agent has refused the first as not ready.
- * @param input Further input parameters of the action, as XML.
- */
+/* @param input Further input parameters of the action, as XML. */
 static enum status call(struct session *session, const char *action, const char *input,
                         struct fail_over request)
 {
     struct error err = {0};
-    const bool force = request.force;
-    AUTO_FREE char *forced = write_action(action, input, &request);
-    request.force = false;
-    AUTO_FREE char *plain = write_action(action, input, &request);
-    enum outcome outcome = force ? session_call(session, plain, NULL, &err)
-                                 : fail_over_call_patiently(session, plain, &err);
-    if (force &&
-        (same_string(err.app_tag, "not-ready") || same_string(err.app_tag, "not-ready-yet"))) {
-        error_clear(&err);
-        outcome = session_call(session, forced, NULL, &err);
+    AUTO_FREE char *xml = write_action(action, input, &request);
+    return fail_over_call_patiently(session, xml, &err) == DONE ? STATUS_WELL
+                                                                : command_failed(&err);
+}
+
+void fail_over_print(struct session *session, const char *name)
+{
+    const char *member = session_member(session);
+    bool read;
+    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
+    DATA_FOR(data, "instance", instance) {
+        const char *successor = data_text(instance, "order/successor");
+        const char *addresses = *successor ? "them" : "its addresses";
+        if (!data_is(instance, "order/kind", "fail-over") ||
+            (name && !data_is(instance, "name", name)))
+            continue;
+        terminal_print(PLAIN, "%s: %s%s", data_text(instance, "name"), successor,
+                       *successor ? " has the addresses now. " : "");
+        if (member)
+            terminal_print(PLAIN, "%s holds none of %s until 'noria group take-back %s'.\n", member,
+                           addresses, member);
+        else
+            terminal_print(PLAIN, "This node holds none of %s until 'noria resume'.\n", addresses);
     }
-    return outcome == DONE ? STATUS_WELL : command_failed(&err);
 }
 
-/*
- * Wait until another node is heard as the master of a VRRP instance.
- * @return That node's address, or an empty text on timeout or error.
- */
-static struct format wait_for_successor(struct session *session, const char *name, unsigned wait_ms)
+/* An agent of 0.4.0 does not watch a fail-over. */
+static bool is_watching(struct session *session)
 {
-    struct format successor = {""};
-    bool read = true;
-    for (unsigned waited = 0; read && !*successor.text && waited < wait_ms; waited += LOOK_MS) {
-        progress_pause(LOOK_MS * 1000);
-        AUTO_TREE struct lyd_node *data = read_instances(session, &read);
-        DATA_FOR(data, "instance", instance)
-            if (data_is(instance, "name", name))
-                snprintf(successor.text, sizeof(successor.text), "%s",
-                         data_text(instance, "order/successor"));
-    }
-    return successor;
+    const struct ly_ctx *schema = session_schema(session, NULL);
+    return schema && lys_find_path(schema, NULL, "/noria-vrrp:vrrp/instance/fail-over/wait", 0);
 }
 
-/*
- * Return whether this node may have to hold a VRRP instance's addresses. This is true of a master,
- * of a backup (which may be about to take over from a dead master), and of an instance whose
- * fail-over is temporary and will expire.
- */
-static bool may_be_needed(const struct lyd_node *instance)
+static enum status hand_over(struct session *session, const char *name, struct fail_over request)
 {
-    return data_is(instance, "state", "master") || data_is(instance, "state", "backup") ||
-           (data_is(instance, "order/kind", "fail-over") && data_find(instance, "order/until"));
-}
-
-/*
- * Wait until this node has released the volumes that move with a VRRP instance. If it cannot
- * release them, cancel the fail-over, since the addresses are useless to the new master without the
- * volumes.
- */
-static enum status await_volumes(struct session *session, const char *name)
-{
-    enum giver_state state;
-    while ((state = giver_read(session, "this node")) == GIVER_RELEASING)
-        progress_pause(3 * LOOK_MS * 1000);
-    if (state != GIVER_STUCK)
-        return STATUS_WELL;
-    terminal_error("the fail-over of %s is taken back. Unless this node preempts, run 'noria call "
-                   "vrrp instance %s fail-over' on the new master",
-                   name, name);
-    return look_worse(STATUS_WARNING,
-                      call(session, "resume", "", (struct fail_over){.name = name, .force = true}));
-}
-
-static enum status hand_over(struct session *session, const struct lyd_node *instance,
-                             const struct fail_over *request)
-{
-    const char *name = data_text(instance, "name");
-    const unsigned interval = (unsigned)data_number(instance, "advertise-interval"),
-                   wait_ms = PATIENCE_MS + (interval ? interval : 100) * 10;
-    struct format successor = {""};
-    char hold[64];
-    const struct fail_over one = {.name = name, .reason = request->reason, .force = request->force};
-    const bool tries = !request->unchecked && may_be_needed(instance);
-    snprintf(hold, sizeof(hold), "<hold-time>%u</hold-time>", wait_ms / 1000 + 10);
-    enum status status = tries ? call(session, "fail-over", hold, one) : STATUS_WELL;
-    if (status != STATUS_WELL)
-        return status;
-    if (tries && !*(successor = wait_for_successor(session, name, wait_ms)).text) {
+    const bool waits = !request.force && is_watching(session);
+    request.name = name;
+    const enum status status =
+        call(session, "fail-over", waits ? "<until-resume/>" WAIT : "<until-resume/>", request);
+    if (status == STATUS_WELL)
+        fail_over_print(session, name);
+    if (status == STATUS_WELL && !waits && !request.force)
         terminal_error(
-            "no other node has taken the addresses of %s, so this node takes them "
-            "again. Look at 'noria vrrp' on the other node; --force gives them up anyway",
-            name);
-        status = call(session, "resume", "", (struct fail_over){.name = name, .force = true});
-        return look_worse(status, STATUS_WARNING);
-    }
-    /*
-     * Make the fail-over permanent. If the temporary fail-over was tried first, it has already
-     * passed the agent's safety checks, so override the check "peer-is-behind" this time.
-     */
-    status =
-        call(session, "fail-over",
-             tries ? "<until-resume/><confirm>peer-is-behind</confirm>" : "<until-resume/>", one);
-    if (status == STATUS_WELL && tries && request->awaits_volumes)
-        status = await_volumes(session, name);
-    if (status == STATUS_WELL && tries)
-        terminal_print(PLAIN, "%s: %s has the addresses now. ", name, successor.text);
-    else if (status == STATUS_WELL)
-        terminal_print(PLAIN, "%s: ", name);
-    const char *addresses = tries ? "them" : "its addresses";
-    if (status == STATUS_WELL && session_member(session))
-        terminal_print(PLAIN, "%s holds none of %s until 'noria group take-back %s'.\n",
-                       session_member(session), addresses, session_member(session));
-    else if (status == STATUS_WELL)
-        terminal_print(PLAIN, "This node holds none of %s until 'noria resume'.\n", addresses);
+            "this agent is too old to watch the move: check 'noria vrrp' on the other node");
     return status;
 }
 
@@ -205,7 +132,7 @@ static enum status read_request(int argc, char **argv, struct fail_over *request
         if (option == 'r')
             request->reason = optarg;
         else if (option == 'f')
-            request->force = request->unchecked = true;
+            request->force = true;
         else
             return command_option(option, argv);
     }
@@ -243,7 +170,7 @@ static enum status check_takers(struct session *session, const struct lyd_node *
     return STATUS_WELL;
 }
 
-enum status fail_over_begin(struct session *session, const struct fail_over *request)
+static enum status fail_over_begin(struct session *session, const struct fail_over *request)
 {
     enum status status = STATUS_WELL;
     bool read, found = false;
@@ -258,7 +185,7 @@ enum status fail_over_begin(struct session *session, const struct fail_over *req
         if (status != STATUS_WELL || (request->name && !data_is(instance, "name", request->name)))
             continue;
         found = true;
-        status = hand_over(session, instance, request);
+        status = hand_over(session, data_text(instance, "name"), *request);
     }
     return found ? status : read ? report_missing(request->name) : STATUS_UNKNOWN;
 }
@@ -273,8 +200,6 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
     if (request.name && !(request.name = look_entry_name(session, NC_DATASTORE_RUNNING, "instance",
                                                          request.name, &name)))
         return STATUS_UNKNOWN;
-    /* A volume that could not be released even before this move is no reason to cancel the move. */
-    request.awaits_volumes = !request.force && giver_read(session, NULL) != GIVER_STUCK;
     return fail_over_begin(session, &request);
 }
 

@@ -12,13 +12,10 @@ struct fail_over {
     const char *name; /**< The name of a VRRP instance. NULL means all instances. */
     const char *reason;
     bool force; /**< Move even if the node that gets the addresses is not ready. */
-    /** Do not wait for another node's advertisements to confirm that it has become master. */
-    bool unchecked;
-    bool awaits_volumes; /**< Cancel the move if this node cannot release a volume. */
 };
 
-/** Hand the VRRP addresses over to another node until 'noria resume', and print the result. */
-enum status fail_over_begin(struct session *session, const struct fail_over *request);
+/** Print who has the addresses of the instances that this node has handed over, or of one. */
+void fail_over_print(struct session *session, const char *name);
 
 /**
  * Cancel the operator's order, such as a fail-over, on the VRRP instance that the request names. If

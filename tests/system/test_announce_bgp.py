@@ -45,11 +45,11 @@ def test_announce_lets_connections_outlive_a_hand_over(site):
     site.wait_for_hops(alpha)
     assert count_lost(connections) == 0 and carried(alpha, connections) == 40
     waiter.join()
-    assert said[0].status == 0 and "Drained: no packet" in said[0].out, said
+    assert said[0].status == 0 and "packets of clients for the director main" in said[0].out, said
     refused = alpha.noria("group", "hand-over")
-    assert refused.status and "No other member offers the addresses of web" in refused.err
+    assert refused.status and "bravo is not ready for the route of web" in refused.err
     assert site.hops() == {"alpha"}
-    assert "offers the addresses that it can serve again" in alpha.do("group", "take-back", "bravo")
+    assert "bravo is in service again" in alpha.do("group", "take-back", "bravo")
     site.wait_for_hops(alpha, bravo)
     assert count_lost(connections) == 0
 

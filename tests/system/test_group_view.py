@@ -227,11 +227,11 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
     wait_for(lambda: alpha.states()[taker.name] == "held", "the member to be held", pause=0.2)
     refused = alpha.noria("group", "hand-over", first)
     assert refused.status and "has another configuration" in refused.err and masters() == [first]
-    said = alpha.do(*advice_of(refused.err.partition("moved;")[2], "noria").split()[1:])
+    said = alpha.do("group", "hand-over", first, "--force")
     second, = {"alpha", "bravo"} - {first}
     wait_for(lambda: masters() == [second], "the other master", pause=0.2)
     refused = bravo.noria("group", "hand-over", second)
-    assert refused.status == 1 and "No other member could be master of web" in refused.err
+    assert refused.status == 1 and "No other member could take over" in refused.err
     follow_advice(advice_of(said, "noria"), bravo)
     bravo.cut(1)
     text = alarm(alpha, "group-two-masters")

@@ -241,7 +241,7 @@ def test_a_maintenance_ends_only_its_own_drain(pair):
     alpha.do("call", "begin-maintenance")
     assert alpha.address in alpha.status().findtext("maintenance/remaining")
     wait_for_drains(pair, "noria group maintenance alpha")
-    advice = refusal(bravo, "resume", "--host", alpha.address)
+    advice = bravo.do("resume", "--host", alpha.address)
     assert "take-back alpha" in advice and "noria resume web" not in advice
     bravo.do("group", "take-back")
     alpha.restart()

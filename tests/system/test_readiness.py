@@ -338,16 +338,6 @@ def test_a_fault_is_critical_only_if_no_other_member_serves(pair):
     wait_for_lost_quorum(bravo, "critical")
 
 
-def test_readiness_takes_a_hand_over_back_whose_taker_does_not_serve(pair):
-    alpha, bravo = pair
-    bravo.stop_service()
-    alpha.commit("set virtual-server web health ha-suspend true")  # hides it until bravo is master
-    bravo.wait_until("ready", alpha)
-    assert "on bravo: virtual-server web: No real server" in refusal(alpha, "group", "hand-over")
-    alpha.comes_to_serve()
-    assert alpha.status().findtext("duty") == "in-service"
-
-
 def test_readiness_ends_when_keepalived_hangs(pair):
     alpha, bravo = pair
     os.kill(int((bravo.run / "vrrp" / "vrrp.pid").read_text()), signal.SIGSTOP)

@@ -75,24 +75,3 @@ def test_a_planned_move_has_its_turn_after_the_other_member_has_died(pair):
         session.request(MAINTENANCE)
         assert "No other member that is present" in refusal_in(session)
     assert alpha.answerer() == "alpha"
-
-
-def test_a_planned_move_to_a_member_in_conflict_is_refused(pair):
-    alpha, bravo = pair
-    for member, other in (pair, reversed(pair)):
-        other.stop()
-        if not member.process:
-            member.start()
-        member.wait_for_present()
-        member.commit(f"set virtual-server web description {member.name}")
-    alpha.start()
-    wait_for(lambda: alpha.states()["bravo"] == "conflict", "the conflict", pause=0.3)
-    alpha.comes_to_serve()
-    wait_for(lambda: alpha.status().findtext("service/member[name='alpha']/serves") == "true",
-             "the agent to know that it is master", pause=0.3)
-    bravo.wait_until("ready", alpha)
-    with alpha.session() as session:
-        for request in (MAINTENANCE, HAND_OVER):
-            session.request(request)
-            assert "has another configuration" in refusal_in(session)
-    assert at_once((bravo, MAINTENANCE)) and alpha.answerer() == "alpha"

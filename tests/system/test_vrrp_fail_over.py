@@ -31,7 +31,7 @@ def test_a_fail_over_to_nobody_is_refused(nodes):
     wait_for(lambda: alone.state() == "master", "the election")
     assert noria(alone.daemon, "fail-over", "wbe").status == 3
     done = noria(alone.daemon, "fail-over", "web")
-    assert done.status == 1 and "no other node has taken the addresses of web" in done.err
+    assert done.status == 1 and "undone: the VRRP instance web is served by no other" in done.err
     wait_for(alone.holds, "the address", 8)  # before the order would have ended by itself
     assert noria(alone.daemon, "fail-over", "--force").status == 0
     wait_for(lambda: not alone.holds(), "the address to go")

@@ -264,7 +264,7 @@ def hand_over_to_a_broken_standby(client, alpha, bravo):
     pid = alpha.hold()
     error = alpha.complaint("group", "hand-over")
     assert "on node-1: r0 cannot be released" in error and str(pid) in error, error
-    assert "no fit member" not in error
+    assert "is undone" in error
     client.served_by(1)
     alpha.release()
     until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")

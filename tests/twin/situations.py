@@ -18,7 +18,7 @@ from waiting import need, wait
 KIND = KINDS["nat"]
 MONITOR = KIND.address("outside", 9)
 PATIENCE = 60  # seconds until a channel has to agree
-ORDER_TRAPS = {f"{NORIA}.0.13"}  # These traps report an operator's order, and no fault.
+ORDER_TRAPS = {f"{NORIA}.0.13", f"{NORIA}.0.15"}  # These report planned work, and no fault.
 WELL, WARNING, CRITICAL = ("well", "well"), ("warning", "warning"), ("critical", "critical")
 
 

@@ -12,7 +12,7 @@
 #include "agent/event/builder.h"
 #include "agent/orders/orders.h"
 #include "agent/orders/term.h"
-#include "agent/readiness/readiness.h"
+#include "agent/readiness/move.h"
 #include "agent/replica/peers.h"
 #include "agent/transaction/transaction.h"
 #include "backends/ipvs/director/announcer.h"
@@ -23,6 +23,7 @@
 #include "privilege/privilege.h"
 
 #define DIRECTORS "/noria-director:directors/director"
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define COUNT_MS 1000
 
 /*
@@ -37,11 +38,13 @@ enum { DIRECTOR_NONE, DIRECTOR_DRAIN };
 struct watch {
     char name[65];
     bool counted;         /* `sum` and `quiet_since` are valid. */
+    bool blind;           /* The kernel does not update its counters. */
     uint64_t sum;         /* The packet total at the last count. */
     uint64_t quiet_since; /* When `sum` last changed, in uv_now() time. */
     uint64_t last_count;  /* When the packets were last counted, in uv_now() time. */
     bool told;            /* It has been reported that the director gets no more packets. */
     struct ipvs_silence_wait progress;
+    struct order duty; /* The member's maintenance or hand-over, if that drains the director. */
 };
 
 struct ipvs_director_drains {
@@ -117,6 +120,7 @@ static void note_count(struct ipvs_director_drains *drains, struct watch *watch)
     if (!watch->counted || drains->sum != watch->sum || drains->error)
         watch->quiet_since = now;
     watch->counted = !drains->error;
+    watch->blind = drains->error == ENODATA;
     watch->sum = drains->sum;
     watch->progress.silent = now - watch->quiet_since >= SILENCE_MS;
     uv_mutex_unlock(&drains->lock);
@@ -163,10 +167,21 @@ static void count_next(uv_timer_t *timer)
     }
 }
 
+/* Return the member's maintenance or hand-over if the director has routes to withdraw, or NULL. */
+static const struct order *find_duty(const struct ipvs_director_drains *drains, const char *name)
+{
+    const struct ipvs_engine *engine = ipvs_directors_find(drains->directors, name);
+    return engine && ipvs_announcer_keeper(engine->announcer)->book.offers.count
+               ? readiness_off_duty(drains->directors->backend->agent)
+               : NULL;
+}
+
 /* Start or stop counting a director's packets. A repeated drain continues the existing wait. */
-static void set_watch(struct ipvs_director_drains *drains, const char *name, bool drained,
+static void set_watch(struct ipvs_director_drains *drains, const char *name, bool ordered,
                       bool told)
 {
+    const struct order *duty = find_duty(drains, name);
+    const bool drained = ordered || duty;
     struct watch *watch = find_watch(drains, name);
     uv_mutex_lock(&drains->lock);
     if (watch && !drained) {
@@ -176,6 +191,8 @@ static void set_watch(struct ipvs_director_drains *drains, const char *name, boo
         snprintf(added.name, sizeof added.name, "%s", name);
         ARRAY_APPEND(drains->watches, drains->count, drains->room, added);
     }
+    if (drained)
+        find_watch(drains, name)->duty = duty ? *duty : (struct order){0};
     uv_mutex_unlock(&drains->lock);
     if (drains->count)
         uv_timer_start(drains->timer, count_next, 0, COUNT_MS);
@@ -193,6 +210,49 @@ struct ipvs_silence_wait ipvs_director_drain_progress(struct ipvs_directors *dir
         watch ? watch->progress : (struct ipvs_silence_wait){0};
     uv_mutex_unlock(&drains->lock);
     return progress;
+}
+
+void ipvs_director_drain_read(struct ipvs_directors *directors, const char *name,
+                              struct order *order)
+{
+    struct ipvs_director_drains *drains = directors->director_drains;
+    orders_read(directors->orders, name, order);
+    uv_mutex_lock(&drains->lock);
+    const struct watch *watch = find_watch(drains, name);
+    if (watch && !order->kind)
+        *order = watch->duty;
+    uv_mutex_unlock(&drains->lock);
+}
+
+/* Planned moves. */
+
+void ipvs_director_drain_follow_duty(struct ipvs_engine *engine)
+{
+    struct ipvs_directors *directors = engine->directors;
+    struct ipvs_director_drains *drains = directors->director_drains;
+    const struct order *duty = find_duty(drains, engine->name);
+    const struct watch *watch = find_watch(drains, engine->name);
+    struct order held;
+    orders_read(directors->orders, engine->name, &held);
+    if (duty && move_repeats_duty(engine->backend->agent, &held))
+        orders_forget(directors->orders, engine->name);
+    if ((watch ? watch->duty.since : 0) != (duty ? duty->since : 0))
+        set_watch(drains, engine->name, held.kind, false);
+}
+
+static enum move_progress watch_move(void *arg, const char *server, bool returns, struct text *what)
+{
+    const struct ipvs_director_drains *drains = arg;
+    const struct agent *agent = drains->directors->backend->agent;
+    const struct lyd_node *node = lookup_node(agent->schema, agent->running, SERVERS, server);
+    const char *name = leaf_value_or(node, "director", IPVS_MAIN);
+    const struct ipvs_engine *engine = ipvs_directors_find(drains->directors, name);
+    const struct watch *watch = find_watch(drains, name);
+    if (returns || !engine || !engine->sock || !watch || watch->progress.silent)
+        return MOVE_ARRIVED;
+    text_printf(what, "packets of clients for the director %s%s", name,
+                watch->blind ? ", which its kernel counts only with run-estimation" : "");
+    return MOVE_DRAINING;
 }
 
 /* Handling the operators' requests to drain and resume a director. */
@@ -253,18 +313,6 @@ static bool adds_nothing(const struct order *order, const struct order *held)
            (!*order->reason || strcmp(order->owner, held->owner) != 0);
 }
 
-static enum outcome check_drain(struct agent *agent, const char *server, struct error *err)
-{
-    const struct service_peers peers = readiness_peers(agent, SERVICE_ROUTE, server);
-    if (peers.away && !peers.ready && !peers.unready && !peers.unknown &&
-        readiness_get(agent, SERVICE_ROUTE, server).serves)
-        return refuse(err, TAG_OPERATION_FAILED, NULL,
-                      "No other member that is present offers the addresses of %s. Nothing was "
-                      "moved; --force overrides this.",
-                      server);
-    return readiness_check_giving(agent, SERVICE_ROUTE, server, err);
-}
-
 static enum outcome ask_readiness(struct ipvs_engine *engine, bool drains,
                                   struct backend_call *call)
 {
@@ -274,7 +322,7 @@ static enum outcome ask_readiness(struct ipvs_engine *engine, bool drains,
         if (force && !drains)
             readiness_override(agent, SERVICE_ROUTE, offer->name);
         if (!force && offer->status != IPVS_OFFER_DISABLED &&
-            (drains ? check_drain(agent, offer->name, &call->error)
+            (drains ? move_check_service(agent, SERVICE_ROUTE, offer->name, &call->error)
                     : readiness_check_taking(agent, SERVICE_ROUTE, offer->name, false,
                                              &call->error)) != DONE)
             return REFUSED;
@@ -282,23 +330,18 @@ static enum outcome ask_readiness(struct ipvs_engine *engine, bool drains,
     return DONE;
 }
 
-/*
- * A pending drain-director or resume-director call. It waits for the other members to report
- * whether they are ready to serve.
- */
-struct giving {
-    struct ipvs_directors *directors;
-    struct backend_call *call;
-};
+static bool is_drain(const struct backend_call *call)
+{
+    return !strcmp(LYD_NAME(call->request), "drain-director");
+}
 
 static void give(void *arg)
 {
-    struct ipvs_directors *directors = ((struct giving *)arg)->directors;
-    struct backend_call *call = ((struct giving *)arg)->call;
+    struct backend_call *call = arg;
+    struct ipvs_directors *directors = call->backend->data;
     struct agent *agent = directors->backend->agent;
-    free(arg);
     const char *name = leaf_value(call->request, "director");
-    const bool drains = !strcmp(LYD_NAME(call->request), "drain-director");
+    const bool drains = is_drain(call);
     struct order order, held;
     char text[IPVS_DRAIN_TEXT_SIZE];
     enum outcome outcome = order_of_call(call, drains ? DIRECTOR_DRAIN : DIRECTOR_NONE, &order);
@@ -306,7 +349,9 @@ static void give(void *arg)
     if (outcome == DONE && !ipvs_directors_find(directors, name))
         outcome = refuse(&call->error, TAG_DATA_MISSING, NULL,
                          "There is no director %s: name one that is configured, or main.", name);
-    else if (outcome == DONE && !drains && !held.kind && !orders_is_coming(directors->orders, name))
+    else if (outcome == DONE && !drains && !held.kind &&
+             !orders_is_coming(directors->orders, name) &&
+             !find_duty(directors->director_drains, name))
         outcome =
             refuse(&call->error, TAG_DATA_MISSING, NULL, "The director %s is not drained.", name);
     else if (outcome == DONE && held.kind && ends_sooner(&order, &held))
@@ -320,7 +365,7 @@ static void give(void *arg)
     else if (outcome == DONE && replica_in_group(agent))
         outcome = ask_readiness(ipvs_directors_find(directors, name), drains, call);
     if (outcome == DONE && !drains)
-        readiness_end_hand_over(agent);
+        readiness_end_hand_over(call);
     if (outcome == DONE && !adds_nothing(&order, &held))
         orders_give_call(directors->orders, name, &order, call);
     else
@@ -329,12 +374,12 @@ static void give(void *arg)
 
 void ipvs_director_drain_order(struct backend *backend, struct backend_call *call)
 {
-    struct giving *giving = xmalloc(sizeof *giving);
-    *giving = (struct giving){backend->data, call};
-    if (replica_in_group(backend->agent) && !leaf_flag(call->request, "force"))
-        readiness_refresh(backend->agent, give, giving);
+    if (!replica_in_group(backend->agent) || move_is_forced(call))
+        give(call);
+    else if (is_drain(call))
+        move_await_turn(call, give);
     else
-        give(giving);
+        readiness_refresh(backend->agent, give, call);
 }
 
 void ipvs_director_drains_begin(struct ipvs_directors *directors)
@@ -357,6 +402,8 @@ void ipvs_director_drains_begin(struct ipvs_directors *directors)
     transactions_follow(agent->transactions, &drains->follower);
     directors->director_drains = drains;
     directors->orders = orders_open(&type, agent, drains);
+    move_set_engine(agent, SERVICE_ROUTE,
+                    &(struct move_engine){.watch = watch_move, .arg = drains});
 }
 
 void ipvs_director_drains_end(struct ipvs_directors *directors)
@@ -366,6 +413,7 @@ void ipvs_director_drains_end(struct ipvs_directors *directors)
     while (drains->engine)
         uv_run(directors->backend->loop, UV_RUN_ONCE);
     transactions_unfollow(directors->backend->agent->transactions, &drains->follower);
+    move_set_engine(directors->backend->agent, SERVICE_ROUTE, NULL);
     orders_close(directors->orders);
     timer_free(drains->timer);
     uv_mutex_destroy(&drains->lock);

@@ -31,6 +31,16 @@ void ipvs_director_drains_begin(struct ipvs_directors *directors);
 /** Stop handling drains. The stored drains take effect again at the agent's next start. */
 void ipvs_director_drains_end(struct ipvs_directors *directors);
 
+/**
+ * Read the order that drains a director: its own, or else the member's maintenance or hand-over.
+ * Any thread.
+ */
+void ipvs_director_drain_read(struct ipvs_directors *directors, const char *name,
+                              struct order *order);
+
+/** Count the packets of a director with routes while the member is out of service. */
+void ipvs_director_drain_follow_duty(struct ipvs_engine *engine);
+
 /** Return the progress of a director's drain, or all zero if it is not drained. Any thread. */
 struct ipvs_silence_wait ipvs_director_drain_progress(struct ipvs_directors *directors,
                                                       const char *name);

@@ -25,7 +25,7 @@ const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_st
     struct order order = {0};
     const char *path = engine->path;
     if (status == IPVS_OFFER_DRAINED)
-        orders_read(engine->directors->orders, engine->name, &order);
+        ipvs_director_drain_read(engine->directors, engine->name, &order);
     if (order.kind)
         return ipvs_director_drain_text(&order, text);
     if (status == IPVS_OFFER_HELD_BACK && *cause->holder)
@@ -110,7 +110,7 @@ enum outcome ipvs_announce_director_state(struct ipvs_engine *engine, struct lyd
     uv_mutex_lock(&keeper->lock);
     enum outcome outcome = keeper->routing ? add_routing(keeper->routing, director, err) : DONE;
     uv_mutex_unlock(&keeper->lock);
-    orders_read(engine->directors->orders, engine->name, &order);
+    ipvs_director_drain_read(engine->directors, engine->name, &order);
     if (!order.kind || outcome != DONE)
         return outcome;
     struct lyd_node *node = add_container(director, "announce");

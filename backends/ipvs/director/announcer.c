@@ -113,11 +113,9 @@ static enum ipvs_offer_status status_by_plan(const struct ipvs_announcer *announ
     if (!engine->sock)
         return IPVS_OFFER_DIRECTOR_DOWN;
     orders_read(engine->directors->orders, engine->name, &drain);
-    if (drain.kind)
-        return IPVS_OFFER_DRAINED;
     struct agent *agent = engine->backend->agent;
-    if (readiness_off_duty(agent))
-        return IPVS_OFFER_NOT_READY;
+    if (drain.kind || readiness_off_duty(agent))
+        return IPVS_OFFER_DRAINED;
     if (ipvs_offer_is_last_resort(agent, server) &&
         !readiness_peers(agent, SERVICE_ROUTE, leaf_value(server, "name")).ready_serving)
         return IPVS_OFFER_OFFERED;

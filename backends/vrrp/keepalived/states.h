@@ -62,6 +62,7 @@ struct vrrp_item {
     enum vrrp_state wanted; /**< The target state that keepalived last reported. 0 means unknown. */
     bool placed; /**< keepalived's last report says that the addresses are on their interfaces. */
     enum vrrp_reason reason; /**< Why the instance is master. */
+    bool recalled;           /**< Another member undoes its move, and wants it back. Core thread. */
     bool reason_due;         /**< `reason` is still to be determined. Core thread. */
     int priority;            /**< The effective priority, or -1 if it is unknown. */
     int64_t last_change;     /**< When the state last changed, or 0. */

@@ -6,8 +6,8 @@ author: Noria maintainers
 version_added: 1.0.0
 short_description: Take a member of a device group out of service, or back
 description:
-  - Waits until the member's services have left it, and other members serve them. If no fit member
-    takes a service over, the member returns to service, and the task fails.
+  - Waits until the member's services have left it, and other members serve them. If a service
+    fails on the way, the agent undoes the move, and the task fails.
   - The real servers on the member are drained, too. No connection is cut, even after the time-out.
   - The way back waits for an agent that starts, and until the member is ready.
 options:
@@ -24,11 +24,16 @@ options:
     type: str
     default: by Ansible
   timeout:
-    description: Seconds after which a wait fails. The member then stays out of service.
+    description: Seconds after which a wait fails. The move then goes on.
     type: int
     default: 300
   force:
-    description: Move the services also to a member that is not ready, or to none.
+    description: Move the services also to a member that is not ready, or to none. Implies I(cut).
+    type: bool
+    default: false
+  cut:
+    description: Succeed after the timeout if only clients' connections remain. The next tasks may
+      then cut them.
     type: bool
     default: false
 """
@@ -56,6 +61,11 @@ owner:
   description: Who has taken it out of service.
   returned: success
   type: str
+remaining:
+  description: What the move has left behind, or what the agent has not seen to work.
+  returned: success
+  type: list
+  elements: str
 reason:
   description: Why.
   returned: success

@@ -1,69 +1,55 @@
-"""The maintenance of a member of a device group."""
+"""The maintenance of a member of a device group. The agent checks, watches and undoes the move."""
 
 from __future__ import annotations
 
 from typing import Any
-from xml.etree.ElementTree import Element
 
 from . import group
 from .session import Failure, Session, action, leaves, noria, patiently, ticks
 
 READY_SECONDS = 15  # for a taker that is not ready yet
-TAKE_OVER_SECONDS = 30
-
-Service = tuple[str, str]
+TAKE_OVER_SECONDS = 5  # the least time that a move gets
 
 
-def rows(status: Element) -> dict[Service, dict[str, Element]]:
-    return {(service.findtext("kind", ""), service.findtext("name", "")):
-            {row.findtext("name", ""): row for row in service.iterfind("member")}
-            for service in status.iterfind("service")}
-
-
-def find_lost(before: Element, now: Element, giver: str) -> list[str]:
-    """The services of the giver that no member serves as well as the giver did."""
-    lost, present = [], rows(now)
-    for service, members in rows(before).items():
-        if giver not in members or members[giver].findtext("serves") != "true":
-            continue
-        was_fit = members[giver].findtext("readiness") != "not-ready"
-        if not any(row.findtext("readiness") == "unknown" or row.findtext("serves") == "true" and (
-                name == giver or not was_fit or row.findtext("readiness") != "not-ready")
-                for name, row in present.get(service, {}).items()):
-            lost.append(" ".join(service))
-    return lost
-
-
-def end(force: bool, dry_run: bool = False) -> str:
-    return noria("device-group", "end-maintenance", leaves({"force": force, "dry-run": dry_run}))
-
-
-def wait_until_idle(session: Session, before: Element, giver: str,
-                    options: dict[str, Any]) -> None:
-    for _ in ticks(options["timeout"]):
+def wait_for_move(session: Session, name: str, options: dict[str, Any]) -> list[str]:
+    """Return what remains. An agent of 0.4.0 shows no move, but only what has not left."""
+    back = options["state"] == "in-service"
+    for _ in ticks(max(options["timeout"], TAKE_OVER_SECONDS)):
         status = group.status(session)
-        if status.findtext("duty", "in-service") == "in-service":
-            raise Failure(f"Somebody has put {giver} back into service.")
-        remaining = [each.text or "" for each in status.iterfind("maintenance/remaining")]
-        if not remaining:
+        kind = status.findtext("move/kind")
+        watched = kind is not None and (kind == "take-back") == back
+        state = status.findtext("move/state") if watched else None
+        remaining = [each.text or "" for each in status.iterfind(
+            "move/remaining" if watched else "maintenance/remaining")]
+        if not watched and not options["force"]:
+            remaining += [f"a new master of {each.text}" for each in status.iterfind(
+                "service[kind='vrrp-instance'][state='unserved']/name")]
+        if state != "moving" and (watched or not remaining):
             break
-    else:
-        raise Failure(f"{giver} stays out of service, and after {options['timeout']} s still has: "
-                      f"{'; '.join(remaining)}", remaining=remaining)
-    for _ in [] if options["force"] else ticks(TAKE_OVER_SECONDS):
-        session.call(end(True, dry_run=True))  # has all members assess themselves anew
-        lost = find_lost(before, group.status(session), giver)
-        if not lost:
-            return
-    if not options["force"]:
-        if before.findtext("duty") == "in-service":
-            session.call(end(True))
-        raise Failure(f"No fit member has taken over {', '.join(lost)}. The duty of {giver} is "
-                      f"{group.status(session).findtext('duty')} now.")
+    if watched and status.findtext("move/reason") and status.findtext("duty") != options["state"]:
+        raise Failure(f"The {kind} of {name} is undone: {status.findtext('move/reason')}.",
+                      remaining=remaining)
+    if (status.findtext("duty") == "in-service") != back:
+        raise Failure(f"Somebody has put {name} {'out of' if back else 'back into'} service.")
+    if state != "moving" and (watched or not remaining):
+        return remaining
+    if (options["force"] or options.get("cut")) and status.findtext("move/draining") == "true":
+        # The play goes on, so the agent must no longer undo the move.
+        session.call(begin({**options, "force": True,
+                            "reason": status.findtext("maintenance/reason")}, False))
+        return remaining
+    raise Failure(f"{name} stays {'in' if back else 'out of'} service, and after "
+                  f"{options['timeout']} s still has: {'; '.join(remaining)}", remaining=remaining)
+
+
+def begin(options: dict[str, Any], check: bool) -> str:
+    return noria("device-group", "begin-maintenance", leaves({
+        "reason": options["reason"], "hand-over": options["state"] == "handed-over",
+        "force": options["force"], "dry-run": check}))
 
 
 def end_moves(session: Session, force: bool) -> list[str]:
-    """The requests that end what 'noria group maintenance' orders beside the duty."""
+    """The requests that end the fail-overs of single instances, and the drains of directors."""
     data = session.get(noria("vrrp", "vrrp", "<instance><order/></instance>") + noria(
         "director", "directors", f"<director>{noria('announce', 'announce')}</director>"))
     names = [leaves({"name": each.findtext("name")}) for each in data.iterfind("vrrp/instance")
@@ -85,16 +71,17 @@ def change(session: Session, options: dict[str, Any], check: bool) -> dict[str, 
         raise Failure(f"{name} is in no device group, or its version has no maintenance.")
     changed = duty != wanted and (duty, wanted) != ("maintenance", "handed-over")
     if changed and wanted == "in-service":
-        patiently(lambda: session.call(end(options["force"], check)), options["timeout"])
+        end = noria("device-group", "end-maintenance",
+                    leaves({"force": options["force"], "dry-run": check}))
+        patiently(lambda: session.call(end), options["timeout"])
         for request in [] if check else end_moves(session, options["force"]):
             patiently(lambda: session.call(request), options["timeout"])
     elif changed:
-        patiently(lambda: session.call(noria("device-group", "begin-maintenance", leaves({
-            "reason": options["reason"], "hand-over": wanted == "handed-over",
-            "force": options["force"], "dry-run": check}))), READY_SECONDS)
-    if wanted != "in-service" and not check:
-        wait_until_idle(session, before, name, options)
+        patiently(lambda: session.call(begin(options, check)), READY_SECONDS)
+    waits = not check and (changed or wanted != "in-service")
+    remaining = wait_for_move(session, name, options) if waits else []
     now = group.status(session)
     return {"changed": changed, "member": name, "duty": now.findtext("duty"),
             "owner": now.findtext("maintenance/owner"),
-            "reason": now.findtext("maintenance/reason")}
+            "reason": now.findtext("maintenance/reason"), "remaining": remaining,
+            "warnings": [each.text for each in now.iterfind("move/warning") if waits]}

@@ -231,8 +231,12 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
         if changed and not check and kind == "resume" and options["wait_for_health"]:
             wait_until_healthy(members, target, seconds)
         lacking = []
+        warnings = []
         if changed and not check:
             reply = session.call(request(target, options))
+            warnings = [f"The maintenance of {each.text} still drains {target}."
+                        for each in reply.iterfind("maintenance-of")]
+            changed = not warnings
             lacking = [each.text or "" for each in reply.iterfind("lacking-member")]
         if kind == "drain" and options["wait"] and not check:
             gone = wait_until_drained(
@@ -248,4 +252,5 @@ def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, An
     if kind == "resume" and not check:  # the order of a host outlasts that of a real server
         changed = changed and (not target.server or describe(now) != describe(reals))
     return {"changed": changed, "real_servers": describe(now), "lacking_members": lacking,
-            "host_reason": None if held is None else held.findtext("reason")}
+            "host_reason": None if held is None else held.findtext("reason"),
+            **({"warnings": warnings} if warnings else {})}

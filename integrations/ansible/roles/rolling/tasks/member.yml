@@ -12,6 +12,7 @@
   noria.noria.maintenance:
     reason: "{{ rolling_before.reason or 'handed over' if rolling_before.duty == 'handed-over' else rolling_reason }}"
     timeout: "{{ rolling_drain_timeout }}"
+    cut: "{{ rolling_cut }}"
   register: rolling_duty
   when: rolling_before is not skipped
 

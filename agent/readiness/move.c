@@ -1,0 +1,303 @@
+/*
+ * Keeps the record of a planned move (move_record.h), and gives and restores its orders.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/event/builder.h"
+#include "agent/readiness/internal.h"
+#include "base/clock.h"
+#include "base/milliseconds.h"
+#include "base/state_file.h"
+
+#define RECORD_MAX ((size_t)16 << 20)
+
+const char *move_text(const json_t *record, const char *field)
+{
+    const char *text = json_string_value(json_object_get(record, field));
+    return text ? text : "";
+}
+
+bool move_is(const json_t *record, const char *field, const char *value)
+{
+    return !strcmp(move_text(record, field), value);
+}
+
+void move_set_engine(struct agent *agent, enum service_kind kind, const struct move_engine *engine)
+{
+    if (agent->services)
+        agent->services->moves.engines[kind] = engine ? *engine : (struct move_engine){0};
+}
+
+/* Storing and publishing the record. */
+
+static bool write_record(FILE *stream, const void *arg)
+{
+    const struct services *services = arg;
+    return !json_dumpf(services->moves.record, stream, JSON_COMPACT);
+}
+
+static enum outcome read_record(void *arg, char *data, size_t size, struct error *err)
+{
+    struct services *services = arg;
+    services->moves.record = json_loadb(data, size, 0, NULL);
+    return services->moves.record ? DONE : fail(err, TAG_OPERATION_FAILED, NULL, "It is no JSON.");
+}
+
+void move_open(struct services *services)
+{
+    static const struct state_file_type type = {.name = "move",
+                                                .what = "steps of the last planned move",
+                                                .area = AREA_GROUP,
+                                                .limit = RECORD_MAX,
+                                                .write = write_record,
+                                                .read = read_record};
+    struct agent *agent = services->agent;
+    services->moves.file = state_file_open(&type, &agent->loop, agent->options.state_dir, services);
+    services->moves.clocks.resumed = true;
+    move_publish(services);
+}
+
+void move_publish(struct services *services)
+{
+    json_auto_t *shown = services->moves.storing ? NULL : json_copy(services->moves.record);
+    json_object_del(shown, "orders");
+    json_object_del(shown, "services");
+    if (!shown || json_equal(shown, json_object_get(services->own, "move")))
+        return;
+    uv_mutex_lock(&services->lock);
+    json_object_set_new(services->own, "move", json_deep_copy(shown));
+    uv_mutex_unlock(&services->lock);
+    services_changed(services);
+}
+
+/* A write of the record or of an order. */
+struct storing {
+    struct state_file_waiter waiter; /* First. */
+    struct services *services;
+    struct backend_call *call;
+    void (*given)(void *call); /* NULL if no call waits for the write. */
+};
+
+/* Where an order is kept. `orders` is NULL if its engine does not run. */
+struct place {
+    struct orders *orders;
+    const char *target;
+};
+
+static struct place find_place(const struct services *services, const char *instance)
+{
+    if (instance && *instance)
+        return (struct place){services->moves.engines[SERVICE_INSTANCE].orders, instance};
+    return (struct place){services->orders, DUTY_TARGET};
+}
+
+static void end_storing(void *arg, enum outcome outcome, struct error *err)
+{
+    AUTO_FREE struct storing *storing = arg;
+    storing->services->moves.storing--;
+    move_publish(storing->services);
+    services_wake_at(storing->services, milliseconds_now());
+    if (storing->given && outcome == DONE) {
+        storing->given(storing->call);
+    } else if (storing->given) {
+        error_move(&storing->call->error, err);
+        call_done(storing->call, outcome);
+    }
+}
+
+/* The state file logs a failed write and retries it. The move goes on meanwhile. */
+static void on_record_stored(struct state_file_waiter *waiter, enum outcome outcome,
+                             struct error *err)
+{
+    end_storing(waiter, outcome, err);
+}
+
+static struct storing *begin_storing(struct services *services)
+{
+    struct storing *storing = xmalloc(sizeof(*storing));
+    *storing = (struct storing){.waiter.stored = on_record_stored, .services = services};
+    services->moves.storing++;
+    return storing;
+}
+
+static void store_record(struct services *services)
+{
+    state_file_store(services->moves.file, &begin_storing(services)->waiter);
+}
+
+void move_set_state(struct services *services, const char *state)
+{
+    static const char *const leaves[] = {"kind", "state", "instance", "owner", "reason"};
+    json_t *record = services->moves.record;
+    const char *reason = move_text(record, "reason");
+    json_object_set_new(record, "state", json_string(state));
+    json_object_del(record, "recall");
+    json_object_del(record, "draining");
+    log_notice(AREA_GROUP, "the %s by %s is %s%s%s", move_text(record, "kind"),
+               move_text(record, "owner"), state, *reason ? ": " : "", reason);
+    struct lyd_node *notice = notice_new(services->agent, "noria-device-group", "planned-move");
+    for (size_t i = 0; i < COUNT(leaves); i++)
+        notice_add_nonempty(notice, leaves[i], move_text(record, leaves[i]));
+    event_emit(services->agent, notice);
+    store_record(services);
+}
+
+/* The orders of a move. */
+
+static struct order read_order(struct place place)
+{
+    struct order order = {0};
+    if (place.orders)
+        orders_read(place.orders, place.target, &order);
+    return order;
+}
+
+static json_t *pack_order(const struct order *order)
+{
+    return json_pack("[iiiIIss]", (int)order->kind, order->value, (int)order->marks,
+                     (json_int_t)order->since, (json_int_t)order->until, order->owner,
+                     order->reason);
+}
+
+static struct order unpack_order(json_t *packed)
+{
+    int kind = 0, value = 0, marks = 0;
+    json_int_t since = 0, until = 0;
+    const char *owner = "", *reason = "";
+    json_unpack(packed, "[iiiIIss]", &kind, &value, &marks, &since, &until, &owner, &reason);
+    struct order order = {(unsigned)kind, value, (uint32_t)marks, since, until, "", ""};
+    snprintf(order.owner, sizeof(order.owner), "%s", kind ? owner : "noriad");
+    snprintf(order.reason, sizeof(order.reason), "%s", reason);
+    return order;
+}
+
+static bool is_in_force(struct place place, const json_t *entry)
+{
+    return place.orders && read_order(place).since == json_integer_value(json_array_get(entry, 0));
+}
+
+bool move_has_orders(const struct services *services)
+{
+    json_t *entry, *orders = json_object_get(services->moves.record, "orders");
+    const char *instance;
+    json_object_foreach(orders, instance, entry)
+    {
+        if (is_in_force(find_place(services, instance), entry))
+            return true;
+    }
+    return false;
+}
+
+void move_restore_orders(struct services *services, const char *reason)
+{
+    json_t *entry, *orders = json_object_get(services->moves.record, "orders");
+    const char *instance;
+    json_object_set_new(services->moves.record, "reason", json_string(reason));
+    json_object_foreach(orders, instance, entry)
+    {
+        const struct place place = find_place(services, instance);
+        const struct order former = unpack_order(json_array_get(entry, 1));
+        if (is_in_force(place, entry))
+            orders_set(place.orders, place.target, &former, end_storing, begin_storing(services));
+    }
+    store_record(services);
+}
+
+/* Beginning a move. */
+
+/* Make a new record, unless the request continues the present move. */
+static void renew_record(struct services *services, const struct move_request *request)
+{
+    json_t *record = services->moves.record;
+    const char *user = request->call->origin->user;
+    if (move_is(record, "state", "moving")) {
+        const bool undoing = *move_text(record, "reason");
+        const bool returns = !strcmp(request->kind, MOVE_TAKE_BACK);
+        if (!undoing && move_is(record, "kind", MOVE_TAKE_BACK) == returns)
+            return;
+        if (!undoing)
+            json_object_set_new(record, "reason",
+                                json_sprintf("%s has ordered a %s", user, request->kind));
+        move_set_state(services, "undone");
+    }
+    json_decref(record);
+    services->moves.record = allocated(json_pack("{sI s{} so}", "since", (json_int_t)clock_now(),
+                                                 "orders", "services", report_new_part()));
+    json_object_set_new(services->moves.record, "owner", json_string(user));
+}
+
+static void note_stranded(json_t *record, const json_t *stranded)
+{
+    if (!json_array_size(stranded))
+        return;
+    json_object_set_new(
+        record, "warning",
+        json_sprintf("The virtual server %s has no real server on another node, and serves no new "
+                     "client during the maintenance.%s",
+                     json_string_value(json_array_get(stranded, 0)),
+                     json_array_size(stranded) > 1 ? " That also holds for others." : ""));
+    log_warning(AREA_GROUP, "%s", move_text(record, "warning"));
+}
+
+void move_begin(struct services *services, const struct move_request *request)
+{
+    const char *instance = request->instance ? request->instance : "";
+    struct order former = read_order(find_place(services, instance));
+    /* If nobody takes over, the rest of a short fail-over is of no use either. */
+    if (former.kind == request->order.kind && former.until)
+        former = (struct order){0};
+    renew_record(services, request);
+    json_t *record = services->moves.record, *orders = json_object_get(record, "orders");
+    if (!json_object_get(orders, instance))
+        json_object_set_new(orders, instance, json_pack("[io]", 0, pack_order(&former)));
+    json_array_set_new(json_object_get(orders, instance), 0,
+                       json_integer(request->order.kind ? request->order.since : 0));
+    const bool repeats =
+        move_is(record, "kind", request->kind) && move_is(record, "instance", instance);
+    json_object_set_new(record, "kind", json_string(request->kind));
+    json_object_set_new(record, "instance", json_string(instance));
+    note_stranded(record, request->stranded);
+    move_note_services(services, request, former.kind != request->order.kind);
+    services->moves.clocks = (struct move_clocks){0};
+    move_bind_waiter(services, request->call);
+    if (repeats)
+        store_record(services);
+    else
+        move_set_state(services, "moving");
+}
+
+void move_give(struct services *services, const struct move_request *request,
+               void (*given)(void *call))
+{
+    const struct place place = find_place(services, request->instance);
+    struct storing *storing = begin_storing(services);
+    storing->call = request->call;
+    storing->given = given;
+    move_begin(services, request);
+    orders_give(place.orders, place.target, &request->order, end_storing, storing);
+}
+
+void move_answer(void *call)
+{
+    call_done(call, DONE);
+}
+
+void move_instance(struct backend_call *call, const char *instance, const struct order *order)
+{
+    const struct move_request request = {.call = call,
+                                         .kind = order->kind ? MOVE_FAIL_OVER : MOVE_TAKE_BACK,
+                                         .instance = instance,
+                                         .order = *order};
+    move_give(call->backend->agent->services, &request, move_answer);
+}
+
+bool move_is_recalled(const struct agent *agent, const char *instance)
+{
+    for (size_t i = 1; agent->services && i < agent->services->reports.count; i++) {
+        const json_t *move = json_object_get(agent->services->reports.members[i].report, "move");
+        if (json_object_get(json_object_get(move, "recall"), instance))
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,151 @@
+/*
+ * The checks before a planned move. They read the reports that the members have just renewed.
+ */
+#include "agent/datastore/lookup.h"
+#include "agent/readiness/internal.h"
+#include "agent/steering/standing.h"
+
+#define NOTHING_MOVED " Nothing was moved; --force overrides this."
+
+bool move_is_forced(const struct backend_call *call)
+{
+    return leaf_flag(call->request, "force") || leaf_value(call->request, "confirm");
+}
+
+/* Return why a member must not get a service, whatever readiness it reports. Or return NULL. */
+static const char *find_doubt(const struct services *services, const struct services_peer *peer,
+                              enum service_kind kind, const char *name)
+{
+    struct group *group = services->agent->group;
+    const struct service_state state = report_state(peer->report, kind, name);
+    if (peer->report && (state.readiness == READINESS_UNKNOWN || state.ordered))
+        return NULL;
+    /* VRRP may elect any member. The other engines prefer one that is ready. */
+    if (kind != SERVICE_INSTANCE && readiness_peers(services->agent, kind, name).ready)
+        return NULL;
+    if (peer->hangs || (!peer->report && !group_member_works(group, peer->member.id)))
+        return "its agent does not report that it is ready";
+    /* A master with another configuration may lack virtual servers that clients use. */
+    if (kind == SERVICE_INSTANCE && group_member_differs(group, peer->member.id))
+        return "has another configuration";
+    return NULL;
+}
+
+static enum outcome refuse_alone(enum service_kind kind, const char *name, struct error *err)
+{
+    return refuse(err, TAG_OPERATION_FAILED, NULL,
+                  "No other member that is present has %s %s." NOTHING_MOVED, service_nouns[kind],
+                  name);
+}
+
+enum outcome move_check_service(struct agent *agent, enum service_kind kind, const char *name,
+                                struct error *err)
+{
+    const struct services *services = agent->services;
+    if (!services || !reports_rely_on_node(&services->reports, kind, name))
+        return DONE;
+    const struct service_peers peers = readiness_peers(agent, kind, name);
+    if (peers.away && !peers.ready && !peers.unready && !peers.unknown)
+        return refuse_alone(kind, name, err);
+    for (size_t i = 0; i < services->peer_count; i++) {
+        const char *doubt = find_doubt(services, &services->peers[i], kind, name);
+        if (doubt)
+            return refuse(err, TAG_OPERATION_FAILED, NULL,
+                          "%s could get %s %s, but %s: 'noria group' says why." NOTHING_MOVED,
+                          services->peers[i].member.name, service_nouns[kind], name, doubt);
+    }
+    return readiness_check_giving(agent, kind, name, err);
+}
+
+/* Maintenance, hand-over and take-back. */
+
+/* The state of the check of one request. */
+struct check {
+    struct agent *agent;
+    enum duty duty;
+    bool forced;
+    struct error *err;
+};
+
+/* Refuse unless another member that is present has the service, and has no order to leave it. */
+static enum outcome check_successor(const struct check *check, enum service_kind kind,
+                                    const char *name)
+{
+    const struct reports *reports = &check->agent->services->reports;
+    for (size_t i = 1; i < reports->count; i++) {
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        if (!reports->members[i].report || (state.readiness != READINESS_UNKNOWN && !state.ordered))
+            return DONE;
+    }
+    const struct service_peers peers = readiness_peers(check->agent, kind, name);
+    const char *end = check->duty == DUTY_MAINTENANCE ? NOTHING_MOVED : " Nothing was moved.";
+    if (!peers.member)
+        return refuse(check->err, TAG_OPERATION_FAILED, NULL,
+                      "No other member that is present has %s %s.%s", service_nouns[kind], name,
+                      end);
+    refuse(check->err, TAG_OPERATION_FAILED, NULL,
+           "No other member could take over. %s is not ready for %s %s: %s%s", peers.member,
+           service_nouns[kind], name, peers.reason, end);
+    error_set_app_tag(check->err, "not-ready");
+    return REFUSED;
+}
+
+static enum outcome check_giving(const struct check *check, enum service_kind kind,
+                                 const char *name)
+{
+    const struct services *services = check->agent->services;
+    if (!reports_rely_on_node(&services->reports, kind, name))
+        return DONE;
+    if (!duty_withholds(check->duty, kind)) {
+        if (check->forced || kind != SERVICE_ADDRESS || !report_has_gateway(services->own, name) ||
+            !readiness_peers(check->agent, kind, name).unknown)
+            return DONE;
+        return refuse(check->err, TAG_OPERATION_FAILED, NULL,
+                      "The address of %s cannot follow the VRRP instance %s to a member of an "
+                      "earlier version." NOTHING_MOVED,
+                      name, report_gateway(services->own, name));
+    }
+    if (check_successor(check, kind, name) != DONE ||
+        (!check->forced && move_check_service(check->agent, kind, name, check->err) != DONE))
+        return REFUSED;
+    if (kind == SERVICE_INSTANCE && standing_get(check->agent, STANDING_PEER_BEHIND, name, 0))
+        return refuse(check->err, TAG_OPERATION_FAILED, NULL,
+                      "A volume follows the instance %s, and its peer is behind: see 'noria "
+                      "volumes'. Nothing was moved.",
+                      name);
+    return DONE;
+}
+
+/* The end of a maintenance makes this member the primary of no volume, so volumes need no check. */
+static enum outcome check_taking(const struct check *check, enum service_kind kind,
+                                 const char *name)
+{
+    if (kind == SERVICE_VOLUME || !report_state(check->agent->services->own, kind, name).ordered)
+        return DONE;
+    return readiness_check_taking(check->agent, kind, name, false, check->err);
+}
+
+enum outcome move_check_duty(const struct move_request *request, json_t *stranded)
+{
+    struct backend_call *call = request->call;
+    const struct check check = {call->backend->agent, request->order.kind, move_is_forced(call),
+                                &call->error};
+    const struct services *services = check.agent->services;
+    if (check.forced && check.duty != DUTY_HANDED_OVER)
+        return DONE;
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
+        json_t *entry, *own = report_part(services->own, REPORT_FITNESS, kind);
+        const char *name;
+        json_object_foreach(own, name, entry)
+        {
+            if ((check.duty == DUTY_IN_SERVICE ? check_taking(&check, kind, name)
+                                               : check_giving(&check, kind, name)) != DONE)
+                return REFUSED;
+        }
+    }
+    enum outcome outcome = DONE;
+    for (const struct readiness_follower *at = services->followers; at; at = at->next)
+        if (outcome == DONE && check.duty == DUTY_MAINTENANCE && at->check_maintenance)
+            outcome = at->check_maintenance(at->arg, stranded, check.err);
+    return outcome;
+}
