@@ -148,8 +148,8 @@ static const struct entry *find_row(const struct schema *schema, const struct sn
     return unit ? snapshot_find(snapshot, unit, key) : NULL;
 }
 
-bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
-                      const char *path, const char *member)
+const struct entry *member_value_find(const struct schema *schema, const struct snapshot *snapshot,
+                                      const char *path, const char *member)
 {
     return find_row(schema, snapshot, path, member);
 }

@@ -55,9 +55,9 @@ enum outcome member_rows_each(const struct schema *schema, const struct snapshot
                               enum outcome (*function)(const struct entry *row, void *arg),
                               void *arg);
 
-/** Whether the leaf at a path is overridden for the given member of the device group. */
-bool member_has_value(const struct schema *schema, const struct snapshot *snapshot,
-                      const char *path, const char *member);
+/** Return the entry of MEMBER_VALUES for a member and the leaf at a path, or NULL. Borrowed. */
+const struct entry *member_value_find(const struct schema *schema, const struct snapshot *snapshot,
+                                      const char *path, const char *member);
 
 /**
  * Whether the list entry at a path is restricted to certain members of the device group (a

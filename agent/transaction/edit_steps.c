@@ -69,7 +69,7 @@ static enum outcome make_all(const struct schema *schema, const struct snapshot 
     for (steps->made = 0; steps->made < steps->count; steps->made++) {
         const struct edit_step *step = &steps->all[steps->made];
         const struct change_maker maker = {make_step, step, step->edit,
-                                           step->operation == DEFAULT_REPLACE};
+                                           step->operation == DEFAULT_REPLACE, NULL};
         AUTO_SNAPSHOT struct snapshot *before = *target;
         const enum outcome outcome =
             running_make_target(sequence->agent, &maker, sequence->origin, before, target, err);

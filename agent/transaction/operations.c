@@ -16,6 +16,7 @@
 struct edit_arguments {
     struct lyd_node *edit;
     enum edit_operation operation;
+    struct lyd_node *permitted;
 };
 
 static enum outcome make_edited(const struct schema *schema, const struct snapshot *base,
@@ -31,7 +32,7 @@ static enum outcome change_datastore(struct agent *agent, enum datastore datasto
                                      struct error *err)
 {
     const struct change_maker maker = {make_edited, arguments, arguments->edit,
-                                       arguments->operation == EDIT_REPLACE};
+                                       arguments->operation == EDIT_REPLACE, arguments->permitted};
     const enum outcome outcome =
         locks_check(locks_of(agent, datastore, origin->session), datastore, origin->session, err);
     if (outcome != DONE)
@@ -53,7 +54,7 @@ static enum outcome refuse_hidden(struct agent *agent, const struct snapshot *ru
     enum outcome outcome = DONE;
     for (const struct lyd_node *node = first; node && outcome == DONE; node = node->next) {
         AUTO_FREE char *path = lyd_child(node) ? NULL : lyd_path(node, LYD_PATH_STD, NULL, 0);
-        if (path && member_has_value(agent->schema, running, path, member))
+        if (path && member_value_find(agent->schema, running, path, member))
             outcome = refuse(
                 err, TAG_INVALID_VALUE, path,
                 "%s has a value of its own for this leaf: 'noria set --member %s' changes it.",
@@ -83,8 +84,16 @@ enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
                             const struct origin *origin, struct lyd_node *edit,
                             enum default_operation operation, bool test_only, struct error *err)
 {
-    struct edit_arguments arguments = {edit, edit_operation_by_default(operation)};
+    struct edit_arguments arguments = {edit, edit_operation_by_default(operation), NULL};
     return change_datastore(agent, datastore, origin, &arguments, test_only, err);
+}
+
+enum outcome datastore_edit_with_permitted(struct agent *agent, const struct origin *origin,
+                                           struct lyd_node *edit, struct lyd_node *permitted,
+                                           bool test_only, struct error *err)
+{
+    struct edit_arguments arguments = {edit, EDIT_NONE, permitted};
+    return change_datastore(agent, DATASTORE_RUNNING, origin, &arguments, test_only, err);
 }
 
 /* A worker that waits for its cancel-commit. */

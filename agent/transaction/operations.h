@@ -70,6 +70,14 @@ enum outcome datastore_edit(struct agent *agent, enum datastore datastore,
                             enum default_operation operation, bool test_only, struct error *err);
 
 /**
+ * Like datastore_edit() of running with DEFAULT_NONE, but make a second edit in the same commit.
+ * @param permitted Access control does not check this edit, so the caller must. May be NULL.
+ */
+enum outcome datastore_edit_with_permitted(struct agent *agent, const struct origin *origin,
+                                           struct lyd_node *edit, struct lyd_node *permitted,
+                                           bool test_only, struct error *err);
+
+/**
  * Reject an edit of a leaf's group-wide value if this member of the device group overrides that
  * leaf with a value of its own.
  */

@@ -96,6 +96,11 @@ enum outcome running_make_target(struct agent *agent, const struct change_maker 
         outcome = access_check_changes(&access, base, *target, err);
     if (outcome == DONE)
         outcome = access_check_rows(&access, agent->schema, base, *target, err);
+    if (outcome == DONE && maker->permitted) {
+        AUTO_SNAPSHOT struct snapshot *checked = *target;
+        *target = NULL;
+        outcome = edit_snapshot(agent->schema, checked, maker->permitted, EDIT_NONE, target, err);
+    }
     if (outcome != DONE) {
         snapshot_unref(*target);
         *target = NULL;

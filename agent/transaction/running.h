@@ -18,6 +18,8 @@ struct change_maker {
     const struct lyd_node *edit; /**< The edit tree if the change is an edit, and otherwise NULL. */
     /** The change replaces the whole configuration by one that the user has read or written. */
     bool replaces;
+    /** A further edit, which access control does not check, or NULL. */
+    struct lyd_node *permitted;
 };
 
 /**
