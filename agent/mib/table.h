@@ -16,7 +16,13 @@
 #include "base/array.h"
 
 /** What managers may do with a column (MAX-ACCESS). */
-enum snmp_access { READ_ONLY, READ_WRITE, READ_CREATE };
+enum snmp_access {
+    READ_ONLY,
+    READ_WRITE, /**< In a device group, a SET of a leaf changes all members. */
+    /** In a device group, a SET changes this member alone. The index must have one part. */
+    READ_WRITE_MEMBER,
+    READ_CREATE
+};
 
 /** One column of a table, or one scalar of a group. */
 struct snmp_column {

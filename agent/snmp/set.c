@@ -9,11 +9,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/access/access.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/replica/peers.h"
 #include "agent/snmp/access.h"
 #include "agent/snmp/action.h"
 #include "agent/snmp/target.h"
+#include "agent/transaction/gate.h"
 #include "agent/transaction/operations.h"
 #include "base/array.h"
+#include "base/cleanup_tree.h"
 #include "base/log.h"
 
 /* A variable of the PDU, and what of the configuration it stands for. */
@@ -21,11 +26,18 @@ struct assignment {
     oid name[MAX_OID_LEN];
     size_t length;
     bool action;       /* It asks for one, which the path is of. */
+    bool member;       /* It changes a member value, and not the shared leaf. */
     const char *input; /* Of an rpc, the name of its input's leaf; else NULL. */
     char *argument;    /* That leaf's value, or NULL. Owned. */
     char *path;        /* Of the leaf. Owned. */
     char *before;      /* What was set of it, or NULL. Owned. */
     char *after;       /* What it is set to. Owned. */
+};
+
+/* The edits of one commit. Each tree is owned, and may be NULL. */
+struct edits {
+    struct lyd_node *shared;
+    struct lyd_node *member_values; /* may_write() has permitted them. */
 };
 
 /* How far the PDU at hand has come. */
@@ -36,7 +48,7 @@ struct snmp_set {
     enum stage stage;
     const netsnmp_agent_session *asp; /* Of RESERVE1: tells one PDU from the next. */
     struct snmp_targets targets;
-    struct lyd_node *edit, *undo; /* Trees of the change, and of what takes it back. Owned. */
+    struct edits edit, undo;      /* The change, and what takes it back. */
     struct assignment *variables; /* Owned. */
     size_t count, room;
     char *user; /* Owned. */
@@ -67,8 +79,10 @@ static void forget(struct snmp_set *set)
         assignment_clear(&set->variables[i]);
     free(set->variables);
     free(set->user);
-    lyd_free_all(set->edit);
-    lyd_free_all(set->undo);
+    lyd_free_all(set->edit.shared);
+    lyd_free_all(set->edit.member_values);
+    lyd_free_all(set->undo.shared);
+    lyd_free_all(set->undo.member_values);
     snmp_targets_clear(&set->targets);
     *set = (struct snmp_set){.context = set->context};
 }
@@ -133,6 +147,65 @@ static bool add_removal(const struct ly_ctx *ctx, struct lyd_node **tree, const 
     return add_leaf(ctx, tree, container, NULL, "remove");
 }
 
+/*
+ * Add an operation on this member's value of a leaf, in place of an earlier operation on that
+ * value.
+ * @param value NULL: the leaf is not set on this member.
+ */
+static bool add_member_value(struct agent *agent, struct lyd_node **tree, const char *path,
+                             const char *value, const char *operation)
+{
+    AUTO_FREE char *row_path = xformat(MEMBER_VALUES "[path=\"%s\"][member='%s']", path,
+                                       transactions_view(agent->transactions)->member);
+    struct lyd_node *row = NULL;
+    if (*tree && !lyd_find_path(*tree, row_path, 0, &row))
+        lyd_free_tree(row);
+    return add_leaf(agent->schema->ctx, tree, row_path, NULL, operation) &&
+           !lyd_find_path(*tree, row_path, 0, &row) &&
+           (!value || !lyd_new_term(row, NULL, "value", value, 0, NULL));
+}
+
+/* Whether the user has the right that the variable needs outside a group. A denial is counted. */
+static bool may_write(const struct snmp_set *set, const struct assignment *variable)
+{
+    struct agent *agent = set->context.agent;
+    CLEANUP(access_end) struct access access = {0};
+    AUTO_TREE struct lyd_node *leaf = NULL;
+    if (access_begin(agent, set->user, false, &access, NULL) != DONE ||
+        lyd_new_path2(NULL, agent->schema->ctx, variable->path, variable->after, 0, 0, 0, NULL,
+                      &leaf))
+        return false;
+    if (access_allows(&access, leaf, variable->before ? ACCESS_UPDATE : ACCESS_CREATE))
+        return true;
+    AUTO_FREE char *what = xformat("change %s", variable->path);
+    access_denied(&access, DENIED_DATA_WRITES, what);
+    return false;
+}
+
+/*
+ * Make a variable this member's value, or remove the member value if the shared one is asked for.
+ * @param leaf The leaf's path within its entry.
+ */
+static int reserve_member_value(struct snmp_set *set, const struct assignment *variable,
+                                const char *leaf)
+{
+    struct agent *agent = set->context.agent;
+    const char *path = variable->path, *member = transactions_view(agent->transactions)->member;
+    AUTO_SNAPSHOT struct snapshot *configured = agent_configured(agent);
+    const struct entry *shared = entry_at_path(agent->schema, configured, path);
+    const struct entry *old = member_value_find(agent->schema, configured, path, member);
+    if (!may_write(set, variable))
+        return SNMP_ERR_NOACCESS;
+    if (!shared)
+        return SNMP_ERR_INCONSISTENTNAME;
+    bool well =
+        add_member_value(agent, &set->edit.member_values, path, variable->after,
+                         leaf_is(shared->node, leaf, variable->after) ? "remove" : "replace") &&
+        add_member_value(agent, &set->undo.member_values, path,
+                         old ? leaf_value(old->node, "value") : NULL, old ? "replace" : "remove");
+    return well ? SNMP_ERR_NOERROR : SNMP_ERR_RESOURCEUNAVAILABLE;
+}
+
 /* Where a variable leads to. @return Whether there is such a row. */
 static bool find_target(struct snmp_set *set, const struct snmp_rows *rows, size_t column,
                         const oid *suffix, size_t length, struct assignment *variable)
@@ -166,13 +239,17 @@ static int reserve(struct snmp_set *set, const struct snmp_rows *rows, const oid
     const enum snmp_kind kind = rows->table->columns[column].kind;
     variable.after = xstrdup(text);
     variable.action = kind == KIND_ACTION;
+    variable.member = rows->table->columns[column].access == READ_WRITE_MEMBER &&
+                      replica_in_group(set->context.agent);
     ARRAY_APPEND(set->variables, set->count, set->room, variable);
+    if (variable.member)
+        return reserve_member_value(set, &variable, rows->table->columns[column].leaf);
     if (kind == KIND_ACTION)
         return SNMP_ERR_NOERROR;
     const struct ly_ctx *ctx = set->context.agent->schema->ctx;
     bool none = kind == KIND_ENUM_OR_NONE && !*text;
-    bool well = none ? add_removal(ctx, &set->edit, variable.path)
-                     : add_leaf(ctx, &set->edit, variable.path, text, "merge");
+    bool well = none ? add_removal(ctx, &set->edit.shared, variable.path)
+                     : add_leaf(ctx, &set->edit.shared, variable.path, text, "merge");
     return well ? SNMP_ERR_NOERROR : SNMP_ERR_RESOURCEUNAVAILABLE;
 }
 
@@ -260,20 +337,19 @@ static struct origin origin_of(const struct snmp_set *set)
         .user = set->user, .protocol = "snmp", .host = *set->host ? set->host : NULL};
 }
 
-/* @param tree NULL: there is nothing to change. */
-static enum outcome commit(struct snmp_set *set, struct lyd_node *tree, bool test_only,
+static enum outcome commit(struct snmp_set *set, const struct edits *edits, bool test_only,
                            struct error *err)
 {
     const struct snmp_set_context *context = &set->context;
     struct origin origin = origin_of(set);
-    if (!tree)
+    if (!edits->shared && !edits->member_values)
         return DONE;
-    if (datastore_check_shown(context->agent, tree, err) != DONE)
+    if (datastore_check_shown(context->agent, edits->shared, err) != DONE)
         return REFUSED;
     if (!context->begin_change(context->owner))
         return refuse(err, TAG_IN_USE, NULL, "The settings of SNMP are being changed: try again.");
-    enum outcome outcome = datastore_edit(context->agent, DATASTORE_RUNNING, &origin, tree,
-                                          DEFAULT_NONE, test_only, err);
+    enum outcome outcome = datastore_edit_with_permitted(context->agent, &origin, edits->shared,
+                                                         edits->member_values, test_only, err);
     context->end_change(context->owner);
     return outcome;
 }
@@ -300,11 +376,11 @@ static enum outcome act_all(struct snmp_set *set, bool test_only, struct error *
 static enum outcome change(struct snmp_set *set, bool test_only, struct error *err)
 {
     CLEANUP(error_clear) struct error error = {0};
-    enum outcome outcome = commit(set, set->edit, test_only, err);
+    enum outcome outcome = commit(set, &set->edit, test_only, err);
     if (outcome != DONE)
         return outcome;
     outcome = act_all(set, test_only, err);
-    if (outcome != DONE && !test_only && commit(set, set->undo, false, &error) != DONE)
+    if (outcome != DONE && !test_only && commit(set, &set->undo, false, &error) != DONE)
         log_error(AREA_SNMP, "a SET of user %s cannot be taken back: %s", set->user,
                   error_message(&error));
     if (!test_only)
@@ -341,10 +417,12 @@ static bool make_undo(struct snmp_set *set)
     bool well = true;
     for (size_t i = 0; i < set->count && well; i++) {
         const struct assignment *at = &set->variables[i];
+        if (at->member)
+            continue; /* reserve_member_value() has added its undo */
         if (at->action || (!at->before && !*at->after))
             continue; /* there was none, and is none */
-        well = at->before ? add_leaf(ctx, &set->undo, at->path, at->before, "merge")
-                          : add_leaf(ctx, &set->undo, at->path, at->after, "remove");
+        well = at->before ? add_leaf(ctx, &set->undo.shared, at->path, at->before, "merge")
+                          : add_leaf(ctx, &set->undo.shared, at->path, at->after, "remove");
     }
     return well;
 }
@@ -373,7 +451,7 @@ static int take_back(struct snmp_set *set)
     CLEANUP(error_clear) struct error error = {0};
     bool made = set->stage == STAGE_MADE && set->status == SNMP_ERR_NOERROR;
     int status = made && has_acted(set) ? SNMP_ERR_UNDOFAILED : SNMP_ERR_NOERROR;
-    if (made && commit(set, set->undo, false, &error) != DONE) {
+    if (made && commit(set, &set->undo, false, &error) != DONE) {
         log_error(AREA_SNMP, "a SET of user %s cannot be taken back: %s", set->user,
                   error_message(&error));
         status = SNMP_ERR_UNDOFAILED;

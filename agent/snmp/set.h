@@ -9,6 +9,9 @@
  * - UNDO commits the previous values again. It is needed when another AgentX subagent's variables
  *   fail.
  *
+ * In a device group, a variable of a READ_WRITE_MEMBER column becomes this member's value
+ * (member_rows.h). The user needs only the right to write the column's leaf.
+ *
  * The commit is like any other client's: it is subject to access control, validated, journalled and
  * reported. Call the functions on the SNMP thread.
  */
