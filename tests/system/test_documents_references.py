@@ -64,7 +64,7 @@ def test_the_reference_of_settings_has_contents_and_paragraphs():
 
 def test_the_reference_has_the_examples_and_the_usual_settings_of_each_part(node):
     page = read_page("noria.conf.5").replace("\\(aq", "'")
-    examples = list((SOURCE / "examples").iterdir())
+    examples = list((SOURCE / "examples").glob("*.conf"))
     assert len(examples) == 7 and all(file.read_text() in page for file in examples)
     parts = re.split(r"^\.SH ", page.split(".SH SYNTAX")[1], flags=re.M)[1:-1]
     assert all("Most users need" in part.split(".TP")[0] for part in parts)

@@ -1,0 +1,42 @@
+<config xmlns="urn:ietf:params:xml:ns:netconf:base:1.0">
+  <!-- A fencing device for each node of cluster.xml, and an address. Try both devices. -->
+  <cluster xmlns="urn:noria:yang:noria-cluster">
+    <resource>
+      <name>power-1</name>
+      <class>stonith</class>
+      <type>fence_ipmilan</type>
+      <parameter><name>pcmk_host_list</name><value>node-1</value></parameter>
+      <parameter><name>pcmk_delay_base</name><value>10s</value></parameter>
+      <parameter><name>ip</name><value>192.0.2.21</value></parameter>
+      <parameter><name>lanplus</name><value>1</value></parameter>
+      <parameter><name>username</name><value>admin</value></parameter>
+      <secret><name>password</name><value>YOUR-PASSWORD</value></secret>
+      <operation><name>monitor</name><interval>60</interval></operation>
+    </resource>
+    <location>
+      <name>watch-power-1</name>
+      <resource>power-1</resource><node>node-2</node><score>100</score>
+    </location>
+    <resource>
+      <name>power-2</name>
+      <class>stonith</class>
+      <type>fence_ipmilan</type>
+      <parameter><name>pcmk_host_list</name><value>node-2</value></parameter>
+      <parameter><name>ip</name><value>192.0.2.22</value></parameter>
+      <parameter><name>lanplus</name><value>1</value></parameter>
+      <parameter><name>username</name><value>admin</value></parameter>
+      <secret><name>password</name><value>YOUR-PASSWORD</value></secret>
+      <operation><name>monitor</name><interval>60</interval></operation>
+    </resource>
+    <location>
+      <name>watch-power-2</name>
+      <resource>power-2</resource><node>node-1</node><score>100</score>
+    </location>
+    <resource>
+      <name>address</name>
+      <provider>heartbeat</provider>
+      <type>IPaddr2</type>
+      <parameter><name>ip</name><value>192.0.2.90</value></parameter>
+    </resource>
+  </cluster>
+</config>
