@@ -19,6 +19,7 @@ LEFT_OPEN = [
     (r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?", "TIME"),
     (rf"\b{DURATION}(?: {DURATION})?\b", "DURATION"),
     (rf"\d+ {TRAFFIC} {TRAFFIC}", "RATES"),
+    (r"\bin \d+ ms\b", "in N ms"),
     (r"\brevision \d+", "revision N"),
     (r"\bnoriad \d[\w.+~-]*", "noriad VERSION"),
     (TOKEN, "TOKEN"),
