@@ -5,6 +5,8 @@ its maintenance moving.
 """
 
 import concurrent.futures
+import re
+import subprocess
 
 import pytest
 
@@ -15,6 +17,8 @@ from move_clients import CLIENTS, HAND_OVER, MAINTENANCE, RESTCONF_PORT, TAKE_BA
 from netconf import AGENT, stays, wait_for
 from restconf import HASH, settings
 from test_readiness import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+from test_snmp_notify import TRAPS, target
+from test_snmp_users import agent
 from vrrp import Node
 
 
@@ -233,3 +237,23 @@ def test_the_end_of_a_maintenance_leaves_a_separate_fail_over(pair):
     alpha.do("fail-over", "--reason", "new cable")
     assert by_netconf(alpha, MAINTENANCE) is None and by_netconf(alpha, TAKE_BACK) is None
     assert Node(1, alpha).state() == "fault" and "new cable" in alpha.noria("status").out
+
+
+def test_each_step_of_a_move_is_a_trap(pair):
+    alpha, _ = pair
+    with subprocess.Popen([*alpha.node.prefix, "snmptrapd", "-f", "-Lf", alpha.folder / "traps",
+                           "-On", "-C", "-m", "", "--disableAuthorization=yes",
+                           f"--persistentDir={alpha.folder}/snmp", "127.0.0.1:162"]) as receiver:
+        def read(number):
+            lines = re.findall(rf"OID: {TRAPS}.{number}\t.*", (alpha.folder / "traps").read_text())
+            return [re.findall(r'STRING: "(.*?)"', line)[:3] for line in lines]
+        try:
+            wait_for((alpha.folder / "traps").exists, "snmptrapd")
+            assert "<ok/>" in edit(alpha, agent(target(162)))
+            assert by_netconf(alpha, MAINTENANCE) is None and by_netconf(alpha, TAKE_BACK) is None
+            wait_for(lambda: len(read(15)) == 4, "the traps")
+        finally:
+            receiver.terminate()
+    assert read(15) == [[kind, state, "root"] for kind in (MAINTENANCE, TAKE_BACK)
+                        for state in ("moving", "done")]
+    assert [trap[1] for trap in read(13)] == [MAINTENANCE, "none"]

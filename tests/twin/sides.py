@@ -1,6 +1,7 @@
 """The three ways to build and to run a pair. Events use the same methods on each."""
 
 import re
+import shlex
 import time
 
 import files
@@ -9,6 +10,29 @@ from kinds import GREEDY_CHECK, JOB, MINOR, NODES, SHOP, WEB, WEIGHTS
 from waiting import need, wait
 
 DRAIN = 30  # seconds that keepalived's operator waits; a proxy never sees a lost connection end
+
+BY_NETCONF = "dr"  # the kind that is patched without the command
+NETCONF_CLIENT = """
+import socket, sys
+base = 'xmlns="urn:ietf:params:xml:ns:netconf:base:1.0"'
+agent = socket.socket(socket.AF_UNIX)
+agent.connect("/run/noria/netconf.sock")
+for message in (f"<hello {base}><capabilities><capability>urn:ietf:params:netconf:base:1.0"
+                "</capability></capabilities></hello>",
+                f'<rpc {base} message-id="1">{sys.argv[1]}</rpc>'):
+    agent.sendall(message.encode() + b"]]>]]>")
+    reply = b""
+    while b"]]>]]>" not in reply and (more := agent.recv(65536)):
+        reply += more
+print(reply.decode())
+"""
+
+
+def call_and_wait(node, rpc):
+    """The reply to one NETCONF request for a planned move."""
+    request = f'<{rpc} xmlns="urn:noria:yang:noria-device-group"><wait>100</wait></{rpc}>'
+    return node.run(*node.beside_systemd(
+        shlex.join(["/usr/bin/python3", "-Sc", NETCONF_CLIENT, request]))).text
 
 
 class Side:
@@ -149,12 +173,19 @@ class Noria(Side):
         node.configure(["group hand-over"])
 
     def begin_maintenance(self, node):
-        node.configure(["group maintenance"])
+        if self.kind.name == BY_NETCONF:
+            reply = call_and_wait(node, "begin-maintenance")
+            need("<ok/>" in reply, f"{node.name} does not enter maintenance: {reply}")
+        else:
+            node.configure(["group maintenance"])
 
     def take_back(self, node):
         """Just after a boot, the command may be refused. The operator then repeats it."""
-        wait(lambda: self.is_in_sync(node) and node.noria("group", "take-back").ok,
-             f"{node.name} to take its work back", pause=2)
+        def succeeds():
+            if self.kind.name == BY_NETCONF:
+                return "<ok/>" in call_and_wait(node, "end-maintenance")
+            return self.is_in_sync(node) and node.noria("group", "take-back").ok
+        wait(succeeds, f"{node.name} to take its work back", pause=2)
 
     def repair(self, node):
         """The agent restarts what has ended."""
