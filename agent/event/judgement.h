@@ -134,6 +134,11 @@ struct condition_kind {
      * The kinds of service that 'readiness' applies to, as a mask of SERVICE_BIT(). 0 means all.
      */
     unsigned services;
+    /**
+     * The fault harms only the clients that this node serves, so another member can cover it
+     * (cover.h). READINESS_NOT implies this.
+     */
+    bool local;
 };
 
 /**
@@ -150,7 +155,7 @@ struct condition_table {
 
 /**
  * One abnormal fact about an object, such as a fault. After adding a condition, the caller may
- * change the fields `severity`, `delay`, `readiness`, `advisory` and `outage`.
+ * change the fields `severity`, `delay`, `readiness`, `advisory`, `outage` and `cause`.
  */
 struct condition {
     const struct condition_kind *kind;
@@ -167,6 +172,11 @@ struct condition {
      * alarm's severity.
      */
     bool outage;
+    /**
+     * If not 0, a hash of what has failed, the same in all versions. It replaces the kind when two
+     * members compare their faults.
+     */
+    uint64_t cause;
     /**
      * An instance path with module names as prefixes. The struct owns this string, and also the
      * next three fields.

@@ -9,7 +9,10 @@
 #include "base/file.h"
 #include "base/string_match.h"
 
-/* The resource agents of all releases begin their reasons with these words. */
+/*
+ * The resource agents of all releases begin their reasons with these words, and mark their orders
+ * in no other way. So the words are a token of the protocol, and must never be reworded.
+ */
 #define REASON "ordered by the cluster manager"
 
 uint32_t orders_read_boot(void)

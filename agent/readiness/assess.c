@@ -203,6 +203,14 @@ static json_t *write_reason(const struct condition *fault, unsigned faulty, cons
     return json_sprintf("%s%s%s", object, fault->text, more);
 }
 
+/* Return a number that is equal on two members if they have the same fault, on as many objects. */
+static json_t *write_cause(const struct condition *fault, unsigned faulty, enum service_kind kind)
+{
+    const uint64_t what = fault->cause ? fault->cause : service_hash(kind, fault->kind->name);
+    return json_integer((json_int_t)((what ^ service_hash(kind, fault->resource)) >> 16) +
+                        (faulty > 1 ? faulty : 0));
+}
+
 static void add_faults(json_t *entry, const struct service_faults *faults, bool has_server)
 {
     json_array_append_new(
@@ -223,6 +231,9 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
     }
     if (json_object_set_new(report_part(assessment->report, REPORT_FITNESS, kind), name, entry))
         assessment->failed = true;
+    if (obstacles.worst)
+        json_object_set_new(report_part(assessment->report, REPORT_CAUSES, kind), name,
+                            write_cause(obstacles.worst, obstacles.faulty, kind));
     if (obstacles.binding != obstacles.readiness)
         json_object_set_new(report_part(assessment->report, REPORT_BINDING, kind), name,
                             json_integer(obstacles.binding));
@@ -465,9 +476,10 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             xcalloc(lookup_list(schema, running, INSTANCES).count, sizeof(struct instance)),
-        .report = json_pack("{so so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
-                            report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_OUTAGES,
-                            report_new_part(), REPORT_GATEWAYS),
+        .report =
+            json_pack("{so so so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
+                      report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_OUTAGES,
+                      report_new_part(), REPORT_CAUSES, report_new_part(), REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
     if (findings)
         add_findings(&assessment, findings);

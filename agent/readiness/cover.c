@@ -20,13 +20,7 @@
  */
 static bool harms_only_own_clients(const struct condition_kind *kind)
 {
-    static const char *const partial[] = {"real-server-down", "real-server-absent", "flapping",
-                                          "no-route",         "not-on-link",        "link-down",
-                                          "rules-missing"};
-    for (size_t i = 0; i < COUNT(partial); i++)
-        if (!strcmp(kind->name, partial[i]))
-            return true;
-    return kind->readiness == READINESS_NOT;
+    return kind->local || kind->readiness == READINESS_NOT;
 }
 
 static bool is_in_maintenance(const struct cover_facts *facts)

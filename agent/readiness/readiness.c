@@ -220,15 +220,6 @@ void readiness_override(struct agent *agent, enum service_kind kind, const char 
 
 /* Checks before an operator moves a service. */
 
-/*
- * Whether this node and an unready peer have the same fault, such as a real server that is down for
- * both. Moving the service to that peer then makes nothing worse.
- */
-static bool share_fault(const struct service_state *own, const struct service_peers *peers)
-{
-    return peers->reason && !strcmp(own->reason, peers->reason);
-}
-
 enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind, const char *name,
                                     struct error *err)
 {
@@ -240,7 +231,8 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     const bool compared =
         kind == SERVICE_INSTANCE &&
         reports_excuse_shared_faults(&agent->services->reports, name, &own, &peers);
-    const bool shared = kind != SERVICE_VOLUME && share_fault(&own, &peers);
+    const bool shared =
+        kind != SERVICE_VOLUME && reports_share_fault(&agent->services->reports, kind, name);
     if (peers.ready || (shared && !compared))
         return DONE;
     /*
@@ -280,7 +272,7 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
     const bool silent = kind == SERVICE_INSTANCE && is_master_silent(services, name);
     served = served || peers.serving || (peers.away && !silent) || peers.unknown;
     if (own.readiness != READINESS_NOT || own.serves || !served ||
-        (!peers.ready_serving && share_fault(&own, &peers)))
+        (!peers.ready_serving && reports_share_fault(&services->reports, kind, name)))
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "%s is not ready for %s %s: %s Nothing was moved; --force overrides this.",

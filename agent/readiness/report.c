@@ -1,5 +1,7 @@
 #include "agent/readiness/report.h"
 
+#include <string.h>
+
 const char *const service_keys[] = {[SERVICE_INSTANCE] = "vrrp-instance",
                                     [SERVICE_ROUTE] = "route",
                                     [SERVICE_ADDRESS] = "address",
@@ -129,6 +131,22 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
         }
     }
     return peers;
+}
+
+bool reports_share_fault(const struct reports *reports, enum service_kind kind, const char *name)
+{
+    const json_t *own = reports->members->report;
+    const json_t *cause = json_object_get(report_part(own, REPORT_CAUSES, kind), name);
+    for (size_t i = 1; cause && i < reports->count; i++) {
+        const json_t *causes = report_part(reports->members[i].report, REPORT_CAUSES, kind);
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        /* A report of 0.4.0 has only the text. A reworded text errs towards a refusal. */
+        if (!state.ordered &&
+            (causes ? json_equal(cause, json_object_get(causes, name))
+                    : !strcmp(state.reason, report_fitness(own, kind, name).reason)))
+            return true;
+    }
+    return false;
 }
 
 /*

@@ -15,6 +15,7 @@
  * overrides ("orders"). A VRRP instance's array may continue with two struct service_faults. The
  * first covers what is not ready; the second also covers what is not ready yet.
  * "binding" has a service's readiness without its advisory conditions, where that differs.
+ * "causes" has a hash of the kind and the resource of the fault that a service's reason names.
  * "outages" has the services with a critical fault, each with the first such fault.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
@@ -34,6 +35,7 @@
 
 #define REPORT_FITNESS "fitness"
 #define REPORT_BINDING "binding"
+#define REPORT_CAUSES "causes"
 #define REPORT_ORDERS "orders"
 #define REPORT_OUTAGES "outages"
 #define REPORT_SERVING "serving"
@@ -137,6 +139,12 @@ bool report_has_gateway(const json_t *report, const char *server);
  */
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
                                          const char *name);
+
+/**
+ * Whether this node and an unready peer have the same fault, such as a real server that is down for
+ * both. Moving the service between the two then makes nothing worse.
+ */
+bool reports_share_fault(const struct reports *reports, enum service_kind kind, const char *name);
 
 /**
  * Disregard the virtual servers of a VRRP instance that are down both on this node and on another

@@ -22,11 +22,12 @@
 #define EXPIRY_PART 6
 
 static const struct condition_kind kinds[] = {
-    [HEALTH_KIND_DOWN] = {"real-server-down", "down", .severity = ALARM_MAJOR, .alarm = true,
-                          .wait = WAIT_PENDING,
+    [HEALTH_KIND_DOWN] = {"real-server-down", "down", .severity = ALARM_MAJOR, .local = true,
+                          .alarm = true, .wait = WAIT_PENDING,
                           .over =
                               "It is not down any more, not checked, or taken out by an order."},
-    [HEALTH_KIND_FLAPPING] = {"flapping", "flapping", .severity = ALARM_MINOR, .alarm = true,
+    [HEALTH_KIND_FLAPPING] = {"flapping", "flapping", .severity = ALARM_MINOR, .local = true,
+                              .alarm = true,
                               .over = "Its checks are steady, or flaps are not damped any more."},
     [HEALTH_KIND_QUORUM_LOST] = {"quorum-lost", "quorum lost", .severity = ALARM_CRITICAL,
                                  .alarm = true, .wait = WAIT_PENDING, .over = "The quorum is met.",

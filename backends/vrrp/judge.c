@@ -276,6 +276,7 @@ static void judge_tracked(const struct vrrp_observation *seen, struct judgement 
         judgement, seen->fail_over ? TRACKED_FAILED_OFF_DUTY : TRACKED_FAILED, seen->node,
         "A tracked object has failed: %s.", seen->tracked.failures.text);
     failed->advisory = true;
+    failed->cause = seen->tracked.cause;
     if (seen->fail_over && !may_preempt(seen))
         failed->readiness = READINESS_READY;
 }

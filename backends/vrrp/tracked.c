@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/readiness/report.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/objects.h"
 #include "backends/vrrp/vrrp.h"
@@ -103,8 +104,10 @@ void vrrp_tracked_add(const struct vrrp *vrrp, const struct ifaddrs *links,
     for (size_t i = 0; i < COUNT(lists); i++)
         CHILDREN(node, lists[i].name, entry) {
             const struct effect effect = find_effect(vrrp, links, &lists[i], entry);
-            if (effect.failed || *effect.defect)
+            if (effect.failed || *effect.defect) {
                 append(&tracked->failures, ", ", &lists[i], entry, effect.defect);
+                tracked->cause += service_hash(SERVICE_INSTANCE, leaf_value(entry, lists[i].key));
+            }
             tracked->fault_count += effect.faults;
             if (effect.faults)
                 append(&tracked->faults, " and ", &lists[i], entry, effect.defect);

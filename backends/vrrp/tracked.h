@@ -20,6 +20,7 @@ struct vrrp;
 struct vrrp_tracked {
     /** The objects that have failed, or that keepalived cannot track as configured. */
     struct vrrp_failures failures;
+    uint64_t cause;              /**< A hash of the names of those objects. */
     struct vrrp_failures faults; /**< The failed objects that cause the fault state. */
     unsigned fault_count;        /**< The number of those objects. */
     int64_t weight;              /**< What the other objects add to the priority. */
