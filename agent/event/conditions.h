@@ -23,7 +23,8 @@ struct agent;
  * Publish a judgement, which is the list of conditions (such as faults) that one observation has
  * found. Before this function returns, it raises the alarms that are due. It also clears the alarms
  * whose condition is over, even if an earlier run of the agent raised them.
- * @param scope An instance path. All resources and objects of the judgement are at or below it.
+ * @param scope An instance path, or "" for the root. All resources and objects of the judgement are
+ *     at or below it.
  * @param judgement The function frees it, as judgement_free() does.
  */
 void conditions_publish(struct agent *agent, const char *scope, struct judgement *judgement);

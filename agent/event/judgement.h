@@ -80,7 +80,7 @@ enum readiness {
 
 /**
  * The kinds of service that a node can run. A service is named after its VRRP instance, virtual
- * server or replicated resource.
+ * server, replicated resource or cluster resource.
  */
 enum service_kind {
     /** A VRRP instance, with the virtual servers and volumes that depend on its role. */
@@ -88,7 +88,8 @@ enum service_kind {
     SERVICE_ROUTE, /**< A virtual server that has "announce" configured. */
     /** A virtual server that has "bind-address" configured, but not "announce". */
     SERVICE_ADDRESS,
-    SERVICE_VOLUME, /**< A replicated resource. */
+    SERVICE_VOLUME,   /**< A replicated resource. */
+    SERVICE_RESOURCE, /**< A resource of pacemaker or Heartbeat. */
     SERVICE_KINDS,
 };
 

@@ -173,6 +173,17 @@ bool group_member_holds(struct group *group, uint32_t member, enum group_role ro
 /** Return the version that another member has recently reported, or NULL. Borrowed. */
 const char *group_member_version(struct group *group, uint32_t member);
 
+/** What the members' summaries say about a VRRP master that no member claims to be. */
+struct group_master {
+    bool heard; /**< A member is its backup. */
+    /** The master may be a member whose agent is down, or a node that is about to join. */
+    bool may_be_silent;
+    const char *foreign; /**< The master's address if no member has it, or NULL. Borrowed. */
+};
+
+/** Return what the members know of the master of a VRRP instance. */
+struct group_master group_find_master(struct group *group, const char *instance);
+
 /** Whether this node is the backup of a VRRP master that no present member reports to be. */
 bool group_has_unheard_master(struct group *group);
 

@@ -7,15 +7,11 @@
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 
-#define INSTANCES "/noria-vrrp:vrrp/instance"
 #define METRICS "/noria-metrics:metrics"
 #define RESOURCES "/noria-volume:volumes/resource"
 
 /* The time that members which start together are given to find each other. */
 #define MEETING_SECONDS 15
-
-/* How long a group's only member accepts a foreign master. No member's restart can explain it. */
-#define ALONE_SECONDS 5
 
 /* How long a member in maintenance may be absent, for example for a reboot or a new disk. */
 #define MAINTENANCE_SECONDS 3600
@@ -45,7 +41,6 @@ enum {
     TWO_MASTERS,
     TWO_PRIMARIES,
     ADDRESS_SHARED,
-    NO_MASTER,
 };
 
 static const struct condition_kind kinds[] = {
@@ -117,9 +112,6 @@ static const struct condition_kind kinds[] = {
                         .advice =
                             "Delete bind-address and let VRRP move the address, or bind it "
                             "to a loopback or dummy interface. 'noria group' shows who serves it."},
-    [NO_MASTER] = {"noria-device-group:group-no-master", "no master", .severity = ALARM_CRITICAL,
-                   .alarm = true, .delay = 30, .wait = WAIT_HIDDEN,
-                   .advice = "'noria vrrp' on each member says why."},
 };
 
 const struct condition_table group_conditions = CONDITION_TABLE(kinds);
@@ -451,57 +443,6 @@ static void judge_rivals(const struct group_observation *seen, struct judgement 
     }
 }
 
-/* Return what the first member with a role for a VRRP instance reports about it, or NULL. */
-static json_t *find_role(const struct group_observation *seen, enum group_role role,
-                         const char *instance)
-{
-    json_t *found = NULL;
-    for (size_t i = 0; i < seen->count && !found; i++)
-        found = json_object_get(held_by(&seen->members[i], group_role_keys[role]), instance);
-    return found;
-}
-
-/*
- * Whether a master that no member reports may still be the group's own: a member whose agent is
- * down, or a node that is about to join.
- */
-static bool may_have_silent_master(const struct group_observation *seen)
-{
-    const struct membership *membership = seen->membership;
-    for (size_t i = 0; i < membership->invitation_count; i++)
-        if (!*membership->invitations[i].used_by &&
-            group_invitation_rest(&membership->invitations[i]) > 0)
-            return true;
-    for (const struct group_seen_member *at = seen->members; at < seen->members + seen->count; at++)
-        if (!at->summary && at->peer->duty != GROUP_IN_MAINTENANCE)
-            return true;
-    return false;
-}
-
-static void judge_instances(const struct group_observation *seen, struct judgement *judgement)
-{
-    EACH_ENTRY(seen->schema, seen->running, INSTANCES, entry) {
-        const char *name = leaf_value(entry->node, "name");
-        const json_t *heard = find_role(seen, GROUP_STANDBY, name);
-        if (!leaf_flag(entry->node, "enabled") || find_role(seen, GROUP_MASTER, name) ||
-            (heard && may_have_silent_master(seen)))
-            continue;
-        /* A member's advertisements may come before its summary. */
-        if (json_string_length(heard) &&
-            !roster_find_address(&seen->membership->roster, json_string_value(heard)))
-            judgement_add(judgement, NO_MASTER, GROUP_PATH,
-                          "The master of the VRRP instance %s is outside the group, so no commit "
-                          "or order reaches its clients. Its address is %.46s. Stop keepalived "
-                          "there, or let that node join.",
-                          name, json_string_value(heard))
-                ->delay = seen->count == 1 ? ALONE_SECONDS : kinds[NO_MASTER].delay;
-        else
-            judgement_add(judgement, NO_MASTER, GROUP_PATH,
-                          "No member that is present is master of the VRRP instance %s.", name);
-        judgement_qualify(judgement, name);
-    }
-}
-
 /* The health of the corosync ring. */
 
 static struct advice advice_for_unstable(const struct group_observation *seen)
@@ -546,8 +487,6 @@ void group_judge(const struct group_observation *seen, struct judgement *judgeme
         return;
     judge_ring(seen, judgement);
     judge_rivals(seen, judgement);
-    if (seen->count)
-        judge_instances(seen, judgement);
     for (size_t i = 0; i < seen->count; i++)
         judge_member(seen, &seen->members[i], judgement);
 }

@@ -224,6 +224,27 @@ const char *group_member_version(struct group *group, uint32_t member)
     return peer ? json_string_value(json_object_get(group_summary_of(peer), "version")) : NULL;
 }
 
+struct group_master group_find_master(struct group *group, const char *instance)
+{
+    const struct membership *membership = &group->membership;
+    struct group_master master = {0};
+    for (size_t i = 0; i < membership->invitation_count; i++)
+        master.may_be_silent |= !*membership->invitations[i].used_by &&
+                                group_invitation_rest(&membership->invitations[i]) > 0;
+    for (const struct group_peer *at = group->peers; at < group->peers + group->peer_count; at++) {
+        const json_t *summary =
+            at->id == membership->self ? group->summaries.own : group_summary_of(at);
+        const json_t *heard =
+            json_object_get(json_object_get(summary, group_role_keys[GROUP_STANDBY]), instance);
+        master.may_be_silent |= !summary && at->duty != GROUP_IN_MAINTENANCE;
+        master.heard = master.heard || heard;
+        if (json_string_length(heard) &&
+            !roster_find_address(&membership->roster, json_string_value(heard)))
+            master.foreign = json_string_value(heard);
+    }
+    return master;
+}
+
 bool group_has_unheard_master(struct group *group)
 {
     const char *instance;

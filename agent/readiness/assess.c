@@ -158,7 +158,8 @@ static void add_judgement(struct assessment *assessment, const struct judgement 
 static void add_findings(struct assessment *assessment, const struct findings *findings)
 {
     for (size_t i = 0; i < findings->published_count; i++)
-        add_judgement(assessment, &findings->published[i]->judgement, findings->now);
+        if (findings->published[i]->scope.table != &readiness_conditions) /* they are results */
+            add_judgement(assessment, &findings->published[i]->judgement, findings->now);
     for (size_t i = 0; i < findings->agent->backend_count; i++)
         add_judgement(assessment, &findings->asked[i], INT64_MAX);
     add_judgement(assessment, &findings->own, INT64_MAX);

@@ -99,6 +99,7 @@ struct services {
     struct rename_follower renames;
     struct services_waiter *waiters; /**< The pending calls of readiness_refresh(), oldest first. */
     struct hash_table gates[SERVICE_KINDS];
+    struct hash_table clocks[SERVICE_KINDS]; /**< The outage clocks (outage.c). */
 
     uv_timer_t tick;     /**< Fires every second while the node is in a group (beacon.c). */
     int64_t ticked;      /**< The time of the last tick, by milliseconds_now(). */

@@ -3,7 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { NO_STANDBY, STANDBY_LATE, FAILING, OUTAGE, UNSERVED, STRANDED, MAINTENANCE };
+enum { NO_STANDBY, STANDBY_LATE, FAILING, OUTAGE, STRANDED, MAINTENANCE };
+enum { UNSERVED = MAINTENANCE + 1, NO_MASTER, NO_PRIMARY, VOLUME_STOPPED, RESOURCE_STOPPED };
+
+#define BY_CLOCK .severity = ALARM_WARNING, .topic = TOPIC_OUTAGES
 
 static const struct condition_kind kinds[] = {
     /* The delays avoid false alarms while the members notice a common fault at different times. */
@@ -14,21 +17,22 @@ static const struct condition_kind kinds[] = {
     [FAILING] = {"server-not-ready", "failing", .severity = ALARM_WARNING, .delay = 10,
                  .wait = WAIT_HIDDEN},
     [OUTAGE] = {"service-outage", "failing", .severity = ALARM_CRITICAL},
-    [UNSERVED] = {"service-unserved", "unserved", .severity = ALARM_CRITICAL, .delay = 10,
-                  .wait = WAIT_PENDING},
     [STRANDED] = {"address-stranded", "stranded", .severity = ALARM_MAJOR, .delay = 3,
                   .wait = WAIT_PENDING,
                   .advice = "'noria group' says why the master does not take the address."},
     [MAINTENANCE] = {"member-in-maintenance", "maintenance", CONDITION_ORDERED},
+    [UNSERVED] = {"service-unserved", "unserved", BY_CLOCK},
+    [NO_MASTER] = {"noria-device-group:group-no-master", "no master", BY_CLOCK, .alarm = true,
+                   .advice = "'noria vrrp' on each member says why."},
+    [NO_PRIMARY] = {"volume-no-primary", "no primary", BY_CLOCK},
+    [VOLUME_STOPPED] = {"volume-interrupted", "interrupted", BY_CLOCK},
+    [RESOURCE_STOPPED] = {"cluster-interrupted", "interrupted", BY_CLOCK},
 };
 
 const struct condition_table readiness_conditions = CONDITION_TABLE(kinds);
+const struct condition_kind *const readiness_no_master = &kinds[NO_MASTER];
 
-/*
- * The most services for which each kind of fault is reported. One cause may affect thousands of
- * services.
- */
-#define NAMED_MAX 12
+#define SERVICE_PATH READINESS_TOP "/status/service[kind='%s'][name='%.128s']"
 
 /* The state of one pass over all services. */
 struct survey {
@@ -50,13 +54,11 @@ static void add_for_service(struct survey *survey, int fault, enum service_kind 
     static const char *const phrases[] = {[NO_STANDBY] = "No standby is ready for",
                                           [STANDBY_LATE] = "No standby is ready for",
                                           [FAILING] = "A member that is not ready serves",
-                                          [OUTAGE] = "A member with a critical fault serves",
-                                          [UNSERVED] = "No member serves"};
+                                          [OUTAGE] = "A member with a critical fault serves"};
     char path[256];
-    if (survey->named[fault]++ >= NAMED_MAX)
+    if (survey->named[fault]++ >= READINESS_NAMED_MAX)
         return;
-    snprintf(path, sizeof(path), READINESS_TOP "/status/service[kind='%s'][name='%.128s']",
-             service_keys[kind], name);
+    snprintf(path, sizeof(path), SERVICE_PATH, service_keys[kind], name);
     if (fault == STRANDED) {
         judgement_add(survey->judgement, fault, path,
                       "%s holds the address of %s, but is not master of the VRRP instance %s, "
@@ -103,17 +105,15 @@ static void survey_gateway(struct survey *survey, enum service_kind kind, const 
 
 /*
  * Report a service that has no ready standby, or that an unready member serves while another is
- * ready. A member that an operator has taken out of service does not count as faulty. An unserved
- * VRRP instance is left to agent/group, and an unserved volume to its engine.
+ * ready. A member that an operator has taken out of service does not count as faulty.
  */
 static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
     struct survey *survey = arg;
     struct service_state best = {.readiness = READINESS_UNKNOWN};
     const struct reporter *member = NULL, *failing = NULL;
-    const bool of_server = kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE;
-    bool served = false, held = false;
-    if (of_server)
+    bool served = false;
+    if (kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE)
         survey_gateway(survey, kind, name);
     if (survey_outage(survey, kind, name))
         return;
@@ -122,7 +122,6 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
         const struct service_state state = report_state(reporter->report, kind, name);
         if (!reporter->report)
             return;
-        held |= state.serves;
         if (state.serves && state.readiness == READINESS_NOT && !state.ordered)
             failing = reporter;
         if (!served && state.serves && state.readiness < READINESS_NOT) {
@@ -137,9 +136,6 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
                         name, member);
     else if (failing && best.readiness == READINESS_READY)
         add_for_service(survey, FAILING, kind, name, failing);
-    else if (of_server && !held && best.readiness == READINESS_NOT &&
-             !find_outage(survey->reports->members, kind, name))
-        add_for_service(survey, UNSERVED, kind, name, member);
 }
 
 /*
@@ -163,8 +159,58 @@ static void judge_duty(const struct reporter *member, struct judgement *judgemen
 void readiness_judge(const struct reports *reports, struct judgement *judgement)
 {
     struct survey survey = {.reports = reports, .judgement = judgement};
-    for (enum service_kind kind = 0; *reports->members->name && kind < SERVICE_KINDS; kind++)
+    /* A cluster has conditions of its own for a node that cannot take resources. */
+    for (enum service_kind kind = 0; *reports->members->name && kind < SERVICE_RESOURCE; kind++)
         reports_each_service(reports, kind, survey_service, &survey);
     for (size_t i = 0; i < reports->count; i++)
         judge_duty(&reports->members[i], judgement);
+}
+
+/* Name the first member that a fault keeps from serving. */
+static void add_unserved(const struct reports *reports, enum service_kind kind, const char *name,
+                         struct judgement *judgement)
+{
+    const bool alone = !*reports->members->name;
+    AUTO_FREE char *why = NULL;
+    AUTO_FREE char *path = alone ? xformat("/noria-vrrp:vrrp/instance[name='%s']", name)
+                                 : xformat(SERVICE_PATH, service_keys[kind], name);
+    for (size_t i = 0; i < reports->count && !alone && !why; i++) {
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        if (state.readiness == READINESS_NOT && !state.ordered)
+            why = xformat(" On %s: %s", reports->members[i].name, state.reason);
+    }
+    judgement_add(judgement, UNSERVED, path, "No %s serves %s %s.%s", alone ? "node" : "member",
+                  service_nouns[kind], name, why ? why : "");
+}
+
+void readiness_judge_outage(const struct reports *reports, enum service_kind kind, const char *name,
+                            bool critical, const char *foreign, struct judgement *judgement)
+{
+    AUTO_FREE char *volume = xformat("/noria-volume:volumes/resource[name='%s']", name);
+    const bool held = report_fitness(reports->members->report, kind, name).serves ||
+                      reports_count_peers(reports, kind, name).serving;
+    if (kind == SERVICE_RESOURCE)
+        judgement_add(judgement, RESOURCE_STOPPED, "/noria-cluster:cluster",
+                      "Resource %s is not known to serve at present.", name);
+    else if (kind == SERVICE_VOLUME && critical && !held)
+        judgement_add(judgement, NO_PRIMARY, volume, "No node is primary, so %s does not serve.",
+                      name);
+    else if (kind == SERVICE_VOLUME)
+        judgement_add(judgement, VOLUME_STOPPED, volume, "%s does not serve at present.", name);
+    else if (critical && foreign)
+        judgement_add(judgement, NO_MASTER, READINESS_TOP,
+                      "The master of the VRRP instance %s is outside the group, so no commit or "
+                      "order reaches its clients. Its address is %.46s. Stop keepalived there, or "
+                      "let that node join.",
+                      name, foreign);
+    else if (critical && kind == SERVICE_INSTANCE && *reports->members->name)
+        judgement_add(judgement, NO_MASTER, READINESS_TOP,
+                      "No member that is present is master of the VRRP instance %s.", name);
+    else if (kind == SERVICE_INSTANCE || !find_outage(reports->members, kind, name))
+        add_unserved(reports, kind, name, judgement);
+    else
+        return; /* This node's own critical fault says it already. */
+    judgement_qualify(judgement, name);
+    judgement->conditions[judgement->count - 1].severity =
+        critical ? ALARM_CRITICAL : ALARM_WARNING;
 }

@@ -6,6 +6,7 @@
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
 #include "agent/readiness/mib/notifications.h"
+#include "agent/readiness/outage.h"
 #include "base/milliseconds.h"
 #include "base/state_file.h"
 
@@ -37,8 +38,12 @@ static enum cover find_cover(void *arg, const struct condition *condition)
 
 static void on_commit(void *arg, const struct change_set *changes)
 {
-    if (changes)
-        readiness_review(arg);
+    struct agent *agent = arg;
+    if (!changes)
+        return;
+    readiness_review(agent);
+    if (!agent->services->self) /* no assessment follows, but a service may have come or gone */
+        outages_review(agent->services);
 }
 
 static void open_timer(struct services *services, uv_timer_t *timer)
@@ -60,6 +65,7 @@ void readiness_start(struct agent *agent)
     open_timer(services, &services->assessor.timer);
     services->own =
         allocated(json_pack("{so s{}}", REPORT_SERVING, report_new_part(), REPORT_REMAINING));
+    json_object_set_new(services->own, REPORT_SIGHTS, json_object());
     services->reports = (struct reports){.members = {{.report = services->own}}, .count = 1};
     services->commits = (struct transactions_follower){.ended = on_commit, .arg = agent};
     transactions_follow(agent->transactions, &services->commits);
@@ -76,6 +82,7 @@ void services_release(struct services *services)
     if (--services->holders)
         return;
     services_drop_gates(services, true);
+    outages_drop(services, true);
     for (size_t i = 0; i < services->peer_count; i++)
         json_decref(services->peers[i].report);
     json_decref(services->assessor.result);

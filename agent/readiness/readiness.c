@@ -6,6 +6,7 @@
 
 #include "agent/readiness/gate.h"
 #include "agent/readiness/internal.h"
+#include "agent/readiness/outage.h"
 #include "base/milliseconds.h"
 
 /* Time that the members need after a rename to report on the service under its new name. */
@@ -271,6 +272,8 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
     /* A member that is away may be master without its agent, but then it advertises. */
     const bool silent = kind == SERVICE_INSTANCE && is_master_silent(services, name);
     served = served || peers.serving || (peers.away && !silent) || peers.unknown;
+    /* A cluster resource may run on a node that does not report it. */
+    served = served || kind == SERVICE_RESOURCE;
     if (own.readiness != READINESS_NOT || own.serves || !served ||
         (!peers.ready_serving && reports_share_fault(&services->reports, kind, name)))
         return DONE;
@@ -323,6 +326,21 @@ void readiness_set_serving(struct agent *agent, enum service_kind kind, const ch
     if (agent->services)
         put(agent->services, report_part(agent->services->own, REPORT_SERVING, kind), name,
             serves ? json_true() : NULL);
+}
+
+void readiness_set_sights(struct agent *agent, enum service_kind kind, json_t *sights)
+{
+    if (agent->services)
+        put(agent->services, json_object_get(agent->services->own, REPORT_SIGHTS),
+            service_keys[kind], json_incref(sights));
+    json_decref(sights);
+}
+
+void readiness_set_cluster(struct agent *agent, json_t *parts)
+{
+    if (agent->services)
+        put(agent->services, agent->services->own, REPORT_CLUSTER, json_incref(parts));
+    json_decref(parts);
 }
 
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what)

@@ -5,12 +5,14 @@
 const char *const service_keys[] = {[SERVICE_INSTANCE] = "vrrp-instance",
                                     [SERVICE_ROUTE] = "route",
                                     [SERVICE_ADDRESS] = "address",
-                                    [SERVICE_VOLUME] = "volume"};
+                                    [SERVICE_VOLUME] = "volume",
+                                    [SERVICE_RESOURCE] = "cluster-resource"};
 
 const char *const service_nouns[] = {[SERVICE_INSTANCE] = "the VRRP instance",
                                      [SERVICE_ROUTE] = "the route of",
                                      [SERVICE_ADDRESS] = "the address of",
-                                     [SERVICE_VOLUME] = "the volume"};
+                                     [SERVICE_VOLUME] = "the volume",
+                                     [SERVICE_RESOURCE] = "the cluster resource"};
 
 uint64_t service_hash(enum service_kind kind, const char *name)
 {
@@ -41,6 +43,8 @@ json_t *report_new_part(void)
 
 json_t *report_part(const json_t *report, const char *part, enum service_kind kind)
 {
+    if (kind == SERVICE_RESOURCE && strcmp(part, REPORT_SIGHTS) != 0)
+        return json_object_get(json_object_get(report, REPORT_CLUSTER), part);
     return json_object_get(json_object_get(report, part), service_keys[kind]);
 }
 
@@ -70,6 +74,15 @@ struct service_state report_fitness(const json_t *report, enum service_kind kind
         .binding = binding ? (enum readiness)json_integer_value(binding) : readiness,
         .reason = reason ? reason : "",
         .serves = json_object_get(report_part(report, REPORT_SERVING, kind), name)};
+}
+
+bool report_tells(const json_t *report, enum service_kind kind, const char *name)
+{
+    if (kind != SERVICE_RESOURCE ||
+        report_fitness(report, kind, name).readiness != READINESS_UNKNOWN)
+        return report;
+    return json_object_get(report, REPORT_SIGHTS) &&
+           !json_object_get(report_part(report, REPORT_SIGHTS, kind), name);
 }
 
 struct service_state report_state(const json_t *report, enum service_kind kind, const char *name)
@@ -193,11 +206,11 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
     return faults.count && !faults.others;
 }
 
-/* A volume moves only with its VRRP instance, by a cluster manager, or by hand. */
+/* Volumes and cluster resources move only with VRRP, by a cluster manager, or by hand. */
 static bool could_take_over(const json_t *report, enum service_kind kind, const char *name)
 {
     const struct service_state state = report_state(report, kind, name);
-    if (kind == SERVICE_VOLUME || state.ordered || state.readiness == READINESS_UNKNOWN)
+    if (kind >= SERVICE_VOLUME || state.ordered || state.readiness == READINESS_UNKNOWN)
         return false;
     return state.readiness != READINESS_NOT ||
            (kind == SERVICE_INSTANCE && !read_faults(report, name, true).others);

@@ -17,6 +17,9 @@
  * "binding" has a service's readiness without its advisory conditions, where that differs.
  * "causes" has a hash of the kind and the resource of the fault that a service's reason names.
  * "outages" has the services with a critical fault, each with the first such fault.
+ * "sights" has what the engines see of each service (outage.h).
+ * "cluster" has the sections for cluster resources, as in {"fitness": {"db": [0]}}. The cluster's
+ * backend fills it, since the cluster manager decides who is ready. report_part() hides that.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  * "move" is the member's last planned move (move_record.h).
@@ -39,6 +42,8 @@
 #define REPORT_ORDERS "orders"
 #define REPORT_OUTAGES "outages"
 #define REPORT_SERVING "serving"
+#define REPORT_SIGHTS "sights"
+#define REPORT_CLUSTER "cluster"
 #define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"
 #define REPORT_CLAIM "claim"
@@ -117,6 +122,12 @@ bool duty_withholds(enum duty duty, enum service_kind kind);
  * is READINESS_UNKNOWN if the member does not have the service.
  */
 struct service_state report_fitness(const json_t *report, enum service_kind kind, const char *name);
+
+/**
+ * Whether a report, which may be NULL, would say so if its sender served a service. A report of
+ * 0.4.0 has no cluster resources, and a later one lacks those that do not move between members.
+ */
+bool report_tells(const json_t *report, enum service_kind kind, const char *name);
 
 /** Like report_fitness(), but taking operator overrides, hand-over and maintenance into account. */
 struct service_state report_state(const json_t *report, enum service_kind kind, const char *name);

@@ -12,6 +12,7 @@
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
 #include "agent/readiness/life.h"
+#include "agent/readiness/outage.h"
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
 #include "base/stall.h"
@@ -90,6 +91,7 @@ static void on_news(uv_timer_t *timer)
     conditions_review_covers(services->agent);
     readiness_judge(&services->reports, &judgement);
     conditions_publish(services->agent, READINESS_TOP, &judgement);
+    outages_review(services);
     const int64_t pause = (processor_ms() - began) * BUSY_SHARE;
     services->quiet_until = milliseconds_now() + MIN(pause, PERIOD_MS / 2);
     end_waits(services);
@@ -164,6 +166,8 @@ static void on_assessed(uv_work_t *work, int status)
         services_changed(services);
     else if (!assessor->stopped) /* covers also depend on the configuration and the time */
         conditions_review_covers(services->agent);
+    if (!assessor->stopped) /* the clocks also depend on the members' summaries */
+        outages_review(services);
     services_schedule(services);
     services_release(services);
 }

@@ -97,7 +97,7 @@ static const char *find_state(const struct reports *reports, enum service_kind k
                                     json_object_get(outages, name));
         ready += state.readiness == READINESS_READY;
         standbys += state.readiness == READINESS_READY && !state.serves;
-        unknown += !reports->members[i].report;
+        unknown += !report_tells(reports->members[i].report, kind, name);
     }
     if (kind == SERVICE_INSTANCE && serving > 1)
         return "two-masters";
@@ -132,10 +132,11 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
     for (size_t i = 0; i < listing->reports->count; i++) {
         const struct reporter *member = &sorted.members[i];
         const struct service_state state = report_state(member->report, kind, name);
-        if (member->report && state.readiness == READINESS_UNKNOWN)
+        const bool tells = report_tells(member->report, kind, name);
+        if (tells && state.readiness == READINESS_UNKNOWN)
             continue;
         struct lyd_node *row = state_add_row(service, "member", member->name, NULL);
-        if (member->report)
+        if (tells)
             state_add_flag(row, "serves", state.serves);
         state_add(row, "readiness", names[state.readiness]);
         state_add(row, "reason", *state.reason ? state.reason : NULL);

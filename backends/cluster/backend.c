@@ -135,6 +135,13 @@ static void on_transaction(void *arg, const struct change_set *changes)
     }
 }
 
+/* The members and their duties count in the cluster's conditions, and in its readiness. */
+static void on_members(void *arg)
+{
+    cluster_observe(arg);
+    cluster_maintenance_follow(arg);
+}
+
 static enum outcome cluster_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
 {
@@ -156,10 +163,8 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster_watch(cluster, running);
     cluster_observe(cluster);
     cluster_undo_open(cluster);
-    cluster->maintenance.follower =
-        (struct readiness_follower){.changed = cluster_maintenance_follow,
-                                    .check_maintenance = cluster_maintenance_check,
-                                    .arg = cluster};
+    cluster->maintenance.follower = (struct readiness_follower){
+        .changed = on_members, .check_maintenance = cluster_maintenance_check, .arg = cluster};
     readiness_follow(backend->agent, &cluster->maintenance.follower);
     cluster_maintenance_follow(cluster);
     return DONE;

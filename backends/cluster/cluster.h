@@ -76,9 +76,6 @@ struct cluster {
     bool ending;
     bool configured; /**< The configuration has nodes or resources. */
     bool had_quorum; /**< The cluster has had quorum since the engine started. */
-    /** Since when the cluster does not run or has no quorum, by milliseconds_now(); or 0. */
-    int64_t down_since;
-    bool recovering; /**< See cluster_judge_recovery(). */
     bool is_new;     /**< The agent has started a new cluster, which has had no quorum yet. */
     bool followed;   /**< Another member of the device group applied the last change first. */
     /**

@@ -84,9 +84,6 @@ static const struct condition_kind kinds[] = {
                                ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
     [KIND_RESOURCE_STUCK] = {"noria-cluster:cluster-resource-stuck", "changing", ALARM(ALARM_MAJOR),
                              PENDING(TRANSITION_S)},
-    /* This kind lasts through all steps of a move, each of which has its own time limit. */
-    [KIND_INTERRUPTED] = {"cluster-interrupted", "interrupted", .severity = ALARM_WARNING,
-                          .delay = 7, .wait = WAIT_HIDDEN},
     [KIND_RESOURCE_TWICE] = {"noria-cluster:cluster-resource-runs-twice", "runs twice",
                              ALARM(ALARM_CRITICAL), PENDING(PASSING_S)},
     [KIND_RESOURCE_ORPHANED] = {"noria-cluster:cluster-resource-orphaned", "orphaned",
@@ -172,8 +169,7 @@ static void add_inactive(const struct cluster_facts *facts, const char *name, co
         ->delay = cluster_inactive_delay(facts);
 }
 
-/* Whether a node is a member of the device group that is in maintenance. */
-static bool is_resting(const struct cluster_facts *facts, const struct cluster_node *node)
+bool cluster_node_rests(const struct cluster_facts *facts, const struct cluster_node *node)
 {
     const size_t index = (size_t)(node - facts->state->nodes);
     return index < 64 && facts->resting >> index & 1;
@@ -192,7 +188,7 @@ static void judge_offline(const struct cluster_facts *facts, const struct cluste
                       node->fenced ? ", and was fenced" : "");
         return;
     }
-    judgement_add(judgement, is_resting(facts, node) ? KIND_MAINTENANCE : KIND_NODE_STOPPED,
+    judgement_add(judgement, cluster_node_rests(facts, node) ? KIND_MAINTENANCE : KIND_NODE_STOPPED,
                   NODE(node->name), "The cluster is stopped on node %s.", node->name);
     add_inactive(facts, node->name, "stopped", judgement);
 }
@@ -395,17 +391,6 @@ static void judge_silence(const struct cluster_state *state, enum cluster_kind f
     hold_from(first_held, judgement);
 }
 
-/* The node's resources move away meanwhile, unless a maintenance has moved them before. */
-static void judge_shutdown(const struct cluster_facts *facts, const struct cluster_node *local,
-                           struct judgement *judgement)
-{
-    judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP, "pacemaker is shutting down.")
-        ->delay = 2 * TRANSITION_S;
-    if (!is_resting(facts, local))
-        judgement_add(judgement, KIND_INTERRUPTED, CLUSTER_TOP,
-                      "This node's resources are not known to serve during its shutdown.");
-}
-
 static void judge_manager(const struct cluster_facts *facts, struct judgement *judgement)
 {
     const struct cluster_state *state = facts->state;
@@ -418,10 +403,31 @@ static void judge_manager(const struct cluster_facts *facts, struct judgement *j
     else if (state->manager != CLUSTER_SERVICE_STARTING)
         judge_silence(state, KIND_MANAGER_DOWN, judgement);
     else if (local && local->leaving)
-        judge_shutdown(facts, local, judgement);
+        judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP, "pacemaker is shutting down.")
+            ->delay = 2 * TRANSITION_S;
     else
         judgement_add(judgement, KIND_MANAGER_STUCK, CLUSTER_TOP,
                       "Not all daemons of pacemaker run on this node.");
+}
+
+/* Return the sight of each resource while the cluster manager does not report on resources. */
+static unsigned find_blind_sight(const struct cluster_facts *facts)
+{
+    const struct cluster_state *state = facts->state;
+    const struct cluster_node *local = cluster_node_local(state);
+    if (!state || facts->is_new || facts->committing)
+        return 0;
+    if (!cluster_state_runs(state) || state->manager == CLUSTER_SERVICE_STOPPED)
+        return facts->outsiders ? SIGHT_DOUBT : SIGHT_DOUBT | SIGHT_UNABLE;
+    const bool leaves = local && local->leaving && !cluster_node_rests(facts, local);
+    return leaves || state->quorate == CLUSTER_NO ? SIGHT_DOUBT : 0;
+}
+
+static void add_blind_sight(const struct cluster_facts *facts, const struct lyd_node *resource)
+{
+    if (!leaf_is(resource, "class", "stonith"))
+        json_object_set_new(facts->sights, leaf_value(resource, "name"),
+                            json_integer(find_blind_sight(facts)));
 }
 
 void cluster_judge(const struct cluster_facts *facts, struct judgement *judgement)
@@ -429,6 +435,12 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
     const struct cluster_state *state = facts->state;
     const char *engine = leaf_value_or(settings_of(facts), "engine", "pacemaker");
     const bool configured = cluster_is_configured(facts->schema, facts->configuration);
+    EACH_ENTRY(facts->schema, facts->configuration, CLUSTER_TOP "/resource", entry)
+        add_blind_sight(facts, entry->node);
+    for (size_t i = 0; i < COUNT(lists); i++)
+        EACH_ENTRY(facts->schema, facts->configuration, lists[i], entry)
+            CHILDREN(entry->node, "member", member)
+                add_blind_sight(facts, member);
     if (facts->unfinished && !configured)
         judgement_add(judgement, KIND_UNFINISHED, CLUSTER_TOP,
                       "The agent ended during the commit that builds the cluster, so that commit "
@@ -453,26 +465,6 @@ void cluster_judge(const struct cluster_facts *facts, struct judgement *judgemen
     } else {
         judge_silence(state, KIND_ENGINES_COMPETE, judgement);
     }
-}
-
-bool cluster_judge_recovery(const struct cluster_facts *facts, struct judgement *judgement)
-{
-    const struct cluster_state *state = facts->state;
-    bool known =
-        state->manager == CLUSTER_SERVICE_RUNNING && (state->coordinator || !facts->elects);
-    for (size_t i = 0; i < judgement->count; i++) {
-        struct condition *condition = &judgement->conditions[i];
-        if (condition->kind == &kinds[KIND_INTERRUPTED]) {
-            condition->delay = 0;
-            return true;
-        }
-        known = known && condition->kind != &kinds[KIND_RESOURCE_UNKNOWN];
-    }
-    if (!known)
-        judgement_add(judgement, KIND_INTERRUPTED, CLUSTER_TOP,
-                      "The cluster was down on this node. Its resources are not known to run yet.")
-            ->delay = 0;
-    return !known;
 }
 
 void cluster_judge_drift(const char *differences, const char *failure, struct judgement *judgement)

@@ -9,7 +9,7 @@
 #define NORIA_CLUSTER_JUDGE_H
 
 #include "agent/datastore/snapshot.h"
-#include "agent/event/judgement.h"
+#include "agent/readiness/outage.h"
 #include "backends/cluster/model/gaps.h"
 #include "backends/cluster/model/state.h"
 
@@ -45,7 +45,6 @@ enum cluster_kind {
     KIND_RESOURCE_FAILED,
     KIND_RESOURCE_STOPPED,
     KIND_RESOURCE_STUCK,
-    KIND_INTERRUPTED,
     KIND_RESOURCE_TWICE,
     KIND_RESOURCE_ORPHANED,
     KIND_RESOURCE_UNKNOWN,
@@ -99,6 +98,9 @@ struct cluster_facts {
      * A commit is in progress, so the cluster may already have changes that `configuration` lacks.
      */
     bool committing;
+    bool outsiders; /**< A node of the cluster is neither this node nor a member of its group. */
+    /** An object to which cluster_judge() adds each resource's mask of enum sight, or NULL. */
+    json_t *sights;
 };
 
 /**
@@ -106,19 +108,15 @@ struct cluster_facts {
  */
 bool cluster_is_configured(const struct schema *schema, const struct snapshot *configuration);
 
+/** Whether a node is a member of the device group that is in maintenance. */
+bool cluster_node_rests(const struct cluster_facts *facts, const struct cluster_node *node);
+
 /**
  * Evaluate the cluster's health, and add the resulting status conditions, such as faults, to
  * `judgement`.
  * @param judgement Its `table` must be cluster_conditions.
  */
 void cluster_judge(const struct cluster_facts *facts, struct judgement *judgement);
-
-/**
- * Keep a cluster that was down from being well before its resources run. Otherwise each step of its
- * start would get a grace time of its own. Call it after cluster_judge(), for a running cluster.
- * @return Whether the recovery still lasts.
- */
-bool cluster_judge_recovery(const struct cluster_facts *facts, struct judgement *judgement);
 
 /**
  * Add to `judgement` the status conditions that result from comparing the cluster with the

@@ -38,7 +38,6 @@ struct look {
     struct subject *subjects; /* One for each element of state->resources, in the same order. */
     /* Pointers to the elements of `subjects`, sorted with compare_names(). */
     struct subject **sorted;
-    const char *interrupted; /* A resource that is to run, and is on its way; or NULL. */
 };
 
 /*
@@ -308,6 +307,11 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
     return hosts;
 }
 
+static bool are_ordered_out(struct hosts hosts)
+{
+    return hosts.ordered_out && !hosts.usable && !hosts.joining && !hosts.lost;
+}
+
 /*
  * If an operator's command, such as stop or standby, or a pending start explains why a resource is
  * not fully running, add a status condition that says so.
@@ -326,7 +330,7 @@ static bool explain(struct look *look, const struct subject *subject, enum clust
         judgement_add(judgement, (int)kind, RESOURCE(name), "Stopped by stop-all-resources.");
     else if (look->state->maintenance == CLUSTER_YES)
         judgement_add(judgement, (int)kind, RESOURCE(name), "Waits for the end of maintenance.");
-    else if (hosts.ordered_out && !hosts.usable && !hosts.joining && !hosts.lost)
+    else if (are_ordered_out(hosts))
         judgement_add(judgement, (int)kind, RESOURCE(name), "Orders leave no node for it.");
     else if (subject->changing)
         judgement_add(judgement, KIND_RESOURCE_STUCK, RESOURCE(name), "Resource %s waits for %s.",
@@ -489,21 +493,27 @@ static void judge_state(struct look *look, const struct subject *subject)
 }
 
 /*
- * Whether a resource serves nowhere, and no order explains that. A clone changes its role. Another
- * resource changes by a migration, and serves meanwhile. Heartbeat cannot migrate, and does not
- * tell where its resources are during a move.
+ * Return a resource's mask of enum sight. A clone changes its role. Another resource changes by a
+ * migration, and serves meanwhile. Heartbeat does not tell which of its resources move.
+ * @param condition The first condition that judge_state() has added, or NULL.
  */
-static bool is_interrupted(const struct look *look, const struct subject *subject,
+static unsigned find_sight(const struct look *look, const struct subject *subject,
                            const struct condition *condition)
 {
     const struct cluster_resource *resource = subject->resource;
     if (!look->facts->elects && resource->state == CLUSTER_RESOURCE_CHANGING)
-        return true;
-    return condition->kind->wait == WAIT_PENDING && condition->kind->nature == CONDITION_FAULT &&
-           !subject->disabled && !resource->orphaned &&
-           !count_places(resource, CLUSTER_RESOURCE_STARTED) &&
-           !count_places(resource, CLUSTER_RESOURCE_PROMOTED) &&
-           (subject->clone || !count_places(resource, CLUSTER_RESOURCE_CHANGING));
+        return SIGHT_DOWN | SIGHT_DOUBT;
+    if (!condition || count_places(resource, CLUSTER_RESOURCE_STARTED) ||
+        count_places(resource, CLUSTER_RESOURCE_PROMOTED) ||
+        (!subject->clone && count_places(resource, CLUSTER_RESOURCE_CHANGING)))
+        return SIGHT_SERVED;
+    if (condition->kind->nature == CONDITION_ORDERED || subject->disabled || resource->orphaned ||
+        resource->demoted || look->state->stops_all ||
+        are_ordered_out(count_hosts(look, resource, true)))
+        return SIGHT_IDLE;
+    if (condition->kind->nature == CONDITION_UNKNOWN || look->facts->is_new)
+        return 0;
+    return look->state->quorate == CLUSTER_NO ? SIGHT_DOUBT : SIGHT_DOWN;
 }
 
 static void judge_resource(struct look *look, const struct subject *subject)
@@ -515,9 +525,11 @@ static void judge_resource(struct look *look, const struct subject *subject)
                       "Resource %s is blocked.", name);
     const size_t next = look->judgement->count;
     judge_state(look, subject);
-    if (look->judgement->count > next &&
-        is_interrupted(look, subject, &look->judgement->conditions[next]))
-        look->interrupted = name;
+    const struct condition *first =
+        look->judgement->count > next ? &look->judgement->conditions[next] : NULL;
+    if (!resource->agent || !starts_with(resource->agent, "stonith:"))
+        json_object_set_new(look->facts->sights, name,
+                            json_integer(find_sight(look, subject, first)));
     if (resource->managed || look->state->maintenance == CLUSTER_YES)
         return;
     if (!resource->blocked)
@@ -590,13 +602,11 @@ static void judge_all(struct look *look)
     match_members(look, CLUSTER_TOP "/clone", true);
     match_members(look, CLUSTER_TOP "/bundle", false);
     find_causes(look);
+    json_object_clear(look->facts->sights);
     for (size_t i = 0; i < count; i++)
         judge_resource(look, &look->subjects[i]);
     judge_bans(look);
     judge_volumes(look);
-    if (look->interrupted)
-        judgement_add(look->judgement, KIND_INTERRUPTED, CLUSTER_TOP,
-                      "Resource %s is not known to serve at present.", look->interrupted);
 }
 
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement)
@@ -604,5 +614,5 @@ void cluster_judge_resources(const struct cluster_facts *facts, struct judgement
     const size_t count = facts->state->resource_count;
     AUTO_FREE struct subject *subjects = xcalloc(count, sizeof(struct subject));
     AUTO_FREE struct subject **sorted = (struct subject **)xcalloc(count, sizeof(struct subject *));
-    judge_all(&(struct look){facts, facts->state, judgement, subjects, sorted, NULL});
+    judge_all(&(struct look){facts, facts->state, judgement, subjects, sorted});
 }

@@ -9,8 +9,10 @@
 #include <sys/stat.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
-#include "agent/readiness/readiness.h"
+#include "agent/group/group.h"
+#include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/takeover.h"
@@ -18,9 +20,6 @@
 #include "base/milliseconds.h"
 
 #define AGAIN_MS 25000
-
-/* A node that boots joins a running cluster within this time. */
-#define DOWN_MS 7000
 
 /*
  * How long a cluster state counts as fresh. This allows for the 15 s that a reply may take, after
@@ -86,26 +85,20 @@ static uint64_t find_resting(const struct cluster *cluster)
     return resting;
 }
 
-/*
- * A recovery begins when the cluster runs with quorum again, after a longer time without. That time
- * includes the first election: the node that boots last has its quorum at once.
- */
-static void note_recovery(struct cluster *cluster)
+/* Whether the cluster may have a node that is neither this node nor a member of its group. */
+static bool has_outsiders(const struct cluster *cluster, const struct snapshot *running)
 {
-    const struct cluster_state *state = cluster->state;
-    const int64_t now = milliseconds_now();
-    if (!cluster->configured || cluster->is_new) {
-        cluster->recovering = false;
-        cluster->down_since = 0;
-    } else if (!state || !state->engine || state->sample || state->quorate == CLUSTER_NO ||
-               state->manager == CLUSTER_SERVICE_STOPPED) {
-        cluster->recovering = false;
-        cluster->down_since = cluster->down_since ? cluster->down_since : now;
-    } else if (cluster->down_since) {
-        cluster->recovering = now - cluster->down_since > DOWN_MS;
-        if (cluster->recovering || state->coordinator || cluster->engine->by_files)
-            cluster->down_since = 0;
-    }
+    const struct agent *agent = cluster->backend->agent;
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    const size_t configured = lookup_list(agent->schema, running, CLUSTER_TOP "/node").count;
+    const bool runs = cluster_manager_runs(cluster);
+    const size_t nodes = runs ? cluster->state->node_count : configured;
+    size_t inside = !count;
+    for (size_t i = 0; i < count; i++)
+        inside += cluster_node_find(cluster->state, members[i].name) ||
+                  lookup_node(agent->schema, running, CLUSTER_TOP "/node", members[i].name);
+    return !nodes || inside < nodes;
 }
 
 void cluster_observe(struct cluster *cluster)
@@ -131,12 +124,15 @@ void cluster_observe(struct cluster *cluster)
                                         .had_quorum = cluster->had_quorum,
                                         .is_new = cluster->is_new,
                                         .unfinished = cluster->founding.unfinished,
-                                        .committing = cluster->drift.commits};
+                                        .committing = cluster->drift.commits,
+                                        .outsiders = has_outsiders(cluster, running),
+                                        .sights = json_object()};
     struct judgement judgement = {.table = &cluster_conditions,
                                   .fresh_until = find_fresh_until(cluster)};
     cluster_judge(&facts, &judgement);
-    note_recovery(cluster);
-    cluster->recovering = cluster->recovering && cluster_judge_recovery(&facts, &judgement);
+    if (replica_in_group(cluster->backend->agent))
+        readiness_set_cluster(cluster->backend->agent, cluster_takeover_report(&facts));
+    readiness_set_sights(cluster->backend->agent, SERVICE_RESOURCE, facts.sights);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
     cluster_takeover_publish(cluster->backend->agent, &facts);
     cluster_services_publish(cluster->backend->agent, &facts);

@@ -502,19 +502,6 @@ static void judge_services(const struct volume_observation *seen, struct judgeme
         judgement_add(judgement, ROLE_FAILED, seen->path, "%s", seen->runtime->fault);
 }
 
-/*
- * Whether a resource should have a primary, and has none. DRBD alone can tell that only while all
- * else is well. A running pacemaker knows whether the resource is to run, and reports it itself.
- */
-static bool is_unserved(const struct volume_observation *seen, const struct judgement *judgement)
-{
-    if (judgement->count && !seen->unserved)
-        return false;
-    if (volume_is_clustered(seen->node) || seen->takeover != TAKEOVER_POSSIBLE)
-        return seen->takeover == TAKEOVER_STOPPED;
-    return child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance");
-}
-
 /* Report the faults of each connection, and then the faults that depend on all peers together. */
 static void judge_peers(const struct volume_observation *seen, struct judgement *judgement)
 {
@@ -535,10 +522,6 @@ static void judge_peers(const struct volume_observation *seen, struct judgement 
     else if (runtime->bypass.primary_since)
         judgement_add(judgement, NOT_CURRENT, seen->path, "Another member is primary without %s.",
                       seen->own);
-    if (is_unserved(seen, judgement))
-        judgement_add(judgement, NO_PRIMARY, seen->path,
-                      "No node is primary, so %s does not serve.", runtime->name)
-            ->outage = true;
 }
 
 static void judge_up(const struct volume_observation *seen, struct judgement *judgement)
@@ -623,4 +606,43 @@ void volume_judge(const struct volume_observation *seen, struct judgement *judge
                       volume_order_name(order->kind), order->owner, *order->reason ? ": " : "",
                       order->reason)
             ->readiness = fit ? READINESS_READY : READINESS_NOT;
+}
+
+/* Whether the resource has clients, has had data, and is not kept from them by an order. */
+static bool is_meant_to_serve(const struct volume_observation *seen)
+{
+    bool had_data = !seen->resource;
+    for (size_t i = 0; i < seen->runtime->disk_count; i++)
+        had_data |= seen->runtime->disks[i].had_data;
+    if (!had_data || !volume_is_to_be_up(seen->node, seen->runtime) || is_kept_apart(seen) ||
+        seen->takeover >= TAKEOVER_RESTING)
+        return false;
+    if (volume_is_clustered(seen->node))
+        return !seen->maintenance;
+    return child_node(seen->node, "service") || child_node(seen->node, "vrrp-instance");
+}
+
+unsigned volume_judge_sight(const struct volume_observation *seen)
+{
+    const struct drbd_resource *resource = seen->resource;
+    /* Only a running cluster manager knows whether its resource is to run, and tells that itself.
+     */
+    const bool managed = volume_is_clustered(seen->node) || seen->takeover != TAKEOVER_POSSIBLE;
+    const unsigned down = managed && seen->takeover != TAKEOVER_STOPPED ? SIGHT_DOUBT : SIGHT_DOWN;
+    if (!is_meant_to_serve(seen))
+        return SIGHT_IDLE;
+    if (drbd_is_primary(resource))
+        return seen->runtime->releasing || seen->starting ? down : SIGHT_SERVED;
+    if (find_working(seen, NULL, WORK_RELEASE | WORK_STARTS))
+        return down;
+    if (seen->members.serving || (resource && drbd_has_primary_peer(resource)))
+        return SIGHT_SERVED;
+    if (!resource)
+        return 0;
+    size_t unseen = lookup_count(seen->node, "node") - 1;
+    for (size_t i = 0; unseen && i < resource->connection_count; i++)
+        unseen -= drbd_is_connected(&resource->connections[i]);
+    if (!unseen || (seen->members.present && !seen->members.away && !seen->members.unknown))
+        return down;
+    return seen->members.away ? down | SIGHT_DOUBT : 0;
 }

@@ -5,7 +5,7 @@
 #ifndef NORIA_VOLUME_JUDGE_H
 #define NORIA_VOLUME_JUDGE_H
 
-#include "agent/event/judgement.h"
+#include "agent/readiness/outage.h"
 #include "backends/volume/volume.h"
 
 /**
@@ -66,14 +66,13 @@ struct volume_observation {
     const char *mounts;
     const char *tools_fault; /**< Why DRBD's programs do not work, or NULL. */
     enum standing_takeover
-        takeover;     /**< Whether a cluster manager could give this node the role. */
-    bool maintenance; /**< This node is in maintenance. */
-    /** All members of the device group that are present say that they are not primary. */
-    bool unserved;
+        takeover;                 /**< Whether a cluster manager could give this node the role. */
+    bool maintenance;             /**< This node is in maintenance. */
+    struct service_peers members; /**< The other members of the device group. */
     /** A node has yielded because its services failed, and they are not known to work again. */
     bool recovering;
-    bool moving; /**< The resource is on its way to a primary, and serves nowhere. */
-    int64_t now; /**< Nanoseconds since 1970 UTC. */
+    bool starting; /**< This node is primary, and has yet to start a service. */
+    int64_t now;   /**< Nanoseconds since 1970 UTC. */
     /**
      * The peers that report an intentional interruption (enum volume_work). Empty outside a device
      * group.
@@ -96,5 +95,8 @@ void volume_judge(const struct volume_observation *seen, struct judgement *judge
 
 /** The part of volume_judge() that says what stands in the way of a takeover. */
 void volume_judge_takeover(const struct volume_observation *seen, struct judgement *judgement);
+
+/** Return whether the resource serves on some node, as a mask of enum sight. */
+unsigned volume_judge_sight(const struct volume_observation *seen);
 
 #endif

@@ -56,9 +56,6 @@ static const struct condition_kind kinds[] = {
     [DEAF] = {"volume-master-unheard", "cut off", WARNING,
               .advice = "Repair that link, and let IP protocol 112 pass."},
     [RECOVERING] = {"volume-recovering", "recovering", WARNING},
-    /* This kind lasts through all steps of a move, on both nodes. */
-    [INTERRUPTED] = {"volume-interrupted", "interrupted", WARNING, .delay = 7, .wait = WAIT_HIDDEN},
-    [NO_PRIMARY] = {"volume-no-primary", "no primary", WARNING, .delay = 30, .wait = WAIT_HIDDEN},
     [SERVICE_DOWN] = {"noria-volume:volume-service-down", "service down", CRITICAL, FAILS_IN_USE},
     [SPLIT_BRAIN] = {"noria-volume:volume-split-brain", "split brain", CRITICAL,
                      .advice = "Call discard-my-data on the node whose changes are to be lost, and "

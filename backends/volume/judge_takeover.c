@@ -37,9 +37,6 @@ void volume_judge_takeover(const struct volume_observation *seen, struct judgeme
                       "%s has changed nodes, since its services failed. They have not been seen to "
                       "work again.",
                       seen->runtime->name);
-    else if (seen->moving)
-        judgement_add(judgement, INTERRUPTED, seen->path, "%s does not serve at present.",
-                      seen->runtime->name);
     if (takeover == TAKEOVER_POSSIBLE || drbd_is_primary(seen->resource))
         return;
     struct condition *condition =

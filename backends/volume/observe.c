@@ -145,24 +145,6 @@ static void note_outage(struct volume *volume, struct volume_runtime *runtime,
     uv_mutex_unlock(&volume->lock);
 }
 
-/* Whether a node stops or starts the resource's services, or no node has been chosen yet. */
-static bool is_moving(const struct volume *volume, const struct volume_observation *seen)
-{
-    const struct volume_runtime *runtime = seen->runtime;
-    const bool clustered = volume_is_clustered(seen->node);
-    if (!seen->resource || runtime->order.kind ||
-        (!clustered && !child_node(seen->node, "service")))
-        return false;
-    if (drbd_is_primary(seen->resource))
-        return runtime->releasing || starts_services(volume, runtime);
-    for (size_t i = 0; i < seen->peer_count; i++)
-        if (seen->peers[i].work & (WORK_RELEASE | WORK_STARTS))
-            return true;
-    const bool ordered = seen->maintenance || seen->takeover == TAKEOVER_RESTING ||
-                         seen->takeover == TAKEOVER_UNMANAGED || seen->takeover == TAKEOVER_BANNED;
-    return seen->unserved && (clustered ? !ordered : *runtime->instance);
-}
-
 /*
  * Evaluate the health of one resource, and publish its conditions.
  * @param mounts Caches the node's mount list, so that the list is read once for all resources.
@@ -201,20 +183,27 @@ static void observe(struct volume *volume, struct volume_runtime *runtime, char 
     seen.age = runtime->came_up ? (now - runtime->came_up) / 1000 : UINT_MAX;
     seen.takeover = find_takeover(volume->backend->agent, &seen);
     seen.maintenance = readiness_in_maintenance(volume->backend->agent);
-    const struct service_peers peers =
-        readiness_peers(volume->backend->agent, SERVICE_VOLUME, runtime->name);
-    /* A member that returns sends its report a little later. An outage lasts until then. */
-    runtime->unserved =
-        (peers.present || peers.away) && !peers.serving && (!peers.unknown || runtime->unserved);
-    seen.unserved = runtime->unserved;
+    seen.members = readiness_peers(volume->backend->agent, SERVICE_VOLUME, runtime->name);
     note_outage(volume, runtime, &seen);
     volume_tell_work(volume, runtime);
     read_peers_work(volume->backend->agent, &seen);
     seen.recovering = (seen.recovering || (*runtime->instance && now < runtime->yields_until)) &&
                       !runtime->yield.works_since;
-    seen.moving = is_moving(volume, &seen);
+    seen.starting = starts_services(volume, runtime);
+    runtime->sight = volume_judge_sight(&seen);
     volume_judge(&seen, &judgement);
     conditions_publish(volume->backend->agent, path, &judgement);
+}
+
+/* @param removed The name of a resource to leave out, or "". */
+static void tell_sights(const struct volume *volume, const char *removed)
+{
+    json_t *sights = json_object();
+    for (size_t i = 0; i < volume->runtime_count; i++)
+        json_object_set_new(sights, volume->runtimes[i].name,
+                            json_integer(volume->runtimes[i].sight));
+    json_object_del(sights, removed);
+    readiness_set_sights(volume->backend->agent, SERVICE_VOLUME, sights);
 }
 
 void volume_observe(struct volume *volume, const char *name)
@@ -223,6 +212,7 @@ void volume_observe(struct volume *volume, const char *name)
     for (size_t i = 0; i < volume->runtime_count; i++)
         if (!name || !strcmp(volume->runtimes[i].name, name))
             observe(volume, &volume->runtimes[i], &mounts);
+    tell_sights(volume, "");
 }
 
 void volume_observe_removal(struct volume *volume, const char *name)
@@ -231,4 +221,5 @@ void volume_observe_removal(struct volume *volume, const char *name)
     conditions_forget(volume->backend->agent, &volume_conditions, path_of(name, path));
     standing_set(volume->backend->agent, STANDING_VOLUME, name, STANDING_UNKNOWN);
     readiness_set_note(volume->backend->agent, SERVICE_VOLUME, name, 0);
+    tell_sights(volume, name);
 }

@@ -212,7 +212,7 @@ struct volume_runtime {
     /** When the resource was last down, or disconnected by an operator's order. 0 means unknown. */
     uint64_t came_up;
     bool awaits_peers; /**< The resource has not replicated with all peers since `came_up`. */
-    bool unserved;     /**< The last value of volume_observation.unserved. */
+    unsigned sight;    /**< The last result of volume_judge_sight(). */
     /** The operator's order that is announced to the other members (enum volume_order). */
     unsigned told_order;
     uint64_t ordered_at; /**< When `told_order` was last in force. */

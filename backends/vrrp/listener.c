@@ -144,6 +144,10 @@ static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
         const bool master = item->state == VRRP_MASTER && !item->deposed;
         if (master && is_own_advertisement(list, heard, sender))
             return;
+        if (heard->priority)
+            item->overheard_at = uv_now(vrrp->backend->loop);
+        if (!is_watched(item))
+            continue;
         item->heard_priority = (int)heard->priority;
         vrrp_tell_master_silent(vrrp, item, false);
         if (!heard->priority) /* Priority 0 means that the master gives up. */
@@ -244,9 +248,11 @@ void vrrp_listener_read(struct vrrp *vrrp)
     for (int ipv6 = 0; ipv6 < 2; ipv6++) {
         struct watch_list list = {0};
         int *fd = &vrrp->advertisements[ipv6];
-        for (size_t i = 0; i < vrrp->states.count; i++)
-            if (is_watched(&vrrp->states.items[i]))
-                add_addresses(vrrp, &vrrp->states.items[i], ipv6 ? AF_INET6 : AF_INET, &list);
+        for (size_t i = 0; i < vrrp->states.count; i++) {
+            struct vrrp_item *item = &vrrp->states.items[i];
+            if (is_watched(item) || (!item->group && item->state == VRRP_FAULT))
+                add_addresses(vrrp, item, ipv6 ? AF_INET6 : AF_INET, &list);
+        }
         if (!list.count)
             close_socket(fd);
         else if (*fd == -1)

@@ -45,7 +45,8 @@ void vrrp_note_fault(const struct vrrp *vrrp, struct vrrp_item *item, bool may_p
         return;
     vrrp_cause_find(vrrp, item, VRRP_FAULT, &cause);
     snprintf(item->fault, sizeof(item->fault), "%s", cause.detail);
-    item->fault_may_pass = may_pass && strcmp(cause.name, "interface") != 0;
+    item->link_failed = !strcmp(cause.name, "interface");
+    item->fault_may_pass = may_pass && !item->link_failed;
 }
 
 /* Those who follow an instance (the synchronisation daemons of IPVS) know two roles. */

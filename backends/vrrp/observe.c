@@ -12,6 +12,7 @@
 #include "agent/core/agent.h"
 #include "agent/event/conditions.h"
 #include "agent/group/group.h"
+#include "agent/readiness/outage.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/vrrp.h"
@@ -78,6 +79,21 @@ static bool publish(struct vrrp *vrrp, const char *scope, const struct vrrp_obse
     return unsettled;
 }
 
+/* Return an instance's mask of enum sight. A backup would be master if it heard none. */
+static unsigned find_sight(const struct vrrp_observation *seen, uint64_t now)
+{
+    const struct vrrp_item *item = seen->item;
+    if (item->state != VRRP_FAULT)
+        return item->state == VRRP_MASTER || item->state == VRRP_BACKUP ? SIGHT_SERVED : 0;
+    if (seen->fail_over)
+        return SIGHT_IDLE;
+    const unsigned unable = item->fault_may_pass || item->deposed ? 0 : SIGHT_UNABLE;
+    if (item->overheard_at &&
+        now - item->overheard_at < AGAIN_MS + 2 * vrrp_interval_ms(seen->node))
+        return SIGHT_SERVED | unable;
+    return (item->link_failed ? SIGHT_DOUBT : SIGHT_DOWN) | unable;
+}
+
 /*
  * Evaluate the health of one instance or group, and publish its conditions.
  * @param seen The observed state that is common to all instances and groups.
@@ -112,10 +128,12 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
     if (!item->group)
         group_set_standby(vrrp->backend->agent->group, item->name,
                           item->state == VRRP_BACKUP ? item->master : successor);
+    item->sight = find_sight(&seen, now);
     item->due = false;
     item->unsettled = seen.node && (publish(vrrp, vrrp_item_path(item).text, &seen,
                                             &(struct judgement){.table = &vrrp_conditions}) ||
-                                    *item->rival || seen.rivals_unknown || succeeded);
+                                    *item->rival || seen.rivals_unknown || succeeded ||
+                                    (item->state == VRRP_FAULT && !item->link_failed));
 }
 
 static void on_again(uv_timer_t *timer)
@@ -148,11 +166,16 @@ void vrrp_observe(struct vrrp *vrrp)
         .topic = VRRP_TOPIC_ENGINE,
         .fresh_until = seen.engine == VRRP_ENGINE_RUNNING ? vrrp->answered + FRESH_MS : 0};
     bool unsettled = publish(vrrp, VRRP_TOP, &seen, &engine) || vrrp->awaited;
+    json_t *sights = json_object();
     for (size_t i = 0; i < vrrp->states.count; i++) {
-        if (vrrp->states.items[i].due)
-            publish_item(vrrp, &vrrp->states.items[i], seen);
-        unsettled = unsettled || vrrp->states.items[i].unsettled;
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (item->due)
+            publish_item(vrrp, item, seen);
+        unsettled = unsettled || item->unsettled;
+        if (!item->group && !item->disabled)
+            json_object_set_new(sights, item->name, json_integer(item->sight));
     }
+    readiness_set_sights(vrrp->backend->agent, SERVICE_INSTANCE, sights);
     if (links)
         freeifaddrs(links);
     if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->again))

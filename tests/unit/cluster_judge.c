@@ -21,8 +21,9 @@
 
 static char first_text[1024];    /* of the last judgement */
 static bool first_is_outage;     /* of the last judgement */
-static bool interrupted;         /* the last judgement ended with that kind */
-static bool recovering;          /* the cluster was down, and has not recovered */
+static json_int_t sight;         /* of the resource db, in the last judgement */
+static char readiness;           /* for db: ready, not yet, not, no service (?) or ordered */
+static bool outsiders, resting;  /* the next judgement's facts; node b rests */
 static const char *volumes = ""; /* that are configured beside the cluster */
 
 #include <cmocka.h>
@@ -67,18 +68,21 @@ static const char *judge(struct cluster_state *state, const char *configuration)
     const struct cluster_facts facts = {.schema = schema,
                                         .configuration = snapshot,
                                         .state = state,
+                                        .outsiders = outsiders,
+                                        .resting = resting ? 2 : 0,
+                                        .sights = json_object(),
                                         .elects = state && state->quorate != CLUSTER_UNTOLD};
     struct judgement judgement = {.table = &cluster_conditions};
     cluster_judge(&facts, &judgement);
-    recovering = recovering && cluster_judge_recovery(&facts, &judgement);
+    json_auto_t *report = json_pack("{so}", REPORT_CLUSTER, cluster_takeover_report(&facts));
+    const struct service_state db = report_state(report, SERVICE_RESOURCE, "db");
+    readiness = "ryn?o"[db.ordered ? 4 : db.readiness];
+    sight = json_integer_value(json_object_get(facts.sights, "db"));
+    json_decref(facts.sights);
     snprintf(first_text, sizeof(first_text), "%s",
              judgement.count ? judgement.conditions[0].text : "");
     first_is_outage = judgement.count && judgement.conditions[0].outage;
     snprintf(kinds, sizeof(kinds), "%s", judgement_kinds(&judgement));
-    char *last = strstr(kinds, " cluster-interrupted");
-    interrupted = last;
-    if (last)
-        *last = 0;
     for (char *prefix; (prefix = strstr(kinds, "cluster-"));)
         memmove(prefix, prefix + 8, strlen(prefix + 8) + 1);
     judgement_free(&judgement);
@@ -203,8 +207,8 @@ static void judge_calls_only_a_running_manager_well(void **unused)
     assert_string_equal(judge(state, NULL), "manager-stuck");
     state = state_of((struct scene){.daemon = "shutting_down"});
     cluster_node(state, "a")->local = cluster_node(state, "a")->leaving = true;
-    assert_string_equal(judge(state, NULL), "manager-stuck");
-    assert_true(interrupted);
+    assert_string_equal(judge(state, CONFIGURED("resource", "db")), "manager-stuck");
+    assert_int_equal(sight, SIGHT_DOUBT);
     state = state_of((struct scene){0});
     state->manager = CLUSTER_SERVICE_STOPPED;
     assert_string_equal(judge(state, NULL), "manager-down");
@@ -314,16 +318,16 @@ static void judge_calls_only_an_active_heartbeat_well(void **unused)
     for (size_t i = 0; i < COUNT(nodes) * COUNT(held) * COUNT(links); i++) {
         const size_t node = i % COUNT(nodes), link = i / COUNT(nodes) % COUNT(links);
         const char *which = held[i / COUNT(nodes) / COUNT(links)];
-        char report[256], haresources[] = "a web\n", last[16] = "local";
+        char report[256], haresources[] = "a db\n", last[16] = "local";
         snprintf(report, sizeof(report),
                  "local a\nnode a active 0\nnode b %s 0\nlink b eth0 %s\nresources %s\n",
                  nodes[node], links[link], which);
         struct cluster_state *state = cluster_state_new();
         state->engine = "heartbeat";
         heartbeat_status_add(report, haresources, last, state);
-        assert_int_equal(!*judge(state, "<engine>heartbeat</engine>" CONFIGURED("resource", "web")),
+        assert_int_equal(!*judge(state, "<engine>heartbeat</engine>" CONFIGURED("resource", "db")),
                          !node && !link && strcmp(which, "transition") != 0);
-        assert_true(interrupted || strcmp(which, "transition") != 0);
+        assert_true(sight & SIGHT_DOWN || strcmp(which, "transition") != 0);
     }
 }
 
@@ -417,11 +421,12 @@ static void each_step_of_a_move_is_an_interruption(void **unused)
         {DB("Started", "b"), false},
         {DB("Migrating", "b"), false},
         {DISABLED("db"), false},
+        {RESOURCE("db", "Stopping", "target_role='Stopped'", ON("a")), false},
         {CLONE(DB("Promoted", "a") DB("Starting", "b")), false},
     };
     for (size_t i = 0; i < COUNT(steps); i++) {
         judge(state_of((struct scene){.resources = steps[i].resources}), NULL);
-        if (interrupted != steps[i].interrupted)
+        if ((sight == SIGHT_DOWN) != steps[i].interrupted)
             fail_msg("step %zu", i);
     }
 }
@@ -473,18 +478,41 @@ static void a_service_is_checked_only_where_the_cluster_wants_it_to_run(void **u
             fail_msg("scene %zu", i);
 }
 
-static void a_recovery_lasts_until_the_resources_run(void **state)
+static char readiness_of_b(struct scene scene, enum cluster_service manager)
 {
-    static const struct scene steps[] = {{.daemon = "starting_daemons"},
-                                         {.resources = RESOURCE("db", "Unknown", "", "")},
-                                         {.resources = STOPPED("db")}};
-    recovering = true;
-    for (size_t i = 0; i < COUNT(steps); i++) {
-        judge(state_of(steps[i]), NULL);
-        assert_true(recovering && interrupted);
+    scene.resources = OR(scene.resources, DB("Started", "a"));
+    struct cluster_state *state = state_of(scene);
+    cluster_node(state, "b")->local = true;
+    state->manager = manager;
+    judge(state, CONFIGURED("resource", "db"));
+    return readiness;
+}
+
+static void a_resource_that_can_move_between_members_is_a_service(void **state)
+{
+    static const struct {
+        char expected;
+        struct scene scene;
+        bool resting, outsiders;
+    } cases[] = {
+        {'r'},
+        {'y', {.resources = DB("Starting", "b")}},
+        {'o', {.b = "online='true' standby='true'"}},
+        {'r', {.b = "online='true' standby='true'"}, .resting = true},
+        {'o', {.bans = BAN("cli-ban", "db", "b", "")}},
+        {'?', {.bans = BAN("never", "db", "b", "")}},
+        {'?', {.resources = "<resource id='db' resource_agent='stonith:x' role='Stopped'/>"}},
+        {'?', .outsiders = true},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        resting = cases[i].resting;
+        outsiders = cases[i].outsiders;
+        assert_int_equal(readiness_of_b(cases[i].scene, CLUSTER_SERVICE_RUNNING),
+                         cases[i].expected);
+        assert_int_equal(readiness_of_b(cases[i].scene, CLUSTER_SERVICE_STOPPED), 'n');
+        assert_int_equal(sight, outsiders ? SIGHT_DOUBT : SIGHT_DOUBT | SIGHT_UNABLE);
     }
-    assert_string_equal(judge(state_of((struct scene){.resources = DB("Started", "a")}), NULL), "");
-    assert_false(recovering);
+    resting = outsiders = false;
 }
 
 int main(void)
@@ -502,7 +530,7 @@ int main(void)
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),
-        cmocka_unit_test(a_recovery_lasts_until_the_resources_run),
+        cmocka_unit_test(a_resource_that_can_move_between_members_is_a_service),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
     };

@@ -78,10 +78,8 @@ static void the_judge_compares_what_members_hold(void **state)
 {
     static const char *const cases[][4] = {
         {"", HOLDS("masters", "web"), HOLDS("standbys", "web"), INSTANCE("")},
-        {"group-no-master", HOLDS("standbys", "web"), SUMMARY(""), INSTANCE("")},
         {"member-silent", HOLDS("standbys", "web"), NULL, INSTANCE("")},
         {"", SUMMARY(""), SUMMARY(""), INSTANCE("<enabled>false</enabled>")},
-        {"group-no-master", SUMMARY(""), HOLDS("masters", "other"), INSTANCE("")},
         {"group-two-masters", HOLDS("masters", "web"), HOLDS("masters", "web"), INSTANCE("")},
         {"", HOLDS("primaries", "r0"), HOLDS("primaries", "r1")},
         {"group-two-primaries", HOLDS("primaries", "r0"), HOLDS("primaries", "r0")},

@@ -104,6 +104,22 @@ static json_t *report_with(const struct snapshot *running, const char *faults, b
     return report;
 }
 
+static void members_share_a_fault_whatever_its_words(void **state)
+{
+    AUTO_SNAPSHOT struct snapshot *running = given_snapshot(NULL, configuration);
+    json_auto_t *own = report_with(running, "nrr", true),
+                *same = report_with(running, "nrr", false),
+                *other = report_with(running, "rnr", false), *released = json_deep_copy(same);
+    json_array_set_new(json_object_get(report_part(same, REPORT_FITNESS, SERVICE_INSTANCE), "a"), 1,
+                       json_string("In other words."));
+    json_object_del(released, REPORT_CAUSES);
+    json_t *const peers[] = {same, released, other};
+    for (size_t i = 0; i < 3; i++) {
+        const struct reports reports = {{{"alpha", own}, {"bravo", peers[i]}}, 2};
+        assert_int_equal(reports_share_fault(&reports, SERVICE_INSTANCE, "a"), peers[i] != other);
+    }
+}
+
 static void a_virtual_server_that_is_down_for_both_does_not_count(void **state)
 {
     static const struct {
@@ -251,8 +267,6 @@ static void a_service_that_fails_its_clients_is_critical_on_each_member(void **s
         {ROUTE(0), ROUTE(0) SERVES FAILS, "service-outage"},
         {ROUTE(0) SERVES, ROUTE(0) SERVES FAILS, ""},
         {ROUTE(2) FAILS, ROUTE(2) SERVES FAILS, ""}, /* its own fault says so */
-        {ROUTE(2), ROUTE(2), "service-unserved"},
-        {ROUTE(2), ROUTE(0) ",'orders':{'route':{'web':'Drained.'}}", "service-unserved"},
         {ROUTE(0), ROUTE(0), ""},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
@@ -369,6 +383,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_condition_counts_for_the_services_that_need_its_object),
+        cmocka_unit_test(members_share_a_fault_whatever_its_words),
         cmocka_unit_test(a_virtual_server_that_is_down_for_both_does_not_count),
         cmocka_unit_test(a_node_stands_back_only_for_a_better_one),
         cmocka_unit_test(a_node_that_yields_again_waits_longer),

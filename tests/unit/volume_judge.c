@@ -42,6 +42,7 @@ static const char *const flows[] = {"Off",         "Established", "StartingSyncS
                                     "PausedSyncT", "Ahead",       "Behind",        "?"};
 
 static struct snapshot *running;
+static unsigned sight; /* of the last case */
 
 /* A case. What it leaves out is as on a healthy secondary. A word may have more fields behind. */
 struct situation {
@@ -104,6 +105,7 @@ static const char *judged(const struct situation *given, bool *well)
         .busy = given->busy,
         .age = given->starts ? 0 : UINT_MAX};
     volume_judge(&seen, &judgement);
+    sight = volume_judge_sight(&seen);
     const char *kinds = judgement_kinds(&judgement);
     *well = judgement_is_well(&judgement);
     assert_true(given->unread ? !judgement.object_count : judgement.object_count >= 4);
@@ -219,7 +221,6 @@ static void each_cause_has_its_kind(void **unused)
         {{.name = "three"}, "volume-not-connected"},
         {{.name = "files", .role = "Primary"}, "volume-not-mounted"},
         {{.name = "files", .role = "Primary", .busy = true}, "volume-setting-up"},
-        {{.name = "service"}, "volume-no-primary"},
         {{.name = "service", .peer_role = "Primary"}, ""},
         {{.name = "service", .role = "Primary"}, "volume-drift"},
     };
@@ -227,6 +228,28 @@ static void each_cause_has_its_kind(void **unused)
         const char *kinds = judged(&cases[i].given, &(bool){false});
         if (strcmp(kinds, cases[i].kinds) != 0)
             fail_msg("Case %zu has '%s', not '%s'.", i, kinds, cases[i].kinds);
+    }
+}
+
+static void each_step_of_a_failover_is_an_outage(void **state)
+{
+    static const struct {
+        struct situation given;
+        unsigned sight;
+    } cases[] = {
+        {{"service", .role = "Primary"}, SIGHT_SERVED},
+        {{"service", .role = "Primary", .releasing = true}, SIGHT_DOWN},
+        {{"service"}, SIGHT_DOWN},
+        {{"service", .peer_role = "Primary", .peer_work = WORK_STARTS}, SIGHT_DOWN},
+        {{"service", .peer_role = "Primary"}, SIGHT_SERVED},
+        {{"service", .link = "Connecting"}, 0},
+        {{"service", .order = VOLUME_ORDER_DOWN, .down = true}, SIGHT_IDLE},
+        {{"plain"}, SIGHT_IDLE},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        judged(&cases[i].given, &(bool){false});
+        if (sight != cases[i].sight)
+            fail_msg("Case %zu has the sight %u.", i, sight);
     }
 }
 
@@ -248,6 +271,7 @@ static int tear_down(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_step_of_a_failover_is_an_outage),
         cmocka_unit_test(only_the_listed_states_are_well),
         cmocka_unit_test(each_cause_has_its_kind),
     };

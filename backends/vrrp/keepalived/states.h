@@ -100,6 +100,9 @@ struct vrrp_item {
      * thread.
      */
     bool fault_may_pass;
+    bool link_failed; /**< The fault is an interface's, so no master may be heard. Core thread. */
+    uint64_t overheard_at; /**< Like `heard_at`, but also set in the fault state. Core thread. */
+    unsigned sight;        /**< The last mask of enum sight. Core thread. */
     bool due;          /**< The item's health must be evaluated again (observe.c). Core thread. */
     bool unsettled;    /**< The item's health is evaluated again each second. Core thread. */
     uint64_t heard_at; /**< When a master was last heard, on the loop's clock. */

@@ -1,0 +1,230 @@
+#include "agent/readiness/outage.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/event/conditions.h"
+#include "agent/readiness/internal.h"
+#include "agent/readiness/judge.h"
+#include "base/clock.h"
+#include "base/milliseconds.h"
+
+#define WARNING_MS 7000
+#define CRITICAL_MS 10000
+#define DOUBT_MS 30000   /* replaces CRITICAL_MS with SIGHT_DOUBT, and at the agent's start */
+#define PLANNED_MS 60000 /* replaces CRITICAL_MS in a planned move */
+#define ELECTION_MS 4000 /* the part of these times that is meant for an election of VRRP */
+
+#define GOOD (SIGHT_SERVED | SIGHT_IDLE)
+
+struct named_clock {
+    struct hash_link link;
+    struct outage_clock clock;
+    bool advanced;
+    char name[];
+};
+
+/* The state of one pass over all services. */
+struct review {
+    struct services *services;
+    struct outage_facts facts;
+    struct judgement judgement;
+    size_t named[SERVICE_KINDS];
+};
+
+int64_t outage_advance(struct outage_clock *clock, const struct outage_facts *facts)
+{
+    const unsigned sight = facts->sight;
+    if (sight & GOOD)
+        *clock = (struct outage_clock){.last_good = sight & GOOD};
+    else if (sight && !clock->doubted_since)
+        clock->doubted_since = facts->now;
+    if (!clock->doubted_since)
+        return 0;
+    if (sight & SIGHT_DOWN && !clock->down_since)
+        clock->down_since = facts->now;
+    const int64_t limit = facts->planned        ? PLANNED_MS
+                          : sight & SIGHT_DOUBT ? DOUBT_MS
+                                                : CRITICAL_MS;
+    const int64_t warning = clock->doubted_since + facts->election_ms + WARNING_MS;
+    const int64_t critical = MAX(clock->down_since + facts->election_ms + limit,
+                                 clock->last_good ? 0 : facts->started + DOUBT_MS);
+    if (sight & SIGHT_UNABLE || (sight & SIGHT_DOWN && facts->now >= critical))
+        clock->stage = OUTAGE_CRITICAL;
+    else if (clock->stage == OUTAGE_NONE && facts->now >= warning)
+        clock->stage = OUTAGE_WARNING;
+    if (clock->stage == OUTAGE_NONE)
+        return warning;
+    return clock->stage == OUTAGE_WARNING && sight & SIGHT_DOWN ? critical : 0;
+}
+
+/* The group's sight of a service. */
+
+/* The bits in this node's sight, in some member's sight, and in the sight of every member. */
+struct sights {
+    unsigned own, some, all;
+};
+
+/* A member without the service does not count. One that is away, or tells no sights, sees 0. */
+static struct sights read_sights(const struct reports *reports, enum service_kind kind,
+                                 const char *name)
+{
+    struct sights sights = {.all = reports->away ? 0 : ~0U};
+    for (size_t i = 0; i < reports->count; i++) {
+        const json_t *part = report_part(reports->members[i].report, REPORT_SIGHTS, kind);
+        const json_t *entry = json_object_get(part, name);
+        const unsigned sight = (unsigned)json_integer_value(entry);
+        sights.own = i ? sights.own : sight;
+        sights.some |= sight;
+        if (!i || entry || !part)
+            sights.all &= sight;
+    }
+    return sights;
+}
+
+unsigned outage_merge_sights(const struct reports *reports, enum service_kind kind,
+                             const char *name)
+{
+    const struct sights sights = read_sights(reports, kind, name);
+    if (sights.own & (GOOD | SIGHT_DOWN))
+        return sights.own;
+    if (sights.some & (GOOD | SIGHT_DOWN))
+        return sights.some & (GOOD | SIGHT_DOWN);
+    return sights.all & SIGHT_UNABLE ? SIGHT_DOWN : sights.own & SIGHT_DOUBT;
+}
+
+/* A master that is no member counts only if the group cannot tell it from a member. */
+static unsigned see_instance(const struct services *services, const char *name,
+                             const struct group_master *master)
+{
+    const struct sights sights = read_sights(&services->reports, SERVICE_INSTANCE, name);
+    const struct service_state own = report_fitness(services->own, SERVICE_INSTANCE, name);
+    if (!services->self)
+        return sights.own & (GOOD | SIGHT_DOWN);
+    if (own.serves || readiness_peers(services->agent, SERVICE_INSTANCE, name).serving ||
+        (master->may_be_silent && (master->heard || sights.some & SIGHT_SERVED)))
+        return SIGHT_SERVED;
+    if (!sights.own && own.readiness != READINESS_NOT) /* keepalived is starting */
+        return 0;
+    if (master->may_be_silent)
+        return sights.some & SIGHT_DOWN ? SIGHT_DOWN : SIGHT_DOWN | SIGHT_DOUBT;
+    return SIGHT_DOWN | (sights.all & SIGHT_UNABLE);
+}
+
+/* A ready member that lacks an address or a route is not meant to have it. */
+static unsigned see_server(const struct reports *reports, enum service_kind kind, const char *name)
+{
+    unsigned sight = SIGHT_IDLE;
+    bool unknown = false;
+    for (size_t i = 0; i < reports->count; i++) {
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        if (state.serves || state.readiness == READINESS_READY)
+            return state.serves ? SIGHT_SERVED : SIGHT_IDLE;
+        unknown |= !reports->members[i].report || state.readiness == READINESS_NOT_YET;
+        if (state.readiness == READINESS_NOT && !state.ordered)
+            sight = SIGHT_DOWN;
+    }
+    return unknown ? 0 : sight;
+}
+
+/* A member of 0.4.0 tells neither sights nor moves, but only since when it is off duty. */
+static bool is_in_move(const json_t *report)
+{
+    const char *state =
+        json_string_value(json_object_get(json_object_get(report, "move"), "state"));
+    if (json_object_get(report, REPORT_SIGHTS))
+        return state && !strcmp(state, "moving");
+    return report_duty(report) != DUTY_IN_SERVICE &&
+           json_integer_value(json_object_get(report, "since")) / 1000000 + PLANNED_MS >
+               clock_now() / 1000000;
+}
+
+/* Reviewing all clocks. */
+
+/* A new clock goes on from an alarm of the agent's last run. */
+static struct outage_clock *find_clock(struct services *services, enum service_kind kind,
+                                       const char *name)
+{
+    struct named_clock *named = hash_table_find_text(&services->clocks[kind], name);
+    if (!named) {
+        named = xcalloc(1, sizeof(*named) + strlen(name) + 1);
+        hash_table_add_text(&services->clocks[kind], &named->link,
+                            memcpy(named->name, name, strlen(name) + 1));
+        if (kind == SERVICE_INSTANCE &&
+            condition_has_alarm(services->agent, readiness_no_master, READINESS_TOP, name, NULL))
+            named->clock.stage = OUTAGE_CRITICAL;
+    }
+    named->advanced = true;
+    return &named->clock;
+}
+
+static void review_service(void *arg, enum service_kind kind, const char *name)
+{
+    struct review *review = arg;
+    struct services *services = review->services;
+    const struct reports *reports = &services->reports;
+    struct outage_clock *clock = find_clock(services, kind, name);
+    struct group_master master = {0};
+    if (kind == SERVICE_INSTANCE && services->self)
+        master = group_find_master(services->agent->group, name);
+    review->facts.sight = kind == SERVICE_INSTANCE ? see_instance(services, name, &master)
+                          : kind < SERVICE_VOLUME  ? see_server(reports, kind, name)
+                                                   : outage_merge_sights(reports, kind, name);
+    /* A stopped cluster manager no longer tells which resources an operator has stopped. */
+    if (kind == SERVICE_RESOURCE && clock->last_good == SIGHT_IDLE &&
+        !(read_sights(reports, kind, name).some & (SIGHT_SERVED | SIGHT_DOWN)))
+        return;
+    const int64_t due = outage_advance(clock, &review->facts);
+    if (due)
+        services_wake_at(services, due);
+    if (clock->stage != OUTAGE_NONE &&
+        (kind == SERVICE_INSTANCE || review->named[kind]++ < READINESS_NAMED_MAX))
+        readiness_judge_outage(reports, kind, name, clock->stage == OUTAGE_CRITICAL, master.foreign,
+                               &review->judgement);
+}
+
+void outages_review(struct services *services)
+{
+    struct agent *agent = services->agent;
+    struct review review = {.services = services,
+                            .facts = {.started = services->started, .now = milliseconds_now()},
+                            .judgement = {.table = &readiness_conditions, .topic = TOPIC_OUTAGES}};
+    for (size_t i = 0; i < services->reports.count; i++)
+        review.facts.planned |= is_in_move(services->reports.members[i].report);
+    /* Outside a group, readiness withholds no address and no route. */
+    for (enum service_kind kind = SERVICE_ROUTE; services->self && kind <= SERVICE_ADDRESS; kind++)
+        reports_each_service(&services->reports, kind, review_service, &review);
+    for (enum service_kind kind = SERVICE_VOLUME; kind <= SERVICE_RESOURCE; kind++) {
+        json_t *sights = report_part(services->own, REPORT_SIGHTS, kind);
+        for (void *at = json_object_iter(sights); at; at = json_object_iter_next(sights, at))
+            review_service(&review, kind, json_object_iter_key(at));
+    }
+    EACH_ENTRY(agent->schema, agent->running, "/noria-vrrp:vrrp/instance", entry) {
+        const uint64_t election = 10 * leaf_number(entry->node, "advertise-interval") *
+                                  (leaf_number_or(entry->node, "down-timer-advertisements", 3) + 1);
+        review.facts.election_ms = MAX((int64_t)election - ELECTION_MS, 0);
+        if (leaf_flag(entry->node, "enabled"))
+            review_service(&review, SERVICE_INSTANCE, leaf_value(entry->node, "name"));
+    }
+    outages_drop(services, false);
+    conditions_publish(agent, "", &review.judgement);
+}
+
+void outages_drop(struct services *services, bool all)
+{
+    for (struct hash_table *at = services->clocks; at < services->clocks + SERVICE_KINDS; at++) {
+        for (struct named_clock *next, *named = hash_table_next(at, NULL); named; named = next) {
+            next = hash_table_next(at, named);
+            if (named->advanced) {
+                named->advanced = false;
+                continue;
+            }
+            hash_table_remove(at, &named->link);
+            free(named);
+        }
+        if (all)
+            hash_table_clear(at);
+    }
+}
