@@ -63,10 +63,10 @@ void move_publish(struct services *services)
     json_auto_t *shown = services->moves.storing ? NULL : json_copy(services->moves.record);
     json_object_del(shown, "orders");
     json_object_del(shown, "services");
-    if (!shown || json_equal(shown, json_object_get(services->own, "move")))
+    if (!shown || json_equal(shown, json_object_get(services->own, REPORT_MOVE)))
         return;
     uv_mutex_lock(&services->lock);
-    json_object_set_new(services->own, "move", json_deep_copy(shown));
+    json_object_set_new(services->own, REPORT_MOVE, json_deep_copy(shown));
     uv_mutex_unlock(&services->lock);
     services_changed(services);
 }
@@ -295,7 +295,8 @@ void move_instance(struct backend_call *call, const char *instance, const struct
 bool move_is_recalled(const struct agent *agent, const char *instance)
 {
     for (size_t i = 1; agent->services && i < agent->services->reports.count; i++) {
-        const json_t *move = json_object_get(agent->services->reports.members[i].report, "move");
+        const json_t *move =
+            json_object_get(agent->services->reports.members[i].report, REPORT_MOVE);
         if (json_object_get(json_object_get(move, "recall"), instance))
             return true;
     }

@@ -29,7 +29,7 @@ struct moved_service {
 
 static json_t *services_of(const struct services *services, enum service_kind kind)
 {
-    return report_part(services->moves.record, "services", kind);
+    return json_object_get(json_object_get(services->moves.record, "services"), service_keys[kind]);
 }
 
 static struct moved_service read_service(const struct services *services, enum service_kind kind,
@@ -99,7 +99,8 @@ static enum move_progress judge_server(const struct moved_service *service,
     if (state.readiness == READINESS_READY)
         return MOVE_ARRIVED;
     describe(what, service, "is not ready yet on ", member->name, state.reason);
-    return MOVE_SETTLING;
+    /* The start of a database may take minutes, and has its own timeout. */
+    return service->kind >= SERVICE_VOLUME ? MOVE_BUSY : MOVE_SETTLING;
 }
 
 /* Return the other member that serves best, and has no order to leave. Return NULL if none does. */
@@ -135,6 +136,8 @@ static bool is_worth_guarding(const struct moved_service *service,
                               const struct move_request *request)
 {
     CLEANUP(text_free) struct text unused = {0};
+    if (!move_sees_takers(service->services, service->kind, service->name))
+        return false;
     if (service->served)
         return ask_engine(service, false, &unused) != MOVE_STUCK;
     if (judge_server(service, service->services->reports.members, &unused) == MOVE_FAILED)

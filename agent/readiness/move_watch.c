@@ -36,6 +36,9 @@ static void run_clocks(struct move_clocks *clocks, const struct move_survey *sur
         clocks->since[progress] = survey->first[progress] ? milliseconds_now() : 0;
         clocks->question = 0;
     }
+    /* One service may wait for another that still stops or starts. */
+    if (survey->first[MOVE_BUSY] && survey->first[MOVE_AWAITED])
+        clocks->since[MOVE_AWAITED] = milliseconds_now();
 }
 
 /*
@@ -58,7 +61,7 @@ bool move_is_deciding(const struct reports *reports)
     for (size_t i = 0; i < reports->count; i++) {
         const json_t *report = reports->members[i].report;
         if (json_integer_value(json_object_get(report, REPORT_CLAIM)) ||
-            json_is_true(json_object_get(json_object_get(report, "move"), "confirming")))
+            json_is_true(json_object_get(json_object_get(report, REPORT_MOVE), "confirming")))
             return true;
     }
     return false;

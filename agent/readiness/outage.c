@@ -17,6 +17,7 @@
 #define PLANNED_MS 60000 /* replaces CRITICAL_MS in a planned move */
 #define ELECTION_MS 4000 /* the part of these times that is meant for an election of VRRP */
 
+#define INSTANCES "/noria-vrrp:vrrp/instance"
 #define GOOD (SIGHT_SERVED | SIGHT_IDLE)
 
 struct named_clock {
@@ -95,6 +96,13 @@ unsigned outage_merge_sights(const struct reports *reports, enum service_kind ki
     return sights.all & SIGHT_UNABLE ? SIGHT_DOWN : sights.own & SIGHT_DOUBT;
 }
 
+static bool is_enabled(const struct services *services, const struct snapshot *configuration,
+                       const char *instance)
+{
+    return leaf_flag(lookup_node(services->agent->schema, configuration, INSTANCES, instance),
+                     "enabled");
+}
+
 /* A master that is no member counts only if the group cannot tell it from a member. */
 static unsigned see_instance(const struct services *services, const char *name,
                              const struct group_master *master)
@@ -106,7 +114,8 @@ static unsigned see_instance(const struct services *services, const char *name,
     if (own.serves || readiness_peers(services->agent, SERVICE_INSTANCE, name).serving ||
         (master->may_be_silent && (master->heard || sights.some & SIGHT_SERVED)))
         return SIGHT_SERVED;
-    if (!sights.own && own.readiness != READINESS_NOT) /* keepalived is starting */
+    if (!sights.own && own.readiness != READINESS_NOT &&
+        is_enabled(services, services->agent->running, name)) /* keepalived is starting */
         return 0;
     if (master->may_be_silent)
         return sights.some & SIGHT_DOWN ? SIGHT_DOWN : SIGHT_DOWN | SIGHT_DOUBT;
@@ -132,10 +141,8 @@ static unsigned see_server(const struct reports *reports, enum service_kind kind
 /* A member of 0.4.0 tells neither sights nor moves, but only since when it is off duty. */
 static bool is_in_move(const json_t *report)
 {
-    const char *state =
-        json_string_value(json_object_get(json_object_get(report, "move"), "state"));
     if (json_object_get(report, REPORT_SIGHTS))
-        return state && !strcmp(state, "moving");
+        return report_is_moving(report);
     return report_duty(report) != DUTY_IN_SERVICE &&
            json_integer_value(json_object_get(report, "since")) / 1000000 + PLANNED_MS >
                clock_now() / 1000000;
@@ -188,6 +195,7 @@ static void review_service(void *arg, enum service_kind kind, const char *name)
 void outages_review(struct services *services)
 {
     struct agent *agent = services->agent;
+    AUTO_SNAPSHOT struct snapshot *shared = agent_configured(agent);
     struct review review = {.services = services,
                             .facts = {.started = services->started, .now = milliseconds_now()},
                             .judgement = {.table = &readiness_conditions, .topic = TOPIC_OUTAGES}};
@@ -201,12 +209,15 @@ void outages_review(struct services *services)
         for (void *at = json_object_iter(sights); at; at = json_object_iter_next(sights, at))
             review_service(&review, kind, json_object_iter_key(at));
     }
-    EACH_ENTRY(agent->schema, agent->running, "/noria-vrrp:vrrp/instance", entry) {
+    EACH_ENTRY(agent->schema, agent->running, INSTANCES, entry) {
         const uint64_t election = 10 * leaf_number(entry->node, "advertise-interval") *
                                   (leaf_number_or(entry->node, "down-timer-advertisements", 3) + 1);
         review.facts.election_ms = MAX((int64_t)election - ELECTION_MS, 0);
-        if (leaf_flag(entry->node, "enabled"))
-            review_service(&review, SERVICE_INSTANCE, leaf_value(entry->node, "name"));
+        /* An instance that each member has disabled only for itself is still meant to run. */
+        const char *name = leaf_value(entry->node, "name");
+        if (leaf_flag(entry->node, "enabled") ||
+            (!services->reports.away && is_enabled(services, shared, name)))
+            review_service(&review, SERVICE_INSTANCE, name);
     }
     outages_drop(services, false);
     conditions_publish(agent, "", &review.judgement);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "base/string_match.h"
+
 const char *const service_keys[] = {[SERVICE_INSTANCE] = "vrrp-instance",
                                     [SERVICE_ROUTE] = "route",
                                     [SERVICE_ADDRESS] = "address",
@@ -206,11 +208,17 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
     return faults.count && !faults.others;
 }
 
-/* Volumes and cluster resources move only with VRRP, by a cluster manager, or by hand. */
+bool report_is_moving(const json_t *report)
+{
+    const json_t *move = json_object_get(report, REPORT_MOVE);
+    return same_string(json_string_value(json_object_get(move, "state")), "moving") &&
+           !json_is_true(json_object_get(move, "draining"));
+}
+
 static bool could_take_over(const json_t *report, enum service_kind kind, const char *name)
 {
     const struct service_state state = report_state(report, kind, name);
-    if (kind >= SERVICE_VOLUME || state.ordered || state.readiness == READINESS_UNKNOWN)
+    if (state.ordered || state.readiness == READINESS_UNKNOWN)
         return false;
     return state.readiness != READINESS_NOT ||
            (kind == SERVICE_INSTANCE && !read_faults(report, name, true).others);
@@ -225,7 +233,9 @@ bool reports_rely_on_node(const struct reports *reports, enum service_kind kind,
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         if (state.serves && !state.ordered)
             return false;
-        is_vacant |= state.ordered;
+        /* A volume or a cluster resource that nobody gives away may be meant to rest. */
+        is_vacant |= state.ordered && (kind < SERVICE_VOLUME || state.serves ||
+                                       report_is_moving(reports->members[i].report));
     }
     return is_vacant && could_take_over(reports->members->report, kind, name);
 }

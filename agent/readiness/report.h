@@ -47,6 +47,7 @@
 #define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"
 #define REPORT_CLAIM "claim"
+#define REPORT_MOVE "move"
 
 /**
  * Whether a member is in service, has handed its services over, or is in maintenance. The values
@@ -179,6 +180,9 @@ json_int_t reports_down_bits(const struct reports *reports);
 void reports_each_service(const struct reports *reports, enum service_kind kind,
                           void (*visit)(void *arg, enum service_kind kind, const char *name),
                           void *arg);
+
+/** Whether the report's sender has a planned move whose services have not arrived yet. */
+bool report_is_moving(const json_t *report);
 
 /**
  * Whether clients depend on this node for a service. That is so if the node serves. It is also so

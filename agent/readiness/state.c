@@ -74,7 +74,7 @@ static void add_duty(struct lyd_node *node, const json_t *report)
     if (!node || !report)
         return;
     state_add(node, "duty", names[report_duty(report)]);
-    add_move(node, json_object_get(report, "move"));
+    add_move(node, json_object_get(report, REPORT_MOVE));
     if (report_duty(report) == DUTY_IN_SERVICE)
         return;
     struct lyd_node *maintenance = state_add_container(node, "maintenance");

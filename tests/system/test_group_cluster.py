@@ -182,7 +182,7 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     stop_cluster(second)
     wait_for(lambda: look(first, "node", "node-2", "state") == "offline", "the node to leave")
     refused = first.noria("group", "maintenance", "--timeout", "5s")
-    assert refused.status == 1 and "The cluster runs on no other node" in refused.err
+    assert refused.status == 1 and "No other member could take over" in refused.err
     refused = second.noria("group", "take-back")
     assert refused.status == 1 and "manager does not run" in " ".join(refused.err.split())
     second.stop()

@@ -257,3 +257,11 @@ def test_each_step_of_a_move_is_a_trap(pair):
     assert read(15) == [[kind, state, "root"] for kind in (MAINTENANCE, TAKE_BACK)
                         for state in ("moving", "done")]
     assert [trap[1] for trap in read(13)] == [MAINTENANCE, "none"]
+
+
+def test_an_instance_that_each_member_disables_for_itself_has_no_master(pair):
+    for member in pair:
+        member.commit(f"set --member {member.name} vrrp instance web enabled false")
+    wait_for(lambda: all("group-no-master" in member.alarms() for member in pair), "it", pause=1)
+    pair[0].commit("set vrrp instance web enabled false")
+    wait_for(lambda: not pair[0].alarms(), "the alarm's end", pause=0.3)
