@@ -10,7 +10,6 @@
 #include "agent/metrics/sampler.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
-#include "agent/steering/connection_table.h"
 
 static const struct order_kind kinds[] = {[DUTY_IN_SERVICE] = {.name = "in service"},
                                           [DUTY_HANDED_OVER] = {.name = "handed over"},
@@ -164,10 +163,12 @@ static void await_turn(void *call)
 static void send_connections(void *arg)
 {
     struct backend_call *call = arg;
-    if (leaf_flag(call->request, "dry-run"))
+    const struct move_engine *vrrp =
+        &call->backend->agent->services->moves.engines[SERVICE_INSTANCE];
+    if (!vrrp->prepare || leaf_flag(call->request, "dry-run"))
         await_turn(call);
     else
-        connection_table_send(call->backend->agent, await_turn, call);
+        vrrp->prepare(call->backend->agent, await_turn, call);
 }
 
 void services_begin_maintenance(struct backend *backend, struct backend_call *call)

@@ -30,8 +30,13 @@ struct move_engine {
      * @param[out] what Gets a clause that says what is missing.
      */
     enum move_progress (*watch)(void *arg, const char *name, bool returns, struct text *what);
-    struct orders *orders; /**< For VRRP, the orders on the instances. Borrowed. */
     void *arg;
+    /* Only VRRP has the following fields. */
+    struct orders *orders; /**< The orders on the instances. Borrowed. */
+    /** Send the connections to the other directors, and then call `done`. */
+    void (*prepare)(struct agent *agent, void (*done)(void *arg), void *arg);
+    /** Whether this node has the only current data of a volume that follows an instance. */
+    bool (*holds_data)(void *arg, const char *name);
 };
 
 /** Register the engine of a kind of service. The struct is copied. NULL removes the engine. */

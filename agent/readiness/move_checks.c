@@ -3,7 +3,6 @@
  */
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
-#include "agent/steering/standing.h"
 
 #define NOTHING_MOVED " Nothing was moved; --force overrides this."
 
@@ -120,7 +119,8 @@ static enum outcome check_giving(const struct check *check, enum service_kind ki
     if (check_successor(check, kind, name) != DONE ||
         (!check->forced && move_check_service(check->agent, kind, name, check->err) != DONE))
         return REFUSED;
-    if (kind == SERVICE_INSTANCE && standing_get(check->agent, STANDING_PEER_BEHIND, name, 0))
+    const struct move_engine *engine = &services->moves.engines[kind];
+    if (engine->holds_data && engine->holds_data(engine->arg, name))
         return refuse(check->err, TAG_OPERATION_FAILED, NULL,
                       "A volume follows the instance %s, and its peer is behind: see 'noria "
                       "volumes'. Nothing was moved.",

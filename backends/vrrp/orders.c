@@ -226,11 +226,18 @@ static const struct orders_type type = {
     .text = true,
 };
 
+static bool holds_data(void *arg, const char *name)
+{
+    const struct vrrp *vrrp = arg;
+    return standing_get(vrrp->backend->agent, STANDING_PEER_BEHIND, name, 0);
+}
+
 void vrrp_orders_open(struct vrrp *vrrp)
 {
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
     move_set_engine(vrrp->backend->agent, SERVICE_INSTANCE,
-                    &(struct move_engine){vrrp_watch_move, vrrp->orders, vrrp});
+                    &(struct move_engine){vrrp_watch_move, vrrp, vrrp->orders,
+                                          connection_table_send, holds_data});
 }
 
 void vrrp_order_add(const struct order *order, struct lyd_node *node)
