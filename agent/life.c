@@ -35,6 +35,7 @@
 #include "agent/transaction/rollback_alarm.h"
 #include "agent/transaction/storage_watch.h"
 #include "agent/transaction/transaction.h"
+#include "agent/watch/watch.h"
 #include "base/clock.h"
 #include "base/descriptor_limit.h"
 #include "base/file.h"
@@ -242,6 +243,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     judge_state_folder(agent);
     crashes_start(agent);
     readiness_start(agent);
+    running_set_watcher(agent, watch_change);
     steering_start(agent);
     outcome = backends_start(agent, err);
     if (outcome == DONE)

@@ -95,6 +95,8 @@ struct services {
     struct services_assessor assessor;
     struct services_admission admission;
     struct services_moves moves;
+    atomic_bool watches;       /**< A commit of this node is watched (evidence.h). Any thread. */
+    json_int_t watch_question; /**< The last question for that commit. */
     struct transactions_follower commits;
     struct rename_follower renames;
     struct services_waiter *waiters; /**< The pending calls of readiness_refresh(), oldest first. */
@@ -204,6 +206,13 @@ void services_schedule_ticks(struct services *services);
 void services_send_heartbeats(struct services *services);
 
 /* Functions of readiness.c. */
+
+/**
+ * Set a key in a JSON object of this node's readiness report. If the value has changed, notify the
+ * subscribers and the other members.
+ * @param value The function takes over the reference. NULL removes the key.
+ */
+void services_put(struct services *services, json_t *object, const char *key, json_t *value);
 
 /**
  * Free the failover state (gate.h) of the services that no longer exist, or of all services if

@@ -298,12 +298,7 @@ bool readiness_doubts_server(const struct readiness_question *question, const ch
     return !(service_fault_bits(server) & ~question->down_bits);
 }
 
-/*
- * Set a key in a JSON object of this node's readiness report. If the value has changed, notify the
- * subscribers and the other members.
- * @param value The function takes over the reference. NULL removes the key.
- */
-static void put(struct services *services, json_t *object, const char *key, json_t *value)
+void services_put(struct services *services, json_t *object, const char *key, json_t *value)
 {
     const json_t *before = json_object_get(object, key);
     if (value == before || json_equal(value, before)) {
@@ -324,30 +319,30 @@ void readiness_set_serving(struct agent *agent, enum service_kind kind, const ch
                            bool serves)
 {
     if (agent->services)
-        put(agent->services, report_part(agent->services->own, REPORT_SERVING, kind), name,
-            serves ? json_true() : NULL);
+        services_put(agent->services, report_part(agent->services->own, REPORT_SERVING, kind), name,
+                     serves ? json_true() : NULL);
 }
 
 void readiness_set_sights(struct agent *agent, enum service_kind kind, json_t *sights)
 {
     if (agent->services)
-        put(agent->services, json_object_get(agent->services->own, REPORT_SIGHTS),
-            service_keys[kind], json_incref(sights));
+        services_put(agent->services, json_object_get(agent->services->own, REPORT_SIGHTS),
+                     service_keys[kind], json_incref(sights));
     json_decref(sights);
 }
 
 void readiness_set_cluster(struct agent *agent, json_t *parts)
 {
     if (agent->services)
-        put(agent->services, agent->services->own, REPORT_CLUSTER, json_incref(parts));
+        services_put(agent->services, agent->services->own, REPORT_CLUSTER, json_incref(parts));
     json_decref(parts);
 }
 
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what)
 {
     if (agent->services)
-        put(agent->services, json_object_get(agent->services->own, REPORT_REMAINING), engine,
-            json_string(what));
+        services_put(agent->services, json_object_get(agent->services->own, REPORT_REMAINING),
+                     engine, json_string(what));
 }
 
 void readiness_follow(struct agent *agent, struct readiness_follower *follower)

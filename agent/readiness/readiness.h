@@ -213,6 +213,8 @@ struct readiness_follower {
      *     without this member. No waiting would cure that, so they only cause a warning.
      */
     enum outcome (*check_maintenance)(void *arg, json_t *stranded, struct error *err);
+    /** Called often while a commit is watched, to add findings by evidence_add(). May be NULL. */
+    void (*add_evidence)(void *arg, json_t *findings);
     void *arg;
     struct readiness_follower *next; /**< Private to agent/readiness. */
 };

@@ -23,6 +23,7 @@
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  * "move" is the member's last planned move (move_record.h).
+ * "evidence" has the member's faults while a commit is watched (evidence.h).
  * "claim" is not 0 while the member waits for its turn to decide a move, or has it (admission.c).
  *
  * Readers skip unknown fields. The functions are pure, and their results are borrowed from the
@@ -48,6 +49,7 @@
 #define REPORT_REMAINING "remaining"
 #define REPORT_CLAIM "claim"
 #define REPORT_MOVE "move"
+#define REPORT_EVIDENCE "evidence"
 
 /**
  * Whether a member is in service, has handed its services over, or is in maintenance. The values

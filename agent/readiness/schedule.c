@@ -9,6 +9,7 @@
 #include "agent/event/conditions.h"
 #include "agent/event/cover.h"
 #include "agent/readiness/assess.h"
+#include "agent/readiness/evidence.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
 #include "agent/readiness/life.h"
@@ -86,6 +87,7 @@ static void on_news(uv_timer_t *timer)
             at->changed(at->arg);
     }
     move_watch(services);
+    evidence_review(services);
     if (services->unsent)
         services_send(services);
     conditions_review_covers(services->agent);
@@ -119,9 +121,12 @@ void services_changed(struct services *services)
 static json_t *assess_node(struct agent *agent, bool *settling)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
-    const bool any = assess_has_services(agent->schema, running);
+    const bool watched = evidence_is_wanted(agent);
+    const bool any = watched || assess_has_services(agent->schema, running);
     struct findings *findings = any ? findings_collect(agent, running) : NULL;
     json_t *result = assess_services(agent->schema, running, findings, settling);
+    json_object_set_new(result, REPORT_EVIDENCE,
+                        watched ? evidence_of_conditions(findings) : json_null());
     findings_free(findings);
     return result;
 }
@@ -219,7 +224,7 @@ void services_schedule(struct services *services)
 {
     struct services_assessor *assessor = &services->assessor;
     if (!assessor->working && !assessor->stopped &&
-        (services->self || assessor->wanted || assessor->questioned ||
+        (services->self || assessor->wanted || assessor->questioned || services->watches ||
          move_is(services->moves.record, "state", "moving")))
         start_timer(&assessor->timer, on_assessment_due, assessor->ended + find_pause(assessor));
 }

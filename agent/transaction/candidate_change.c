@@ -155,7 +155,7 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
     candidate_begin_commit(candidate, &commit.edits);
     commit.origin.rollback = commit.edits.rollback;
     const bool nothing_new = !commit.edits.edited || !candidate_has_editor(candidate, origin->user);
-    outcome = running_change(agent, &maker, &commit.origin, terms, nothing_new, err);
+    outcome = running_request(agent, &maker, &commit.origin, terms, nothing_new, err);
     const bool behind = err && err->app_tag && !strcmp(err->app_tag, TRANSACTION_ENGINE_BEHIND);
     candidate_end_commit(candidate, outcome == DONE || behind);
     if (outcome == DONE || behind)

@@ -53,6 +53,7 @@ struct confirmed {
     struct transaction_request request;
     struct confirmed_part part;
     struct snapshot *base, *target;
+    char *comment;
     struct confirmed_cancel *cancel; /* who waits for it, or NULL */
 };
 
@@ -111,7 +112,7 @@ static void set_terms(struct confirmed *confirmed, const struct transaction_requ
         confirmed->persist = part->persist;
         part->persist = NULL;
     }
-    if (!part->member)
+    if (!part->member && part->terms->role == TERMS_OF_CLIENT)
         private_candidates_unconfirmed(confirmed->agent, request);
     confirmed->pending = true;
     confirmed->in_time = false; /* who cancelled was told that it was too late */
@@ -199,16 +200,17 @@ static void roll_back(struct confirmed *confirmed)
     }
     confirmed->in_flight = true;
     confirmed->part = (struct confirmed_part){.confirmed = confirmed, .role = ROLE_ROLLBACK};
-    confirmed->request = (struct transaction_request){.base = confirmed->base,
-                                                      .target = confirmed->target,
-                                                      .user = "-",
-                                                      .protocol = "rollback",
-                                                      .comment = "not confirmed",
-                                                      .rollback = ROLLBACK_TRIAL,
-                                                      .hooks = &hooks,
-                                                      .hook = &confirmed->part,
-                                                      .finished = rolled_back,
-                                                      .arg = confirmed};
+    confirmed->request = (struct transaction_request){
+        .base = confirmed->base,
+        .target = confirmed->target,
+        .user = "-",
+        .protocol = "rollback",
+        .comment = confirmed->comment ? confirmed->comment : "not confirmed",
+        .rollback = ROLLBACK_TRIAL,
+        .hooks = &hooks,
+        .hook = &confirmed->part,
+        .finished = rolled_back,
+        .arg = confirmed};
     transactions_submit(agent->transactions, &confirmed->request);
 }
 
@@ -332,8 +334,11 @@ static enum outcome begin(struct transaction_request *request, struct error *err
         return take_lock(confirmed, part->session, err);
     enum outcome outcome =
         locks_check(confirmed->agent->locks, DATASTORE_RUNNING, part->session, err);
-    if (outcome == DONE && !terms && confirmed->pending)
+    if (outcome == DONE && (!terms || terms->role == TERMS_WATCHED_EDIT) && confirmed->pending)
         outcome = refuse_pending(confirmed, TAG_IN_USE, err);
+    if (outcome == DONE && terms && terms->role == TERMS_END_WATCH && !confirmed->pending)
+        outcome = refuse(err, TAG_OPERATION_FAILED, NULL,
+                         "The commit was cancelled while the agent watched it.");
     if (outcome != DONE || !terms)
         return outcome;
     if (!part->member)
@@ -414,6 +419,7 @@ static void began(struct confirmed *confirmed, struct transaction_request *reque
 {
     const struct confirmed_part *part = request->hook;
     confirmed->original = snapshot_ref(request->base);
+    free(TAKE(confirmed->comment));
     set_terms(confirmed, request);
     log_notice(AREA_COMMIT,
                "the commit of session %" PRIu32 " is to be confirmed within %" PRIu32 " s",
@@ -492,6 +498,7 @@ void confirmed_free(struct confirmed *confirmed)
     unconfirmed_clear(&confirmed->shown);
     forget_lapsed(confirmed);
     free(confirmed->persist);
+    free(confirmed->comment);
     free(confirmed);
 }
 
@@ -526,6 +533,12 @@ void confirmed_session_ended(struct confirmed *confirmed, uint32_t session)
     confirmed->in_time = true;
     log_notice(AREA_COMMIT, "session %" PRIu32 " ended without confirming its commit", session);
     roll_back(confirmed);
+}
+
+void confirmed_note_harm(struct confirmed *confirmed, const char *harm)
+{
+    if (confirmed->pending && !confirmed->comment)
+        confirmed->comment = xstrdup(harm);
 }
 
 void confirmed_take_back(struct confirmed *confirmed)

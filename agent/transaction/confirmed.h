@@ -31,6 +31,10 @@ struct commit_terms {
     const char *persist;
     /** The <persist-id> that identifies the pending confirmed commit, or NULL. */
     const char *persist_id;
+    /** Whether the agent is to watch the commit (agent/watch). */
+    enum { WATCH_BY_SETTING, WATCH_ALWAYS, WATCH_NEVER } watch;
+    /** Which step of a watch the agent has made these terms for. */
+    enum { TERMS_OF_CLIENT, TERMS_WATCHED_COMMIT, TERMS_WATCHED_EDIT, TERMS_END_WATCH } role;
     /* The following fields apply only in a device group. */
     bool alone; /**< Commit even if fewer than half of the group's members take part. */
     /** The names of the members to skip. Unused elements are NULL. */
@@ -99,6 +103,9 @@ bool confirmed_needs_session(const struct confirmed *confirmed);
  * pending. The result is borrowed. Core thread.
  */
 const struct snapshot *confirmed_original(const struct confirmed *confirmed);
+
+/** Give the rollback of the pending commit a comment, which is copied or NULL. Core thread. */
+void confirmed_note_harm(struct confirmed *confirmed, const char *harm);
 
 /**
  * Roll back the pending confirmed commit, if there is one. The device group calls this function

@@ -88,5 +88,5 @@ enum outcome datastore_edit_steps(struct agent *agent, const struct origin *orig
     /* If another session's lock rejects the request, no single edit is to blame. */
     steps->made = steps->count;
     const enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);
-    return outcome == DONE ? running_change(agent, &maker, origin, NULL, false, err) : outcome;
+    return outcome == DONE ? running_request(agent, &maker, origin, NULL, false, err) : outcome;
 }

@@ -59,13 +59,13 @@ static enum outcome history_operational(struct backend *backend,
             confirmed_add_state(backend->agent->confirmed, request->nodes[i]);
         else if (!strcmp(request->entries[i]->unit->path, ROLLBACK_STATE))
             add_notes(backend, request->nodes[i]);
-        else
+        else if (!request->entries[i]->unit->config)
             add_history(backend, request, request->nodes[i]);
     }
     return DONE;
 }
 
-static const char *const claims[] = {"/noria-history:history", ROLLBACK_STATE, NULL};
+static const char *const claims[] = {"/noria-history:history", ROLLBACK_STATE, COMMIT_POLICY, NULL};
 static const char *const follows[] = {AGENT_STATE, NULL};
 
 static const struct yang_module modules[] = {{.name = "noria-history"}, {.name = NULL}};

@@ -10,4 +10,7 @@
 /** The backend that provides the history. */
 extern const struct backend_ops history_backend;
 
+/** The container with the setting that makes watching the default. */
+#define COMMIT_POLICY "/noria-history:commit-policy"
+
 #endif

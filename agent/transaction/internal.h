@@ -17,6 +17,7 @@
 #include "agent/datastore/unique.h"
 #include "agent/transaction/gate.h"
 #include "agent/transaction/renames.h"
+#include "agent/transaction/running.h"
 
 /** The changes and the progress of one backend in a transaction. */
 struct transaction_part {
@@ -92,6 +93,7 @@ struct entry_indexes {
 
 /** The transaction queue, with all transactions in progress. */
 struct transactions {
+    running_change_fn *watcher; /**< See running_set_watcher(). May be NULL. */
     struct agent *agent;
     struct transactions_follower *followers;
     struct rename_follower *rename_followers;

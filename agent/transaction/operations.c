@@ -40,7 +40,7 @@ static enum outcome change_datastore(struct agent *agent, enum datastore datasto
     if (datastore == DATASTORE_RUNNING && test_only)
         return running_check(agent, &maker, origin, err);
     if (datastore == DATASTORE_RUNNING)
-        return running_change(agent, &maker, origin, NULL, false, err);
+        return running_request(agent, &maker, origin, NULL, false, err);
     if (test_only)
         return candidate_check_change(agent, &maker, origin, err);
     return candidate_change(agent, &maker, origin, arguments->operation == EDIT_REPLACE, err);

@@ -8,6 +8,7 @@
 #include "agent/access/access.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/transaction/candidate.h"
+#include "agent/transaction/internal.h"
 #include "agent/transaction/locks.h"
 
 /* A worker that waits for its transaction. */
@@ -170,6 +171,19 @@ enum outcome running_change(struct agent *agent, const struct change_maker *make
     if (locks_held_by(agent->locks, DATASTORE_CANDIDATE, origin->session))
         candidate_move_pin(agent->candidate);
     return outcome;
+}
+
+void running_set_watcher(struct agent *agent, running_change_fn *watcher)
+{
+    agent->transactions->watcher = watcher;
+}
+
+enum outcome running_request(struct agent *agent, const struct change_maker *maker,
+                             const struct origin *origin, const struct commit_terms *terms,
+                             bool nothing_new, struct error *err)
+{
+    running_change_fn *watcher = agent->transactions->watcher;
+    return (watcher ? watcher : running_change)(agent, maker, origin, terms, nothing_new, err);
 }
 
 enum outcome running_check(struct agent *agent, const struct change_maker *maker,

@@ -1,7 +1,7 @@
 /*
  * Changes the running datastore from the thread of a client's request. It builds the new snapshot,
  * submits it, waits, and retries if the datastore has changed meanwhile. Any thread except the core
- * thread. Only agent/transaction uses this header.
+ * thread. Only agent/transaction and agent/watch use this header.
  */
 #ifndef NORIA_TRANSACTION_RUNNING_H
 #define NORIA_TRANSACTION_RUNNING_H
@@ -54,6 +54,18 @@ enum outcome make_same(const struct schema *schema, const struct snapshot *base,
 enum outcome running_change(struct agent *agent, const struct change_maker *maker,
                             const struct origin *origin, const struct commit_terms *terms,
                             bool nothing_new, struct error *err);
+
+/** The type of running_change(). */
+typedef enum outcome running_change_fn(struct agent *agent, const struct change_maker *maker,
+                                       const struct origin *origin,
+                                       const struct commit_terms *terms, bool nothing_new,
+                                       struct error *err);
+
+/** Make a client's change: by the watcher if there is one, and otherwise by running_change(). */
+running_change_fn running_request;
+
+/** Let agent/watch make the clients' changes. Call it before any client is served. */
+void running_set_watcher(struct agent *agent, running_change_fn *watcher);
 
 /**
  * Lock the running datastore. Wait first for other sessions' changes in progress, so that the

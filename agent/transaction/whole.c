@@ -204,7 +204,7 @@ static enum outcome store_snapshot(struct agent *agent, enum datastore target,
     if (outcome != DONE)
         return outcome;
     if (target == DATASTORE_RUNNING)
-        return running_change(agent, &maker, origin, NULL, false, err);
+        return running_request(agent, &maker, origin, NULL, false, err);
     if (target == DATASTORE_CANDIDATE)
         return candidate_change(agent, &maker, origin, true, err);
     return store_startup(agent, &maker, origin, snapshot, err);

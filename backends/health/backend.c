@@ -9,6 +9,7 @@
 #include "agent/core/agent.h"
 #include "backends/health/availability_file.h"
 #include "backends/health/commit.h"
+#include "backends/health/evidence.h"
 #include "backends/health/fifo.h"
 #include "backends/health/judge.h"
 #include "backends/health/state.h"
@@ -120,7 +121,8 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
         .changed = orders_changed, .check_now = check_now, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
-    engine->readiness = (struct readiness_follower){.refresh = confirm_doubted, .arg = engine};
+    engine->readiness = (struct readiness_follower){
+        .refresh = confirm_doubted, .add_evidence = health_add_evidence, .arg = engine};
     readiness_follow(backend->agent, &engine->readiness);
     if (backend->agent->steering) {
         steering_follow(backend->agent, &engine->follower);

@@ -99,7 +99,9 @@ struct health_engine {
     unsigned running_max;
     struct health_queue queue;
     struct availability_file *availability_file; /**< How long services were available. */
-    uint64_t spread;                             /**< Staggers the first runs of new probes. */
+    uint64_t eager_since; /**< When `eager_count` began, in uv_hrtime() time. */
+    unsigned eager_count; /**< How many new probes have run at once since then. */
+    uint64_t spread;      /**< Staggers the first runs of new probes. */
     struct health_shares shares;
     /**
      * When a check last could not start for lack of resources, in uv_hrtime() time. 0 if that has

@@ -227,6 +227,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
         .subscriber.noted = check_noted,
         .subscriber.warmup = time_of(
             check, "warmup", defaults->has_warmup ? defaults->warmup : wish.timing.interval),
+        .subscriber.is_eager = !defaults->has_warmup && !leaf_value(check, "warmup"),
         .alpha = child_node(check, "alpha") ? leaf_flag(check, "alpha") : server->service->alpha,
         .log_failures = child_node(check, "log-all-failures") ? leaf_flag(check, "log-all-failures")
                                                               : defaults->log_failures,

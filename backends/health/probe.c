@@ -22,6 +22,9 @@
 /* Until it is looked again whether the way of a check is ready. */
 #define WAY_SOON (20 * HEALTH_MS)
 
+/* How many new probes of a running agent may have their first run at once, in one second. */
+#define EAGER_MAX 100
+
 /* How late a result may be, as on a busy node, before the last one counts as too old. */
 #define OVERDUE (10 * HEALTH_SECOND)
 
@@ -482,6 +485,16 @@ static uint64_t first_due(struct health_engine *engine, uint64_t warmup)
     return uv_hrtime() + (uint64_t)((double)(engine->spread >> 32) / 4294967296.0 * (double)warmup);
 }
 
+static bool may_run_at_once(struct health_engine *engine)
+{
+    const uint64_t now = uv_hrtime();
+    if (now - engine->eager_since >= HEALTH_SECOND) {
+        engine->eager_since = now;
+        engine->eager_count = 0;
+    }
+    return engine->begun && engine->eager_count++ < EAGER_MAX;
+}
+
 void probe_subscribe(struct probe_subscriber *subscriber)
 {
     struct health_probe *probe = subscriber->probe;
@@ -493,7 +506,8 @@ void probe_subscribe(struct probe_subscriber *subscriber)
     if (!idle)
         return;
     count_probes(probe->settings->engine, 1);
-    probe->due = first_due(probe->settings->engine, subscriber->warmup);
+    const bool at_once = subscriber->is_eager && may_run_at_once(probe->settings->engine);
+    probe->due = first_due(probe->settings->engine, at_once ? 0 : subscriber->warmup);
     expect_result(probe);
     schedule(probe);
 }

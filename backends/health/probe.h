@@ -51,6 +51,8 @@ struct probe_subscriber {
     struct health_probe *probe;        /**< From probe_acquire(), or NULL. */
     LIST_ENTRY(probe_subscriber) link; /**< Its `le_prev` is NULL while not subscribed. */
     uint64_t warmup; /**< The period over which the first runs of new probes are spread out. */
+    bool
+        is_eager; /**< `warmup` is a default, so it applies only at the start and to many probes. */
     /**
      * Called with each result except CHECK_UNABLE. It must neither subscribe nor unsubscribe.
      * @return Whether the next run should come early, after the probe's retry interval.

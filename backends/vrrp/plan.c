@@ -13,6 +13,7 @@
 #include "backends/vrrp/keepalived/trial.h"
 #include "backends/vrrp/keepalived/version.h"
 #include "backends/vrrp/model/password.h"
+#include "backends/vrrp/script_trial.h"
 #include "backends/vrrp/vrrp.h"
 
 /* A commit waits five seconds for a keepalived that is stopped or hangs. */
@@ -151,13 +152,9 @@ static enum outcome try_all(struct vrrp_plan *plan, bool *begun, struct error *e
     return outcome;
 }
 
-void vrrp_prepare(struct backend *backend, struct backend_step *step)
+static void make_plan(struct backend_step *step)
 {
-    if (!step->rollback && (vrrp_passwords_check(step->changes, &step->error) != DONE ||
-                            vrrp_check_new_owner(step) != DONE)) {
-        step_done(step, REFUSED);
-        return;
-    }
+    struct backend *backend = step->backend;
     struct vrrp_plan *plan = step->plan = xmalloc(sizeof(*plan));
     bool begun = true;
     *plan = (struct vrrp_plan){.vrrp = backend->data, .step = step};
@@ -168,6 +165,16 @@ void vrrp_prepare(struct backend *backend, struct backend_step *step)
                                                     : try_all(plan, &begun, &step->error);
     if (outcome != DONE || !begun)
         end_step(step, outcome);
+}
+
+void vrrp_prepare(struct backend *backend, struct backend_step *step)
+{
+    if (!step->rollback && (vrrp_passwords_check(step->changes, &step->error) != DONE ||
+                            vrrp_check_new_owner(step) != DONE)) {
+        step_done(step, REFUSED);
+        return;
+    }
+    vrrp_try_scripts(step, make_plan);
 }
 
 void vrrp_release(struct backend *backend, void *data)

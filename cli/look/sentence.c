@@ -52,6 +52,7 @@ static const struct event_sentence sentences[] = {
      "The order on {resource} has ended[, taken back by {owner}]"},
     {"resource-order", "owner", "*", "{owner} ordered {kind} for {resource}" TERMS},
     {"resource-order", NULL, NULL, "The order {kind} holds for {resource}" TERMS},
+    {"watched-commit", NULL, NULL, "The watched commit by {user} ended as {outcome}[: {reason}]"},
     {"planned-move", NULL, NULL, "The {kind}[ of {instance}][ by {owner}] is {state}[: {reason}]"},
     {"drain-progress", "event", "ended", "Real server " REAL " has drained"},
     {"drain-progress", "event", "timed-out",

@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/netconf/operations/rpc.h"
 #include "agent/transaction/confirmed.h"
 #include "base/cleanup_tree.h"
@@ -31,6 +32,8 @@ enum outcome rpc_commit(struct rpc *rpc)
         return rpc_refuse(rpc, TAG_ACCESS_DENIED, terms.alone ? "alone" : "without",
                           "To commit without members of the group takes a rule that permits the "
                           "operation commit.");
+    if (rpc_parameter(rpc, "watch"))
+        terms.watch = leaf_flag(rpc->request, "watch") ? WATCH_ALWAYS : WATCH_NEVER;
     rpc->origin.comment = rpc_value(rpc, "comment", NULL);
     return datastore_commit(rpc->agent, &rpc->origin, &terms, &rpc->error);
 }

@@ -100,3 +100,11 @@ bool vrrp_runs_without_instances(const struct schema *schema, const struct snaps
            (vrrp_has_statics(schema, snapshot) || leaf_value(top, "startup-script") ||
             leaf_value(top, "shutdown-script"));
 }
+
+char *vrrp_command_account(const struct lyd_node *top, const struct lyd_node *node)
+{
+    const char *own = leaf_value(node, "user");
+    const char *user = own ? own : leaf_value_or(top, "script-user", "root");
+    const char *group = own ? leaf_value(node, "group") : leaf_value(top, "script-group");
+    return xformat("%s%s%s", user, group ? ":" : "", group ? group : "");
+}

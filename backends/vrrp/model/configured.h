@@ -56,4 +56,10 @@ unsigned vrrp_highest_priority(const struct schema *schema, const struct snapsho
 /** The priority of the address owner. keepalived never adjusts this priority. */
 #define VRRP_PRIORITY_OWNER 255
 
+/**
+ * Return "USER[:GROUP]" for the commands of a script, an instance or a sync group, to be freed.
+ * @param top The container "vrrp", or NULL.
+ */
+char *vrrp_command_account(const struct lyd_node *top, const struct lyd_node *node);
+
 #endif

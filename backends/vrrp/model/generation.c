@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "base/path_probe.h"
 #include "privilege/companion.h"
@@ -193,18 +194,14 @@ static void write_wrapped(const struct generation *generation, const char *keywo
         write_command(generation, keyword, "", command, "");
         return;
     }
-    const struct lyd_node *top = find_top(generation);
-    const char *own = leaf_value(node, "user");
-    const char *user = own ? own : leaf_value_or(top, "script-user", "root");
-    const char *group = own ? leaf_value(node, "group") : leaf_value(top, "script-group");
+    AUTO_FREE char *owner = vrrp_command_account(find_top(generation), node);
     privilege_find_companion("noria-hook", program);
     /* keepalived outlives the package, and a failing script would then cost it its addresses. */
     const char *if_installed = strcmp(keyword, "script") != 0
                                    ? ""
                                    : "sh -c 'test -e \"$0\" || exit 0; exec \"$0\" \"$@\"' ";
-    AUTO_FREE char *wrapper = xformat("/usr/bin/env %s'%s' %s%s%s %s:%s:%s ", if_installed, program,
-                                      user, group ? ":" : "", group ? group : "", leaf,
-                                      name ? LYD_NAME(node) : "", name ? name : "");
+    AUTO_FREE char *wrapper = xformat("/usr/bin/env %s'%s' %s %s:%s:%s ", if_installed, program,
+                                      owner, leaf, name ? LYD_NAME(node) : "", name ? name : "");
     write_command(generation, keyword, wrapper, command, account);
 }
 

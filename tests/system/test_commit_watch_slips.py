@@ -1,0 +1,129 @@
+"""The rules of a watched commit, on a pair with real keepalived and real health checks."""
+
+import concurrent.futures
+import shlex
+import time
+
+import pytest
+
+from group_sync import edit, in_sync
+from netconf import SERVERS, RpcError, wait_for
+from test_readiness import ADDRESS, fixture_pair  # noqa: F401 (a fixture)
+
+HISTORY = "urn:noria:yang:noria-history"
+WRONG_PORT = "set virtual-server web health check port connect-port 81"
+
+
+def commit(member, *lines, watch="true", more=""):
+    """Commit by NETCONF. Return the error's message, or None."""
+    for line in lines:
+        member.do(*shlex.split(line))
+    option = f'<watch xmlns="{HISTORY}">{watch}</watch>' if watch else ""
+    with member.session() as session:
+        try:
+            session.rpc(f"<commit>{more}{option}</commit>")
+        except RpcError as error:
+            session.rpc("<discard-changes/>")
+            return error.message
+    return None
+
+
+def is_on_trial(member):
+    data = member.read('<agent xmlns="urn:noria:yang:noria-agent"><unconfirmed-commit/></agent>')
+    return data.find("agent/unconfirmed-commit/user") is not None
+
+
+@pytest.mark.sanitized
+def test_a_wrong_check_is_rolled_back_before_its_server_goes_down(pair):
+    alpha, bravo = pair
+    alpha.commit("set virtual-server web health delay-loop 1h retry 3")
+    before = alpha.do("config")
+    error = commit(bravo, WRONG_PORT)
+    assert "The check port of 127.0.0.1 port 80 fails: connect: Connection refused" in error
+    assert "had changed: virtual-server web, check port connect-port." in error
+    for member in pair:
+        assert member.do("config") == before and " is down" not in member.log()
+        assert "Connection refused" in member.do("history", COLUMNS="400")
+    assert "ended as rolled-back" in bravo.do("log", "watched")
+    assert commit(alpha, "set virtual-server web health check port timeout 2") is None
+    assert not is_on_trial(alpha) and not is_on_trial(bravo)
+    in_sync(*pair)
+
+
+@pytest.mark.sanitized
+def test_a_wrong_script_never_reaches_keepalived(pair):
+    alpha, bravo = pair
+    alpha.commit("set vrrp script proxy command /usr/bin/true",
+                 "set vrrp instance web track-script proxy")
+    for words in ("set", "set --member bravo"):
+        error = commit(alpha, f"{words} vrrp script proxy command '/usr/bin/pgrep -x haprxy'")
+        assert "script proxy ended with exit status 1" in error and "--without" not in error
+    assert "to fault" not in alpha.log() + bravo.log()
+
+
+def test_older_faults_and_new_services_cancel_nothing(pair):
+    alpha, _ = pair
+    assert commit(alpha, f"set virtual-server new address {ADDRESS}:81 real-server 127.0.0.1:81",
+                  "set virtual-server new health retry 0 check port tcp",
+                  "set virtual-server web real-server 127.0.0.1:82") is None
+    assert commit(alpha, WRONG_PORT, watch=None) is None
+    wait_for(lambda: "quorum of web is lost" in alpha.log(), "the outage")
+    assert commit(alpha, "set virtual-server web health check port connect-port 83") is None
+    assert commit(alpha, "delete virtual-server web health check port connect-port") is None
+
+
+def test_the_setting_protects_an_unchanged_client(pair):
+    alpha, bravo = pair
+    alpha.commit("set commit-policy watch true")
+    reply = edit(bravo, f'<virtual-servers xmlns="{SERVERS}"><virtual-server><name>web</name>'
+                 '<health xmlns="urn:noria:yang:noria-health"><check><name>port</name>'
+                 "<connect-port>81</connect-port></check></health></virtual-server>"
+                 "</virtual-servers>")
+    assert "rolled back" in reply
+    bravo.wait_until("ready")
+    alpha.wait_until("ready")
+    assert "rolled back" in commit(alpha, WRONG_PORT, watch=None)
+    watches = alpha.log().count("the watched commit")
+    alpha.commit("set virtual-server web description shop real-server 127.0.0.1:80 weight 3")
+    assert commit(alpha, WRONG_PORT, watch="false") is None
+    assert alpha.log().count("the watched commit") == watches
+
+
+def test_the_outcome_needs_no_client_and_a_second_user_waits(pair):
+    alpha, bravo = pair
+    alpha.do(*"set vrrp instance web gratuitous-arp delay 3".split())
+    with alpha.session() as session:
+        session.request(f'<commit><watch xmlns="{HISTORY}">true</watch></commit>')
+        wait_for(lambda: is_on_trial(bravo), "the trial")
+    bravo.commit("set virtual-server web description second")
+    assert "commit by root is kept" in alpha.log() and "delay 3" in bravo.do("config")
+
+
+def test_a_commit_ends_with_the_agent_that_watches_it(pair):
+    alpha, bravo = pair
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        pool.submit(commit, alpha, "set vrrp instance web gratuitous-arp delay 3")
+        wait_for(lambda: is_on_trial(bravo), "the trial")
+        alpha.kill()
+    wait_for(lambda: "delay 3" not in bravo.do("config"), "the rollback", 20, pause=0.3)
+    assert "delay 3" not in alpha.start().do("config")
+
+
+def test_a_watched_commit_still_awaits_the_confirmation_that_its_user_wants(pair):
+    alpha, bravo = pair
+    assert commit(alpha, "set virtual-server web scheduler rr",
+                  more="<confirmed/><persist>mine</persist>") is None
+    assert is_on_trial(bravo)
+    assert commit(bravo, "set virtual-server web scheduler lc",
+                  more="<persist-id>mine</persist-id>") is None
+    assert not is_on_trial(alpha) and "scheduler lc" in alpha.do("config")
+
+
+def test_the_checks_of_a_plain_commit_run_at_once(pair):
+    alpha, _ = pair
+    began = time.monotonic()
+    alpha.commit("set virtual-server web health delay-loop 1h", WRONG_PORT)
+    alpha.wait_until("not-ready")
+    alpha.commit("delete virtual-server web health check port connect-port")
+    alpha.wait_until("ready")
+    assert time.monotonic() - began < 30
