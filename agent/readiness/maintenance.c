@@ -206,5 +206,7 @@ static void assess_for_end(void *arg)
 
 void services_end_maintenance(struct backend *backend, struct backend_call *call)
 {
+    if (!leaf_flag(call->request, "dry-run"))
+        move_cancel_retries(backend->agent->services);
     move_run(call, assess_for_end);
 }

@@ -257,6 +257,7 @@ void move_begin(struct services *services, const struct move_request *request)
         move_is(record, "kind", request->kind) && move_is(record, "instance", instance);
     json_object_set_new(record, "kind", json_string(request->kind));
     json_object_set_new(record, "instance", json_string(instance));
+    json_object_set_new(record, "forced", json_boolean(move_is_forced(request->call)));
     note_stranded(record, request->stranded);
     move_note_services(services, request, former.kind != request->order.kind);
     services->moves.clocks = (struct move_clocks){0};

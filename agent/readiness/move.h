@@ -63,8 +63,8 @@ bool move_is_forced(const struct backend_call *call);
 
 /**
  * Check whether one service may leave this node. Call it from the `decide` of move_await_turn().
- * @return REFUSED if clients depend on this node, and the other members are unfit or away. A
- *     service that no other member has may leave, since a node outside the group may take it.
+ * @return REFUSED if clients depend on this node, and the other members are unfit or away. A node
+ *     outside the group may take a route, or an instance of the group's only member.
  */
 enum outcome move_check_service(struct agent *agent, enum service_kind kind, const char *name,
                                 struct error *err);

@@ -55,7 +55,8 @@ enum outcome move_check_service(struct agent *agent, enum service_kind kind, con
     if (!services || !reports_rely_on_node(&services->reports, kind, name))
         return DONE;
     const struct service_peers peers = readiness_peers(agent, kind, name);
-    if (peers.away && !peers.ready && !peers.unready && !peers.unknown)
+    if ((peers.away || (peers.present && kind == SERVICE_INSTANCE)) && !peers.ready &&
+        !peers.unready && !peers.unknown)
         return refuse_alone(kind, name, err);
     for (size_t i = 0; i < services->peer_count; i++) {
         const char *doubt = find_doubt(services, &services->peers[i], kind, name);

@@ -300,6 +300,11 @@ struct move_survey move_survey(const struct services *services)
             add_clause(&survey, !strcmp(name, READINESS_REAL_SERVERS) ? MOVE_DRAINING : MOVE_BUSY,
                        json_string_value(entry));
     }
+    for (const struct readiness_follower *at = services->followers; returns && at; at = at->next) {
+        const char *obstacle = at->find_return_obstacle ? at->find_return_obstacle(at->arg) : NULL;
+        if (obstacle && !json_is_true(json_object_get(services->moves.record, "forced")))
+            add_clause(&survey, MOVE_BUSY, obstacle);
+    }
     return survey;
 }
 

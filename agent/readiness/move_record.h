@@ -5,7 +5,7 @@
  *
  *     {"kind": "maintenance", "state": "moving", "owner": "root", "since": NANOSECONDS,
  *      "instance": "web", "reason": "...", "warning": "...", "remaining": ["..."],
- *      "draining": false, "confirming": false, "recall": {"web": true},
+ *      "draining": false, "forced": false, "confirming": false, "recall": {"web": true},
  *      "orders": {"": [SINCE, FORMER_ORDER]},
  *      "services": {"vrrp-instance": {"web": [SERVED, GUARDED, EXCUSED]}}}
  *
@@ -128,6 +128,9 @@ bool move_is_deciding(const struct reports *reports);
 
 /** Let a call that has the input "wait" wait for the present move. */
 void move_bind_waiter(struct services *services, const struct backend_call *call);
+
+/** Let no waiting call repeat its request. Otherwise a move could begin after its take-back. */
+void move_cancel_retries(struct services *services);
 
 /** Answer or repeat the calls whose time has come. */
 void move_serve_waiters(struct services *services);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/life.h"
@@ -20,6 +21,7 @@ struct move_waiter {
     struct backend_call *outer;
     void (*start)(void *call);
     enum { STARTING, REFUSED_FOR_NOW, WAITING } stage;
+    bool cancelled; /* A take-back has come, so a refusal is final. */
     json_t *record; /* The move that the call has begun or joined, or NULL. One reference. */
     int64_t began, deadline, again;
     struct move_waiter *next;
@@ -56,6 +58,16 @@ static enum outcome refuse_unfinished(struct move_waiter *waiter, bool ending)
     return REFUSED;
 }
 
+static enum outcome add_warnings(const struct move_waiter *waiter)
+{
+    const json_t *remaining = json_object_get(waiter->record, "remaining");
+    state_add(waiter->call.reply, "warning",
+              json_string_value(json_object_get(waiter->record, "warning")));
+    for (size_t i = 0; i < json_array_size(remaining); i++)
+        state_add(waiter->call.reply, "warning", json_string_value(json_array_get(remaining, i)));
+    return DONE;
+}
+
 static void await_outcome(struct services *services, struct move_waiter *waiter)
 {
     const json_t *record = waiter->record;
@@ -66,8 +78,8 @@ static void await_outcome(struct services *services, struct move_waiter *waiter)
     }
     const bool goes_on = is_late && move_is_forced(&waiter->call) &&
                          json_is_true(json_object_get(record, "draining"));
-    answer(waiter,
-           goes_on || move_is(record, "state", "done") ? DONE : refuse_unfinished(waiter, ending));
+    answer(waiter, goes_on || move_is(record, "state", "done") ? add_warnings(waiter)
+                                                               : refuse_unfinished(waiter, ending));
 }
 
 static void serve(struct services *services, struct move_waiter *waiter)
@@ -76,7 +88,7 @@ static void serve(struct services *services, struct move_waiter *waiter)
         return;
     if (waiter->stage == WAITING) {
         await_outcome(services, waiter);
-    } else if (services->agent->ending ||
+    } else if (services->agent->ending || waiter->cancelled ||
                waiter->again > MIN(waiter->deadline, waiter->began + READY_MS)) {
         answer(waiter, REFUSED);
     } else if (milliseconds_now() < waiter->again) {
@@ -121,6 +133,12 @@ void move_bind_waiter(struct services *services, const struct backend_call *call
     for (struct move_waiter *waiter = services->moves.waiters; waiter; waiter = waiter->next)
         if (waiter->call.request == call->request && !waiter->record)
             waiter->record = json_incref(services->moves.record);
+}
+
+void move_cancel_retries(struct services *services)
+{
+    for (struct move_waiter *waiter = services->moves.waiters; waiter; waiter = waiter->next)
+        waiter->cancelled = true;
 }
 
 void move_serve_waiters(struct services *services)

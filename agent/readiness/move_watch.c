@@ -16,6 +16,9 @@
 /* The longest wait for fresh results. Checks with the default times find a silent server sooner. */
 #define CONFIRM_MS 15000
 
+/* How long a take-back waits for the member. A later fault has nothing to do with the move. */
+#define RETURN_MS 600000
+
 /* How long an undone move waits for its VRRP instances to come back. */
 #define RECALL_MS 15000
 
@@ -80,6 +83,9 @@ static const char *find_failure(const struct services *services, const struct mo
 /* Whether all services have arrived, apart from the traffic that still drains. */
 static bool has_arrived(const struct services *services, const struct move_survey *survey)
 {
+    if (move_is(services->moves.record, "kind", MOVE_TAKE_BACK) &&
+        has_lasted(services, MOVE_BUSY, RETURN_MS))
+        return true;
     for (enum move_progress progress = MOVE_BUSY; progress <= MOVE_FAILED; progress++)
         if (survey->first[progress])
             return false;

@@ -112,7 +112,8 @@ static unsigned see_instance(const struct services *services, const char *name,
     if (!services->self)
         return sights.own & (GOOD | SIGHT_DOWN);
     if (own.serves || readiness_peers(services->agent, SERVICE_INSTANCE, name).serving ||
-        (master->may_be_silent && (master->heard || sights.some & SIGHT_SERVED)))
+        (master->may_be_silent &&
+         ((master->heard && !(sights.own & SIGHT_DOWN)) || sights.some & SIGHT_SERVED)))
         return SIGHT_SERVED;
     if (!sights.own && own.readiness != READINESS_NOT &&
         is_enabled(services, services->agent->running, name)) /* keepalived is starting */

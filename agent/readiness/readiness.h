@@ -213,6 +213,9 @@ struct readiness_follower {
      *     without this member. No waiting would cure that, so they only cause a warning.
      */
     enum outcome (*check_maintenance)(void *arg, json_t *stranded, struct error *err);
+    /** Return a static clause that says what keeps a take-back from being done, or NULL. May be
+     * NULL. */
+    const char *(*find_return_obstacle)(void *arg);
     /** Called often while a commit is watched, to add findings by evidence_add(). May be NULL. */
     void (*add_evidence)(void *arg, json_t *findings);
     void *arg;

@@ -140,6 +140,28 @@ static enum outcome check_maintenance(void *arg, json_t *stranded, struct error 
     return DONE;
 }
 
+/* A patch that has broken the node's own service must not end as a success. */
+static const char *find_return_obstacle(void *arg)
+{
+    const struct member_drain *drain = arg;
+    struct agent *agent = drain->steering->agent;
+    json_auto_t *hosts = find_hosts(agent);
+    bool any_down = false;
+    EACH_ENTRY(agent->schema, agent->running, SERVERS, entry)
+        CHILDREN(entry->node, "real-server", real) {
+            if (!is_at(real, hosts))
+                continue;
+            const struct steering_key key = steering_key_of(real, leaf_value(entry->node, "name"));
+            struct steering_server known;
+            steering_read(agent, &key, &known);
+            if (known.verdict.health == STEERING_UP)
+                return NULL;
+            any_down |=
+                known.verdict.health == STEERING_DOWN && known.order.kind == STEERING_ORDER_NONE;
+        }
+    return any_down ? "all real servers on this member are down" : NULL;
+}
+
 /* Giving and ending the orders. */
 
 static bool is_ordered_by(const struct order *order, const char *member)
@@ -317,11 +339,13 @@ void member_drain_review(struct steering *steering)
 void member_drain_open(struct steering *steering)
 {
     struct member_drain *drain = xmalloc(sizeof *drain);
-    *drain = (struct member_drain){
-        .steering = steering,
-        .duty = {.changed = on_duty, .check_maintenance = check_maintenance, .arg = drain},
-        .commits = {.ended = on_commit, .arg = drain},
-        .look = timer_new(&steering->agent->loop, drain)};
+    *drain = (struct member_drain){.steering = steering,
+                                   .duty = {.changed = on_duty,
+                                            .check_maintenance = check_maintenance,
+                                            .find_return_obstacle = find_return_obstacle,
+                                            .arg = drain},
+                                   .commits = {.ended = on_commit, .arg = drain},
+                                   .look = timer_new(&steering->agent->loop, drain)};
     readiness_follow(steering->agent, &drain->duty);
     transactions_follow(steering->agent->transactions, &drain->commits);
     steering->member_drain = drain;

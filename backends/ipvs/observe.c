@@ -480,12 +480,15 @@ static void add_addresses(struct moving *moving, const struct lyd_node *instance
     }
 }
 
-/* Collect the addresses of the enabled VRRP instances. */
-static void find_moving(const struct schema *schema, const struct snapshot *running,
-                        struct moving *moving)
+/* Collect the addresses of the VRRP instances that are enabled, here or for the whole group. */
+static void find_moving(struct agent *agent, const struct snapshot *running, struct moving *moving)
 {
-    EACH_ENTRY(schema, running, INSTANCES, entry)
-        if (!leaf_is(entry->node, "enabled", "false"))
+    AUTO_SNAPSHOT struct snapshot *shared = agent_configured(agent);
+    EACH_ENTRY(agent->schema, running, INSTANCES, entry)
+        if (!leaf_is(entry->node, "enabled", "false") ||
+            leaf_flag(
+                lookup_node(agent->schema, shared, INSTANCES, leaf_value(entry->node, "name")),
+                "enabled"))
             add_addresses(moving, entry->node);
     ipvs_prefixes_sort(&moving->all);
     ipvs_prefixes_sort(&moving->dropped);
@@ -498,7 +501,7 @@ void ipvs_observe(struct backend *backend, const struct snapshot *running,
     struct moving moving = {0};
     size_t engine_count;
     struct ipvs_engine **engines = ipvs_directors_take(backend->data, &engine_count);
-    find_moving(backend->schema, running, &moving);
+    find_moving(backend->agent, running, &moving);
     for (size_t i = 0; i < engine_count; i++) {
         struct survey survey = {.judgement = judgement, .engine = engines[i], .moving = &moving};
         observe_servers(&survey, &servers);

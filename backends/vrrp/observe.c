@@ -85,11 +85,11 @@ static unsigned find_sight(const struct vrrp_observation *seen, uint64_t now)
     const struct vrrp_item *item = seen->item;
     if (item->state != VRRP_FAULT)
         return item->state == VRRP_MASTER || item->state == VRRP_BACKUP ? SIGHT_SERVED : 0;
+    const uint64_t limit = AGAIN_MS + 2 * vrrp_interval_ms(seen->node);
     if (seen->fail_over)
-        return SIGHT_IDLE;
+        return SIGHT_IDLE | (*item->successor && now - item->heard_at >= limit ? SIGHT_DOWN : 0);
     const unsigned unable = item->fault_may_pass || item->deposed ? 0 : SIGHT_UNABLE;
-    if (item->overheard_at &&
-        now - item->overheard_at < AGAIN_MS + 2 * vrrp_interval_ms(seen->node))
+    if (item->overheard_at && now - item->overheard_at < limit)
         return SIGHT_SERVED | unable;
     return (item->link_failed ? SIGHT_DOUBT : SIGHT_DOWN) | unable;
 }

@@ -541,6 +541,8 @@ static void print_resumed(struct session *session, const struct target *target)
         terminal_print(PLAIN, "Taken back.\n");
     else if (!left)
         terminal_print(PLAIN, "No real server of %s had an order on this node.\n", target->server);
+    if (whole) /* A VRRP instance often has the name of its virtual server. */
+        fail_over_print(session, target->server);
     if (left)
         terminal_print(
             PLAIN, "Drains of a host, and configured maintenance, stay: see 'noria servers %s'.\n",

@@ -48,7 +48,8 @@ def by_restconf(member, kind, force=False, seconds=40):
          "-u", f"admin:{PASSWORD}", "-H", f"Content-Type: {JSON}",
          "-d", json.dumps({"noria-device-group:input": given}),
          f"https://localhost:{RESTCONF_PORT}/restconf/operations/noria-device-group:{name}"])
-    return json.loads(body)["ietf-restconf:errors"]["error"][0]["error-message"] if body else None
+    errors = json.loads(body or "{}").get("ietf-restconf:errors")
+    return errors and errors["error"][0]["error-message"]
 
 
 def by_collection(member, kind, force=False, seconds=40):

@@ -265,3 +265,26 @@ def test_an_instance_that_each_member_disables_for_itself_has_no_master(pair):
     wait_for(lambda: all("group-no-master" in member.alarms() for member in pair), "it", pause=1)
     pair[0].commit("set vrrp instance web enabled false")
     wait_for(lambda: not pair[0].alarms(), "the alarm's end", pause=0.3)
+
+
+def test_a_take_back_is_not_done_while_the_members_proxy_is_dead(pair):
+    alpha, bravo = pair
+    share_proxies(alpha, bravo)
+    assert by_netconf(bravo, MAINTENANCE, force=True, seconds=1) is None
+    bravo.stop_service()
+    assert "all real servers on this member are down" in by_netconf(bravo, TAKE_BACK, seconds=3)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(by_netconf, alpha, MAINTENANCE)
+        stays(waiting.running, "the wait for bravo's proxy", 2, 0.5)
+        assert by_netconf(alpha, TAKE_BACK) is None
+        assert "would have no real server" in waiting.result(8)
+    bravo.start_service()
+    wait_for_leaf(bravo, "move/state", "done")
+
+
+def test_the_death_of_the_successor_starts_the_outage_clock(pair):
+    alpha, bravo = pair
+    alpha.do("fail-over", "web")
+    assert "holds none of" in alpha.do("resume", "web")
+    bravo.power_off()
+    wait_for(lambda: "group-no-master" in alpha.alarms(), "the alarm", 25, pause=0.5)
