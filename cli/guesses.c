@@ -94,8 +94,8 @@ static const struct guess arguments[] = {
      "a revision of 'noria history'"},
     {"log/--oneline show/system ", "'noria history' lists the commits"},
     {"rollback/-1 rollback/last ",
-     "'noria discard' drops what is not committed; 'noria history' has "
-     "the numbers of the revisions"},
+     "'noria rollback' alone takes the previous revision; 'noria discard' drops what is not "
+     "committed"},
     {"load/merge load/set ", "'noria load FILE' merges"},
     {"load/override load/replace load/update ", "use 'noria load --replace FILE'"},
     {"configure/private ", "use 'noria configure --private'"},

@@ -139,6 +139,23 @@ def test_cli_takes_a_commit_back_that_is_not_confirmed(daemon):
     assert "port 80" in do(daemon, "config virtual-server web")
 
 
+def test_slips_are_undone_by_a_rollback_without_a_number(daemon):
+    for port in (80, 81, 81):
+        do(daemon, f"set virtual-server web address 192.0.2.80 port {port}")
+        do(daemon, "commit")
+    do(daemon, "rollback")
+    do(daemon, "commit")
+    assert "port 80" in do(daemon, "config virtual-server")
+    do(daemon, "set virtual-server web port 82")
+    do(daemon, "commit --confirm 60")
+    do(daemon, "commit --cancel")
+    assert "already rolled back" in refused(daemon, "rollback")
+    do(daemon, "set snmp-agent location here")
+    do(daemon, "commit")
+    do(daemon, "rollback")
+    assert do(daemon, "compare").splitlines() == ["- snmp-agent location here"]
+
+
 def test_cli_shows_old_revisions_and_goes_back_to_one(daemon):
     do(daemon, "set virtual-server web address 192.0.2.80 port 80")
     assert noria(daemon, "commit", "--comment", "for <the> shop").out == "Committed.\n"
