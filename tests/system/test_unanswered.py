@@ -7,7 +7,7 @@ import pytest
 from director import director, directors, run
 from firewall import Clients
 from netconf import real, server, servers, stays, wait_for
-from nftables import UDP, V4, ip, open_socket, virtual
+from nftables import UDP, V4, ip, open_socket, reset, virtual
 from verdict import Verdict
 
 pytestmark = [pytest.mark.kernel, pytest.mark.usefixtures("ipvs")]
@@ -38,6 +38,50 @@ def test_repeated_syns_are_no_sign_of_life(session, clients):
     ip(f"address add {V4.direct}/32 dev lo", "server")
     wait_for(lambda: clients.fare(V4.direct) == "ok" and not Verdict(session).kinds(), "its end",
              pause=0.5)
+
+
+def kinds_beside(kept, session, clients):
+    """The conditions, after an old connection has carried more data than SYNs could."""
+    assert all(clients.carries(*kept, data=90 * b"?") for _ in range(20))
+    return Verdict(session).kinds()
+
+
+def test_slips_of_the_method_are_noticed_beside_old_connections(session, clients):
+    def kinds_with_a_client():
+        clients.knock(V4.client, V4.second).close()
+        return kinds_beside(kept, session, clients)
+
+    session.set(servers(virtual("web", V4.second)))
+    kept = wait_for(lambda: clients.open(V4.second), "a served client")
+    session.set(servers(server("web", "<forwarding-method>dr</forwarding-method>")))
+    wait_for(lambda: kinds_with_a_client() == ["handshakes-missing", "no-replies"], "the alarm",
+             seconds=20, pause=0.1)
+    session.set(servers(virtual("web", V4.second)))
+    wait_for(lambda: not Verdict(session).kinds(), "its end", pause=0.2)
+    for end in kept:
+        reset(end)
+
+
+def test_slips_of_a_real_server_differ_from_a_scan(session, clients):
+    def is_well_with_a_single_syn():
+        clients.knock(V4.stranded, V4.direct).close()
+        return not kinds_beside(kept, session, clients)
+
+    def is_told_with_a_waiting_client():
+        stack.enter_context(clients.knock(V4.stranded, V4.direct))
+        return "handshakes-missing" in kinds_beside(kept, session, clients)
+
+    session.set(OFTEN + servers(
+        virtual("web", V4.direct, more="<forwarding-method>dr</forwarding-method>")))
+    kept = wait_for(lambda: clients.open(V4.direct), "a served client")
+    wait_for(lambda: not kinds_beside(kept, session, clients), "the start")
+    stays(is_well_with_a_single_syn, "no alarm", 6, pause=0.2)
+    with contextlib.ExitStack() as stack:
+        wait_for(is_told_with_a_waiting_client, "the alarm", pause=0.2)
+    wait_for(lambda: clients.fare(V4.direct) == "ok" and not Verdict(session).kinds(), "its end",
+             pause=0.5)
+    for end in kept:
+        reset(end)
 
 
 @pytest.mark.packet_filter

@@ -33,6 +33,10 @@
 /* While no real server of a service replies, the table is read this often, to see the end soon. */
 #define OUTAGE_MS 8000
 
+/* After a change of a forwarding method, the table is read so many times, with this pause. */
+#define TRIALS 8
+#define TRIAL_MS 2000
+
 /* A service that seems to differ. */
 struct suspect {
     struct ipvs_service_id id;
@@ -46,6 +50,7 @@ struct ipvs_drift {
     bool claimed;      /* The table is ours alone. */
     bool due;          /* That is news: one comparison is wanted, whatever the interval. */
     uint64_t waited;   /* The part of the interval that early comparisons have covered. */
+    unsigned trials;   /* How many of the TRIALS comparisons have yet to begin. */
     bool ended, closed;
 
     /* One comparison; while it is read, the helper thread's. */
@@ -320,10 +325,11 @@ static void report_silence(struct ipvs_engine *engine, struct ipvs_silence *sile
 static void arm_next(struct ipvs_drift *drift)
 {
     const uint64_t rest = drift->interval - MIN(drift->waited, drift->interval);
-    const bool early = drift->engine->outages.count && rest > OUTAGE_MS;
+    const uint64_t pause = drift->trials ? TRIAL_MS : OUTAGE_MS;
+    const bool early = (drift->trials || drift->engine->outages.count) && rest > pause;
     drift->silence.early = early;
-    drift->waited = early ? drift->waited + OUTAGE_MS : 0;
-    arm(drift, drift->due ? BUSY_MS : early ? OUTAGE_MS : rest);
+    drift->waited = early ? drift->waited + pause : 0;
+    arm(drift, drift->due ? BUSY_MS : early ? pause : rest);
 }
 
 static void end_comparison(struct ipvs_drift *drift, int error)
@@ -408,6 +414,9 @@ static void begin_comparison(struct ipvs_drift *drift)
         return;
     }
     drift->due = false;
+    drift->silence.new_method = drift->trials != 0;
+    if (drift->trials)
+        drift->trials--;
     drift->running = snapshot_ref(directors->running);
     drift->exclusive = policy_of(engine).exclusive;
     drift->ways_ready = ipvs_ways_ready(engine);
@@ -453,6 +462,15 @@ void ipvs_drift_soon(struct ipvs_drift *drift)
         return; /* its end arms the timer */
     uv_timer_stop(&drift->timer);
     arm(drift, SOON_MS);
+}
+
+void ipvs_drift_try_method(struct ipvs_drift *drift)
+{
+    if (!drift || !drift->interval)
+        return;
+    drift->trials = TRIALS;
+    if (!drift->busy)
+        arm(drift, BUSY_MS);
 }
 
 struct ipvs_drift *ipvs_drift_begin(struct ipvs_engine *engine)

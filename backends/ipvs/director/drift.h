@@ -48,4 +48,10 @@ void ipvs_drift_schedule(struct ipvs_drift *drift);
 /** Run a drift check shortly, regardless of the configured interval. */
 void ipvs_drift_soon(struct ipvs_drift *drift);
 
+/**
+ * Run several drift checks in short succession, to see soon whether a changed forwarding method
+ * serves clients. Nothing happens if `drift` is NULL, or if the drift checks are turned off.
+ */
+void ipvs_drift_try_method(struct ipvs_drift *drift);
+
 #endif

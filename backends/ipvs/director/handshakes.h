@@ -19,6 +19,9 @@
  */
 #define IPVS_HANDSHAKES_MOST 20000
 
+/** The seconds by which two readings of the same expiry time may differ. */
+#define IPVS_EXPIRY_ROUNDING 2
+
 /** The states of a connection after its handshake. Each has a different timeout. */
 enum ipvs_phase { IPVS_PHASE_OPEN, IPVS_PHASE_CLOSED, IPVS_PHASE_RESET, IPVS_PHASES };
 
@@ -27,6 +30,10 @@ struct ipvs_handshakes {
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
     uint32_t half_open;
+    uint32_t begun; /**< The half-open connections that the last reading did not have. */
+    uint32_t
+        repeated; /**< The half-open connections that had a packet since they were first seen. */
+    uint32_t completed; /**< The connections whose handshake has ended since the last reading. */
     /**
      * For each phase, the longest remaining time of any connection until it expires, in seconds
      * plus 1. 0 means that no connection is in the phase. Each packet restarts its connection's
@@ -35,14 +42,23 @@ struct ipvs_handshakes {
     uint32_t expires[IPVS_PHASES];
 };
 
+/** The connections that one reading of the list has counted. {0} is empty. */
+struct ipvs_sightings {
+    struct ipvs_sighting *list; /**< Sorted. The owner frees it with free(). */
+    size_t count, room;
+};
+
 /**
  * Count the connections of the given real servers. The kernel's list shows no firewall marks. A
  * service with a mark is therefore credited with all connections to its real server that match no
  * other service by address and port.
  * @param list The stream from ipvs_connections_open().
+ * @param before What the last reading has seen.
+ * @param[out] seen Gets what this reading sees. It must be empty.
  * @return Whether the whole list was read.
  */
 bool ipvs_handshakes_count(FILE *list, const struct ipvs_table *held,
-                           struct ipvs_handshakes *const *wanted, size_t count);
+                           struct ipvs_handshakes *const *wanted, size_t count,
+                           const struct ipvs_sightings *before, struct ipvs_sightings *seen);
 
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/steering/serving.h"
+#include "backends/ipvs/director/drift.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/report.h"
@@ -272,6 +273,18 @@ static int run(struct ipvs_part *part)
     return ipvs_engine_run(part->engine, operations, false);
 }
 
+/* Return whether one of the operations gives a real server another forwarding method. */
+static bool changes_method(const struct ipvs_operations *operations)
+{
+    for (size_t i = 0; i < operations->count; i++) {
+        const struct ipvs_operation *operation = &operations->list[i];
+        if (operation->destination && operation->old_destination &&
+            operation->destination->method != operation->old_destination->method)
+            return true;
+    }
+    return false;
+}
+
 enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
 {
     /*
@@ -302,6 +315,8 @@ enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
         ipvs_report_undone(part->engine, &part->operations, false);
         note_taken(part);
         note_groups(part);
+        if (changes_method(&part->operations))
+            ipvs_drift_try_method(part->engine->drift);
     } else {
         take_back_quietly(part);
     }

@@ -38,7 +38,15 @@
 
 /* The maximum number of real servers to look up in the kernel's connection list. */
 #define DOUBTS_MOST 256
-#define ROUNDING 2 /* The seconds by which two readings of the same expiry time may differ. */
+
+/* What is known of the new handshakes with a real server of dr or tun. */
+struct newcomers {
+    bool doubtful;          /* This check has to look them up in the connection list. */
+    bool read, read_before; /* This check has done so, and the last one. */
+    bool unproven;          /* No handshake was seen to end since the forwarding method changed. */
+    uint64_t unfinished;    /* How many have begun since one last ended. */
+    bool stuck;             /* The result: new clients wait in vain. */
+};
 
 /*
  * The counters of a real server at one periodic check, and what they suggest about whether it
@@ -49,6 +57,8 @@ struct ipvs_hearing {
     uint64_t connections, heard, packets, bytes;
     uint64_t unanswered; /* The number of new connections since the last sign of a reply. */
     unsigned idle;       /* The number of checks since the last new connection. */
+    uint32_t method, active;
+    struct newcomers newcomers;
     bool nat;
     bool like_syns; /* All packets since the last check may have been SYNs. */
     bool only_syns; /* The kernel's connection list confirms `like_syns`. */
@@ -100,6 +110,47 @@ uint64_t ipvs_silence_heard(const struct ipvs_service *service)
 }
 
 /*
+ * Carry over what the last check knew of the new handshakes, and decide whether to look them up.
+ * The kernel counts half-open connections as active, so that number grows if handshakes fail.
+ */
+static struct newcomers expect_newcomers(const struct ipvs_hearing *last,
+                                         const struct ipvs_hearing *now, bool new_method)
+{
+    if (new_method)
+        return (struct newcomers){.doubtful = true, .unproven = true};
+    const struct newcomers *known = &last->newcomers;
+    const bool piling = now->active >= ENOUGH_DIRECT &&
+                        now->active > last->active + (now->connections - last->connections) / 2;
+    const bool waiting =
+        known->read && last->listed.half_open && (known->unfinished || !known->read_before);
+    return (struct newcomers){.doubtful = known->unproven || piling || waiting,
+                              .read_before = known->read,
+                              .unproven = known->unproven,
+                              .unfinished = known->read ? known->unfinished : 0};
+}
+
+/*
+ * Judge the new handshakes by the connection list. A port scan also leaves half-open connections.
+ * So they count only if their clients repeat the SYN, or if the forwarding method has never worked.
+ */
+static void judge_newcomers(struct newcomers *newcomers, const struct ipvs_handshakes *listed)
+{
+    newcomers->read = true;
+    if (!newcomers->read_before)
+        return;
+    if (listed->completed) {
+        newcomers->unproven = false;
+        newcomers->unfinished = 0;
+        return;
+    }
+    const bool lasting = newcomers->unfinished != 0;
+    newcomers->unfinished += listed->begun;
+    newcomers->stuck = lasting && newcomers->unfinished >= ENOUGH_DIRECT &&
+                       listed->half_open >= ENOUGH_DIRECT &&
+                       (newcomers->unproven || listed->repeated >= ENOUGH);
+}
+
+/*
  * Compute a real server's new counters, and compare them with the previous ones. A change of its
  * forwarding method resets `unanswered`.
  */
@@ -113,6 +164,8 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
                                .bytes = destination->statistics.in_bytes,
                                .connections = destination->statistics.connections,
                                .heard = count_heard(destination),
+                               .method = destination->method,
+                               .active = destination->active,
                                .nat = destination->method == IP_VS_CONN_F_MASQ};
     const struct ipvs_hearing *last = find(before, service, destination);
     /* The server is new, or its counters were reset. */
@@ -134,6 +187,9 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
                     packets <= held * SYNS_MOST && now.bytes - last->bytes <= packets * SYN_SIZE;
     memcpy(now.deadlines, last->deadlines, sizeof now.deadlines);
     now.renewed = last->renewed;
+    const bool new_method = last == &beginning ? before->new_method : now.method != last->method;
+    if (!now.nat)
+        now.newcomers = expect_newcomers(last, &now, new_method);
     return now;
 }
 
@@ -166,33 +222,40 @@ static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
 {
     for (size_t i = 0; i < IPVS_PHASES; i++) {
         const uint32_t expires = hearing->listed.expires[i];
-        if (expires && now + expires > hearing->deadlines[i] + ROUNDING) {
+        if (expires && now + expires > hearing->deadlines[i] + IPVS_EXPIRY_ROUNDING) {
             hearing->deadlines[i] = now + expires;
             hearing->renewed = now;
         }
     }
-    return !hearing->renewed || now - hearing->renewed > ROUNDING + ROUNDING;
+    return !hearing->renewed ||
+           now - hearing->renewed > IPVS_EXPIRY_ROUNDING + IPVS_EXPIRY_ROUNDING;
 }
 
 /* Consult the connection list for the destinations whose counters are ambiguous. */
 static void settle_doubts(const char *path, const struct ipvs_table *held,
-                          struct ipvs_silence *next)
+                          const struct ipvs_silence *before, struct ipvs_silence *next)
 {
     struct ipvs_handshakes *doubts[DOUBTS_MOST];
     size_t count = 0;
     for (size_t i = 0; i < next->hearing_count && count < DOUBTS_MOST; i++) {
         struct ipvs_hearing *hearing = &next->hearings[i];
-        if (hearing->idle < IDLE_MOST &&
-            (hearing->like_syns || (hearing->listed.service.mark && is_unanswered(hearing))))
+        if (hearing->idle < IDLE_MOST && (hearing->like_syns || hearing->newcomers.doubtful ||
+                                          (hearing->listed.service.mark && is_unanswered(hearing))))
             doubts[count++] = &hearing->listed;
     }
     FILE *list = count ? ipvs_connections_open(path) : NULL;
     if (!list)
         return;
-    const bool whole = ipvs_handshakes_count(list, held, doubts, count);
+    const bool whole = ipvs_handshakes_count(list, held, doubts, count, &before->seen, &next->seen);
     fclose(list);
-    for (size_t i = 0; whole && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         struct ipvs_hearing *hearing = (struct ipvs_hearing *)doubts[i];
+        if (!whole) {
+            /* Do not read an overlong list again at each check. */
+            hearing->newcomers.unproven = false;
+            continue;
+        }
+        judge_newcomers(&hearing->newcomers, &hearing->listed);
         if (others_rest(hearing, milliseconds_now() / 1000))
             hearing->only_syns = hearing->like_syns && hearing->listed.half_open >= ENOUGH_DIRECT;
         else
@@ -207,7 +270,7 @@ static void settle_doubts(const char *path, const struct ipvs_table *held,
  */
 static bool is_silent(const struct ipvs_hearing *hearing)
 {
-    return hearing->only_syns ||
+    return hearing->only_syns || hearing->newcomers.stuck ||
            (is_unanswered(hearing) && hearing->idle < IDLE_MOST &&
             (!hearing->listed.service.mark || hearing->listed.half_open >= ENOUGH));
 }
@@ -240,7 +303,7 @@ static void sum_up(const struct ipvs_service *service, struct ipvs_silence *next
         if (!destination->weight || !hearing || !is_silent(hearing))
             continue;
         add(hearing, hearing->nat ? &next->nat : &next->direct);
-        repeated |= hearing->only_syns && !is_unanswered(hearing);
+        repeated |= !is_unanswered(hearing);
     }
     if (!serving || next->nat.count + next->direct.count != nat + direct + serving)
         return;
@@ -269,7 +332,7 @@ void ipvs_silence_find(const char *path, const struct ipvs_table *held,
 {
     struct ipvs_silence next = {0};
     hear_all(silence, held, &next);
-    settle_doubts(path, held, &next);
+    settle_doubts(path, held, silence, &next);
     for (size_t i = 0; i < held->count; i++)
         sum_up(&held->services[i], &next);
     if (next.outages.count)
@@ -281,6 +344,7 @@ void ipvs_silence_find(const char *path, const struct ipvs_table *held,
 void ipvs_silence_clear(struct ipvs_silence *silence)
 {
     free(silence->hearings);
+    free(silence->seen.list);
     free(silence->outages.list);
     *silence = (struct ipvs_silence){0};
 }

@@ -3,10 +3,14 @@
  * follows. With nat, no reply comes back. With dr or tun, clients send only SYNs. Health checks may
  * still pass, since they come from the director itself. Each drift check of the table (drift.h)
  * runs this detection.
+ *
+ * Older connections can keep the counters rising while no new client is served. With dr and tun,
+ * the new handshakes are therefore also followed in the kernel's connection list.
  */
 #ifndef NORIA_IPVS_SILENCE_H
 #define NORIA_IPVS_SILENCE_H
 
+#include "backends/ipvs/director/handshakes.h"
 #include "backends/ipvs/kernel/service.h"
 #include "backends/ipvs/model/observation.h"
 
@@ -18,8 +22,8 @@ struct ipvs_outage {
     struct ipvs_service_id service;
     uint64_t heard; /**< The value of ipvs_silence_heard() when the outage was found. */
     /**
-     * Clients are retransmitting their SYNs, so ipvs_silence_heard() keeps rising despite the
-     * outage.
+     * Clients are retransmitting their SYNs, or older connections are busy. So
+     * ipvs_silence_heard() keeps rising despite the outage.
      */
     bool repeated;
 };
@@ -41,6 +45,8 @@ struct ipvs_silence {
     /** The counters of each destination that has had connections, sorted. Owned. */
     struct ipvs_hearing *hearings;
     size_t hearing_count;
+    struct ipvs_sightings seen; /**< The connections of the doubtful servers. Owned. */
+    bool new_method;            /**< Input: a commit has just changed a forwarding method. */
     bool early; /**< Input: the next call comes before its time, so an idle server does not age. */
 };
 
