@@ -13,23 +13,29 @@
 /* The agent walks the whole connection table for the count. A busier service has its alarm. */
 #define ACTIVE_MOST 1000
 
-void diagnosis_count_handshakes(struct diagnosis *diagnosis)
+uint64_t diagnosis_count_half_open(const struct diagnosis *diagnosis, struct session *session)
 {
     AUTO_TREE struct lyd_node *reply = NULL;
     char request[512];
-    uint64_t active = 0; /* The kernel also counts unfinished handshakes as active. */
-    DATA_FOR(diagnosis->server, "real-server", real)
-        active += data_number(real, "statistics/active-connections");
-    if (!active || active > ACTIVE_MOST)
-        return;
     snprintf(request, sizeof(request),
              "<show-connections xmlns=\"urn:noria:yang:noria-ipvs\"><director>%s</director>"
              "<virtual-server>%s</virtual-server><state>SYN_RECV</state><limit>1</limit>"
              "</show-connections>",
              director_of(diagnosis->server), diagnosis->name);
-    session_call(diagnosis->session, request, &reply, NULL);
-    if (data_number(reply, "matched") >= active)
-        diagnosis->unfinished = data_number(reply, "matched");
+    session_call(session, request, &reply, NULL);
+    return data_number(reply, "matched");
+}
+
+void diagnosis_count_handshakes(struct diagnosis *diagnosis)
+{
+    uint64_t active = 0; /* The kernel also counts unfinished handshakes as active. */
+    DATA_FOR(diagnosis->server, "real-server", real)
+        active += data_number(real, "statistics/active-connections");
+    if (!active || active > ACTIVE_MOST)
+        return;
+    const uint64_t half_open = diagnosis_count_half_open(diagnosis, diagnosis->session);
+    if (half_open >= active)
+        diagnosis->unfinished = half_open;
 }
 
 void diagnosis_check_handshakes(struct diagnosis *diagnosis)

@@ -113,6 +113,18 @@ static struct connections count_connections(const struct diagnosis *diagnosis, c
     return count;
 }
 
+/* Count a member's half-open connections. Its kernel calls them active, but does not send them. */
+static uint64_t count_half_open(const struct diagnosis *diagnosis, const char *member)
+{
+    struct session *session = NULL;
+    CLEANUP(error_clear) struct error err = {0};
+    uint64_t count = 0;
+    if (session_open_member(diagnosis->session, member, &session, &err) == DONE)
+        count = diagnosis_count_half_open(diagnosis, session);
+    session_close(session);
+    return count;
+}
+
 static void compare_standby(struct diagnosis *diagnosis, const char *master, const char *standby)
 {
     for (int readings = 1;; readings++) {
@@ -121,6 +133,8 @@ static void compare_standby(struct diagnosis *diagnosis, const char *master, con
         if (!known.read || 2 * known.all >= open)
             return;
         if (readings == READINGS) {
+            if (2 * (known.all + count_half_open(diagnosis, master)) >= open)
+                return;
             SAY(diagnosis, STATUS_WARNING, "synchronisation",
                 "let the sync daemons' multicast (UDP port 8848) pass between the members",
                 "%s knows %" PRIu64 " connections, and %s has %" PRIu64 " open", standby, known.all,
@@ -161,6 +175,7 @@ void diagnosis_check_pair(struct diagnosis *diagnosis)
         !data_find(diagnosis->director, "sync-daemon/backup"))
         return;
     check_return(diagnosis, diagnosis->moving, diagnosis->director);
-    if (!diagnosis->unfinished) /* The kernel sends only established connections. */
+    /* The kernel sends only established connections. */
+    if (!diagnosis->unfinished && !diagnosis->unanswered)
         check_connections(diagnosis);
 }

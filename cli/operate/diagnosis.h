@@ -93,6 +93,13 @@ bool diagnosis_forwards_by(const struct diagnosis *diagnosis, const struct lyd_n
  */
 void diagnosis_check_addresses(struct diagnosis *diagnosis);
 
+/**
+ * Return the number of the virtual server's half-open connections on the node of `session`, or 0 if
+ * they cannot be read. The agent walks its whole connection table. Defined in
+ * diagnose_handshakes.c.
+ */
+uint64_t diagnosis_count_half_open(const struct diagnosis *diagnosis, struct session *session);
+
 /** Set `diagnosis->unfinished`. Defined in diagnose_handshakes.c. */
 void diagnosis_count_handshakes(struct diagnosis *diagnosis);
 

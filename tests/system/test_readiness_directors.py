@@ -109,3 +109,39 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
         wait_for(lambda: peer_answers(alpha), "an answer", pause=0.5)
         assert "bravo knows" not in alpha.noria("diagnose", "web", COLUMNS="400").out
         assert "may reset" not in alpha.do("group", "hand-over")
+
+
+# One connection that stays open. After a line of input, six clients send a single SYN each.
+KNOCKING = f"""
+import socket, sys
+kept = socket.create_connection(("{ADDRESS}", 81))
+print(flush=True)
+input()
+for _ in range(6):
+    with socket.socket() as client:
+        client.setblocking(False)
+        client.connect_ex(("{ADDRESS}", 81))
+print(flush=True)
+sys.stdin.read()
+"""
+
+
+def test_slips_of_the_method_are_not_blamed_on_the_sync_daemons(gateways):
+    alpha, bravo = gateways
+    set_forwarding(alpha, 1)
+    set_forwarding(bravo, 1)
+    alpha.commit(f"set virtual-server web address {ADDRESS}:81 real-server 198.51.100.21:81",
+                 *instance("web", 51, ADDRESS),
+                 "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1",
+                 "set vrrp instance web keep-connections eth1")
+    wait_for(alpha.holds, "the master", pause=0.5)
+    with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc", KNOCKING], text=True,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
+        assert client.stdout.readline()
+        alpha.commit("set virtual-server web forwarding-method dr")
+        print(file=client.stdin, flush=True)
+        assert client.stdout.readline()
+        bravo.wait_until("ready", alpha)
+        for member in gateways:
+            found = member.noria("diagnose", "web", COLUMNS="400").out
+            assert ADDRESS in found and "bravo knows" not in found
