@@ -84,6 +84,7 @@ struct agent {
      */
     struct conditions *conditions;
     struct status_watch *status_watch; /**< Emits an event when the node's status changes. */
+    struct suspect *suspect;           /**< Relates outages to the last commit. */
     struct crashes *crashes;           /**< Knows how the last runs of the agent have ended. */
     struct orders *orders;             /**< The first in the list of all engines' orders. */
     struct metrics *metrics;           /**< Serves metrics by HTTP. */

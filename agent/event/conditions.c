@@ -8,6 +8,7 @@
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/published.h"
+#include "agent/event/suspect.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
 #include "base/timer.h"
@@ -427,6 +428,7 @@ enum outcome conditions_start(struct agent *agent, struct error *err)
     conditions->timer = timer_new(&agent->loop, conditions);
     conditions->wake.data = conditions;
     agent->conditions = conditions;
+    agent->suspect = suspect_new();
     return DONE;
 }
 
@@ -441,6 +443,8 @@ void conditions_stop(struct agent *agent)
     if (!conditions)
         return;
     agent->conditions = NULL;
+    suspect_free(agent->suspect);
+    agent->suspect = NULL;
     for (struct published *next, *published = hash_table_next(&conditions->published, NULL);
          published; published = next) {
         next = hash_table_next(&conditions->published, published);

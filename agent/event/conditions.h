@@ -69,8 +69,8 @@ void conditions_publish_one(struct agent *agent, const struct condition_kind *ki
                             struct judgement *judgement, const char *over);
 
 /**
- * Start the condition service, and set agent->conditions. Call it after alarms_start(). Core
- * thread.
+ * Start the condition service, and set agent->conditions and agent->suspect. Call it after
+ * alarms_start(). Core thread.
  */
 enum outcome conditions_start(struct agent *agent, struct error *err);
 

@@ -37,6 +37,24 @@ enum node_status findings_status(const struct findings *findings)
     return findings->count ? findings->list->status : NODE_WELL;
 }
 
+/*
+ * Whether a condition or alarm concerns a service that clients use. Problems of the agent or of its
+ * device group do not. For example, a configuration conflict in the group is critical even though
+ * all services are running. The group's list of services is the exception.
+ */
+static bool is_about_service(const struct findings *findings, const struct finding *finding)
+{
+    const char *area = findings->areas[finding->area].name;
+    if (!strcmp(area, "device-group"))
+        return strstr(finding->resource, "/status/service[");
+    return strcmp(area, "agent") != 0 && strcmp(area, "group-sync") != 0;
+}
+
+bool finding_is_outage(const struct findings *findings, const struct finding *finding)
+{
+    return finding->status == NODE_CRITICAL && is_about_service(findings, finding);
+}
+
 /* Areas: the top-level containers by which the status is grouped. */
 
 /*
@@ -142,6 +160,7 @@ static bool join_alarm(struct collector *collector, const struct condition *cond
         return false;
     struct finding *finding = &collector->findings->list[found->finding];
     finding->state = kind->state;
+    finding->since = condition->since;
     finding->nature = kind->nature == CONDITION_UNKNOWN ? CONDITION_UNKNOWN : CONDITION_FAULT;
     if (critical) {
         finding->status = NODE_CRITICAL;
@@ -170,7 +189,8 @@ static void add_condition(struct collector *collector, const struct condition *c
                               .resource = condition->resource,
                               .text = condition->text,
                               .kind = kind->name,
-                              .state = kind->state};
+                              .state = kind->state,
+                              .since = condition->since};
     finding.weight = weights[finding.nature];
     if (finding.nature == CONDITION_FAULT && cover == COVER_NOTE)
         finding.weight = WEIGHT_NOTE;

@@ -45,6 +45,7 @@ struct finding {
     const char *resource, *text;
     const char *kind;  /**< The name of the condition or alarm type, without a module prefix. */
     const char *state; /**< The object's state in a word or two, or NULL. */
+    int64_t since;     /**< When the condition began, from milliseconds_now(), or 0 if unknown. */
 };
 
 /**
@@ -98,5 +99,8 @@ void findings_free(struct findings *findings);
 
 /** Return the node's status, which is the status of the most serious finding. */
 enum node_status findings_status(const struct findings *findings);
+
+/** Return whether one of the findings means that a service does not serve its clients. */
+bool finding_is_outage(const struct findings *findings, const struct finding *finding);
 
 #endif

@@ -1,6 +1,7 @@
 #include "agent/event/verdict.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,6 +11,7 @@
 #include "agent/core/state.h"
 #include "agent/event/agent_conditions.h"
 #include "agent/event/alarm_text.h"
+#include "agent/event/suspect.h"
 #include "base/path_name.h"
 #include "base/yang_string.h"
 
@@ -21,24 +23,11 @@ static const char *const nature_names[] = {"fault", "unknown", "ordered", "pendi
 
 /* The one-line summary of the node's status. */
 
-/*
- * Whether a condition or alarm concerns a service that clients use. Problems of the agent or of its
- * device group do not. For example, a configuration conflict in the group is critical even though
- * all services are running. The group's list of services is the exception.
- */
-static bool is_about_service(const struct findings *findings, const struct finding *finding)
-{
-    const char *area = findings->areas[finding->area].name;
-    if (!strcmp(area, "device-group"))
-        return strstr(finding->resource, "/status/service[");
-    return strcmp(area, "agent") != 0 && strcmp(area, "group-sync") != 0;
-}
-
 /* Return the first critical condition or alarm that means an outage of a service, or NULL. */
 static const struct finding *find_outage(const struct findings *findings)
 {
     for (size_t i = 0; i < findings->count && findings->list[i].status == NODE_CRITICAL; i++)
-        if (is_about_service(findings, &findings->list[i]))
+        if (finding_is_outage(findings, &findings->list[i]))
             return &findings->list[i];
     return NULL;
 }
@@ -158,6 +147,7 @@ void verdict_read(struct agent *agent, struct verdict *verdict)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     struct findings *findings = findings_collect(agent, running);
+    suspect_review(agent->suspect, findings);
     verdict->status = findings_status(findings);
     memcpy(verdict->summary, write_summary(findings).line, sizeof(verdict->summary));
     findings_free(findings);
@@ -192,11 +182,25 @@ static size_t listed(size_t count)
     return count < LISTED_MOST ? count : LISTED_MOST;
 }
 
+/* If an outage has closely followed the last commit, name the commit and the way back. */
+static void add_suspect(struct lyd_node *top, const struct findings *findings)
+{
+    const uint64_t revision = suspect_review(findings->agent->suspect, findings);
+    if (!revision)
+        return;
+    AUTO_FREE char *text = xformat("An outage began soon after revision %" PRIu64
+                                   ". To undo that commit, run 'noria rollback %" PRIu64
+                                   "; noria commit' on this node.",
+                                   revision, revision - 1);
+    state_add(top, "suspect-commit", text);
+}
+
 static void add_status(struct lyd_node *top, const struct findings *findings)
 {
     const size_t notes = findings->count - findings->reason_count;
     state_add(top, "status", status_names[findings_status(findings)]);
     state_add(top, "summary", write_summary(findings).line);
+    add_suspect(top, findings);
     state_add_number(top, "number-of-reasons", findings->reason_count);
     state_add_number(top, "number-of-notes", notes);
     for (size_t i = 0; i < findings->area_count; i++) {

@@ -53,7 +53,8 @@ struct transaction {
      * change (renames_join()). Owned.
      */
     struct change_set joined;
-    bool applies; /**< The first backend's apply step has begun. */
+    bool applies;          /**< The first backend's apply step has begun. */
+    int64_t applies_since; /**< When that step began, from milliseconds_now(). */
     /**
      * One element for each backend, in the order of agent->backends. Backends without changes are
      * skipped when the transaction runs. Owned.

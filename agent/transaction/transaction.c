@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "agent/event/notices.h"
+#include "agent/event/suspect.h"
 #include "agent/schema/secret_keys.h"
 #include "agent/transaction/named_files.h"
 #include "agent/transaction/rollback_alarm.h"
@@ -158,6 +159,10 @@ static void publish(struct transaction *transaction)
     struct agent *agent = transaction->queue->agent;
     const struct transaction_gate *gate = transaction->request->gate;
     publish_notes(transaction);
+    if (transaction->changes.count)
+        suspect_note_commit(agent->suspect,
+                            transaction->request->rollback ? 0 : transaction->after->revision,
+                            transaction->applies_since);
     uv_mutex_lock(&agent->running_lock);
     struct snapshot *before = agent->running, *configured = agent->configured;
     agent->running = snapshot_ref(transaction->effective);
@@ -306,6 +311,7 @@ void transaction_apply(struct transaction *transaction, uint32_t before, uint32_
     transaction->phase = APPLYING;
     transaction->at = 0;
     transaction->applies = true;
+    transaction->applies_since = milliseconds_now();
     renames_tell(transaction->queue, &transaction->joined, RENAME_APPLIES);
     run_step(transaction);
 }

@@ -179,11 +179,20 @@ static size_t count_cut(const struct lyd_node *node_status, const char *number, 
     return all > listed ? all - listed : 0;
 }
 
+/* Print the agent's two sentences on a commit that an outage has followed, each on its own line. */
+static void show_suspect(const char *text)
+{
+    const char *end = strstr(text, ". ");
+    if (end)
+        terminal_print(WARNING, "\n%.*s.\n%s\n", (int)(end - text), text, end + 2);
+}
+
 void show_conditions(const struct view_status *node_status, const struct look_choice *choice)
 {
     const struct lyd_node *node = choice->section || choice->path ? NULL : node_status->node;
     show_list(node_status, choice, false, count_cut(node, "number-of-reasons", "reason"));
     show_list(node_status, choice, true, count_cut(node, "number-of-notes", "note"));
+    show_suspect(data_text(node, "suspect-commit"));
 }
 
 void show_missing_reasons(const struct view_status *node_status, enum tone tone)

@@ -59,6 +59,20 @@ def test_cli_status_says_what_is_down_and_why(daemon, shop):
     assert noria(daemon, "alarms").status == 2
 
 
+def test_slips_are_named_in_the_status_with_the_way_back(daemon, shop):
+    def commit(words, status):
+        assert noria(daemon, *words.split()).status == 0 and noria(daemon, "commit").status == 0
+        wait_for(lambda: noria(daemon).status == status, "the status")
+        return " ".join(noria(daemon).out.split())
+
+    slip = "set virtual-server shop health quorum 5"
+    revision, back = re.search(r"after revision (\d+).*'noria (rollback \d+); noria commit'",
+                               commit(slip, 2)).groups()
+    assert "An outage" not in commit(back, 0)
+    assert "An outage" not in commit(f"rollback {revision}", 2)
+    assert "An outage" not in commit("set virtual-server shop description later", 2)
+
+
 def test_cli_status_names_who_has_not_committed(daemon):
     assert "not committed" not in noria(daemon).out
     assert noria(daemon, "set", "snmp-agent", "location", "here").status == 0

@@ -86,6 +86,7 @@ def test_verdict_counts_what_keeps_clients_away(node, webs):
     sh("ip addr del 192.0.2.80/32 dev lo; sysctl -qw net.ipv4.ip_forward=0")
     node.session.set(servers(server("web", WEB, HERE, 80)))
     node.shows(2, "Something does not serve: web (address-absent)")
+    assert "noria rollback" in walk(node.daemon.snmp_port, f"{NORIA}.1")["15.0"]
     one = noria(node.daemon, "servers", "web")
     assert one.status == 2 and "address absent" in one.out and "unchecked" in one.out
     sh("ip addr add 192.0.2.80/32 dev lo")

@@ -6,6 +6,7 @@
 static const struct snmp_column columns[] = {
     {11, READ_ONLY, KIND_ENUM, "status", NULL, NULL},
     {12, READ_ONLY, KIND_STRING, "summary", NULL, NULL},
+    {15, READ_ONLY, KIND_STRING, "suspect-commit", NULL, NULL},
 };
 
 const struct snmp_table status_scalars = {
