@@ -45,6 +45,14 @@ def test_a_veto_in_the_group_names_the_member_and_changes_nothing(trio):
     assert "<ok/>" in edit(bravo, item("after-veto"))
 
 
+def test_slips_that_one_member_notices_bring_no_advice_to_leave_it_out(trio):
+    path = "/noria-null:null/item[name='slip']/apply"
+    row = f"""<group-sync xmlns="urn:noria:yang:noria-group-sync"><member-value><path>{path}</path>
+              <member>bravo</member><value>fail</value></member-value></group-sync>"""
+    reply = edit(trio[0], item("slip") + row)
+    assert "On bravo:" in reply and "--without" not in reply, reply
+
+
 def metrics(member):
     tree = member.read('<metrics xmlns="urn:noria:yang:noria-metrics"/>')
     return {each.findtext("name"): each.findtext("sample/number") for each in tree.iter("metric")}
@@ -182,3 +190,15 @@ def test_a_member_of_the_group_that_hangs_is_passed_over_and_catches_up(trio):
         assert "does not answer" in alpha.noria("alarms").out
     wait_for(lambda: "while-hanging" in items(charlie), "the catch-up")
     in_sync(*trio)
+
+
+def test_slips_are_named_and_stay_rolled_back_on_each_member(trio):
+    trio[0].do("configure", text="set virtual-server slip address 192.0.2.99:80\n"
+               "set virtual-server slip real-server 127.0.0.1:1\n"
+               "set virtual-server slip health delay-loop 1s retry 0 check port tcp\n"
+               "commit --confirm 120\n")
+    wait_for(lambda: all("noria rollback" in each.noria("status").out for each in trio),
+             "the way back", pause=0.3)
+    trio[0].do("commit", "--cancel")
+    wait_for(lambda: not any("slip" in servers(each) for each in trio), "the rollback")
+    assert all("already rolled back" in each.noria("rollback").err for each in trio)

@@ -514,10 +514,11 @@ static void take_veto(struct protocol *protocol, uint32_t member, const struct e
         return;
     const char *name = protocol_name(protocol, member);
     /*
-     * Suggest --without only for FAILED, which is a problem of that one member. REFUSED means that
-     * the configuration itself must be changed.
+     * Suggest --without only for a problem of that one member, such as a full disk. A failure that
+     * points into the configuration may be a mistake that only this member can notice, because it
+     * runs the service. A commit without the member would then stop the service everywhere.
      */
-    if (error->outcome == REFUSED)
+    if (error->outcome == REFUSED || error->path)
         fail(own, error->tag, error->path, "On %s: %s", name, error_message(error));
     else
         fail(own, error->tag, error->path,
