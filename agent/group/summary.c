@@ -7,6 +7,7 @@
  *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {},
  *      "standbys": {"mail": "192.0.2.12"}, "rivals": {}, "addresses": {"192.0.2.80": true}}
  *
+ * interfaces.h describes the key "interfaces", which 0.4.0 and earlier versions do not send.
  * Earlier versions do not send "addresses". They have no "standbys", or true for a master's
  * address.
  */
@@ -14,6 +15,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/verdict.h"
+#include "agent/group/interfaces.h"
 #include "agent/group/judge.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
@@ -63,10 +65,11 @@ static json_t *judge_node(struct agent *agent)
     const size_t servers = lookup_list(agent->schema, running, GROUP_SERVERS).count;
     struct verdict verdict;
     verdict_read(agent, &verdict);
-    return json_pack("{ss ss sI sI so*}", "verdict", verdict_status_name(verdict.status), "summary",
-                     verdict.summary, "alarms", count_alarms(agent), "virtual-servers",
+    return json_pack("{ss ss sI sI so* so*}", "verdict", verdict_status_name(verdict.status),
+                     "summary", verdict.summary, "alarms", count_alarms(agent), "virtual-servers",
                      (json_int_t)servers, GROUP_ADDRESSES,
-                     group_bound_addresses(agent->schema, running));
+                     group_bound_addresses(agent->schema, running), GROUP_INTERFACES,
+                     group_read_interfaces());
 }
 
 static void judge(uv_work_t *work)

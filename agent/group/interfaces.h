@@ -1,0 +1,31 @@
+/* The members' interfaces and addresses, which they tell each other in their status messages. */
+#ifndef NORIA_GROUP_INTERFACES_H
+#define NORIA_GROUP_INTERFACES_H
+
+#include <jansson.h>
+#include <stdint.h>
+
+struct group;
+
+/** The key of the interfaces in a status message. */
+#define GROUP_INTERFACES "interfaces"
+
+/**
+ * Return a new object that maps each interface of this node to an object whose keys are its
+ * addresses. JSON's null stands for an object that is unknown or too large. Any thread.
+ */
+json_t *group_read_interfaces(void);
+
+/**
+ * Return what group_read_interfaces() recently gave on a member, borrowed. Return NULL if the
+ * member is away, or runs an earlier version. Core thread.
+ */
+const json_t *group_member_interfaces(struct group *group, uint32_t member);
+
+/**
+ * Return this node's address on a link of the ring, borrowed, or NULL if there is no such link.
+ * `group` may be NULL. Core thread.
+ */
+const char *group_ring_address(const struct group *group, size_t link);
+
+#endif
