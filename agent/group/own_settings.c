@@ -7,6 +7,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/group/internal.h"
+#include "agent/node/vrrp_addresses.h"
 
 /*
  * Identifies a leaf by its module, its parent's name and its own name. A NULL parent matches any.
@@ -211,6 +212,48 @@ static enum outcome check_entry(struct review *review, const struct entry *befor
     return outcome;
 }
 
+static bool is_instance(const struct entry *entry)
+{
+    return entry && !strcmp(entry->unit->path, "/noria-vrrp:vrrp/instance");
+}
+
+/* Whether any changed instance had an address before, so that a rename does not make it new. */
+static bool was_virtual(const struct change_set *changes, const char *address)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct entry *old = changes->changes[i].before;
+        if (!is_instance(old))
+            continue;
+        EACH_VRRP_ADDRESS(old->node, node)
+            if (leaf_is(node, "address", address))
+                return true;
+    }
+    return false;
+}
+
+/* Refuse a member's ring address as a new address of an instance, unless the member is the owner.
+ */
+static void check_virtual(const struct review *review, const struct change_set *changes,
+                          const struct entry *instance, struct error *err)
+{
+    EACH_VRRP_ADDRESS(instance->node, node) {
+        const char *address = leaf_value(node, "address");
+        const struct roster_member *member =
+            roster_find_address(&review->membership->roster, address);
+        AUTO_ENTRY struct entry *own = NULL;
+        if (!member || was_virtual(changes, address))
+            continue;
+        member_rows_apply(review->schema, review->after, instance, member->name, &own, err);
+        if (own && leaf_is(own->node, "priority", "255"))
+            continue;
+        AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+        refuse(err, TAG_INVALID_VALUE, path,
+               "%s is the address of %s in the device group, so it cannot move between the "
+               "members. Choose an unused address.",
+               address, member->name);
+    }
+}
+
 enum outcome group_check_own_settings(const struct group *group, const struct change_set *changes,
                                       struct error *err)
 {
@@ -224,8 +267,12 @@ enum outcome group_check_own_settings(const struct group *group, const struct ch
                             refuse_leaf,
                             &refusal,
                             NULL};
-    for (size_t i = 0; i < changes->count && refusal.outcome == DONE; i++)
-        check_entry(&review, changes->changes[i].before, changes->changes[i].after, &refusal);
+    for (size_t i = 0; i < changes->count && refusal.outcome == DONE; i++) {
+        const struct change *change = &changes->changes[i];
+        check_entry(&review, change->before, change->after, &refusal);
+        if (is_instance(change->after))
+            check_virtual(&review, changes, change->after, &refusal);
+    }
     json_decref(review.owners);
     const enum outcome outcome = refusal.outcome;
     if (outcome != DONE)

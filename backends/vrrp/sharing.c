@@ -3,14 +3,44 @@
  * configuration of the instances.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <ifaddrs.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/group/interfaces.h"
 #include "agent/replica/peers.h"
 #include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/files.h"
 #include "backends/vrrp/vrrp.h"
+#include "base/file.h"
+#include "base/ip_address.h"
+
+/* The size of the largest keepalived.conf that is read back. */
+#define CONFIGURATION_MAX (64 << 20)
+
+/*
+ * Return a new object whose keys are this node's IPv4 addresses in the ring. It lacks an address
+ * that keepalived already has with a prefix length, as from an earlier version: keepalived would
+ * remove that address as soon as its line changed.
+ */
+static json_t *find_fixed(const struct vrrp *vrrp)
+{
+    const struct group *group = vrrp->backend->agent->group;
+    if (!group_ring_address(group, 0))
+        return NULL;
+    AUTO_FREE char *path = xformat("%s/" VRRP_CONFIGURATION, vrrp->folder);
+    AUTO_FREE char *written = file_read_at(AT_FDCWD, path, CONFIGURATION_MAX, NULL);
+    json_t *fixed = json_object();
+    const char *address;
+    for (size_t link = 0; (address = group_ring_address(group, link)); link++) {
+        AUTO_FREE char *with_length = xformat("  %s/", address);
+        if (ip_family(address) == AF_INET && !(written && strstr(written, with_length)))
+            json_object_set_new(fixed, address, json_true());
+    }
+    return fixed;
+}
 
 enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
                             struct vrrp_text *text, struct error *err)
@@ -19,7 +49,8 @@ enum outcome vrrp_text_make(struct vrrp *vrrp, const struct snapshot *snapshot,
     struct ifaddrs *own = NULL;
     if (getifaddrs(&own))
         log_warning(AREA_VRRP, "cannot read the node's addresses: %s", strerror(errno));
-    const struct vrrp_host host = {own, replica_in_group(vrrp->backend->agent)};
+    json_auto_t *fixed = find_fixed(vrrp);
+    const struct vrrp_host host = {own, replica_in_group(vrrp->backend->agent), fixed};
     const enum outcome outcome =
         vrrp_generate(schema, snapshot, vrrp->folder, &vrrp->memo, host, text, err);
     if (own)

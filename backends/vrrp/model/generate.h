@@ -12,12 +12,15 @@
 #include "backends/vrrp/model/slice.h"
 
 struct ifaddrs;
+struct json_t;
 
 /** What the generator knows about this node. {0} means that it knows nothing. */
 struct vrrp_host {
     const struct ifaddrs *addresses; /**< Borrowed. */
     /** The node is in a device group, so its own addresses are left out of the unicast peers. */
     bool in_group;
+    /** An object whose keys are addresses that keepalived must not remove, or NULL. Borrowed. */
+    const struct json_t *fixed;
 };
 
 /** A generated keepalived.conf. */

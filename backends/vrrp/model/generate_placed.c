@@ -3,6 +3,7 @@
  */
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <jansson.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
@@ -102,10 +103,10 @@ static void write_address(const struct generation *generation, const struct lyd_
     const char *interface = leaf_value(node, "interface"), *scope = leaf_value(node, "scope");
     const struct lyd_node *instance = lyd_parent(node);
     char own[VRRP_INTERFACE_ROOM];
-    fprintf(generation->out, "        %s/%s", address,
-            length                 ? length
-            : strchr(address, ':') ? "128"
-                                   : "32");
+    fprintf(generation->out, "        %s", address);
+    /* Without a length, keepalived adds and removes a /32 beside the node's fixed address. */
+    if (vrrp_is_child(node, "static-address") || !json_object_get(generation->host.fixed, address))
+        fprintf(generation->out, "/%s", length ? length : strchr(address, ':') ? "128" : "32");
     /* The addresses of one with a MAC of its own go to that interface by themselves. */
     if (!interface)
         interface = vrrp_ipvlan_of(instance, own);
