@@ -11,6 +11,7 @@
 #include "agent/metrics/history.h"
 #include "agent/netconf/operations/rpc.h"
 #include "agent/netconf/server.h"
+#include "agent/preview/backend.h"
 #include "agent/readiness/life.h"
 #include "agent/replica/replica.h"
 #include "agent/restconf/backend.h"
@@ -19,20 +20,11 @@
 #include "agent/transaction/history_state.h"
 
 const struct backend_ops *const agent_parts[] = {
-    &access_backend,
-    &alarm_backend,
-    &mail_backend,
-    &metrics_backend,
-    &netconf_server_backend,
-    &snmp_agent_backend,
-    &steering_backend,
-    &history_backend,
-    &metrics_history_backend,
-    &group_backend,
-    &replica_backend,
-    &readiness_backend,
-    &restconf_backend,
-    NULL,
+    &access_backend,   &alarm_backend,          &mail_backend,
+    &metrics_backend,  &netconf_server_backend, &snmp_agent_backend,
+    &steering_backend, &history_backend,        &metrics_history_backend,
+    &group_backend,    &replica_backend,        &readiness_backend,
+    &preview_backend,  &restconf_backend,       NULL,
 };
 
 const struct extra_state extra_states[] = {

@@ -34,6 +34,7 @@ struct judgement;
 struct log_area;
 struct mail_topic;
 struct metric_source;
+struct preview_part;
 struct sharing_rule;
 struct snmp_foreign_notification;
 struct snmp_notification;
@@ -232,6 +233,8 @@ struct backend_ops {
      * (sharing.h). The array is ended by an element without a path.
      */
     const struct sharing_rule *sharing;
+    /** What the backend adds to the preview of a commit (agent/preview/preview.h). */
+    const struct preview_part *preview;
     /** The kinds of faults and other abnormal states that the backend can report (judgement.h). */
     const struct condition_table *conditions;
     /**

@@ -10,6 +10,7 @@
 #include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/effects.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/metrics.h"
 #include "backends/cluster/mib/tables.h"
@@ -219,6 +220,7 @@ const struct backend_ops cluster_backend = {
     .objects = cluster_objects,
     .follows = follows,
     .operations = cluster_operations,
+    .preview = &cluster_effects,
     .modules = modules,
     .log_area = AREA_CLUSTER,
     .metrics = cluster_metrics,

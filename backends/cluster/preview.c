@@ -15,6 +15,7 @@
 #include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/effects.h"
 #include "backends/cluster/interruptions.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/preview_reply.h"
@@ -56,8 +57,7 @@ static void asked_free(struct asked *asked)
  */
 static bool interrupts(const struct cluster *cluster, const struct cluster_move *move)
 {
-    static const char *const harmless[] = {"start", "promote", "reload", "migrate"};
-    if (string_index(move->action, harmless, COUNT(harmless)) >= 0)
+    if (cluster_action_is_harmless(move->action))
         return false;
     const struct cluster_resource *resource = cluster_resource_find(cluster->state, move->resource);
     return !resource || !resource->agent || !starts_with(resource->agent, "stonith:");

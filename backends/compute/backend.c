@@ -9,6 +9,7 @@
 #include "agent/core/sharing.h"
 #include "backends/compute/adopt.h"
 #include "backends/compute/change.h"
+#include "backends/compute/effects.h"
 #include "backends/compute/judge.h"
 #include "backends/compute/metrics.h"
 #include "backends/compute/mib/tables.h"
@@ -106,6 +107,7 @@ const struct backend_ops compute_backend = {
     .claims = claims,
     .sharing = sharing,
     .operations = compute_operations,
+    .preview = &compute_effects,
     .modules = modules,
     .log_area = AREA_COMPUTE,
     .metrics = compute_metrics,

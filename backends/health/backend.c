@@ -9,6 +9,7 @@
 #include "agent/core/agent.h"
 #include "backends/health/availability_file.h"
 #include "backends/health/commit.h"
+#include "backends/health/effects.h"
 #include "backends/health/evidence.h"
 #include "backends/health/fifo.h"
 #include "backends/health/judge.h"
@@ -167,6 +168,7 @@ const struct backend_ops health_backend = {
     .summary = "health checks of real servers",
     .claims = claims,
     .follows = follows,
+    .preview = &health_effects,
     .modules = modules,
     .log_area = AREA_HEALTH,
     .metrics = health_metrics,

@@ -19,6 +19,7 @@
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/unsettled.h"
 #include "backends/ipvs/drains.h"
+#include "backends/ipvs/effects.h"
 #include "backends/ipvs/filter/filter.h"
 #include "backends/ipvs/judge.h"
 #include "backends/ipvs/metrics.h"
@@ -219,6 +220,7 @@ const struct backend_ops ipvs_backend = {
     .follows = follows,
     .operations = ipvs_operations,
     .adopt = ipvs_adopt_own,
+    .preview = &ipvs_effects,
     .modules = modules,
     .log_area = AREA_IPVS,
     .metrics = ipvs_metrics,

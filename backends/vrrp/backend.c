@@ -18,6 +18,7 @@
 #include "agent/core/sharing.h"
 #include "agent/readiness/move.h"
 #include "agent/replica/peers.h"
+#include "backends/vrrp/effects.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/sync.h"
@@ -241,6 +242,7 @@ const struct backend_ops vrrp_backend = {
     .conditions = &vrrp_conditions,
     .objects = objects,
     .operations = operations,
+    .preview = &vrrp_effects,
     .modules = modules,
     .log_area = AREA_VRRP,
     .metrics = vrrp_metrics,

@@ -23,6 +23,7 @@ static const char *const open_operations[] = {
     "get-revision",
     "get-schema",
     "preview-changes",
+    "preview-commit",
     "read-metrics-history",
     "rollback",
     "unlock",

@@ -1,0 +1,121 @@
+#include "agent/preview/backend.h"
+
+#include <stdlib.h>
+
+#include "agent/event/judgement.h"
+#include "agent/preview/preview.h"
+#include "agent/preview/request.h"
+
+/* The status names only so many settings, to leave room for other notes. */
+#define NOTES_MAX 20
+
+enum { NO_EFFECT };
+
+static const struct condition_kind kinds[] = {
+    [NO_EFFECT] = {"no-effect", "no effect", .nature = CONDITION_ORDERED},
+};
+
+static const struct condition_table conditions = CONDITION_TABLE(kinds);
+
+/* The backend's data. backend->lock protects the pointer to it, and all fields but `probing`. */
+struct previews {
+    struct preview_requests probing;
+    struct judgement notes;
+    /* The configuration and the number of members for which `notes` holds. */
+    struct snapshot *reviewed;
+    size_t member_count;
+};
+
+static void renew_notes(struct previews *previews, struct agent *agent)
+{
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    AUTO_SNAPSHOT struct snapshot *snapshot =
+        count ? agent_configured(agent) : agent_running(agent);
+    if (snapshot == previews->reviewed && count == previews->member_count)
+        return;
+    struct preview preview;
+    preview_begin_review(&preview, agent, snapshot);
+    judgement_free(&previews->notes);
+    for (size_t i = 0; i < preview.count && i < NOTES_MAX; i++)
+        judgement_add_for(&previews->notes, NO_EFFECT, preview.effects[i].setting, "%s",
+                          preview.effects[i].text);
+    preview_end(&preview);
+    snapshot_unref(previews->reviewed);
+    previews->reviewed = TAKE(snapshot);
+    previews->member_count = count;
+}
+
+static void judge(struct backend *backend, const struct snapshot *running,
+                  struct judgement *judgement)
+{
+    uv_mutex_lock(&backend->lock);
+    struct previews *previews = backend->data;
+    if (previews) {
+        renew_notes(previews, backend->agent);
+        for (size_t i = 0; i < previews->notes.count; i++)
+            judgement_add_copy(judgement, &previews->notes.conditions[i]);
+    }
+    uv_mutex_unlock(&backend->lock);
+}
+
+static void set_data(struct backend *backend, struct previews *previews)
+{
+    uv_mutex_lock(&backend->lock);
+    backend->data = previews;
+    uv_mutex_unlock(&backend->lock);
+}
+
+static enum outcome start(struct backend *backend, const struct snapshot *running,
+                          struct error *err)
+{
+    struct previews *previews = xcalloc(1, sizeof(*previews));
+    previews->notes.table = &conditions;
+    set_data(backend, previews);
+    return backend_start_at_once(backend, running, err);
+}
+
+static void stop(struct backend *backend)
+{
+    struct previews *previews = backend->data;
+    set_data(backend, NULL);
+    preview_requests_stop(&previews->probing);
+    judgement_free(&previews->notes);
+    snapshot_unref(previews->reviewed);
+    free(previews);
+}
+
+static void run(struct backend *backend, struct backend_call *call)
+{
+    struct previews *previews = backend->data;
+    if (previews)
+        preview_request_run(&previews->probing, call);
+    else
+        call_done(call, fail(&call->error, TAG_OPERATION_FAILED, NULL, "The agent is ending."));
+}
+
+static const char *const claims[] = {NULL};
+/* A backend needs a container, under which the status lists it. */
+static const char *const follows[] = {"/noria-agent:agent", NULL};
+static const struct yang_module modules[] = {{.name = "noria-preview"}, {.name = NULL}};
+
+static const struct backend_operation operations[] = {
+    {.path = "/noria-preview:preview-commit", .run = run},
+    {0},
+};
+
+const struct backend_ops preview_backend = {
+    .name = "preview",
+    .summary = "what a commit would do to clients",
+    .claims = claims,
+    .follows = follows,
+    .modules = modules,
+    .operations = operations,
+    .conditions = &conditions,
+    .start = start,
+    .prepare = backend_step_nothing,
+    .apply = backend_step_nothing,
+    .revert = backend_step_nothing,
+    .judge = judge,
+    .stop = stop,
+};

@@ -1,0 +1,217 @@
+#include "agent/preview/preview.h"
+
+#include <ifaddrs.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/transaction/effective.h"
+#include "agent/transaction/gate.h"
+#include "base/cleanup_tree.h"
+#include "base/path_name.h"
+#include "base/string_match.h"
+
+const struct lyd_node *preview_node(struct preview *preview, const struct snapshot *snapshot,
+                                    const struct entry *entry, size_t member)
+{
+    const char *name = preview->members[member].name;
+    if (entry && *name) {
+        struct entry *own = NULL;
+        member_rows_apply(preview->agent->schema, snapshot, entry, name, &own, NULL);
+        ARRAY_APPEND(preview->versions, preview->version_count, preview->version_room, own);
+        entry = own;
+    }
+    return entry && !leaf_is(entry->node, "enabled", "false") ? entry->node : NULL;
+}
+
+const struct lyd_node *preview_setting(const struct lyd_node *node, const char *name)
+{
+    const struct lyd_node *child = child_node(node, name);
+    return child && lyd_parent(child) == node ? child : node;
+}
+
+void preview_add(struct preview *preview, enum effect_kind kind, bool loss,
+                 const struct lyd_node *setting, const char *format, ...)
+{
+    CLEANUP(text_free) struct text text = {0};
+    const unsigned member = 1U << preview->member;
+    va_list values;
+    va_start(values, format);
+    text_vprintf(&text, format, values);
+    va_end(values);
+    const json_t *known = json_object_get(preview->known, text_string(&text));
+    if (json_is_integer(known))
+        preview->effects[json_integer_value(known)].members |= member;
+    if (known)
+        return;
+    json_object_set_new(preview->known, text_string(&text),
+                        preview->recalls ? json_null() : json_integer((json_int_t)preview->count));
+    if (!preview->recalls)
+        ARRAY_APPEND(preview->effects, preview->count, preview->room,
+                     (struct effect){kind, loss, setting, text_take(&text), member});
+}
+
+/* The changed entries. */
+
+/* Add an entry of the new configuration, unless it is listed as changed itself. It may be NULL. */
+static void add_affected(struct preview *preview, const struct entry *entry)
+{
+    if (entry && snapshot_find(preview->before, entry->unit, entry->key) == entry)
+        ARRAY_APPEND(preview->changes, preview->change_count, preview->change_room,
+                     (struct change){entry->unit, entry, entry});
+}
+
+static void find_changes(struct preview *preview)
+{
+    CLEANUP(change_set_free) struct change_set set = {0};
+    change_set_make(preview->before, preview->after, &set);
+    for (size_t i = 0; i < set.count; i++) {
+        const struct change change = set.changes[i];
+        const struct entry *any = change.after ? change.after : change.before;
+        if (member_row_unit(change.unit))
+            add_affected(preview, entry_at_path(preview->agent->schema, preview->after,
+                                                leaf_value(any->node, "path")));
+        else
+            ARRAY_APPEND(preview->changes, preview->change_count, preview->change_room, change);
+    }
+}
+
+static void add_grouped(struct preview *preview, const struct preview_part *part)
+{
+    for (size_t i = 0; i < preview->change_count; i++) {
+        const struct entry *group = preview->changes[i].after;
+        if (!group || !same_string(group->unit->path, part->groups))
+            continue;
+        CHILDREN(group->node, "member", member)
+            add_affected(preview, lookup_entry(preview->agent->schema, preview->after, part->path,
+                                               lyd_get_value(member)));
+    }
+}
+
+/* Member values. */
+
+/* Return the value of the leaf at a path, or NULL. The caller frees it. */
+static char *read_value(const struct entry *entry, const char *path)
+{
+    AUTO_TREE struct lyd_node *tree = NULL;
+    struct lyd_node *leaf = NULL;
+    if (!entry || !entry_copy(entry, &tree, NULL) || lyd_find_path(tree, path, 0, &leaf))
+        return NULL;
+    return xstrdup(lyd_get_value(leaf));
+}
+
+/* Name a changed shared value that an older member value hides. */
+static enum outcome check_row(const struct entry *row, void *arg)
+{
+    struct preview *preview = arg;
+    const struct schema *schema = preview->agent->schema;
+    const char *path = leaf_value(row->node, "path"), *member = leaf_value(row->node, "member");
+    const struct entry *old_row = snapshot_find(preview->before, row->unit, row->key);
+    if (strcmp(row->unit->path, MEMBER_VALUES) != 0 || !old_row || !entry_same(row, old_row))
+        return DONE;
+    const struct entry *entry = entry_at_path(schema, preview->after, path);
+    AUTO_FREE char *before = read_value(entry_at_path(schema, preview->before, path), path);
+    AUTO_FREE char *after = read_value(entry, path);
+    AUTO_FREE char *name = path_name(path, false);
+    if (after && !same_string(before, after))
+        preview_add(preview, EFFECT_NONE, false, entry->node,
+                    "The change of %s has no effect on %s, which has a member value. 'noria set "
+                    "--member %s' changes that value.",
+                    name, member, member);
+    return DONE;
+}
+
+/* The engines. */
+
+static void ask_part(struct preview *preview, const struct preview_part *part)
+{
+    AUTO_FREE struct preview_change *changes = xcalloc(preview->change_count, sizeof(*changes));
+    size_t count = 0;
+    for (size_t i = 0; i < preview->change_count; i++) {
+        const struct change *change = &preview->changes[i];
+        if (!strcmp(change->unit->path, part->path))
+            changes[count++] = (struct preview_change){
+                preview_node(preview, preview->before, change->before, preview->member),
+                preview_node(preview, preview->after, change->after, preview->member)};
+    }
+    if (part->compare && count)
+        part->compare(preview, changes, count);
+    for (size_t i = 0; part->review && i < count; i++) {
+        preview->recalls = true;
+        if (changes[i].before)
+            part->review(preview, preview->before, changes[i].before);
+        preview->recalls = false;
+        if (changes[i].after)
+            part->review(preview, preview->after, changes[i].after);
+    }
+}
+
+static void set_up(struct preview *preview, struct agent *agent, const struct snapshot *after)
+{
+    *preview = (struct preview){.agent = agent, .after = after, .known = allocated(json_object())};
+    const struct group *group = agent->group;
+    const size_t count = group ? group_members(group, preview->members) : 0;
+    for (size_t i = 0; i < count; i++)
+        if (preview->members[i].id == group_self(group))
+            preview->self = preview->member = i;
+    preview->member_count = count ? count : 1;
+}
+
+void preview_begin(struct preview *preview, struct agent *agent, const struct snapshot *before,
+                   const struct snapshot *after)
+{
+    const struct backend_ops *ops;
+    set_up(preview, agent, after);
+    preview->before = before;
+    snprintf(preview->members[preview->self].name, GROUP_NAME_SIZE, "%s",
+             transactions_view(agent->transactions)->member);
+    find_changes(preview);
+    for (size_t i = 0; i < preview->change_count; i++)
+        if (preview->changes[i].after)
+            member_rows_each(agent->schema, after, preview->changes[i].after, check_row, preview);
+    for (size_t i = 0; (ops = backend_known(i)); i++) {
+        for (const struct preview_part *part = ops->preview; part; part = part->next) {
+            add_grouped(preview, part);
+            for (preview->member = 0; preview->member < preview->member_count; preview->member++)
+                ask_part(preview, part);
+        }
+    }
+    preview->member = preview->self;
+}
+
+static void review_list(struct preview *preview, const struct preview_part *part)
+{
+    EACH_ENTRY(preview->agent->schema, preview->after, part->path, entry) {
+        const struct lyd_node *node = preview_node(preview, preview->after, entry, preview->self);
+        if (node)
+            part->review(preview, preview->after, node);
+    }
+}
+
+void preview_begin_review(struct preview *preview, struct agent *agent,
+                          const struct snapshot *snapshot)
+{
+    const struct backend_ops *ops;
+    set_up(preview, agent, snapshot);
+    for (size_t i = 0; (ops = backend_known(i)); i++)
+        for (const struct preview_part *part = ops->preview; part; part = part->next)
+            if (part->review)
+                review_list(preview, part);
+}
+
+void preview_end(struct preview *preview)
+{
+    for (size_t i = 0; i < preview->count; i++)
+        free(preview->effects[i].text);
+    for (size_t i = 0; i < preview->version_count; i++)
+        entry_unref(preview->versions[i]);
+    if (preview->links)
+        freeifaddrs(preview->links);
+    free(preview->effects);
+    free((void *)preview->versions);
+    free(preview->changes);
+    free(preview->addresses);
+    json_decref(preview->known);
+}
