@@ -165,6 +165,11 @@ def test_what_was_gathered_is_written_back(members, tmp_path, monkeypatch, seed)
         warning, = weigh("10.0.0.1", 0, check=check)["warnings"]
         assert "10.0.0.1 80 weight" in warning and "member: bravo" in warning
     assert "warnings" not in weigh("10.0.0.3", 3)
+    with alpha.session() as session:
+        result = configuration.apply(session, {"virtual-server": {"web": {"enabled": False}}},
+                                     "merged", None, Terms(check=True))
+    effect = result["preview"]["effects"][0]
+    assert effect["loss"] and effect["text"] in result["warnings"]
 
 
 def test_ordered_lists_get_the_stated_order(node):

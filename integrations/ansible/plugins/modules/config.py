@@ -92,7 +92,10 @@ changes:
   elements: str
   sample: ["+ virtual-server web real-server 10.0.0.1 80 weight 5"]
 preview:
-  description: What the cluster would stop or move, and what becomes of the compute pool.
+  description:
+    - What the cluster would stop or move, and what becomes of the compute pool.
+    - In check mode, C(effects) lists what the change would do to clients, if anything. Each effect
+      has C(kind), C(path), C(text) and C(loss), and is also printed as a warning.
   returned: unless gathered
   type: dict
   sample: {cluster: {interrupts: true, action: [{resource: web, action: stop, from: alpha}]}}

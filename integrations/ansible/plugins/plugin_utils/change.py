@@ -147,6 +147,16 @@ class Change:
                 found[name] = {"unknown": str(refusal)}
         return found
 
+    def effects(self) -> list[dict[str, Any]]:
+        """What the change would do to clients. An agent of 0.4.0 does not tell."""
+        try:
+            reply = self.session.call(noria("preview", "preview-commit", ""))
+        except Refusal:
+            return []
+        return [{"kind": each.findtext("kind"), "path": each.findtext("path"),
+                 "text": each.findtext("text"), "loss": each.findtext("loss") == "true"}
+                for each in reply.iterfind("effect")]
+
     def run(self) -> dict[str, Any]:
         """The task's result."""
         terms, preview = self.terms, {}
@@ -155,6 +165,12 @@ class Change:
             if self.lines and terms.check:
                 self.validate()
                 preview = self.preview()
+                effects = self.effects()
+                if effects:
+                    preview["effects"] = effects
+                # hidden_writes() names member values, with the advice that suits a task.
+                self.warnings += [each["text"] for each in effects
+                                  if "has a member value" not in each["text"]]
         if self.lines and not terms.check:
             with self.session.another() as fresh:  # its private candidate begins under the lock
                 second = Change(fresh, self.root, self.subtree, self.make, terms, self.operation)
