@@ -446,6 +446,15 @@ enum outcome session_call(struct session *session, const char *xml, struct lyd_n
     return session_send(session, nc_rpc_act_generic_xml(xml, NC_PARAMTYPE_CONST), reply, err);
 }
 
+enum outcome session_call_outlined(struct session *session, const char *module, const char *outline,
+                                   const char *xml, struct lyd_node **reply, struct error *err)
+{
+    if (!ly_ctx_get_module_implemented(session->ctx, module) &&
+        lys_parse_mem(session->ctx, outline, LYS_IN_YANG, NULL))
+        return fail_memory(err);
+    return session_send(session, nc_rpc_act_generic_xml(xml, NC_PARAMTYPE_CONST), reply, err);
+}
+
 enum outcome session_forward(struct session *session, const char *member, struct error *err)
 {
     AUTO_FREE char *name = format_xml(member);

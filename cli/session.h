@@ -116,6 +116,14 @@ enum outcome session_call(struct session *session, const char *xml, struct lyd_n
                           struct error *err);
 
 /**
+ * Like session_call(), but without the time for loading the schema.
+ * @param module The name of the RPC's module, which no other module may import.
+ * @param outline YANG text that stands for that module in this session, unless it is loaded.
+ */
+enum outcome session_call_outlined(struct session *session, const char *module, const char *outline,
+                                   const char *xml, struct lyd_node **reply, struct error *err);
+
+/**
  * Send any libnetconf2 request (nc_rpc_edit(), nc_rpc_commit(), ...) and wait for its reply.
  * @param rpc The request, which this function always frees. NULL causes an error.
  * @param[out] reply As for session_call().

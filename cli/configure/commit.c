@@ -13,7 +13,6 @@
 #include "base/cleanup_tree.h"
 #include "base/string_match.h"
 #include "cli/configure/configure.h"
-#include "cli/configure/elections.h"
 #include "cli/configure/misspelt.h"
 #include "cli/configure/needs.h"
 #include "cli/configure/preview.h"
@@ -287,7 +286,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     enum status status = read_terms(argc, argv, &terms);
     if (status != STATUS_WELL)
         return status;
-    if (!terms.cancel && !terms.yes && !preview_is_accepted(session)) {
+    if (!terms.cancel && !terms.yes && !preview_is_accepted(session, false)) {
         refuse(
             &err, TAG_OPERATION_FAILED, NULL,
             "Nothing was committed. The candidate keeps the changes; 'noria discard' drops them.");
@@ -296,7 +295,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     company_read(session, &company);
     snprintf(token, sizeof(token), "noria %s", company.self ? company.self : "");
     const struct needs_methods methods = needs_read_methods(session);
-    const bool elections = !terms.cancel && elections_will_change(session);
+    AUTO_TREE struct lyd_node *preview = terms.cancel ? NULL : preview_read(session, true);
     enum outcome outcome;
     if (terms.cancel)
         outcome = cancel(session, token, &err);
@@ -318,8 +317,8 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         terminal_print(PLAIN, "%s\n", lyd_get_value(note));
     if (outcome == DONE && changed)
         needs_tell(session, methods);
-    if (outcome == DONE && elections)
-        elections_warn(session, !terms.alone && !terms.without_count);
+    if (outcome == DONE)
+        preview_print(preview, PREVIEW_WARNINGS);
     lyd_free_all(effects);
     company_clear(&company);
     return outcome == DONE ? STATUS_WELL : misspelt_failed(session, &err);
@@ -345,5 +344,7 @@ enum status configure_validate(struct session *session, int argc, char **argv)
                      NULL, &err) != DONE)
         return misspelt_failed(session, &err);
     terminal_print(PLAIN, "The candidate is valid.\n");
+    AUTO_TREE struct lyd_node *preview = preview_read(session, false);
+    preview_print(preview, PREVIEW_ALL);
     return STATUS_WELL;
 }

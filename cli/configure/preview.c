@@ -14,6 +14,52 @@
 #define VOLUME "xmlns=\"urn:noria:yang:noria-volume\""
 #define STORAGE "xmlns=\"urn:noria:yang:noria-storage\""
 
+/* The nodes of yang/noria-preview.yang. Each commit calls that RPC, and must not load the schema.
+ */
+static const char outline[] =
+    "module noria-preview { namespace urn:noria:yang:noria-preview; prefix npv;"
+    "  rpc preview-commit {"
+    "    input { leaf quick { type boolean; } }"
+    "    output {"
+    "      list effect {"
+    "        leaf kind { type string; } leaf path { type string; }"
+    "        leaf text { type string; } leaf loss { type boolean; } }"
+    "      leaf omitted { type uint32; } } } }";
+
+struct lyd_node *preview_read(struct session *session, bool quick)
+{
+    struct lyd_node *reply = NULL;
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_FREE char *xml = xformat("<preview-commit xmlns=\"urn:noria:yang:noria-preview\">"
+                                  "<quick>%s</quick></preview-commit>",
+                                  quick ? "true" : "false");
+    session_call_outlined(session, "noria-preview", outline, xml, &reply, &err);
+    if (!quick && err.tag == TAG_ACCESS_DENIED)
+        terminal_error("there is no preview: %s", error_message(&err));
+    return reply;
+}
+
+bool preview_print(const struct lyd_node *preview, enum preview_choice choice)
+{
+    bool has_loss = false, chosen = false;
+    DATA_FOR(preview, "effect", effect) {
+        const bool loss = data_is(effect, "loss", "true");
+        const bool warning =
+            data_is(effect, "kind", "no-effect") || data_is(effect, "kind", "missing-interface");
+        chosen = choice == PREVIEW_ALL || (choice == PREVIEW_LOSSES ? loss : warning);
+        if (!chosen)
+            continue;
+        terminal_print(loss || warning ? WARNING : PLAIN, "%s%s\n",
+                       loss && choice != PREVIEW_WARNINGS ? "Loss: " : "",
+                       data_text(effect, "text"));
+        has_loss = has_loss || loss;
+    }
+    if (chosen && data_find(preview, "omitted"))
+        terminal_print(WARNING, "%s further effects are left out.\n",
+                       data_text(preview, "omitted"));
+    return has_loss;
+}
+
 /*
  * Return whether the node has a cluster, volumes or storage, and so whether a commit can have a
  * preview. Skipping the preview on other nodes saves loading the schema, and a second validation of
@@ -36,11 +82,11 @@ static bool may_have_preview(struct session *session)
 }
 
 /*
- * Ask the agent for a preview of the commit's effects, which the caller frees. Return NULL if the
+ * Ask the agent for the preview of cluster and volumes, which the caller frees. Return NULL if the
  * commit affects nothing, if the commit is invalid and will report that itself, or if the agent is
  * too old for previews.
  */
-static struct lyd_node *read_preview(struct session *session)
+static struct lyd_node *read_cluster(struct session *session)
 {
     struct lyd_node *reply = NULL;
     CLEANUP(error_clear) struct error err = {0};
@@ -139,22 +185,26 @@ static bool warn_of_interfaces(struct session *session)
  * The preview is read again after the user's answer, because the cluster or the candidate may have
  * changed meanwhile.
  */
-bool preview_is_accepted(struct session *session)
+bool preview_is_accepted(struct session *session, bool watched)
 {
-    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO))
+    if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)) {
+        AUTO_TREE struct lyd_node *effects = watched ? preview_read(session, false) : NULL;
+        preview_print(effects, PREVIEW_LOSSES);
         return true;
-    if (session_is_local(session) && warn_of_interfaces(session) && !is_agreed())
+    }
+    if (!watched && session_is_local(session) && warn_of_interfaces(session) && !is_agreed())
         return false;
-    if (!may_have_preview(session))
+    if (!watched && !may_have_preview(session))
         return true;
-    AUTO_TREE struct lyd_node *preview = read_preview(session);
+    AUTO_TREE struct lyd_node *preview =
+        watched ? preview_read(session, false) : read_cluster(session);
     bool accepted = true, holds = false;
-    while (!holds && show(preview)) {
+    while (!holds && (watched ? preview_print(preview, PREVIEW_LOSSES) : show(preview))) {
         accepted = is_agreed();
         if (!accepted)
             break;
         AUTO_TREE struct lyd_node *shown = preview;
-        preview = read_preview(session);
+        preview = watched ? preview_read(session, false) : read_cluster(session);
         holds = !preview || !lyd_compare_single(shown, preview, LYD_COMPARE_FULL_RECURSION);
         if (!holds)
             terminal_print(WARNING, "The preview has changed meanwhile.\n");

@@ -1,16 +1,34 @@
 /*
- * Before a commit, show a user at a terminal what the commit would interrupt.
+ * Shows what a commit would do to clients, and asks the user. Not thread-safe.
  */
 #ifndef NORIA_CLIENT_PREVIEW_H
 #define NORIA_CLIENT_PREVIEW_H
 
 #include "cli/session.h"
 
+/** Which effects of a preview to print. */
+enum preview_choice {
+    PREVIEW_ALL,
+    PREVIEW_LOSSES,
+    PREVIEW_WARNINGS, /**< Settings without effect, and missing interfaces. */
+};
+
 /**
- * Show the preview of the commit. Ask for confirmation if the commit interrupts a service, causes a
- * warning, or has unknown effects. Do nothing unless standard input and output are a terminal.
+ * Ask the agent for the effects of a commit of the candidate.
+ * @param quick Leave out what the agent would have to wait for.
+ * @return A tree that the caller frees. NULL if there are no effects, or there is no preview.
+ */
+struct lyd_node *preview_read(struct session *session, bool quick);
+
+/** Print effects from preview_read(), which may be NULL. Return whether a loss was printed. */
+bool preview_print(const struct lyd_node *preview, enum preview_choice choice);
+
+/**
+ * Show what the commit would interrupt, and ask if standard input and output are a terminal.
+ * @param watched Ask before any loss, and print the losses without a terminal too. Otherwise ask
+ *     only about clusters, volumes, and a VRRP instance whose new interface is missing here.
  * @return Whether to go ahead with the commit.
  */
-bool preview_is_accepted(struct session *session);
+bool preview_is_accepted(struct session *session, bool watched);
 
 #endif

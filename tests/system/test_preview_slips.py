@@ -1,0 +1,142 @@
+"""The preview of a commit on a pair: each slip is named, and no harmless change is a loss."""
+
+import subprocess
+from collections.abc import Callable, Iterator
+
+import pytest
+from ncclient import manager
+from ncclient.xml_ import to_ele
+
+from cli import noria
+from daemon import Daemon, nacm
+from netconf import wait_for
+from test_access import GROUPS, USERS
+from test_readiness import ADDRESS, Director, directors, instance
+
+Pair = list[Director]
+
+WEB = "set virtual-server web "
+VRRP = "set vrrp instance web "
+BRAVO = "set --member bravo vrrp instance web "
+REAL = WEB + "real-server 10.0.0.1:80 "
+GATEWAY = "10.0.0.254"
+PORT_GOES = f"{ADDRESS}:80 will no longer be served"
+
+# The edits, and a part of the loss that they cause.
+SLIPS = {
+    WEB + f"address {ADDRESS}:443": PORT_GOES,
+    WEB + "protocol udp": PORT_GOES,
+    WEB + "enabled false": PORT_GOES,
+    "delete virtual-server web": PORT_GOES,
+    "set --member bravo virtual-server web enabled false": "On bravo: Virtual server web",
+    REAL + "weight 0": "no real server",
+    "delete virtual-server web real-server 10.0.0.1:80": "no real server",
+    WEB + "forwarding-method dr": "method becomes dr",
+    WEB + "allowed-client 10.0.0.0/8": "shut out",
+    "delete vrrp": f"{ADDRESS} will no longer be served",
+    "rollback 1": f"{ADDRESS} will no longer be served",
+    VRRP + "enabled false": f"{ADDRESS} will no longer be served",
+    f"delete vrrp instance web virtual-address {GATEWAY}": f"{GATEWAY} will no longer",
+    VRRP + f"virtual-address {ADDRESS}/2": "wider than the network /24",
+    VRRP + "virtual-address 192.0.2.200/24": "another host answers",
+    VRRP + "vrid 52": "virtual-router-id restarts it",
+    VRRP + "accept-mode false": "drop packets",
+    VRRP + "unicast-peer 192.0.2.1": "lacks the address of bravo",
+    VRRP + "track-interface eth7": "this node has no interface eth7",
+    BRAVO + "interface eth7": "bravo has no interface eth7",
+}
+
+# The edits, and parts of what the preview says about them.
+HARMLESS = {
+    REAL + "weight 5": [],
+    WEB + "description shop": [],
+    WEB + "real-server 10.0.0.2:80": [],
+    WEB + "extra-port 443": [],
+    "rename virtual-server web shop": [],
+    "rename vrrp instance web shop": [],
+    VRRP + "virtual-address 192.0.2.99/24": [],
+    BRAVO + "priority 120": [],
+    VRRP + "priority 200": ["has no effect on alpha", "move from alpha to bravo"],
+    VRRP + "track-agent weight -20": ["will move nothing"],
+    VRRP + "track-virtual-server web": ["cannot notice"],
+    "set vrrp script idle command /usr/bin/true": ["nothing tracks it"],
+}
+
+
+@pytest.fixture(name="members", scope="module")
+def fixture_members(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
+    with directors(tmp_path_factory.mktemp("pair")) as members:
+        members[0].commit(WEB + f"address {ADDRESS}:80", REAL)
+        members[0].commit(*instance("web", 51, ADDRESS), VRRP + f"virtual-address {GATEWAY}/24")
+        wait_for(members[0].holds, "alpha's address", pause=0.2)
+        yield members
+
+
+@pytest.fixture(name="alpha")
+def fixture_alpha(members: Pair) -> Iterator[Director]:
+    yield members[0]
+    members[0].do("discard")
+
+
+def say(member: Director, *commands: str) -> str:
+    """Return the output of the last command, on one line."""
+    outputs = [member.do(*command.split()) for command in commands]
+    return " ".join(outputs[-1].split())
+
+
+@pytest.mark.parametrize("edit", SLIPS)
+def test_a_slip_is_a_loss(alpha: Director, edit: str) -> None:
+    said = say(alpha, edit, "validate")
+    assert SLIPS[edit] in said.partition("Loss:")[2], said
+
+
+@pytest.mark.parametrize("edit", HARMLESS)
+def test_a_harmless_change_is_no_loss(alpha: Director, edit: str) -> None:
+    said = say(alpha, edit, "validate")
+    assert "Loss" not in said and all(part in said for part in HARMLESS[edit]), said
+    assert HARMLESS[edit] or said == "The candidate is valid."
+
+
+@pytest.mark.parametrize("edit, note, undo", [
+    (REAL + "health check port tcp", "does not run",
+     "delete virtual-server web real-server 10.0.0.1:80 health"),
+    (VRRP + "track-agent weight -20", "will move nothing", "delete vrrp instance web track-agent")])
+def test_a_setting_without_effect_is_a_note(alpha: Director, edit: str, note: str,
+                                            undo: str) -> None:
+    assert note in say(alpha, edit, "commit")
+    wait_for(lambda: alpha.noria("status").status == 0, "a well status", pause=0.2)
+    assert note in say(alpha, "status")
+    say(alpha, undo, "commit")
+    assert "no effect" not in alpha.noria("status").out
+
+
+def test_a_ring_address_is_only_for_its_owner_and_stays(alpha: Director) -> None:
+    def addresses() -> str:
+        return subprocess.check_output([*alpha.node.prefix, "ip", "address"], text=True)
+
+    say(alpha, "set vrrp instance own interface eth0 vrid 9 virtual-address 192.0.2.1/24")
+    assert "is the address of alpha" in alpha.noria("commit").err
+    say(alpha, "set --member alpha vrrp instance own priority 255", "commit")
+    wait_for(lambda: "192.0.2.1/32" in addresses(), "keepalived's copy", pause=0.2)
+    say(alpha, "delete vrrp instance own", "commit")
+    wait_for(lambda: "192.0.2.1/32" not in addresses(), "the copy to go", pause=0.2)
+    assert "192.0.2.1/24" in addresses()
+
+
+def test_a_preview_hides_what_the_user_may_not_read(daemon_factory: Callable[..., Daemon]) -> None:
+    daemon = daemon_factory(start=False, null="all")
+    daemon.config.write_text(daemon.default_configuration(USERS) + nacm(GROUPS, """
+<rule-list><name>readers</name><group>reader</group>
+  <rule><name>servers</name><module-name>noria-virtual-server</module-name>
+    <action>deny</action></rule>
+</rule-list>"""))
+    daemon.start()
+    for line in (WEB + f"address {ADDRESS}:80", "commit", "delete virtual-server web"):
+        assert noria(daemon, *line.split()).status == 0
+    for user, sees in (("operator", True), ("reader", False)):
+        with manager.connect(host="127.0.0.1", port=daemon.ssh_port, hostkey_verify=False,
+                             username=user, password="secret", allow_agent=False,
+                             look_for_keys=False) as client:
+            reply = client.dispatch(
+                to_ele('<preview-commit xmlns="urn:noria:yang:noria-preview"/>')).xml
+        assert "<loss>true" in reply and (ADDRESS in reply) == sees and ("web" in reply) == sees
