@@ -31,6 +31,7 @@ struct terms {
     const char *comment;
     unsigned confirm; /* The timeout for the confirmation in seconds, or 0 for a plain commit. */
     bool cancel, alone, yes;
+    const char *watch; /* "true" or "false", or NULL to follow the setting. */
     const char *without[WITHOUT_MAX];
     size_t without_count;
 };
@@ -43,6 +44,8 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
                                           {"comment", required_argument, NULL, 'm'},
                                           {"confirm", required_argument, NULL, 'c'},
                                           {"yes", no_argument, NULL, 'y'},
+                                          {"watch", no_argument, NULL, 'W'},
+                                          {"no-watch", no_argument, NULL, 'N'},
                                           {NULL, 0, NULL, 0}};
     int option;
     optind = 0; /* Reset getopt_long(). */
@@ -52,6 +55,8 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
             terms->cancel = true;
         } else if (option == 'y') {
             terms->yes = true;
+        } else if (option == 'W' || option == 'N') {
+            terms->watch = option == 'W' ? "true" : "false";
         } else if (option == 'a') {
             terms->alone = true;
         } else if (option == 'w') {
@@ -82,7 +87,7 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
                                 const char *token, const char *persist_id, struct error *err)
 {
     const char *persist = terms->confirm ? token : NULL;
-    if (!terms->comment && !terms->alone && !terms->without_count)
+    if (!terms->comment && !terms->watch && !terms->alone && !terms->without_count)
         return session_send(session,
                             nc_rpc_commit(terms->confirm != 0, terms->confirm, persist, persist_id,
                                           NC_PARAMTYPE_CONST),
@@ -95,6 +100,7 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     format_element(out, "persist", persist);
     format_element(out, "persist-id", persist_id);
     format_element(out, "comment xmlns=\"urn:noria:yang:noria-history\"", terms->comment);
+    format_element(out, "watch xmlns=\"urn:noria:yang:noria-history\"", terms->watch);
     if (terms->alone)
         fputs("<alone xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", out);
     for (size_t i = 0; i < terms->without_count; i++)
@@ -220,7 +226,8 @@ static void warn_of_rollback(struct session *session, const char *own_edit)
     DATA_FOR(data, "revision", revision) {
         const char *when = data_text(revision, "committed");
         if (data_number(revision, "number") != number ||
-            !data_is(revision, "protocol", "rollback") || strcmp(when, own_edit) < 0)
+            !data_is(revision, "protocol", "rollback") ||
+            !data_is(revision, "comment", "not confirmed") || strcmp(when, own_edit) < 0)
             continue;
         if (*own_edit)
             terminal_error("the commit before was not confirmed, and was taken back at %s: only "
@@ -276,6 +283,26 @@ static struct lyd_node *read_effects(struct session *session)
     return data;
 }
 
+static bool is_watched(struct session *session, const struct terms *terms)
+{
+    AUTO_TREE struct lyd_node *policy = NULL;
+    if (terms->watch)
+        return !strcmp(terms->watch, "true");
+    session_get_config(session, NC_DATASTORE_RUNNING,
+                       "<commit-policy xmlns=\"urn:noria:yang:noria-history\"/>", &policy, NULL);
+    return data_is(policy, "watch", "true");
+}
+
+static enum status report_failure(struct session *session, struct error *err)
+{
+    const bool harmful = same_string(err->app_tag, "harmful");
+    const enum status status = misspelt_failed(session, err);
+    if (harmful)
+        terminal_error("correct the change, or drop it by 'noria discard'. If you mean it, use "
+                       "'noria commit --no-watch'");
+    return status;
+}
+
 enum status configure_commit(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
@@ -286,7 +313,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     enum status status = read_terms(argc, argv, &terms);
     if (status != STATUS_WELL)
         return status;
-    if (!terms.cancel && !terms.yes && !preview_is_accepted(session, false)) {
+    if (!terms.cancel && !terms.yes && !preview_is_accepted(session, is_watched(session, &terms))) {
         refuse(
             &err, TAG_OPERATION_FAILED, NULL,
             "Nothing was committed. The candidate keeps the changes; 'noria discard' drops them.");
@@ -321,7 +348,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
         preview_print(preview, PREVIEW_WARNINGS);
     lyd_free_all(effects);
     company_clear(&company);
-    return outcome == DONE ? STATUS_WELL : misspelt_failed(session, &err);
+    return outcome == DONE ? STATUS_WELL : report_failure(session, &err);
 }
 
 enum status configure_discard(struct session *session, int argc, char **argv)

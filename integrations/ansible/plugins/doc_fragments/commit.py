@@ -7,6 +7,12 @@ options:
   comment:
     description: What the change is for, in the node's history.
     type: str
+  watched:
+    description:
+      - Let the agent watch the commit. If a service gets worse, the agent rolls the commit back on
+        all members, and the task fails. It needs Noria 0.5.0.
+      - Without this option, the node's setting C(commit-policy/watch) decides.
+    type: bool
   confirm:
     description:
       - Make a confirmed commit with this time limit in seconds; 0 makes a plain commit.

@@ -40,6 +40,7 @@ class Terms:
     lock_timeout: int = 60
     backup: str | None = None
     save: bool = False
+    watched: bool | None = None
 
 
 class Change:
@@ -203,17 +204,19 @@ class Change:
         if self.beside_draft:
             self.session.call(self.edit("running"))
             return
-        comment = leaves({"comment": terms.comment}).replace(
+        inputs = leaves({"comment": terms.comment}).replace(
             "<comment>", '<comment xmlns="urn:noria:yang:noria-history">')
+        if terms.watched is not None:
+            inputs += noria("history", "watch", str(terms.watched).lower())
         if not terms.confirm:
-            self.session.call(f"<commit>{comment}</commit>")
+            self.session.call(f"<commit>{inputs}</commit>")
             return
         known = None
         if terms.status != "critical":
             with group.everybody(self.session) as members:
                 known = group.node_status(members).faults
         self.session.call(f"<commit><confirmed/><confirm-timeout>{terms.confirm}</confirm-timeout>"
-                          f"{comment}</commit>")
+                          f"{inputs}</commit>")
         try:
             self.judge(known)
             self.session.call("<commit/>")

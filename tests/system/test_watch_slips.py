@@ -8,7 +8,10 @@ import pytest
 
 from group_sync import edit, in_sync
 from netconf import SERVERS, RpcError, wait_for
-from test_readiness import ADDRESS, fixture_pair  # noqa: F401 (a fixture)
+from test_ansible_config import Node
+from test_readiness import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+
+from plugins.plugin_utils.session import Failure
 
 HISTORY = "urn:noria:yang:noria-history"
 WRONG_PORT = "set virtual-server web health check port connect-port 81"
@@ -127,3 +130,16 @@ def test_the_checks_of_a_plain_commit_run_at_once(pair):
     alpha.commit("delete virtual-server web health check port connect-port")
     alpha.wait_until("ready")
     assert time.monotonic() - began < 30
+
+
+def test_the_command_and_the_collection_ask_for_a_watch(pair):
+    alpha, _ = pair
+    alpha.commit("set virtual-server web health retry 3")
+    with pytest.raises(Failure, match="rolled back"):
+        Node(alpha).apply("virtual-server: [{name: web, health: {check: "
+                          "[{name: port, connect-port: 81}]}}]", watched=True)
+    alpha.do(*WRONG_PORT.split())
+    assert "--no-watch" in refusal(alpha, "commit", "--watch")
+    alpha.do(*WRONG_PORT.replace("81", "80").split())
+    done = alpha.noria("commit", "--watch")
+    assert (done.status, done.err) == (0, "")
