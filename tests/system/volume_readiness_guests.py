@@ -519,20 +519,20 @@ def play(name, nodes):
     return done
 
 
-def main():
+def main(server=Server, names=()):
     number, count = own_number(), int(os.environ["LAB_NODES"])
     if number < count:
         run("ip", "address", "add", f"10.98.0.{number}/24", "dev", "eth0")
         records = socketserver.ThreadingTCPServer(("", PORT), Records)
         records.daemon_threads = True
         threading.Thread(target=records.serve_forever, daemon=True).start()
-        obey(Server())
+        obey(server())
         return
     nodes = [reach(other, 2 * LONG) for other in range(1, count)]
     with commanding(nodes):
-        results = [play(name, nodes) for name in sys.argv[1:] or SCENES[len(nodes)]]
+        results = [play(name, nodes) for name in names or SCENES[len(nodes)]]
     sys.exit(not all(results))
 
 
 if __name__ == "__main__":
-    main()
+    main(names=sys.argv[1:])

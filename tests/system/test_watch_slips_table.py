@@ -1,0 +1,168 @@
+"""Ordinary slips and harmless changes on serving pairs, each with a watched commit (slips.py)."""
+
+import subprocess
+
+import pytest
+
+import rig
+import slips
+from group import Namespaces
+from test_readiness import ADDRESS, directors
+from test_readiness_directors import set_forwarding
+
+WEB, VRRP, SCRIPT = "set virtual-server web", "set vrrp instance web", "set vrrp script proxy"
+CHECK, REALS = f"{WEB} health check page", ["198.51.100.21:80", "198.51.100.22:80"]
+INSTANCE = [f"{VRRP} interface eth0 vrid 51 virtual-address {ADDRESS}/24",
+            "set --member alpha vrrp instance web priority 150"]
+
+# CI plays the first rows of the proxy's two tables.
+PROXY_SLIPS = {
+    "script": f"{SCRIPT} command '/usr/bin/pgrep -x haprxy'",
+    "interface": f"{VRRP} interface eht0",
+    "instance-deleted": "delete vrrp instance web",
+    "script-path": f"{SCRIPT} command /usr/bin/pgrpe",
+    "script-of-standby": "set --member bravo vrrp script proxy command /usr/bin/false",
+    "second-script": f"set vrrp script more command /usr/bin/false; {VRRP} track-script more",
+    "weighted-script": "set vrrp script more command /usr/bin/false; "
+                       f"{VRRP} track-script more weight -60",
+    "reversed-script": f"{VRRP} track-script proxy reverse true",
+    "tracked-interface": f"{VRRP} track-interface eth7",
+    "vrid": f"{VRRP} vrid 15",
+    "vrid-of-one-member": "set --member bravo vrrp instance web vrid 15",
+    "disabled": f"{VRRP} enabled false",
+    "other-address": f"delete vrrp instance web virtual-address {ADDRESS}; "
+                     f"{VRRP} virtual-address 192.0.2.10/24",
+    "own-address": f"{VRRP} virtual-address 192.0.2.1/24",
+    "peer-address": f"{VRRP} virtual-address 192.0.2.2/24",
+    "foreign-address": f"{VRRP} virtual-address 192.0.2.200/24",
+    "prefix": f"{VRRP} virtual-address {ADDRESS}/2",
+    "first-revision": "rollback 1",
+    "accept-mode": f"{VRRP} accept-mode false",
+}
+PROXY_HARMLESS = {
+    "script": f"{SCRIPT} command '/usr/bin/test -d /'",
+    "second-address": f"{VRRP} virtual-address 192.0.2.101/24",
+    "description": f"{VRRP} description shop",
+    "script-interval": f"{SCRIPT} interval 2 fall 2",
+    "script-weight": f"{VRRP} track-script proxy weight -100",
+    "second-script": f"set vrrp script more command /usr/bin/true; {VRRP} track-script more",
+    "priority": "set --member alpha vrrp instance web priority 160",
+    "no-preemption": f"{VRRP} preempt enabled false",
+    "second-instance": "set vrrp instance two interface eth0 vrid 52 virtual-address 192.0.2.102/24",
+    "rename": "rename vrrp instance web front",
+}
+DIRECTOR_SLIPS = {
+    "url": f"{CHECK} http url /helth",
+    "check-port": f"{CHECK} connect-port 8080",
+    "second-check": f"{WEB} health check more connect-port 81 tcp",
+    "quorum": f"{WEB} health quorum 20",
+    "port": f"{WEB} address {ADDRESS}:443",
+    "protocol": f"{WEB} protocol udp",
+    "deleted": "delete virtual-server web",
+    "disabled": f"{WEB} enabled false",
+    "method": f"{WEB} forwarding-method dr",
+    "weights": "; ".join(f"{WEB} real-server {real} weight 0" for real in REALS),
+    "real-ports": "; ".join(f"delete virtual-server web real-server {real}; "
+                            f"{WEB} real-server {real}80" for real in REALS),
+    "gateway": "delete vrrp instance web virtual-address 198.51.100.100",
+}
+DIRECTOR_HARMLESS = {
+    "weight": f"{WEB} real-server {REALS[0]} weight 5",
+    "one-weight-0": f"{WEB} real-server {REALS[0]} weight 0",
+    "one-real-server-less": f"delete virtual-server web real-server {REALS[0]}",
+    "scheduler": f"{WEB} scheduler rr",
+    "url": f"{CHECK} http url /health?full",
+    "delay-loop": f"{WEB} health delay-loop 60",
+    "second-check": f"{WEB} health check more tcp",
+    "new-server-that-is-down": f"set virtual-server new address {ADDRESS}:81 real-server "
+                               f"{REALS[0]}1; set virtual-server new health check port tcp; "
+                               f"{WEB} scheduler lc",
+    "rename": "rename virtual-server web shop",
+}
+
+HTTP = """
+import contextlib, socket
+listener = socket.create_server(("", 80))
+while True:
+    with contextlib.suppress(OSError), listener.accept()[0] as client:
+        client.settimeout(1)
+        status = 200 if client.recv(999).startswith(b"GET /health") else 404
+        client.sendall(b"HTTP/1.0 %d x\\r\\n\\r\\n" % status)
+"""
+
+
+def rows(table, in_ci=0):
+    return pytest.mark.parametrize("lines", [
+        pytest.param(lines, id=name, marks=[pytest.mark.release] * (place >= in_ci))
+        for place, (name, lines) in enumerate(table.items())])
+
+
+def operate(member, *client):
+    """An operator on a member, and a client that gives up as soon as a browser would try again."""
+    operator = slips.Operator()
+    operator.daemon, operator.prefix = member, member.node.prefix
+    return operator, lambda: not subprocess.run(
+        [*member.switch.prefix, "curl", "-sf", "--noproxy", "*", "--connect-timeout", "0.3", "-m2",
+         *client], stdin=subprocess.DEVNULL, capture_output=True, check=False).returncode
+
+
+@pytest.fixture(name="proxy", scope="module")
+def fixture_proxy(tmp_path_factory):
+    with directors(tmp_path_factory.mktemp("proxy")) as (alpha, bravo):
+        alpha.start_service()
+        bravo.start_service()
+        alpha.commit(f"{SCRIPT} command /usr/bin/true", *INSTANCE, f"{VRRP} track-script proxy")
+        yield operate(alpha, f"telnet://{ADDRESS}:80")
+
+
+@pytest.fixture(name="balancers", scope="module")
+def fixture_balancers(tmp_path_factory):
+    with directors(tmp_path_factory.mktemp("directors"), null=False, links=2) as (alpha, bravo):
+        real = Namespaces("real")
+        alpha.switch.ip(f"link add real type veth peer name eth0 netns {real.holder.pid}",
+                        "link set real master switch1 up")
+        real.ip(*(f"address add {each[:-3]}/24 dev eth0" for each in REALS), "link set eth0 up",
+                "route add default via 198.51.100.100")
+        set_forwarding(alpha, 1)
+        set_forwarding(bravo, 1)
+        with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", HTTP]) as service:
+            try:
+                alpha.commit(*(f"{WEB} address {ADDRESS}:80 real-server {each}" for each in REALS),
+                             f"{CHECK} http url /health", *INSTANCE,
+                             f"{VRRP} virtual-address 198.51.100.100/24 interface eth1")
+                yield operate(bravo, f"http://{ADDRESS}/health")
+            finally:
+                service.kill()
+        real.end()
+
+
+@rows(PROXY_SLIPS, 3)
+def test_a_slip_on_a_proxy(proxy, lines):
+    slips.check_slip(*proxy, lines)
+
+
+@rows(PROXY_HARMLESS, 2)
+def test_a_harmless_change_on_a_proxy(proxy, lines):
+    slips.check_harmless(*proxy, lines)
+
+
+def test_a_loss_that_the_operator_accepts_is_not_rolled_back(proxy):
+    assert slips.play(*proxy, PROXY_SLIPS["vrid"], agrees=True)[0] == slips.KEPT
+
+
+@pytest.mark.kernel
+@rows(DIRECTOR_SLIPS)
+def test_a_slip_on_directors(balancers, lines):
+    slips.check_slip(*balancers, lines)
+
+
+@pytest.mark.kernel
+@rows(DIRECTOR_HARMLESS)
+def test_a_harmless_change_on_directors(balancers, lines):
+    slips.check_harmless(*balancers, lines)
+
+
+@pytest.mark.release
+@pytest.mark.guests
+def test_slips_and_harmless_changes_on_a_volume():
+    rig.boot("volume_slips_guests.py", nodes=3, memory="512M").check_scene("slips_on_a_volume")
