@@ -194,6 +194,8 @@ def test_the_check_mode_of_ansible_returns_the_preview(node, agent, monkeypatch)
     with Node(agent).session() as session:
         result = configuration.apply(session, {"cluster": {"resource": ["played"]}}, "deleted",
                                      None, Terms(check=True))
+    assert any(each["loss"] and "stop played" in each["text"]
+               for each in result["preview"]["effects"])
     preview = result["preview"]["cluster"]
     assert preview["interrupts"] and ("stop", "played") in [
         (action["action"], action["resource"]) for action in preview["action"]]
