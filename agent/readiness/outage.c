@@ -118,9 +118,8 @@ static unsigned see_instance(const struct services *services, const char *name,
     if (!sights.own && own.readiness != READINESS_NOT &&
         is_enabled(services, services->agent->running, name)) /* keepalived is starting */
         return 0;
-    if (master->may_be_silent)
-        return sights.some & SIGHT_DOWN ? SIGHT_DOWN : SIGHT_DOWN | SIGHT_DOUBT;
-    return SIGHT_DOWN | (sights.all & SIGHT_UNABLE);
+    /* This node may be cut off from both the agent and the advertisements of the master. */
+    return SIGHT_DOWN | (master->may_be_silent ? SIGHT_DOUBT : sights.all & SIGHT_UNABLE);
 }
 
 /* A ready member that lacks an address or a route is not meant to have it. */
@@ -143,7 +142,8 @@ static unsigned see_server(const struct reports *reports, enum service_kind kind
 static bool is_in_move(const json_t *report)
 {
     if (json_object_get(report, REPORT_SIGHTS))
-        return report_is_moving(report);
+        return report_is_moving(report) ||
+               json_is_true(report_part(report, REPORT_MOVING, SERVICE_RESOURCE));
     return report_duty(report) != DUTY_IN_SERVICE &&
            json_integer_value(json_object_get(report, "since")) / 1000000 + PLANNED_MS >
                clock_now() / 1000000;

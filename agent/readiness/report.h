@@ -20,6 +20,7 @@
  * "sights" has what the engines see of each service (outage.h).
  * "cluster" has the sections for cluster resources, as in {"fitness": {"db": [0]}}. The cluster's
  * backend fills it, since the cluster manager decides who is ready. report_part() hides that.
+ * Its flag "moving" is true while an operator's action waits for resources to move.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  * "move" is the member's last planned move (move_record.h).
@@ -45,6 +46,7 @@
 #define REPORT_SERVING "serving"
 #define REPORT_SIGHTS "sights"
 #define REPORT_CLUSTER "cluster"
+#define REPORT_MOVING "moving"
 #define REPORT_GATEWAYS "gateways"
 #define REPORT_REMAINING "remaining"
 #define REPORT_CLAIM "claim"

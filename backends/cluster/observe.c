@@ -130,8 +130,10 @@ void cluster_observe(struct cluster *cluster)
     struct judgement judgement = {.table = &cluster_conditions,
                                   .fresh_until = find_fresh_until(cluster)};
     cluster_judge(&facts, &judgement);
-    if (replica_in_group(cluster->backend->agent))
-        readiness_set_cluster(cluster->backend->agent, cluster_takeover_report(&facts));
+    json_t *parts =
+        replica_in_group(cluster->backend->agent) ? cluster_takeover_report(&facts) : json_object();
+    json_object_set_new(parts, REPORT_MOVING, json_boolean(cluster->orders.moving));
+    readiness_set_cluster(cluster->backend->agent, parts);
     readiness_set_sights(cluster->backend->agent, SERVICE_RESOURCE, facts.sights);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);
     cluster_takeover_publish(cluster->backend->agent, &facts);

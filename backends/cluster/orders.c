@@ -76,6 +76,7 @@ static const struct verb verbs[] = {
 
 /* A YANG action, such as standby or move, that is in progress. */
 struct action {
+    bool moves; /* It is counted in cluster_orders.moving. */
     struct cluster *cluster;
     struct backend_call *call;
     const struct verb *verb;
@@ -403,6 +404,8 @@ static void on_done(void *arg, enum outcome outcome, bool settled, struct error 
         error_move(&call->error, err);
         take_back(action);
     }
+    if (action->moves && !--action->cluster->orders.moving)
+        cluster_observe(action->cluster);
     free(action);
     call_done(call, outcome);
 }
@@ -574,6 +577,8 @@ static void begin(void *arg)
         free(action);
         call_done(call, outcome);
     } else if (verb->kind || verb->ends) {
+        action->moves = verb->command != CLUSTER_START && verb->command != CLUSTER_STOP;
+        action->cluster->orders.moving += action->moves;
         if (!leave_longer(action))
             give(action);
     } else {

@@ -39,6 +39,7 @@ struct cluster_orders {
         struct cluster *cluster;
         struct orders *orders;
     } books[CLUSTER_BOOKS];
+    unsigned moving; /**< How many actions wait for resources to move. */
 };
 
 /** The backend's YANG actions and rpcs. The array ends with an element whose path is NULL. */

@@ -58,7 +58,8 @@ static enum standing_takeover judge_resource(const struct cluster_facts *facts,
     for (size_t i = 0; i < state->resource_count; i++) {
         const struct cluster_resource *resource = &state->resources[i];
         const enum standing_takeover bar = find_bar(state, resource, node);
-        if (bar != TAKEOVER_POSSIBLE && moves_with(facts, resource, own))
+        if (bar != TAKEOVER_POSSIBLE &&
+            (moves_with(facts, resource, own) || moves_with(facts, own, resource)))
             return bar;
     }
     if (!needs_instance || (place && place->state > CLUSTER_RESOURCE_STARTING))

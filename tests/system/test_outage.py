@@ -51,7 +51,19 @@ def test_a_master_without_its_agent_is_no_outage_while_it_advertises(tmp_path):
         alpha.stop()
         stays(lambda: not status_of(bravo, "service-unserved"), "no outage", 10, 0.5)
         alpha.node.ip("link set eth0 down")
-        wait_until(bravo, "group-no-master", "critical", 20)
+        wait_until(bravo, "service-unserved", "warning", 20)
+
+
+def test_an_outage_of_a_node_outside_a_group_is_critical(tmp_path):
+    with directors(tmp_path) as (_, bravo):
+        bravo.do("group", "leave")
+        bravo.commit(instance("web", 51, ADDRESS)[0])
+        wait_for(bravo.holds, "the address")
+        bravo.commit("set vrrp script proxy command /usr/bin/false",
+                     "set vrrp instance web track-script proxy")
+        wait_until(bravo, "service-unserved", "critical", 20)
+        bravo.commit("delete vrrp instance web")
+        wait_until(bravo, "service-unserved", None, 5)
 
 
 def test_an_outage_of_a_cluster_resource_has_one_clock(tmp_path):
@@ -73,14 +85,21 @@ def test_an_outage_of_a_cluster_resource_has_one_clock(tmp_path):
             wait_for(lambda: f"db cluster-resource {row}" in " ".join(
                 first.noria("group").out.split()), row, pause=0.5)
         shows("redundant node-2 node-1, node-2")
+        wait_until(second, kind, None)
+        before = len(second.log())
+        order(first, "standby", node="node-2")
+        shows("no standby node-1 node-1")
+        assert "Something does not serve" not in second.log()[before:]
         began = time.monotonic()
-        second.node.run("crm_standby", "-v", "on")
+        second.node.run("crm_standby", "-v", "off")
         wait_until(first, kind, "critical")
         assert time.monotonic() - began > 10
         wait_until(second, kind, "critical")
         wait_until(second, kind, None)
-        stop_cluster(second)
-        shows("no-standby node-1 node-1 node-2: The cluster manager does not run")
-        order(first, "stop", resource="db")
         stop_cluster(first)
+        shows("no standby node-2 node-2")
+        reason = second.status().findtext("service[name='db']/member[name='node-1']/reason")
+        assert "manager does not run" in reason
+        order(second, "stop", resource="db")
+        stop_cluster(second)
         stays(lambda: not status_of(first, kind), "no outage after the order", 8, 0.5)
