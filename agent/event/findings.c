@@ -17,7 +17,15 @@
  * WEIGHT_ALARM plus its severity. The order puts the likely root cause first: an alarm before a
  * warning without an alarm, and a fault before an unknown state.
  */
-enum { WEIGHT_ORDERED, WEIGHT_NOTE, WEIGHT_PENDING, WEIGHT_UNKNOWN, WEIGHT_FAULT, WEIGHT_ALARM };
+enum {
+    WEIGHT_HINT,
+    WEIGHT_ORDERED,
+    WEIGHT_NOTE,
+    WEIGHT_PENDING,
+    WEIGHT_UNKNOWN,
+    WEIGHT_FAULT,
+    WEIGHT_ALARM
+};
 
 /* A hash table element that maps an active alarm's identity to its finding. */
 struct alarm_finding {
@@ -179,7 +187,8 @@ static void add_condition(struct collector *collector, const struct condition *c
     static const unsigned weights[] = {[CONDITION_FAULT] = WEIGHT_FAULT,
                                        [CONDITION_UNKNOWN] = WEIGHT_UNKNOWN,
                                        [CONDITION_ORDERED] = WEIGHT_ORDERED,
-                                       [CONDITION_PENDING] = WEIGHT_PENDING};
+                                       [CONDITION_PENDING] = WEIGHT_PENDING,
+                                       [CONDITION_HINT] = WEIGHT_HINT};
     const struct condition_kind *kind = condition->kind;
     const bool critical = cover == COVER_NONE && condition_is_critical(condition);
     const bool pending = waits && kind->wait == WAIT_PENDING;

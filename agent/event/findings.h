@@ -29,8 +29,8 @@ enum node_status { NODE_WELL, NODE_WARNING, NODE_CRITICAL };
  */
 struct finding {
     /**
-     * The effect on the node's status. It is NODE_WELL if `nature` is CONDITION_ORDERED or
-     * CONDITION_PENDING, and for a fault with COVER_NOTE (cover.h).
+     * The effect on the node's status. It is NODE_WELL if `nature` is CONDITION_ORDERED,
+     * CONDITION_PENDING or CONDITION_HINT, and for a fault with COVER_NOTE (cover.h).
      */
     enum node_status status;
     /**

@@ -52,6 +52,7 @@ enum condition_nature {
      */
     CONDITION_ORDERED,
     CONDITION_PENDING, /**< A start or a change is under way. It is shown, but is not a fault. */
+    CONDITION_HINT, /**< A setting does not do what it seems to. It is shown, but is not a fault. */
 };
 
 /** How a condition affects the node's status while the delay before its alarm is still running. */

@@ -19,7 +19,7 @@
 #define LISTED_MOST 200
 
 static const char *const status_names[] = {"well", "warning", "critical"};
-static const char *const nature_names[] = {"fault", "unknown", "ordered", "pending"};
+static const char *const nature_names[] = {"fault", "unknown", "ordered", "pending", "hint"};
 
 /* The one-line summary of the node's status. */
 
@@ -110,8 +110,11 @@ static void add_orders(struct summary *summary, const struct findings *findings)
     *detail = (char)tolower((unsigned char)*detail);
     add_words(summary, "; ordered: ");
     add_named(summary, findings->list, detail);
-    if (findings->count > 1)
-        add_words(summary, " and %zu more", findings->count - 1);
+    size_t more = 0;
+    for (size_t i = 1; i < findings->count; i++)
+        more += findings->list[i].nature == CONDITION_ORDERED;
+    if (more)
+        add_words(summary, " and %zu more", more);
 }
 
 static struct summary write_summary(const struct findings *findings)
@@ -130,7 +133,7 @@ static struct summary write_summary(const struct findings *findings)
         if (first && first->nature == CONDITION_FAULT) {
             add_words(&summary, "; a fault in maintenance: ");
             add_named(&summary, first, first->kind);
-        } else if (first) {
+        } else if (first && first->nature == CONDITION_ORDERED) {
             add_orders(&summary, findings);
         }
     }

@@ -12,7 +12,7 @@
 enum { NO_EFFECT };
 
 static const struct condition_kind kinds[] = {
-    [NO_EFFECT] = {"no-effect", "no effect", .nature = CONDITION_ORDERED},
+    [NO_EFFECT] = {"no-effect", "no effect", .nature = CONDITION_HINT},
 };
 
 static const struct condition_table conditions = CONDITION_TABLE(kinds);

@@ -70,7 +70,7 @@ def play(operator, is_served, lines, agrees=False):
     The operator stops at a loss that the preview names, unless `agrees`. Changes with an odd
     number of characters are committed by NETCONF.
     """
-    wait_for(lambda: is_served() and operator.type("group")[0] == 0, "the pair to be well", 120, 0.5)
+    wait_for(lambda: is_served() and operator.type("group")[0] == 0, "a healthy pair", 120, 0.5)
     revision = max(map(int, re.findall(r"^ *(\d+) ", must(operator, "history"), re.M)))
     try:
         for line in lines.split("; "):

@@ -32,7 +32,8 @@ def wait_for_leaf(member, path, value):
 
 def share_proxies(alpha, bravo):
     alpha.commit("delete virtual-server web real-server 127.0.0.1:80",
-                 *(f"set virtual-server web real-server {one.address}:80" for one in (alpha, bravo)))
+                 *(f"set virtual-server web real-server {one.address}:80"
+                   for one in (alpha, bravo)))
     bravo.wait_until("ready", alpha)
 
 
@@ -287,4 +288,4 @@ def test_the_death_of_the_successor_starts_the_outage_clock(pair):
     alpha.do("fail-over", "web")
     assert "holds none of" in alpha.do("resume", "web")
     bravo.power_off()
-    wait_for(lambda: "group-no-master" in alpha.alarms(), "the alarm", 25, pause=0.5)
+    wait_for(lambda: "service-unserved" in alpha.noria("status").out, "the clock", 19, pause=0.5)

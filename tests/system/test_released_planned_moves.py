@@ -19,7 +19,8 @@ from plugins.plugin_utils import duty, session
 stream = socket.socket(socket.AF_UNIX)
 stream.connect(sys.argv[1])
 with session.Session(lambda: stream, "node") as node:
-    duty.change(node, {"state": sys.argv[2], "reason": "patch", "force": False, "timeout": 40}, False)
+    duty.change(node, {"state": sys.argv[2], "reason": "patch", "force": False, "timeout": 40},
+                False)
 """
 
 
@@ -48,7 +49,8 @@ def test_a_maintenance_survives_the_upgrade_and_a_mixed_pair_is_patched(pair):
     assert by_netconf(new, TAKE_BACK) is None and new.answerer() == new.name
 
     for begin, end in ((by_released_command, by_collection), (by_command, by_released_command),
-                       (by_released_collection, by_command), (by_collection, by_released_collection)):
+                       (by_released_collection, by_command),
+                       (by_collection, by_released_collection)):
         for member, other in ((new, old), (old, new)):
             other.wait_until("ready", member)
             assert begin(member, MAINTENANCE) is None and member.answerer() == other.name

@@ -48,7 +48,7 @@ PROXY_HARMLESS = {
     "second-script": f"set vrrp script more command /usr/bin/true; {VRRP} track-script more",
     "priority": "set --member alpha vrrp instance web priority 160",
     "no-preemption": f"{VRRP} preempt enabled false",
-    "second-instance": "set vrrp instance two interface eth0 vrid 52 virtual-address 192.0.2.102/24",
+    "new-instance": "set vrrp instance two interface eth0 vrid 52 virtual-address 192.0.2.102/24",
     "rename": "rename vrrp instance web front",
 }
 DIRECTOR_SLIPS = {
