@@ -92,7 +92,7 @@ static bool has_outsiders(const struct cluster *cluster, const struct snapshot *
     struct group_member members[GROUP_MEMBERS_MAX];
     const size_t count = agent->group ? group_members(agent->group, members) : 0;
     const size_t configured = lookup_list(agent->schema, running, CLUSTER_TOP "/node").count;
-    const bool runs = cluster_manager_runs(cluster);
+    const bool runs = cluster->state && cluster_manager_runs(cluster);
     const size_t nodes = runs ? cluster->state->node_count : configured;
     size_t inside = !count;
     for (size_t i = 0; i < count; i++)

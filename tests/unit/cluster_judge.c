@@ -492,16 +492,17 @@ static void a_resource_that_can_move_between_members_is_a_service(void **state)
 {
     static const struct {
         char expected;
-        struct scene scene;
         bool resting, outsiders;
+        struct scene scene;
     } cases[] = {
         {'r'},
-        {'y', {.resources = DB("Starting", "b")}},
-        {'o', {.b = "online='true' standby='true'"}},
-        {'r', {.b = "online='true' standby='true'"}, .resting = true},
-        {'o', {.bans = BAN("cli-ban", "db", "b", "")}},
-        {'?', {.bans = BAN("never", "db", "b", "")}},
-        {'?', {.resources = "<resource id='db' resource_agent='stonith:x' role='Stopped'/>"}},
+        {'y', .scene = {.resources = DB("Starting", "b")}},
+        {'o', .scene = {.b = "online='true' standby='true'"}},
+        {'r', .scene = {.b = "online='true' standby='true'"}, .resting = true},
+        {'o', .scene = {.bans = BAN("cli-ban", "db", "b", "")}},
+        {'?', .scene = {.bans = BAN("never", "db", "b", "")}},
+        {'?',
+         .scene = {.resources = "<resource id='db' resource_agent='stonith:x' role='Stopped'/>"}},
         {'?', .outsiders = true},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
