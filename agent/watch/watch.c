@@ -135,9 +135,11 @@ static enum outcome keep(const struct watch *watch)
 {
     const struct change_maker same = {.make = make_same};
     struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
+    struct origin origin = *watch->origin;
+    origin.comment = "watched: no service has got worse";
     terms.role = TERMS_END_WATCH;
     const enum outcome outcome =
-        running_change(watch->agent, &same, watch->origin, &terms, true, watch->err);
+        running_change(watch->agent, &same, &origin, &terms, true, watch->err);
     if (outcome != DONE)
         datastore_cancel_commit(watch->agent, watch->origin, terms.persist_id, false, NULL);
     notify(watch, outcome == DONE ? "kept" : "failed",

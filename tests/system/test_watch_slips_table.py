@@ -42,7 +42,7 @@ PROXY_SLIPS = {
 PROXY_HARMLESS = {
     "script": f"{SCRIPT} command '/usr/bin/test -d /'",
     "second-address": f"{VRRP} virtual-address 192.0.2.101/24",
-    "description": f"{VRRP} description shop",
+    "arp": f"{VRRP} gratuitous-arp delay 3",
     "script-interval": f"{SCRIPT} interval 2 fall 2",
     "script-weight": f"{VRRP} track-script proxy weight -100",
     "second-script": f"set vrrp script more command /usr/bin/true; {VRRP} track-script more",

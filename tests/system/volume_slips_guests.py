@@ -13,7 +13,7 @@ SLIPS = ["set volume r0 volume 0 file-system mount-options noatim",
          "set vrrp instance web vrid 15",
          "set vrrp script db command /usr/bin/false; set vrrp instance web track-script db",
          "set volume r0 enabled false"]
-HARMLESS = ["set volume r0 description shop",
+HARMLESS = ["set volume r0 connection-alarm-delay 60",
             "set volume r0 net-options max-buffers 4000",
             "set vrrp instance web virtual-address 10.99.0.101/24"]
 
