@@ -82,10 +82,11 @@ static void await_outcome(struct services *services, struct move_waiter *waiter)
                                                                : refuse_unfinished(waiter, ending));
 }
 
-static void serve(struct services *services, struct move_waiter *waiter)
+/* Return whether the request was repeated, which may have ended other calls. */
+static bool serve(struct services *services, struct move_waiter *waiter)
 {
     if (waiter->stage == STARTING)
-        return;
+        return false;
     if (waiter->stage == WAITING) {
         await_outcome(services, waiter);
     } else if (services->agent->ending || waiter->cancelled ||
@@ -97,7 +98,9 @@ static void serve(struct services *services, struct move_waiter *waiter)
         error_clear(&waiter->call.error);
         waiter->stage = STARTING;
         waiter->start(&waiter->call);
+        return true;
     }
+    return false;
 }
 
 static void on_started(struct backend_call *call, enum outcome outcome)
@@ -145,7 +148,8 @@ void move_serve_waiters(struct services *services)
 {
     for (struct move_waiter *next, *waiter = services->moves.waiters; waiter; waiter = next) {
         next = waiter->next;
-        serve(services, waiter);
+        if (serve(services, waiter))
+            next = services->moves.waiters;
     }
 }
 

@@ -113,6 +113,9 @@ static void watch_undoing(struct services *services)
 {
     struct services_moves *moves = &services->moves;
     if (!moves->clocks.undone) {
+        /* The last run of the agent may have stored the reason, but not the orders. */
+        if (moves->clocks.resumed)
+            move_restore_orders(services, move_text(moves->record, "reason"));
         moves->clocks.undone = milliseconds_now();
         json_object_set_new(moves->record, "recall", json_object());
     }
