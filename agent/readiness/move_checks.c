@@ -97,7 +97,10 @@ static enum outcome check_successor(const struct check *check, enum service_kind
     refuse(check->err, TAG_OPERATION_FAILED, NULL,
            "No other member could take over. %s is not ready for %s %s: %s%s", peers.member,
            service_nouns[kind], name, peers.reason, end);
-    error_set_app_tag(check->err, "not-ready");
+    /* A cluster ends a member's standby some seconds after that member's maintenance. */
+    const bool may_pass =
+        kind >= SERVICE_VOLUME && !readiness_member_in_maintenance(check->agent, peers.member);
+    error_set_app_tag(check->err, may_pass ? "not-ready-yet" : "not-ready");
     return REFUSED;
 }
 

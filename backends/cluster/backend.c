@@ -164,8 +164,11 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster_watch(cluster, running);
     cluster_observe(cluster);
     cluster_undo_open(cluster);
-    cluster->maintenance.follower = (struct readiness_follower){
-        .changed = on_members, .check_maintenance = cluster_maintenance_check, .arg = cluster};
+    cluster->maintenance.follower =
+        (struct readiness_follower){.changed = on_members,
+                                    .check_maintenance = cluster_maintenance_check,
+                                    .find_return_obstacle = cluster_maintenance_find_obstacle,
+                                    .arg = cluster};
     readiness_follow(backend->agent, &cluster->maintenance.follower);
     cluster_maintenance_follow(cluster);
     return DONE;

@@ -91,13 +91,13 @@ static void give(struct cluster *cluster, const char *node, bool standby)
 }
 
 /*
- * Return whether any resource is stopping, on whichever node. pacemaker may not name the node of a
+ * Return whether any resource has a state, on whichever node. pacemaker may not name the node of a
  * resource that is stopping.
  */
-static bool is_any_stopping(const struct cluster_state *state)
+static bool is_any(const struct cluster_state *state, enum cluster_resource_state wanted)
 {
     for (size_t i = 0; state && i < state->resource_count; i++)
-        if (state->resources[i].state == CLUSTER_RESOURCE_STOPPING)
+        if (state->resources[i].state == wanted)
             return true;
     return false;
 }
@@ -123,7 +123,7 @@ static void report_remaining(const struct cluster *cluster, const struct cluster
         snprintf(text, sizeof(text), "the cluster's node, which is not in standby yet");
     else if (cluster->maintenance.busy && !cluster->maintenance.standby)
         snprintf(text, sizeof(text), "the cluster's node, whose last standby is still ending");
-    else if (is_any_stopping(state))
+    else if (is_any(state, CLUSTER_RESOURCE_STOPPING))
         snprintf(text, sizeof(text), "a resource of the cluster that is stopping");
     readiness_set_remaining(agent, "cluster",
                             *text && readiness_in_maintenance(agent) ? text : NULL);
@@ -178,4 +178,20 @@ enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error
     /* A node that boots is offline, too. With this tag, clients try again for a while. */
     error_set_app_tag(err, "not-ready-yet");
     return REFUSED;
+}
+
+const char *cluster_maintenance_find_obstacle(void *arg)
+{
+    const struct cluster *cluster = arg;
+    const struct cluster_state *state = cluster->state;
+    const struct cluster_node *local =
+        cluster_manager_runs(cluster) ? cluster_node_local(state) : NULL;
+    if (!local)
+        return NULL;
+    /* The manager needs a moment after the standby to begin its moves. */
+    if (has_own_order(cluster, local->name) || milliseconds_now() < cluster->maintenance.again)
+        return "the cluster's node is not online yet";
+    if (is_any(state, CLUSTER_RESOURCE_STOPPING) || is_any(state, CLUSTER_RESOURCE_STARTING))
+        return "resources of the cluster are moving";
+    return NULL;
 }

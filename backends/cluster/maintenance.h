@@ -39,4 +39,7 @@ void cluster_maintenance_follow(void *arg);
  */
 enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error *err);
 
+/** The callback readiness_follower.find_return_obstacle. `arg` is the struct cluster. */
+const char *cluster_maintenance_find_obstacle(void *arg);
+
 #endif

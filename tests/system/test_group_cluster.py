@@ -190,7 +190,8 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     second.start()
     wait_for(lambda: look(second, "node", "node-2", "state") == "standby", "the node")
     assert place() == "node-1"
-    second.do("group", "take-back")
+    second.do("call", "end-maintenance", "wait", "100")
+    assert look(second, "node", "node-2", "state") == "online"
     wait_for(lambda: place() == "node-2", "the resource to return")
     order(first, "standby", node="node-2")
     wait_for(lambda: look(second, "node", "node-2", "state") == "standby", "the standby")
