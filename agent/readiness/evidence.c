@@ -103,6 +103,7 @@ void evidence_review(struct services *services)
         services_wake_at(services, milliseconds_now() + LOOK_MS);
         readiness_review(services->agent);
     }
+    confirmed_set_watched(services->agent->confirmed, on_trial);
     services_put(services, services->own, OF_ENGINES, found);
     services_put(services, services->own, UNCONFIRMED, on_trial ? json_true() : NULL);
 }
@@ -153,9 +154,10 @@ static void sum_up(struct visit *visit)
         json_object_update(found, json_object_get(report, OF_ENGINES));
         json_object_set_new(members, reports->members[i].name, json_deep_copy(found));
     }
-    visit->evidence = json_pack("{so so sb sb}", "members", members, "services", report_new_part(),
-                                "fresh", services_have_answered(services, services->watch_question),
-                                UNCONFIRMED, unconfirmed);
+    visit->evidence = json_pack(
+        "{sb so so sb sb}", "pending", confirmed_is_pending(services->agent->confirmed), "members",
+        members, "services", report_new_part(), "fresh",
+        services_have_answered(services, services->watch_question), UNCONFIRMED, unconfirmed);
     for (enum service_kind kind = 0; kind < SERVICE_RESOURCE; kind++)
         reports_each_service(reports, kind, count_servers, visit);
     json_object_foreach(report_part(services->own, REPORT_SIGHTS, SERVICE_RESOURCE), name, sight)

@@ -6,11 +6,12 @@
  *
  *     {"members": {"alpha": {KEY: [enum evidence_weight, "OBJECT'S PATH", "text"]}},
  *      "services": {"vrrp-instance": {"web": NUMBER OF SERVING MEMBERS}},
- *      "fresh": true, "unconfirmed": false}
+ *      "fresh": true, "unconfirmed": false, "pending": false}
  *
  * "members" has the present members, except those in maintenance. "fresh" says that all members
  * have answered the last question. "unconfirmed" says that another member still has the commit on
- * trial.
+ * trial,
+ * and "pending" that this node has a commit on trial.
  */
 #ifndef NORIA_READINESS_EVIDENCE_H
 #define NORIA_READINESS_EVIDENCE_H
@@ -25,6 +26,7 @@ struct services;
 /** What a finding says of its object. The values are part of the group's protocol. */
 enum evidence_weight {
     EVIDENCE_PENDING,  /**< A result is still to come. */
+    EVIDENCE_AWAITED,  /**< Likewise, and the commit cannot be called good without that result. */
     EVIDENCE_ADVISORY, /**< A fault that may be intended on some members, but not on all. */
     EVIDENCE_CHECK,    /**< A changed check fails on a server that has passed the former one. */
     EVIDENCE_FAULT,    /**< The member cannot serve the object. */

@@ -377,10 +377,6 @@ void steering_maintain_all(struct steering *steering);
 
 /* The following functions are in configured.c. */
 
-/** Find a real server's node in the node of its virtual server. The result is borrowed, or NULL. */
-const struct lyd_node *steering_configured_in(const struct lyd_node *server,
-                                              const struct steering_key *key);
-
 /**
  * Return whether the real server that `key` identifies is configured. A key without an address
  * identifies the virtual server.
@@ -417,9 +413,6 @@ bool steering_is_unconfirmed(struct steering *steering);
  */
 struct steering_record *steering_record_for(struct steering *steering,
                                             const struct steering_key *key);
-
-/** Return the key of a real server's node. The key borrows strings from both arguments. */
-struct steering_key steering_key_of(const struct lyd_node *real, const char *virtual_server);
 
 /**
  * Return the order, such as a drain, that the `maintenance` setting in a real server's

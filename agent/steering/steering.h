@@ -391,4 +391,11 @@ void steering_followed(struct agent *agent, struct steering_follower *follower);
 /** Cancel a subscription made with steering_follow(). Core thread. */
 void steering_unfollow(struct agent *agent, struct steering_follower *follower);
 
+/** Find a real server's node in the node of its virtual server. The result is borrowed, or NULL. */
+const struct lyd_node *steering_configured_in(const struct lyd_node *server,
+                                              const struct steering_key *key);
+
+/** Return the key of a real server's node. The key borrows strings from both arguments. */
+struct steering_key steering_key_of(const struct lyd_node *real, const char *virtual_server);
+
 #endif

@@ -535,6 +535,12 @@ void confirmed_session_ended(struct confirmed *confirmed, uint32_t session)
     roll_back(confirmed);
 }
 
+void confirmed_set_watched(struct confirmed *confirmed, bool watched)
+{
+    if (confirmed)
+        atomic_store(&confirmed->shown.watched, watched);
+}
+
 void confirmed_note_harm(struct confirmed *confirmed, const char *harm)
 {
     if (confirmed->pending && !confirmed->comment)

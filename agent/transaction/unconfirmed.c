@@ -57,6 +57,8 @@ void unconfirmed_add(struct unconfirmed *unconfirmed, struct lyd_node *agent)
     int64_t expires = clock_in((int64_t)(unconfirmed->end - uv_hrtime()));
     if (unconfirmed->pending)
         state_add_time(agent, "unconfirmed-commit/expires", expires);
+    if (unconfirmed->pending && unconfirmed->watched)
+        state_add_flag(agent, "unconfirmed-commit/watched", true);
     state_add(agent, "unconfirmed-commit/user", unconfirmed->user);
     state_add(agent, "unconfirmed-commit/host", unconfirmed->host);
     if (unconfirmed->pending && unconfirmed->session)

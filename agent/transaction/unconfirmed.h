@@ -7,6 +7,7 @@
 #define NORIA_TRANSACTION_UNCONFIRMED_H
 
 #include <libyang/libyang.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <uv.h>
 
@@ -14,7 +15,8 @@
 
 /** What the state data show of the unconfirmed commit. Initialise it with unconfirmed_init(). */
 struct unconfirmed {
-    uv_mutex_t lock; /**< Guards the following fields. */
+    atomic_bool watched; /**< An agent will confirm or cancel the commit. */
+    uv_mutex_t lock;     /**< Guards the following fields. */
     bool pending;
     char *user, *host;
     /**

@@ -52,7 +52,7 @@ static json_t *list_faulty(json_t *findings)
     json_object_foreach(findings, key, entry)
     {
         const struct finding finding = read_finding(entry);
-        if (finding.weight == EVIDENCE_FAULT)
+        if (finding.weight == EVIDENCE_FAULT || finding.weight == EVIDENCE_ADVISORY)
             json_object_set_new(faulty, finding.object, json_true());
     }
     return faulty;
@@ -86,11 +86,14 @@ static enum watch_verdict judge_member(struct watch_trial *trial, const char *me
     enum watch_verdict verdict = WATCH_GOOD;
     const char *key;
     if (!now)
-        return blame(trial, "", xformat("%s has left the group's ring, or its service.", member));
+        return blame(trial, "",
+                     xformat("%s has left the ring or entered maintenance. If that had another "
+                             "cause, commit again.",
+                             member));
     json_object_foreach(now, key, entry)
     {
         const struct finding finding = read_finding(entry);
-        const bool is_awaited = finding.weight == EVIDENCE_PENDING &&
+        const bool is_awaited = finding.weight <= EVIDENCE_AWAITED &&
                                 json_object_get(trial->scope->changed, finding.object);
         if (finding.weight < 0 || (json_object_get(before, key) && !is_awaited) ||
             json_object_get(faulty, finding.object) ||
@@ -98,8 +101,9 @@ static enum watch_verdict judge_member(struct watch_trial *trial, const char *me
             is_idle_resource(trial, finding.object) ||
             (finding.weight == EVIDENCE_ADVISORY && !is_on_all_members(members, key)))
             continue;
-        if (finding.weight == EVIDENCE_PENDING) {
-            verdict = trial->age_ms < PENDING_MS ? WATCH_OPEN : WATCH_GOOD;
+        if (finding.weight <= EVIDENCE_AWAITED) {
+            if (finding.weight == EVIDENCE_AWAITED || trial->age_ms < PENDING_MS)
+                verdict = WATCH_OPEN;
             continue;
         }
         AUTO_FREE char *name = path_name(finding.object, true);

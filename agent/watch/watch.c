@@ -107,10 +107,12 @@ static void notify(const struct watch *watch, const char *outcome, const char *r
 
 static enum outcome roll_back(const struct watch *watch, const struct watch_trial *trial)
 {
+    const bool follows = json_is_true(json_object_get(trial->before, "pending"));
     const char *path;
     AUTO_FREE char *settings = watch_scope_name_settings(&watch->scope, trial->object, &path);
-    AUTO_FREE char *reason = xformat("%s%s The commit had changed: %s.", trial->harm,
-                                     ends_with(trial->harm, ".") ? "" : ".", settings);
+    AUTO_FREE char *reason = xformat(
+        "%s%s The commit had changed: %s.%s", trial->harm, ends_with(trial->harm, ".") ? "" : ".",
+        settings, follows ? " The unconfirmed commit before it is rolled back, too." : "");
     CLEANUP(error_clear) struct error failure = {0};
     evidence_tell_harm(watch->agent, reason);
     if (datastore_cancel_commit(watch->agent, watch->origin, NULL, true, &failure) != DONE) {

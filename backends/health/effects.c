@@ -1,6 +1,7 @@
 #include "backends/health/effects.h"
 
 #include "agent/datastore/lookup.h"
+#include "agent/steering/steering.h"
 
 static bool has_check(const struct lyd_node *health)
 {
@@ -28,7 +29,44 @@ static void review(struct preview *preview, const struct snapshot *snapshot,
     }
 }
 
+/* Compare the real servers with what this node's checks know of them now. */
+static void compare_server(struct preview *preview, struct preview_change change)
+{
+    const char *name = leaf_value(change.before, "name");
+    const struct lyd_node *health = child_node(change.after, "health");
+    const bool is_checked = health && !leaf_is(health, "enabled", "false");
+    bool works = false, keeps_one = false;
+    CHILDREN(change.before, "real-server", real) {
+        const struct steering_key key = steering_key_of(real, name);
+        const struct lyd_node *kept = steering_configured_in(change.after, &key);
+        struct steering_server known;
+        steering_read(preview->agent, &key, &known);
+        const bool is_down = known.verdict.health == STEERING_DOWN;
+        works |= !is_down;
+        keeps_one |= kept && !is_down;
+        if (kept && is_down && !leaf_is(kept, "enabled", "false") &&
+            !(is_checked && (has_check(health) || has_check(child_node(kept, "health")))))
+            preview_add(
+                preview, EFFECT_UNSERVED, true, kept,
+                "Virtual server %s: %s port %u is down, and will get clients without its checks.",
+                name, key.address, (unsigned)key.port);
+    }
+    if (works && !keeps_one && child_node(change.after, "real-server"))
+        preview_add(preview, EFFECT_UNSERVED, true, change.after,
+                    "Virtual server %s: no real server that works now will remain. Add the new "
+                    "ones first, and delete the old ones when those are up.",
+                    name);
+}
+
+static void compare(struct preview *preview, const struct preview_change *changes, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (changes[i].before && changes[i].after)
+            compare_server(preview, changes[i]);
+}
+
 const struct preview_part health_effects = {
     .path = "/noria-virtual-server:virtual-servers/virtual-server",
+    .compare = compare,
     .review = review,
 };

@@ -7,7 +7,15 @@
 
 #include <jansson.h>
 
+struct health_service;
+
 /** The callback readiness_follower.add_evidence. `arg` is the struct health_engine. */
 void health_add_evidence(void *arg, json_t *findings);
+
+/**
+ * In a watched commit, give a new real server no clients before it passes its checks, as with the
+ * setting alpha. That needs another real server that keeps the quorum meanwhile.
+ */
+void health_hold_new_servers(const struct health_service *from, struct health_service *to);
 
 #endif

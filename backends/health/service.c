@@ -9,6 +9,7 @@
 #include "agent/steering/ways.h"
 #include "backends/health/announcements.h"
 #include "backends/health/availability_file.h"
+#include "backends/health/evidence.h"
 #include "backends/health/watch.h"
 
 static void copy_verdict(struct health_check *to, const struct health_check *from)
@@ -108,6 +109,8 @@ static void carry(struct health_service *from, struct health_service *to)
         else if (!server->since)
             learn_server(server);
     }
+    if (from && !to->suspended)
+        health_hold_new_servers(from, to);
 }
 
 static bool is_flapping(const struct health_server *server)

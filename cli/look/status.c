@@ -190,6 +190,11 @@ static void show_unconfirmed(const struct lyd_node *agent)
     const char *user = data_text(commit, "user"), *session = data_text(commit, "session-id");
     if (!commit)
         return;
+    if (data_is(commit, "watched", "true")) {
+        terminal_print(WARNING, "The agent watches the last commit, by %s, and may roll it back.\n",
+                       user);
+        return;
+    }
     terminal_print(WARNING, "The last commit is not confirmed: it is taken back in %s unless %s ",
                    format_rest(data_text(commit, "expires")).text, *user ? user : "its user");
     if (*session)

@@ -143,3 +143,36 @@ def test_the_command_and_the_collection_ask_for_a_watch(pair):
     alpha.do(*WRONG_PORT.replace("81", "80").split())
     done = alpha.noria("commit", "--watch")
     assert (done.status, done.err) == (0, "")
+
+
+def test_a_new_real_server_gets_no_client_before_its_check(pair):
+    alpha, _ = pair
+    alpha.commit("set virtual-server web health retry 100")
+    assert commit(alpha, "set virtual-server web real-server 127.0.0.1:82",
+                  "set virtual-server web real-server 127.0.0.2:80") is None
+    states = {real.findtext("port"): real.findtext("health/status/state") for real in alpha.read(
+        f'<virtual-servers xmlns="{SERVERS}"/>').iter("real-server")}
+    assert states == {"80": "up", "82": "down"} and "127.0.0.2:80" not in alpha.log()
+    alpha.do(*"delete virtual-server web health".split())
+    assert "port 82 is down, and will get clients" in " ".join(alpha.do("validate").split())
+
+
+def test_a_commit_is_not_good_while_its_only_real_server_is_silent(pair):
+    alpha, _ = pair
+    for member in pair:
+        member.node.ip("neigh replace 192.0.2.77 lladdr 02:00:00:00:00:77 dev eth0")
+    assert "192.0.2.77 port 80 fails" in commit(
+        alpha, "delete virtual-server web real-server 127.0.0.1:80",
+        "set virtual-server web real-server 192.0.2.77:80",
+        "set virtual-server web health timeout 16 retry 3")
+
+
+def test_the_repair_of_a_weighted_script_goes_through(pair):
+    """keepalived keeps the script's failure over the reload, so the instance faults briefly."""
+    alpha, _ = pair
+    alpha.commit("set vrrp script proxy command /usr/bin/false",
+                 "set vrrp instance web track-script proxy weight -60")
+    for member in pair:
+        wait_for(lambda one=member: "vrrp-tracked-failed" in one.alarms(), "the fault", pause=0.5)
+    assert commit(alpha, "set vrrp script proxy command /usr/bin/true",
+                  "delete vrrp instance web track-script proxy weight") is None

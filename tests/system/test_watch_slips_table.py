@@ -64,6 +64,8 @@ DIRECTOR_SLIPS = {
     "weights": "; ".join(f"{WEB} real-server {real} weight 0" for real in REALS),
     "real-ports": "; ".join(f"delete virtual-server web real-server {real}; "
                             f"{WEB} real-server {real}80" for real in REALS),
+    "real-addresses": "; ".join(f"delete virtual-server web real-server {real}; "
+                                f"{WEB} real-server {real.replace('.2', '.3')}" for real in REALS),
     "gateway": "delete vrrp instance web virtual-address 198.51.100.100",
 }
 DIRECTOR_HARMLESS = {
