@@ -79,7 +79,7 @@ def test_the_recipes_of_the_manual_are_the_examples_and_are_short():
     def settings(text):
         return re.findall(r"^(?:(?:alpha# )?noria )?(set .*)", text, re.M)
     proxy, *others = (settings(block.text) for block in manual.blocks("docs/getting-started.md")
-                      if settings(block.text))
+                      if settings(block.text) and "commit-policy" not in block.text)
     assert [proxy, *others] == [settings((SOURCE / "examples" / f"{name}.conf").read_text())
                                 for name in ("proxy", "proxies", "directors-nat", "directors-dr")]
     assert [settings(block.text) for block in manual.blocks("README.md")][-1] == proxy
