@@ -19,7 +19,9 @@ bool move_sees_takers(const struct services *services, enum service_kind kind, c
     for (size_t i = 1; i < reports->count; i++)
         if (!report_tells(reports->members[i].report, kind, name))
             return false;
-    return !reports->away;
+    /* No other member lists a new resource until its agent has read the cluster's state. */
+    const struct service_peers peers = reports_count_peers(reports, kind, name);
+    return !peers.away && (peers.ready || peers.unready);
 }
 
 /* Return why a member must not get a service, whatever readiness it reports. Or return NULL. */
