@@ -163,9 +163,16 @@ SITUATIONS = [patch_both, both_at_once, taker_fails_during_the_drain, taker_dies
               connections_outlast_the_timeout, only_real_server_is_on_the_member]
 
 
-@pytest.mark.parametrize("client", [
-    pytest.param(name, marks=[pytest.mark.sanitized] * (name == "netconf")) for name in CLIENTS])
-@pytest.mark.parametrize("situation", SITUATIONS)
+def choose_marks(situation, client):
+    """CI plays each situation by the command and by NETCONF, and the first three by all."""
+    if client == "netconf":
+        return [pytest.mark.sanitized]
+    return [] if client == "command" or situation in SITUATIONS[:3] else [pytest.mark.release]
+
+
+@pytest.mark.parametrize("situation, client", [
+    pytest.param(situation, client, marks=choose_marks(situation, client))
+    for situation in SITUATIONS for client in CLIENTS])
 def test_planned_moves(pair, situation, client):
     if client == "restconf":
         assert "<ok/>" in edit(pair[0], PERMIT_ADMIN + settings(

@@ -157,7 +157,7 @@ def test_resilience_a_freeze_holds_no_rollback_and_no_order_up(director, option)
         assert "-s wlc" in table() and "frozen" in alarms(daemon)
         disk.mend()
         wait_for(lambda: "storage-failed" not in alarms(daemon), "the end of the alarms")
-        assert serves("127.0.0.11")
+        wait_for(lambda: serves("127.0.0.11"), "the end of the drain")
 
 
 @pytest.mark.kernel

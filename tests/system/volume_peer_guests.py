@@ -432,7 +432,7 @@ def fail_over_of_a_busy_volume(alpha, bravo):
         eventually(lambda: node.get("fault") == [], "the end of the fault", 10)
     assert serves(alpha) == ["note"] and bravo.status() == 0
     done = noria(alpha.daemon, "fail-over")
-    assert done.status == 1 and str(pid) in done.err and "taken back" in done.err, done.err
+    assert done.status == 1 and str(pid) in done.err and "is undone" in done.err, done.err
     assert serves(alpha) == ["note"]
     assert alpha.set(change("<when-busy>end-processes</when-busy>")) == ""
     assert alpha.order(FAIL_OVER) == ""
