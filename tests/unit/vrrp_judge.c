@@ -125,7 +125,7 @@ static void the_judge_names_each_cause(void **unused)
         {"vrrp-handed-over", {{.state = VRRP_FAULT}, handed}},
         {"vrrp-handed-over", {{.state = VRRP_FAULT, .group = true}, handed}},
         {"vrrp-handed-over vrrp-address-stray", {{.state = VRRP_FAULT}, handed, "eth0", UP}},
-        {"vrrp-handing-over", {{.state = VRRP_MASTER}, handed, "eth0", UP}},
+        {"vrrp-handing-over vrrp-handed-over", {{.state = VRRP_MASTER}, handed, "eth0", UP}},
         {"vrrp-successor-lost",
          {{.state = VRRP_FAULT}, {.fail_over = &order, .successor_silent = true}}},
         {"vrrp-priority-ordered",
