@@ -54,10 +54,8 @@ static bool is_harmless(const struct lyd_node *node)
             strcmp(lyd_get_value(node), "0") != 0);
 }
 
-static void add_setting(struct watch_scope *scope, const struct lyd_node *node, json_t *settings)
+static void add_setting(const struct lyd_node *node, json_t *settings)
 {
-    if (!strcmp(LYD_NAME(node), "forwarding-method") || starts_with(LYD_NAME(node), "source-nat"))
-        scope->least_ms = MAX(scope->least_ms, TRAFFIC_MS);
     if (json_array_size(settings) > NAMED_MAX)
         return;
     AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
@@ -69,11 +67,14 @@ static void add_differences(struct watch_scope *scope, const struct lyd_node *no
                             json_t *settings)
 {
     for (; node; node = node->next) {
+        if (!strcmp(LYD_NAME(node), "forwarding-method") ||
+            starts_with(LYD_NAME(node), "source-nat"))
+            scope->least_ms = MAX(scope->least_ms, TRAFFIC_MS);
         const struct lyd_meta *operation = lyd_find_meta(node->meta, NULL, "yang:operation");
         if (!operation || !strcmp(lyd_get_meta_value(operation), "none"))
             add_differences(scope, lyd_child(node), settings);
         else if (!is_harmless(node))
-            add_setting(scope, node, settings);
+            add_setting(node, settings);
     }
 }
 
@@ -92,7 +93,7 @@ static void add_change(struct watch_scope *scope, const struct change *change,
     if (before && after && !lyd_diff_tree(before, after, 0, &difference))
         add_differences(scope, difference, settings);
     else
-        add_setting(scope, after ? after : before, settings);
+        add_setting(after ? after : before, settings);
     if (!json_array_size(settings))
         return;
     json_object_set(scope->changed, object, settings);
