@@ -32,12 +32,12 @@ static enum move_progress watch_successor(const struct vrrp *vrrp, const struct 
 static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item,
                            const struct lyd_node *node)
 {
-    const uint64_t silence = uv_now(vrrp->backend->loop) - item->heard_at;
-    if (item->state != VRRP_BACKUP || item->hold.held)
+    const uint64_t silence = uv_now(vrrp->backend->loop) - MAX(item->heard_at, vrrp->started);
+    if (item->state != VRRP_BACKUP)
         return false;
     if (silence > PATIENCE_MS + vrrp_interval_ms(node))
         return !readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).serving;
-    /* keepalived reports the end of a hold a moment later. */
+    /* The hold of a node that is ready ends soon. */
     const int priority =
         item->priority > HELD_PRIORITY ? item->priority : (int)leaf_number(node, "priority");
     return leaf_flag(node, "preempt/enabled") && priority > item->heard_priority;
