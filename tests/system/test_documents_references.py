@@ -83,7 +83,8 @@ def test_the_recipes_of_the_manual_are_the_examples_and_are_short():
     assert [proxy, *others] == [settings((SOURCE / "examples" / f"{name}.conf").read_text())
                                 for name in ("proxy", "proxies", "directors-nat", "directors-dr")]
     assert [settings(block.text) for block in manual.blocks("README.md")][-1] == proxy
-    assert len(proxy) + 3 <= 6 and all(len(recipe) + 3 <= 8 for recipe in others)
+    for_one_port = [[line for line in recipe if " https " not in line] for recipe in others]
+    assert len(proxy) + 3 <= 6 and all(len(recipe) + 3 <= 8 for recipe in for_one_port)
 
 
 def test_both_sides_of_the_comparison_with_keepalived_are_the_same(node, tmp_path):

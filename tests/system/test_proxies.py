@@ -24,14 +24,15 @@ from plugins.plugin_utils.session import Failure
 # It answers each message with the node's name.
 PROXY = """
 import select, socket
-listener = socket.create_server(("", 80), family=socket.AF_INET6, dualstack_ipv6=True)
-watched = [listener]
+listeners = [socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True)
+             for port in (80, 443)]
+watched = list(listeners)
 print(flush=True)
 while True:
     for ready in select.select(watched, [], [])[0]:
         try:
-            if ready is listener:
-                watched.append(listener.accept()[0])
+            if ready in listeners:
+                watched.append(ready.accept()[0])
                 continue
             if ready.recv(64) and ready.send(socket.gethostname().encode()):
                 continue
@@ -51,7 +52,7 @@ def ask(client):
 clients = []
 for line in sys.stdin:
     if line == "open\\n":
-        clients += [socket.create_connection((sys.argv[1], 80), 30) for _ in range(24)]
+        clients += [socket.create_connection(tuple(sys.argv[1:]), 30) for _ in range(24)]
     clients = [client for client in clients if line != f"close {ask(client)}\\n"]
     print(*map(ask, clients), flush=True)
 """
@@ -70,8 +71,8 @@ def start_proxy(member):
 
 
 @contextlib.contextmanager
-def clients(node, address):
-    with start_python(node, CLIENTS, address) as process:
+def clients(node, address, port=80):
+    with start_python(node, CLIENTS, address, str(port)) as process:
         def ask(line=""):
             print(line, file=process.stdin, flush=True)
             answer = process.stdout.readline()
@@ -160,8 +161,8 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
             member.wait_for_present(alpha, bravo)
             member.do("group", "take-back")
             wait_for_master(alpha, bravo)
-            wait_for(lambda: run(*alpha.node.prefix, "ipvsadm", "-Sn").count("-w 1") == 2,
-                     "both real servers", pause=0.5)
+            wait_for(lambda: run(*alpha.node.prefix, "ipvsadm", "-Sn").count("-w 1") == 4,
+                     "all real servers", pause=0.5)
             assert ask() == rest + 24 * [other.name]
         for member in (alpha, bravo):
             with member.session() as session:

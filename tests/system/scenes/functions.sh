@@ -51,9 +51,9 @@ END
     ${1:+ip netns exec "$1"} nginx -c "/run/web$1.conf" 2>/dev/null
 }
 
-# HAProxy answers "OK" and the node's name on port 80.
+# HAProxy answers "OK" and the node's name on the ports 80 and 443, without TLS.
 proxy() {
-    printf '%s\n' 'frontend web' 'mode http' 'timeout client 1h' 'bind :80' \
+    printf '%s\n' 'frontend web' 'mode http' 'timeout client 1h' 'bind :80,:443' \
         "http-request return status 200 content-type text/plain string 'OK $HOSTNAME'" >/run/proxy.cfg
     haproxy -D -n 100 -f /run/proxy.cfg
 }
