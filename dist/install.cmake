@@ -23,14 +23,24 @@ install(FILES ${CMAKE_BINARY_DIR}/noriad.service ${CMAKE_BINARY_DIR}/noria-comma
   ${CMAKE_BINARY_DIR}/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-shutdown.service
   DESTINATION lib/systemd/system)
 
-# It may hold a user's keys, and an operator's own must stay.
-install(CODE "
-  set(file \"\$ENV{DESTDIR}${CMAKE_INSTALL_FULL_SYSCONFDIR}/noria/noria.xml\")
-  if(NOT EXISTS \"\${file}\")
-    file(INSTALL \"${CMAKE_SOURCE_DIR}/dist/noria.xml\"
-         DESTINATION \"${CMAKE_INSTALL_FULL_SYSCONFDIR}/noria\"
-         PERMISSIONS OWNER_READ OWNER_WRITE)
-  endif()")
+# Install a file of dist/ in a folder below /etc, unless the operator already has that file.
+function(noria_install_setting source folder name permissions)
+  set(folder ${CMAKE_INSTALL_FULL_SYSCONFDIR}/${folder})
+  install(CODE "
+    if(NOT EXISTS \"\$ENV{DESTDIR}${folder}/${name}\")
+      file(INSTALL DESTINATION \"${folder}\" RENAME ${name} PERMISSIONS ${permissions}
+           FILES \"${CMAKE_SOURCE_DIR}/dist/${source}\")
+    endif()")
+endfunction()
+
+# It may hold a user's keys.
+noria_install_setting(noria.xml noria noria.xml "OWNER_READ OWNER_WRITE")
+noria_install_setting(needrestart.conf needrestart/conf.d noria.conf
+  "OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ")
+install(FILES dist/modprobe.conf DESTINATION lib/modprobe.d RENAME 0-0-noria.conf)
+
+install(DIRECTORY examples/netconf DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/examples
+  FILES_MATCHING PATTERN *.xml)
 
 # Each Munin plugin is one file, so it gets a copy of the code that several of them share.
 file(READ integrations/munin/limit.pl NORIA_MUNIN_LIMIT)
