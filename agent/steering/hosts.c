@@ -54,6 +54,12 @@ bool hosts_order(const struct steering *steering, const char *address, struct st
     return host;
 }
 
+bool steering_host_in_maintenance(const struct agent *agent, const char *address)
+{
+    const struct host *host = find(agent->steering, address);
+    return host && host->order.marks & HOST_MAINTENANCE;
+}
+
 /* Applying a host's drain to its real servers. */
 
 /*

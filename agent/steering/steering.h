@@ -343,6 +343,9 @@ void steering_work_ended(struct agent *agent);
 bool steering_host_drains(const struct agent *agent, const char *address,
                           char reason[STEERING_REASON_SIZE]);
 
+/** Return whether a host drains because it is a member in maintenance. Core thread. */
+bool steering_host_in_maintenance(const struct agent *agent, const char *address);
+
 /** A subscriber to changes of real servers' check results and operators' orders, such as drains. */
 struct steering_follower {
     /**

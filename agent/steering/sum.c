@@ -33,7 +33,10 @@ struct steering_sum steering_sum(const struct steering_server *server)
     case STEERING_ORDER_DOWN:
         return absent;
     case STEERING_ORDER_DRAIN:
-        return order->drained ? absent : by_checks(verdict, 0);
+        if (order->drained)
+            return absent;
+        /* A server that stops gracefully fails its checks, and still serves its connections. */
+        return verdict->health == STEERING_DOWN ? inhibited : quiet;
     case STEERING_ORDER_LEAVE:
         return order->drained ? absent : quiet;
     case STEERING_ORDER_WEIGHT:

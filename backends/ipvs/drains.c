@@ -8,6 +8,7 @@
 #include "agent/core/agent.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/backup.h"
+#include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/tcp_sockets.h"
@@ -25,10 +26,15 @@
  */
 #define LEAST_TIME UINT64_C(1000000000)
 
+/* The least time of a drain that moves clients. Their last requests are answered by then. */
+#define MOVING_TIME (3 * LEAST_TIME)
+
 /* A real server that drains. */
 struct draining {
     char *virtual_server; /* owned */
     struct steering_row row;
+    bool moves_clients;   /* UDP flows and persistent clients are moved, and not waited for */
+    bool movable;         /* it has such clients */
     uint64_t connections; /* in all services of its virtual server */
     int error;            /* of the reading */
 };
@@ -39,8 +45,11 @@ struct counted {
     struct ipvs_engine *engine; /* one reference, or NULL: nobody serves it */
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
-    bool ties; /* clients that persistence ties to it count, too */
-    bool own;  /* the real server is this node, which has a socket for each connection */
+    bool ties;        /* clients that persistence ties to it count, too */
+    bool own;         /* the real server is this node, which has a socket for each connection */
+    bool persistent;  /* the service has persistence */
+    bool moves_flows; /* UDP flows do not count, since the end of the drain moves them */
+    bool movable;     /* it has UDP flows or persistent clients */
     uint64_t connections;
     int error; /* of the reading */
 };
@@ -62,16 +71,18 @@ struct ipvs_drains {
 
 /* -- Counting, on the helper thread ----------------------------------------------------------- */
 
-/*
- * With TCP and SCTP what is not established is at its end; others have no such state.
- * @param ties Whether clients count that persistence ties to the destination.
- */
-static uint64_t connections_of(const struct ipvs_service_id *service,
-                               const struct ipvs_destination *destination, bool ties)
+/* With TCP and SCTP what is not established is at its end; others have no such state. */
+static void count_destination(struct counted *counted, const struct ipvs_destination *destination)
 {
-    bool stateful = service->protocol == IPPROTO_TCP || service->protocol == IPPROTO_SCTP;
-    return destination->active + (stateful ? 0 : (uint64_t)destination->inactive) +
-           (ties ? destination->persistent : 0);
+    const uint16_t protocol = counted->service.protocol;
+    const bool stateful = protocol == IPPROTO_TCP || protocol == IPPROTO_SCTP;
+    const uint64_t flows = stateful ? 0 : destination->inactive;
+    counted->connections = destination->active;
+    counted->movable = flows || destination->persistent;
+    if (!counted->moves_flows)
+        counted->connections += flows;
+    if (counted->ties)
+        counted->connections += destination->persistent;
 }
 
 /*
@@ -102,8 +113,8 @@ static size_t count_service(struct ipvs_socket *sock, struct counted *first, siz
            !ipvs_service_compare(&first[count].service, &first->service)) {
         const struct ipvs_destination *found =
             ipvs_service_find(&service, &first[count].destination);
-        first[count].connections =
-            found ? connections_of(&service.id, found, first[count].ties) : 0;
+        if (found)
+            count_destination(&first[count], found);
         drop_closed_connections(&first[count]);
         count++;
     }
@@ -149,12 +160,13 @@ static void judge(struct ipvs_drains *drains, const struct draining *draining)
                                .port = draining->row.port};
     struct steering_server now;
     uint64_t time = uv_hrtime();
+    const uint64_t least = draining->moves_clients && draining->movable ? MOVING_TIME : LEAST_TIME;
     steering_read(agent, &key, &now);
     if (!steering_drains(&now.order) || now.order.since != order->since)
         return; /* another order came meanwhile */
     if (!draining->error)
         steering_set_connections(agent, &key, draining->connections);
-    if (!draining->error && !draining->connections && time - order->begun >= LEAST_TIME)
+    if (!draining->error && !draining->connections && time - order->begun >= least)
         steering_end_drain(agent, &key, false);
     else if (order->due && time >= order->due)
         steering_end_drain(agent, &key, true);
@@ -167,6 +179,7 @@ static void counted_all(uv_work_t *work, int status)
     for (size_t i = 0; i < drains->count; i++) {
         struct draining *draining = &drains->draining[drains->counted[i].draining];
         draining->connections += drains->counted[i].connections;
+        draining->movable |= drains->counted[i].movable;
         draining->error = draining->error ? draining->error : drains->counted[i].error;
         ipvs_engine_unref(drains->counted[i].engine);
     }
@@ -185,16 +198,21 @@ static void counted_all(uv_work_t *work, int status)
  * @param own The real server that is this node, or NULL.
  */
 static void add_service(struct ipvs_drains *drains, size_t first, struct ipvs_engine *engine,
-                        const struct ipvs_service_id *service, const struct lyd_node *own)
+                        const struct ipvs_service_id *service, const struct lyd_node *server,
+                        const struct lyd_node *own)
 {
     for (size_t i = first; i < drains->draining_count; i++) {
         const struct steering_row *row = &drains->draining[i].row;
+        const bool moves = drains->draining[i].moves_clients;
         array_grow(&drains->counted, drains->count, &drains->room, sizeof *drains->counted);
         struct counted *counted = &drains->counted[drains->count];
-        *counted = (struct counted){.draining = i,
-                                    .service = *service,
-                                    .ties = row->server.order.ties,
-                                    .own = leaf_is(own, "address", row->address)};
+        *counted =
+            (struct counted){.draining = i,
+                             .service = *service,
+                             .ties = row->server.order.ties && !moves,
+                             .persistent = child_node(server, "persistence"),
+                             .moves_flows = moves && engine && atomic_load(&engine->reschedules),
+                             .own = leaf_is(own, "address", row->address)};
         if (!ipvs_destination_id_parse(row->address, row->port, service, &counted->destination))
             continue;
         if (engine && engine->sock)
@@ -214,10 +232,21 @@ static void add_services(struct ipvs_drains *drains, size_t first, const struct 
     struct ipvs_ids ids;
     const bool valid = ipvs_ids_of(node, &ids, NULL) == DONE;
     for (size_t i = 0; i < ids.count; i++)
-        add_service(drains, first, engine, &ids.list[i], own);
+        add_service(drains, first, engine, &ids.list[i], node, own);
     for (size_t i = first; i < drains->draining_count && !valid; i++)
         drains->draining[i].error = EINVAL;
     ipvs_ids_clear(&ids);
+}
+
+/*
+ * Steady UDP senders and persistent clients never leave by themselves. A maintenance has no
+ * deadline that would move them, and a server that is down would refuse them until its deadline.
+ */
+static bool moves_clients(const struct ipvs_drains *drains, const struct steering_row *row)
+{
+    return row->server.verdict.health == STEERING_DOWN ||
+           (!row->server.order.ties &&
+            steering_host_in_maintenance(drains->directors->backend->agent, row->address));
 }
 
 /* Add the real servers of a virtual server that drain. @return Whether there may be any. */
@@ -236,12 +265,29 @@ static bool add_name(struct ipvs_drains *drains, const char *name)
         if (!entry)
             break; /* during a rename, the other name has the connections */
         ARRAY_APPEND(drains->draining, drains->draining_count, drains->draining_room,
-                     {.virtual_server = xstrdup(name), .row = rows[i]});
+                     {.virtual_server = xstrdup(name),
+                      .row = rows[i],
+                      .moves_clients = moves_clients(drains, &rows[i])});
     }
     free(rows);
     if (entry && any)
         add_services(drains, first, entry->node);
     return any;
+}
+
+/* The parameter acts on a whole director, so a drain that waits for persistence forbids it. */
+static bool needs_untying(const struct ipvs_drains *drains, const struct ipvs_engine *engine)
+{
+    bool needed = false;
+    for (size_t i = 0; i < drains->count; i++) {
+        const struct counted *counted = &drains->counted[i];
+        if (counted->engine != engine || !counted->persistent)
+            continue;
+        if (counted->ties)
+            return false;
+        needed |= drains->draining[counted->draining].moves_clients;
+    }
+    return needed;
 }
 
 static void on_time(uv_timer_t *timer)
@@ -257,6 +303,10 @@ static void on_time(uv_timer_t *timer)
             free(drains->names[i]);
     }
     drains->name_count = kept;
+    for (size_t i = 0; i < drains->directors->count; i++) {
+        struct ipvs_engine *engine = drains->directors->engines[i];
+        ipvs_preset_untie(engine, needs_untying(drains, engine));
+    }
     if (!kept)
         uv_timer_stop(timer);
     if (!drains->draining_count)
@@ -329,6 +379,8 @@ struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors)
     steering_follow(directors->backend->agent, &drains->follower);
     resume(drains, STEERING_ORDER_DRAIN);
     resume(drains, STEERING_ORDER_LEAVE);
+    /* Even without a drain, the last run may have left a parameter to take back. */
+    uv_timer_start(drains->timer, on_time, COUNT_MS, COUNT_MS);
     return drains;
 }
 

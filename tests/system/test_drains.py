@@ -1,12 +1,13 @@
 """Draining with real connections through a virtual address."""
 
+import pathlib
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
 import pytest
 
 from health import QUICK, check, health
-from netconf import RpcError, item, items, real, server, servers, wait_for
+from netconf import RpcError, item, items, real, server, servers, stays, wait_for
 from test_notifications import Subscriber
 from test_steered import weights
 from test_steering import act, order_of
@@ -161,6 +162,31 @@ def test_a_drain_ends_when_its_time_is_over(daemon, ipvs):
         assert event.findtext("connections-left") == "1"
         wait_for(lambda: at(ipvs) == {TWO: 1}, "the removal")
         held.process.kill()
+
+
+def unties():
+    return pathlib.Path("/proc/sys/net/ipv4/vs/expire_quiescent_template").read_text() == "1\n"
+
+
+@pytest.mark.parametrize("sticky", [False, True])
+def test_traffic_of_a_draining_server_outlasts_its_failed_check(daemon, ipvs, tmp_path, sticky):
+    failed = tmp_path / "failed"
+    failed.write_text("0\n")
+    checked = health(check("file", f"<file><path>{failed}</path></file>"))
+    with daemon.session() as session:
+        session.set(servers(server("web", health(QUICK) + sticky * "<persistence/>")))
+    with Connection() as held:
+        other = TWO if held.peer == ONE else ONE
+        with daemon.session() as session:
+            act(session, "drain", held.peer)
+            session.set(servers(server("web", real(held.peer, 80, checked))))
+            failed.write_text("1\n")
+            stays(lambda: at(ipvs) == {held.peer: 0, other: 1}, "weight 0", 2, 0.2)
+        wait_for(lambda: unties() == sticky, "the parameter")
+        assert held.talks() and peers(2) == {other}
+        daemon.kill()
+    daemon.start()
+    wait_for(lambda: at(ipvs) == {other: 1} and not unties(), "the end of the drain")
 
 
 def test_a_drain_is_cancelled(daemon, ipvs):

@@ -18,7 +18,7 @@ static const struct {
     {{0}, {true, CONFIGURED}, {true, 7}, ABSENT, {true, 0}},
     {{STEERING_ORDER_UP}, {true, CONFIGURED}, {true, 7}, {true, CONFIGURED}, {true, CONFIGURED}},
     {{STEERING_ORDER_DOWN}, ABSENT, ABSENT, ABSENT, ABSENT},
-    {{STEERING_ORDER_DRAIN}, {true, 0}, {true, 0}, ABSENT, {true, 0}},
+    {{STEERING_ORDER_DRAIN}, {true, 0}, {true, 0}, {true, 0}, {true, 0}},
     {{STEERING_ORDER_DRAIN, .drained = true}, ABSENT, ABSENT, ABSENT, ABSENT},
     {{STEERING_ORDER_WEIGHT, .weight = 3}, {true, 3}, {true, 3}, ABSENT, {true, 0}},
     {{STEERING_ORDER_WEIGHT, .weight = 0}, {true, 0}, {true, 0}, ABSENT, {true, 0}},

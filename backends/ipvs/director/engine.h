@@ -54,6 +54,9 @@ struct ipvs_engine {
      * kernel's expire_quiescent_template, as last read. Any thread.
      */
     atomic_bool unties;
+    atomic_bool unties_for_drain; /**< ipvs_preset_untie() has set that parameter. Any thread. */
+    /** Whether flows leave a removed real server: expire_nodest_conn, as last read. Any thread. */
+    atomic_bool reschedules;
     /** A bit for each sysctl that the agent has set to its own default. Any thread. */
     atomic_uint presets;
     /** The indexes of the interfaces that the synchronisation daemons run on, or 0 if unknown. */

@@ -7,14 +7,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "agent/core/agent.h"
-#include "backends/ipvs/director/engine.h"
+#include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/sysctl.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/model/settings.h"
 #include "base/namespace.h"
+#include "privilege/privilege.h"
 
 #define MARK_SIZE 96
 
@@ -114,6 +116,7 @@ static bool set(struct ipvs_engine *engine, const struct ipvs_settings *held, si
     to.parameters[parameter] = preset;
     int error = ipvs_sysctl_write(engine->path, &from, &to, false, &failed);
     log_result(engine, one, error);
+    ipvs_tuning_look(engine);
     return !error;
 }
 
@@ -178,4 +181,47 @@ void ipvs_preset_resume(struct ipvs_engine *engine, const struct director_setup 
     path_of(engine, path);
     make_mark(engine, mark);
     write_mark(path, mark, resumed);
+}
+
+/* Moving persistent clients during a drain. */
+
+static void write_untie(struct ipvs_engine *engine, bool on)
+{
+    const struct privilege_sysctl sysctl = {.name = "vs/expire_quiescent_template",
+                                            .value = on ? "1" : "0"};
+    size_t failed;
+    if (privilege_write_sysctls(engine->path, &sysctl, 1, false, &failed))
+        log_warning(AREA_IPVS, "director %s: cannot set " IPVS_UNTIE_PARAMETER " to %s: %s",
+                    engine->name, sysctl.value, strerrordesc_np(errno));
+    else
+        log_notice(AREA_IPVS, "director %s: " IPVS_UNTIE_PARAMETER " is %s", engine->name,
+                   on ? "1, so that persistent clients leave a draining real server" : "0 again");
+    ipvs_tuning_look(engine);
+}
+
+void ipvs_preset_untie(struct ipvs_engine *engine, bool wanted)
+{
+    char path[PATH_MAX], mark[MARK_SIZE];
+    unsigned unused = 0;
+    if (!engine->sock)
+        return;
+    const struct director_setup setup =
+        connection_sync_setup(engine->backend->schema, engine->directors->running, engine->name);
+    const bool configured = connection_sync_parameter(&setup, IPVS_UNTIE_PARAMETER);
+    snprintf(path, sizeof path, "%s/untie.%s", engine->backend->agent->options.run_dir,
+             engine->name);
+    make_mark(engine, mark);
+    const bool was_on = atomic_load(&engine->unties_for_drain) || read_mark(path, mark, &unused);
+    if (wanted && !configured && !was_on)
+        ipvs_tuning_look(engine);
+    const bool on = wanted && !configured && (was_on || !atomic_load(&engine->unties));
+    atomic_store(&engine->unties_for_drain, on);
+    if (on == was_on)
+        return;
+    if (on)
+        write_mark(path, mark, 0);
+    if (!configured)
+        write_untie(engine, on);
+    if (!on)
+        unlink(path);
 }

@@ -10,6 +10,8 @@
 #ifndef NORIA_IPVS_PRESET_H
 #define NORIA_IPVS_PRESET_H
 
+#include <stdbool.h>
+
 struct director_setup;
 struct ipvs_engine;
 
@@ -27,5 +29,12 @@ void ipvs_preset(struct ipvs_engine *engine);
  */
 void ipvs_preset_resume(struct ipvs_engine *engine, const struct director_setup *before,
                         const struct director_setup *after);
+
+/**
+ * Turn expire_quiescent_template on for a drain, or off again. A configured value stays, and so
+ * does one that another program has turned on. A file in the run folder records the change, so that
+ * the agent also takes it back after a restart. A failure is logged.
+ */
+void ipvs_preset_untie(struct ipvs_engine *engine, bool wanted);
 
 #endif

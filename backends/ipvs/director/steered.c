@@ -63,6 +63,15 @@ static bool keeps_connections(struct agent *agent, const struct steering_key *ke
     return server.order.kind == STEERING_ORDER_DRAIN || server.verdict.inhibit;
 }
 
+/* Whether a real server drains connections that its removal would cut. UDP has none. */
+static bool drains_connections(struct agent *agent, const struct steering_key *key,
+                               const struct ipvs_service_id *service)
+{
+    struct steering_server server;
+    steering_read(agent, key, &server);
+    return steering_drains(&server.order) && (service->mark || service->protocol != IPPROTO_UDP);
+}
+
 /*
  * Whether weight 0 is enough to send the clients of a real server elsewhere. The kernel schedules a
  * connection anew where a packet begins one (TCP, SCTP) or each packet is one; a client of UDP that
@@ -71,7 +80,8 @@ static bool keeps_connections(struct agent *agent, const struct steering_key *ke
  */
 static bool can_quiesce(const struct ipvs_engine *engine, const struct ipvs_service *service)
 {
-    if (service->flags & IP_VS_SVC_F_PERSISTENT && !atomic_load(&engine->unties))
+    if (service->flags & IP_VS_SVC_F_PERSISTENT &&
+        (!atomic_load(&engine->unties) || atomic_load(&engine->unties_for_drain)))
         return false;
     if (strcmp(service->scheduler, "dh") == 0)
         return false; /* it would need its stand-in (hashing.h) as long as the server is down */
@@ -81,7 +91,7 @@ static bool can_quiesce(const struct ipvs_engine *engine, const struct ipvs_serv
 
 /*
  * Leave out who is to be absent, and set weights. Who is down and inhibited is absent, too, where
- * clients would go on to send to it.
+ * clients would go on to send to it, unless it drains.
  */
 static void steer_destinations(const struct ipvs_engine *engine, const char *name, bool lost,
                                struct ipvs_service *service)
@@ -92,7 +102,8 @@ static void steer_destinations(const struct ipvs_engine *engine, const char *nam
     for (size_t i = 0; i < service->count; i++) {
         struct steering_key key = key_of(name, &service->destinations[i]);
         struct steering_sum sum = steering_sum_of(agent, &key);
-        if (!sum.present || (sum.inhibited && !quiesces) ||
+        if (!sum.present ||
+            (sum.inhibited && !quiesces && !drains_connections(agent, &key, &service->id)) ||
             (lost && !keeps_connections(agent, &key)))
             continue;
         if (lost)

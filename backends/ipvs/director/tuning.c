@@ -33,10 +33,13 @@ int ipvs_tuning_read(struct ipvs_socket *sock, const char *path, struct ipvs_set
 /* Note what others need to know of the parameters that the kernel has. */
 static void note_parameters(struct ipvs_engine *engine, const struct ipvs_settings *settings)
 {
-    for (size_t i = 0; i < IPVS_PARAMETERS; i++)
-        if (settings->parameters[i] &&
-            strcmp(ipvs_parameters[i].name, "expire-quiescent-template") == 0)
-            atomic_store(&engine->unties, strcmp(settings->parameters[i], "0") != 0);
+    for (size_t i = 0; i < IPVS_PARAMETERS; i++) {
+        const char *name = ipvs_parameters[i].name, *value = settings->parameters[i];
+        if (value && !strcmp(name, IPVS_UNTIE_PARAMETER))
+            atomic_store(&engine->unties, strcmp(value, "0") != 0);
+        if (value && !strcmp(name, "expire-nodest-conn"))
+            atomic_store(&engine->reschedules, strcmp(value, "0") != 0);
+    }
 }
 
 static int read_settings(struct ipvs_engine *engine, struct ipvs_socket *sock,
@@ -433,6 +436,8 @@ static const char *source_of(struct ipvs_engine *engine, const struct ipvs_setti
     const struct ipvs_parameter *one = &ipvs_parameters[parameter];
     if (wanted->parameters[parameter])
         return "configuration";
+    if (atomic_load(&engine->unties_for_drain) && !strcmp(one->name, IPVS_UNTIE_PARAMETER))
+        return "agent";
     if (atomic_load(&engine->presets) & 1U << parameter && strcmp(value, one->preset) == 0)
         return "agent";
     return !one->standard || ipvs_parameter_same(parameter, value, one->standard) ? "kernel"

@@ -12,6 +12,9 @@ struct ipvs_directors;
 struct ipvs_engine;
 struct ipvs_socket;
 
+/** The parameter that makes persistent clients leave a real server with weight 0. */
+#define IPVS_UNTIE_PARAMETER "expire-quiescent-template"
+
 /** A planned change of an engine's settings. {0} changes nothing. */
 struct ipvs_tuning {
     struct director_setup setup; /**< The configuration after the change. */
@@ -55,7 +58,7 @@ enum outcome ipvs_tuning_take_back(const struct ipvs_tuning *tuning, struct ipvs
  */
 void ipvs_tuning_configured(const struct ipvs_engine *engine, struct ipvs_settings *settings);
 
-/** Reread the sysctl expire_quiescent_template, and cache it in engine->unties. */
+/** Reread the sysctls that engine->unties and engine->reschedules cache. */
 void ipvs_tuning_look(struct ipvs_engine *engine);
 
 /** Free the contents of a plan, and leave it empty. */
