@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "agent/node/neighbour_table.h"
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "privilege/privilege.h"
@@ -78,42 +79,13 @@ struct shortage_level shortage_read_conntrack(const char *namespace)
 
 /* -- Neighbours ------------------------------------------------------------------------------- */
 
-/* Handle one message of a netlink dump, and return whether to continue. */
-typedef bool take_message(struct nlmsghdr *message, struct shortage_level *level);
-
-/*
- * Run an rtnetlink dump and pass each message to take(). Non-blocking reads suffice, because the
- * kernel prepares each datagram while the previous one is read.
- */
-static void dump(uint16_t type, int family, take_message *take, struct shortage_level *level)
-{
-    const struct {
-        struct nlmsghdr header;
-        struct ndmsg body;
-    } request = {{.nlmsg_len = sizeof request,
-                  .nlmsg_type = type,
-                  .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP},
-                 {.ndm_family = (uint8_t)family}};
-    _Alignas(struct nlmsghdr) char datagram[8192];
-    AUTO_CLOSE int fd = privilege_open_netlink(NULL, NETLINK_ROUTE, 0);
-    level->unknown = fd < 0 || send(fd, &request, sizeof request, 0) < 0;
-    for (bool more = true; more && !level->unknown;) {
-        int left = (int)recv(fd, datagram, sizeof datagram, MSG_DONTWAIT);
-        level->unknown = left <= 0;
-        for (struct nlmsghdr *at = (struct nlmsghdr *)datagram; more && nlmsg_ok(at, left);
-             at = nlmsg_next(at, &left)) {
-            level->unknown = at->nlmsg_type == NLMSG_ERROR;
-            more = at->nlmsg_type >= NLMSG_MIN_TYPE && take(at, level);
-        }
-    }
-}
-
 /*
  * Read the usage from the dump's message about the table itself. That message comes first, before
  * the parameters of each interface.
  */
-static bool take_table(struct nlmsghdr *message, struct shortage_level *level)
+static bool take_table(struct nlmsghdr *message, void *arg)
 {
+    struct shortage_level *level = arg;
     struct nlattr *attributes[NDTA_MAX + 1];
     struct ndt_config config = {0};
     struct ndt_stats statistics = {0};
@@ -132,7 +104,7 @@ static bool take_table(struct nlmsghdr *message, struct shortage_level *level)
 struct shortage_level shortage_read_neighbours(int family)
 {
     struct shortage_level level = {0};
-    dump(RTM_GETNEIGHTBL, family, take_table, &level);
+    level.unknown = !neighbour_table_dump(RTM_GETNEIGHTBL, family, take_table, &level);
     return level;
 }
 
@@ -140,8 +112,9 @@ struct shortage_level shortage_read_neighbours(int family)
  * Subtract a neighbour entry from `level->used` if it does not count towards the table's limit. The
  * kernel's neigh_alloc() exempts permanent and externally learnt entries, and frees stale ones.
  */
-static bool take_neighbour(struct nlmsghdr *message, struct shortage_level *level)
+static bool take_neighbour(struct nlmsghdr *message, void *arg)
 {
+    struct shortage_level *level = arg;
     const struct ndmsg *neighbour = nlmsg_data(message);
     if ((neighbour->ndm_state & (NUD_PERMANENT | NUD_STALE | NUD_FAILED)) ||
         (neighbour->ndm_flags & NTF_EXT_LEARNED))
@@ -153,7 +126,7 @@ static struct shortage_level read_live_neighbours(int family)
 {
     struct shortage_level level = shortage_read_neighbours(family);
     if (shortage_reaches(&level, SHORTAGE_LOW))
-        dump(RTM_GETNEIGH, family, take_neighbour, &level);
+        level.unknown = !neighbour_table_dump(RTM_GETNEIGH, family, take_neighbour, &level);
     return level;
 }
 

@@ -32,3 +32,9 @@ enum connection_table_progress connection_table_get_progress(const struct agent 
     const struct connection_table_sender *sender = get_sender(agent);
     return sender ? sender->get_progress(sender->self) : CONNECTION_TABLE_UNUSED;
 }
+
+bool connection_table_has_standby(const struct agent *agent)
+{
+    const struct connection_table_sender *sender = get_sender(agent);
+    return sender && sender->has_standby(sender->self);
+}

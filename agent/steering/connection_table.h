@@ -35,6 +35,7 @@ struct connection_table_sender {
     bool (*send)(void *self, void (*done)(void *arg), void *arg);
     void (*ask)(void *self);
     enum connection_table_progress (*get_progress)(const void *self);
+    bool (*has_standby)(const void *self);
     void *self;
 };
 
@@ -54,5 +55,8 @@ void connection_table_ask(struct agent *agent);
 
 /** Return what has come of the last request. */
 enum connection_table_progress connection_table_get_progress(const struct agent *agent);
+
+/** Return whether another director has just asked for the table, as only a VRRP backup does. */
+bool connection_table_has_standby(const struct agent *agent);
 
 #endif

@@ -11,6 +11,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/program/generated_file.h"
 #include "agent/transaction/renames.h"
+#include "backends/vrrp/hold.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/own.h"

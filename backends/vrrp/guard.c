@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/vrrp/hold.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"

@@ -6,12 +6,82 @@
  */
 #define LISTENING_INTERVALS 2
 
-/* The longest wait for a master that says that it is still sending its table. */
-#define LONGEST_TABLE_MS 300000
+/* After this time, a link counts as working even if no neighbour has been heard on it. */
+#define BLOCKED_PORT_MS 300000
 
+/* An instance that stays backup for so long has a master which only keepalived hears. */
+#define UNHEARD_MASTER_MS 30000
+
+/* After a short loss of the link, the members' reports may be out of date for so long. */
+#define STALE_REPORTS_MS 15000
+
+static bool is_listening(const struct vrrp_item *item)
+{
+    return item->state == VRRP_BACKUP ||
+           (item->state == VRRP_FAULT && item->order.kind == VRRP_ORDER_FAIL_OVER);
+}
+
+/* Return whether the link has worked for so long that a master on it would have been heard. */
+static bool has_working_link(const struct vrrp_isolation *isolation,
+                             const struct vrrp_hold_facts *facts)
+{
+    return isolation->link_since &&
+           facts->now - isolation->link_since >= LISTENING_INTERVALS * facts->interval_ms;
+}
+
+/* Return whether an isolated instance knows that no other node is master. */
+static bool knows_of_no_master(const struct vrrp_isolation *isolation,
+                               const struct vrrp_hold_facts *facts)
+{
+    const struct service_peers *peers = &facts->peers;
+    if (isolation->lost_link && !isolation->link_since &&
+        (!isolation->since || facts->now - isolation->since < STALE_REPORTS_MS))
+        return false;
+    if (peers->present)
+        return !peers->serving && (!peers->unknown || has_working_link(isolation, facts));
+    /* Outside a device group, the peer may be a plain keepalived, which is silent as a backup. */
+    return facts->has_standby || (!peers->away && has_working_link(isolation, facts));
+}
+
+static void update_isolation(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    struct vrrp_hold *hold = &item->hold;
+    struct vrrp_isolation *isolation = &hold->isolation;
+    const bool expects_peer = facts->peers.present || facts->peers.away || facts->learning_ms;
+    if (!isolation->active)
+        return;
+    if (!is_listening(item) && item->state != VRRP_MASTER)
+        isolation->since = isolation->link_since = 0;
+    else if (!isolation->since)
+        isolation->since = facts->now;
+    const uint64_t passed = isolation->since ? facts->now - isolation->since : 0;
+    if (isolation->since && !isolation->link_since &&
+        (facts->link_works || passed >= BLOCKED_PORT_MS))
+        isolation->link_since = facts->now;
+
+    const bool hears_master =
+        is_listening(item) && (item->heard_at >= isolation->since || passed >= UNHEARD_MASTER_MS);
+    if (hears_master && !hold->learning && facts->table != CONNECTION_TABLE_RECEIVED) {
+        vrrp_hold_begin_learning(item);
+        hold->stranger = true;
+        hold->stranger_heard = 0;
+    }
+    if (hears_master || !expects_peer || facts->has_volume || knows_of_no_master(isolation, facts))
+        *isolation = (struct vrrp_isolation){0};
+}
+
+void vrrp_hold_begin_learning(struct vrrp_item *item)
+{
+    item->hold.inherited = false;
+    item->hold.learning = !item->group;
+    item->hold.learning_since = 0;
+    item->hold.master_priority = 0;
+}
+
+/* The exchange of the table has its own limit for a master that answers. */
 static uint64_t get_learning_limit(const struct vrrp_hold_facts *facts)
 {
-    return facts->table == CONNECTION_TABLE_COMING ? LONGEST_TABLE_MS : facts->learning_ms;
+    return facts->table == CONNECTION_TABLE_COMING ? UINT64_MAX : facts->learning_ms;
 }
 
 /*
@@ -34,11 +104,9 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
 static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
     struct vrrp_hold *hold = &item->hold;
-    const bool listens = item->state == VRRP_BACKUP ||
-                         (item->state == VRRP_FAULT && item->order.kind == VRRP_ORDER_FAIL_OVER);
     if (!facts->learning_ms || item->state == VRRP_MASTER)
         hold->learning = false;
-    if (!hold->learning || (!listens && !hold->learning_since))
+    if (!hold->learning || (!is_listening(item) && !hold->learning_since))
         return;
     if (!hold->learning_since)
         hold->learning_since = facts->now;
@@ -97,6 +165,7 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     /* Change nothing before keepalived reports a state: the instance may be master. */
     if (hold->inherited)
         return false;
+    update_isolation(item, facts);
     update_learning(item, facts);
     update_stranger(item, facts);
     const bool only_learns = hold->learning && facts->readiness == READINESS_NOT_YET;
@@ -113,7 +182,11 @@ bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *fact
     const bool waits = waits_for_agent(item, facts);
     if (!waits)
         hold->grace_until = 0;
-    hold->held = barred || waits || hold->stranger ||
+    const struct vrrp_isolation *isolation = &hold->isolation;
+    const bool link_works = has_working_link(isolation, facts);
+    hold->outranks = !barred && item->state == VRRP_MASTER && (isolation->was_master || link_works);
+    hold->held = barred || waits || hold->stranger || isolation->active ||
                  (hold->learning && would_preempt_too_soon(hold, facts));
-    return waits || hold->stranger || (hold->learning && hold->learning_since);
+    return waits || hold->stranger || (hold->learning && hold->learning_since) ||
+           (isolation->since && !(link_works && item->state == VRRP_MASTER));
 }

@@ -1,7 +1,7 @@
 /*
  * Decides whether to hold a VRRP instance, which means to give it the lowest priority while this
- * node is not ready to serve, or has met no member of its group. A held instance preempts no
- * master, but still takes over from a master that fails.
+ * node is not ready to serve, has heard no peer, or has met no member of its group. A held instance
+ * preempts no master, but still takes over from a master that fails.
  *
  * Pure functions. Any thread. Times are on the event loop's clock.
  */
@@ -33,6 +33,9 @@ struct vrrp_hold_facts {
      */
     uint64_t learning_ms;
     enum connection_table_progress table; /**< What has come of that request. */
+    bool has_standby; /**< Another director is a backup, since it asks for the table. */
+    bool has_volume;  /**< A volume's data decide about the priority of an isolated instance. */
+    bool link_works;  /**< Some neighbour has been heard on the instance's interface. */
     uint64_t now;
 };
 
@@ -41,5 +44,11 @@ struct vrrp_hold_facts {
  * @return Whether the decision may change merely because time passes.
  */
 bool vrrp_hold_update(struct vrrp_item *item, const struct vrrp_hold_facts *facts);
+
+/**
+ * Mark an instance as still having to receive the master's IPVS connections. Call it when the
+ * instance is about to join the election.
+ */
+void vrrp_hold_begin_learning(struct vrrp_item *item);
 
 #endif

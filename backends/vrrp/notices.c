@@ -111,7 +111,7 @@ void vrrp_tell(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before
     vrrp_note_fault(vrrp, item,
                     before == VRRP_INITIALIZE || !strcmp(cause.name, "order-ended") ||
                         !strcmp(cause.name, "not-ready"));
-    vrrp_hold_note_state(vrrp, item, cause.name);
+    vrrp_hold_note_state(vrrp, item, before, cause.name);
     if (item->state == VRRP_BACKUP)
         vrrp_listener_wake(vrrp);
 }

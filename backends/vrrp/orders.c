@@ -41,13 +41,21 @@ static int priority_limit(const struct vrrp *vrrp, const struct vrrp_item *item)
                : 0;
 }
 
+/* Return the number that lowers `priority` as far as a hold demands. */
+static int held_number(const struct vrrp_hold *hold, int priority)
+{
+    if (hold->steps_down)
+        return VRRP_ORDER_FAULT;
+    return hold->outranks && priority >= 2 ? 2 - priority : VRRP_ORDER_HELD;
+}
+
 static int number_of(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
     if (item->order.kind == VRRP_ORDER_FAIL_OVER)
         return VRRP_ORDER_FAULT;
     if (item->hold.held && !*item->member_of &&
         configured_priority(vrrp, item->name) != VRRP_PRIORITY_OWNER)
-        return item->hold.steps_down ? VRRP_ORDER_FAULT : VRRP_ORDER_HELD;
+        return held_number(&item->hold, configured_priority(vrrp, item->name));
     const int limit = priority_limit(vrrp, item);
     if (!limit && item->order.kind != VRRP_ORDER_PRIORITY)
         return 0;
@@ -74,19 +82,20 @@ static void put(const struct vrrp *vrrp, struct vrrp_item *item, int number)
 static int group_number(const struct vrrp *vrrp, const struct vrrp_item *group,
                         const struct lyd_node *node)
 {
-    bool held = false, steps_down = false;
+    struct vrrp_hold sum = {0};
     EACH_IN_SYNC_GROUP(group, item) {
         if (item->group)
             continue;
         if (item->order.kind == VRRP_ORDER_FAIL_OVER)
             return VRRP_ORDER_FAULT;
-        held |= item->hold.held;
-        steps_down |= item->hold.steps_down;
+        sum.held |= item->hold.held;
+        sum.steps_down |= item->hold.steps_down;
+        sum.outranks |= item->hold.outranks;
     }
-    if (!held ||
-        vrrp_highest_priority(vrrp->backend->schema, vrrp->running, node) == VRRP_PRIORITY_OWNER)
+    if (!sum.held)
         return 0;
-    return steps_down ? VRRP_ORDER_FAULT : VRRP_ORDER_HELD;
+    const int priority = (int)vrrp_highest_priority(vrrp->backend->schema, vrrp->running, node);
+    return priority == VRRP_PRIORITY_OWNER ? 0 : held_number(&sum, priority);
 }
 
 static void write_groups(struct vrrp *vrrp)

@@ -1,12 +1,15 @@
 /*
  * Make VRRP instances follow the node's readiness (hold.h) and its maintenance mode.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/node/neighbour_table.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
 #include "backends/vrrp/hold.h"
+#include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
@@ -26,8 +29,10 @@ static const struct snapshot *newest(const struct vrrp *vrrp)
     return atomic_load(&vrrp->backend->changed) == INT64_MAX ? vrrp->running : stored;
 }
 
-static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_item *item)
+static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_item *item,
+                                     struct heard_links *links)
 {
+    const struct vrrp_isolation *isolation = &item->hold.isolation;
     struct agent *agent = vrrp->backend->agent;
     const struct lyd_node *node =
         lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, item->name);
@@ -38,9 +43,15 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
         .tracks = leaf_flag(node, "track-readiness"),
         .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
         .interval_ms = vrrp_interval_ms(node),
-        .learning_ms = item->hold.learning ? vrrp_sync_learning_ms(agent->schema, newest(vrrp)) : 0,
+        .learning_ms = item->hold.learning || isolation->active
+                           ? vrrp_sync_learning_ms(agent->schema, newest(vrrp))
+                           : 0,
         .table = item->hold.learning_since ? connection_table_get_progress(agent)
                                            : CONNECTION_TABLE_UNANSWERED,
+        .has_standby = connection_table_has_standby(agent),
+        .has_volume = isolation->active && vrrp_has_volume(agent->schema, newest(vrrp), item->name),
+        .link_works = isolation->since && !isolation->link_since &&
+                      heard_links_have(links, leaf_value_or(node, "interface", "")),
         .now = uv_now(&agent->loop)};
     if (!replica_in_group(agent))
         return facts;
@@ -61,12 +72,12 @@ static void tell_hold(const struct vrrp *vrrp, const struct vrrp_item *item)
  * Decide again whether an instance is held at the lowest priority. Return whether the decision may
  * change merely because time passes.
  */
-static bool update(struct vrrp *vrrp, struct vrrp_item *item)
+static bool update(struct vrrp *vrrp, struct vrrp_item *item, struct heard_links *links)
 {
     const struct vrrp_hold before = item->hold;
-    const struct vrrp_hold_facts facts = gather(vrrp, item);
+    const struct vrrp_hold_facts facts = gather(vrrp, item, links);
     const bool unsettled = vrrp_hold_update(item, &facts);
-    if (item->hold.learning_since && !before.learning_since)
+    if (item->hold.learning_since && item->hold.learning_since != before.learning_since)
         connection_table_ask(vrrp->backend->agent);
     item->due |= before.learning != item->hold.learning || before.stranger != item->hold.stranger;
     if (item->hold.barred && !before.barred && facts.readiness == READINESS_NOT &&
@@ -121,27 +132,22 @@ static void publish_preemption(const struct vrrp *vrrp, const struct vrrp_item *
 void vrrp_holds_write(struct vrrp *vrrp)
 {
     const bool in_group = replica_in_group(vrrp->backend->agent);
+    struct heard_links links = {0};
     bool unsettled = false;
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
-        if (!item->group && !item->disabled && (in_group || item->hold.held || item->hold.learning))
-            unsettled |= update(vrrp, item);
+        if (!item->group && !item->disabled &&
+            (in_group || item->hold.held || item->hold.learning || item->hold.isolation.active))
+            unsettled |= update(vrrp, item, &links);
         if (!item->group && in_group)
             vrrp_reclaim_clients(vrrp, item);
         if (!item->group && exchanges_tables(vrrp))
             publish_preemption(vrrp, item);
     }
+    free(links.indices);
     vrrp_orders_write(vrrp);
     if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->holds))
         uv_timer_start(&vrrp->holds, on_again, AGAIN_MS, 0);
-}
-
-void vrrp_hold_begin_learning(struct vrrp_item *item)
-{
-    item->hold.inherited = false;
-    item->hold.learning = !item->group;
-    item->hold.learning_since = 0;
-    item->hold.master_priority = 0;
 }
 
 void vrrp_holds_begin(struct vrrp *vrrp)
@@ -151,21 +157,26 @@ void vrrp_holds_begin(struct vrrp *vrrp)
         vrrp_hold_begin_learning(item);
         item->hold.stranger = !item->group;
         item->hold.stranger_heard = 0;
+        item->hold.isolation = (struct vrrp_isolation){.active = !item->group};
     }
     vrrp_holds_write(vrrp);
 }
 
-void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause)
+void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before,
+                          const char *cause)
 {
     const struct schema *schema = vrrp->backend->schema;
-    const char *link = item->state == VRRP_FAULT && !strcmp(cause, "interface")
-                           ? vrrp_sync_interface(schema, newest(vrrp), item->name)
-                           : NULL;
+    const bool lost_link = !item->group && item->state == VRRP_FAULT && !strcmp(cause, "interface");
+    const char *link = lost_link ? vrrp_sync_interface(schema, newest(vrrp), item->name) : NULL;
+    if (lost_link)
+        item->hold.isolation = (struct vrrp_isolation){
+            .active = true, .lost_link = true, .was_master = before == VRRP_MASTER};
     if (link &&
         leaf_is(lookup_node(schema, vrrp->running, VRRP_INSTANCE, item->name), "interface", link))
         vrrp_hold_begin_learning(item);
     readiness_review(vrrp->backend->agent);
-    if (item->hold.learning || item->hold.held || item->hold.inherited || exchanges_tables(vrrp))
+    if (lost_link || item->hold.learning || item->hold.held || item->hold.inherited ||
+        exchanges_tables(vrrp))
         uv_timer_start(&vrrp->holds, on_again, 0, 0);
 }
 
@@ -200,6 +211,7 @@ void vrrp_holds_open(struct vrrp *vrrp)
                                         .held = held,
                                         .barred = held,
                                         .learning = held,
-                                        .stranger = held};
+                                        .stranger = held,
+                                        .isolation.active = held};
     }
 }

@@ -399,12 +399,6 @@ void vrrp_holds_open(struct vrrp *vrrp);
  */
 void vrrp_holds_write(struct vrrp *vrrp);
 
-/**
- * Mark an instance as still having to receive the master's IPVS connections. Call it when the
- * instance is about to join the election.
- */
-void vrrp_hold_begin_learning(struct vrrp_item *item);
-
 /** Give all instances the holds with which keepalived is to start. */
 void vrrp_holds_begin(struct vrrp *vrrp);
 
@@ -412,7 +406,8 @@ void vrrp_holds_begin(struct vrrp *vrrp);
  * After an item has changed its state, decide again whether it is held at the lowest priority.
  * @param cause The name of the cause of the change (cause.h).
  */
-void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, const char *cause);
+void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_state before,
+                          const char *cause);
 
 /* orders.c */
 

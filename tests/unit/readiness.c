@@ -379,6 +379,65 @@ static void a_node_that_has_met_nobody_displaces_no_working_master(void **state)
     assert_int_equal(seconds_held(stranger, facts, 100), 0);
 }
 
+/* Let seconds pass in a state. Return the priority of an instance that is configured with 150. */
+static int pass_seconds(struct vrrp_item *item, struct vrrp_hold_facts *facts,
+                        enum vrrp_state state, int seconds)
+{
+    item->state = state;
+    while (seconds--) {
+        facts->now += 1000;
+        if (item->heard_priority)
+            item->heard_at = facts->now;
+        vrrp_hold_update(item, facts);
+    }
+    return !item->hold.held ? 150 : item->hold.outranks ? 2 : 1;
+}
+
+static const struct vrrp_hold_facts lone_member = {.allowed = true,
+                                                   .priority = 150,
+                                                   .preempts = true,
+                                                   .interval_ms = 1000,
+                                                   .learning_ms = 12000,
+                                                   .peers.away = 1};
+
+static void a_node_behind_a_slow_port_leaves_the_traffic_to_its_peer(void **state)
+{
+    struct vrrp_item item = {
+        .hold = {.learning = true, .stranger = true, .isolation.active = true}};
+    struct vrrp_hold_facts facts = lone_member;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_BACKUP, 4), 1);
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 50), 1);
+    facts.link_works = true;
+    facts.peers = (struct service_peers){.present = 1, .serving = 1};
+    facts.table = CONNECTION_TABLE_COMING;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 1), 1);
+    item.heard_priority = 100;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_BACKUP, 20), 1);
+    facts.table = CONNECTION_TABLE_RECEIVED;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_BACKUP, 1), 150);
+}
+
+static void a_lone_master_with_traffic_outranks_a_node_that_returns(void **state)
+{
+    struct vrrp_item item = {.hold.isolation.active = true};
+    struct vrrp_hold_facts facts = lone_member;
+    facts.link_works = true;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 1000), 2);
+    facts.peers = (struct service_peers){.present = 1};
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 1), 150);
+
+    /* The link flaps. The peer's last report is from before its take-over. */
+    item.hold.isolation =
+        (struct vrrp_isolation){.active = true, .lost_link = true, .was_master = true};
+    facts.link_works = false;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_FAULT, 1), 1);
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 10), 2);
+    facts.peers = (struct service_peers){0}; /* it is in no group */
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 50), 2);
+    facts.link_works = true;
+    assert_int_equal(pass_seconds(&item, &facts, VRRP_MASTER, 3), 150);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -393,6 +452,8 @@ int main(void)
         cmocka_unit_test(a_fault_is_lowered_only_while_another_member_serves_well),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
         cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
+        cmocka_unit_test(a_node_behind_a_slow_port_leaves_the_traffic_to_its_peer),
+        cmocka_unit_test(a_lone_master_with_traffic_outranks_a_node_that_returns),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }

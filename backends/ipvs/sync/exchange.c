@@ -45,6 +45,7 @@ struct sync_exchange {
 
     size_t instances, masters; /* the instances concerned, and those that are master here */
     int64_t hears_until;       /* until then, another agent counts as heard */
+    int64_t standby_until;     /* until then, another agent counts as asking */
 
     uint32_t token;        /* of this node's request */
     int64_t ask_at;        /* when the request is due, or 0 if there is none */
@@ -96,6 +97,8 @@ static void on_note(uv_poll_t *poll, int status, int events)
     exchange->hears_until = now + SILENCE_MS;
     if (kind != SYNC_ALONE)
         exchange->engine->peer_until = now + SILENCE_MS;
+    if (kind == SYNC_ASK)
+        exchange->standby_until = now + TICK_MS;
     if (was_alone) /* The link may have been down. */
         ask_for_table(exchange);
     else if (kind == SYNC_ALONE)
@@ -222,6 +225,7 @@ static void follow_roles(struct sync_exchange *exchange)
     const size_t before = exchange->masters;
     count_roles(exchange, followed);
     if (exchange->masters > before) {
+        exchange->received = false; /* A later master will have other connections. */
         sync_sender_cancel_transfer(exchange->sender);
         exchange->engine->overlaps = followed && milliseconds_now() < exchange->hears_until;
         uv_timer_start(exchange->overlap, on_overlap_end, OVERLAP_MS, 0);
@@ -293,6 +297,12 @@ static enum connection_table_progress get_progress(const void *self)
                                                         : CONNECTION_TABLE_UNANSWERED;
 }
 
+static bool has_standby(const void *self)
+{
+    const struct sync_exchange *exchange = self;
+    return milliseconds_now() < exchange->standby_until;
+}
+
 struct sync_exchange *sync_exchange_begin(struct ipvs_directors *directors)
 {
     struct agent *agent = directors->backend->agent;
@@ -300,7 +310,7 @@ struct sync_exchange *sync_exchange_begin(struct ipvs_directors *directors)
     *exchange = (struct sync_exchange){
         .agent = agent,
         .engine = directors->engines[0],
-        .service = {send_table, ask_for_table, get_progress, exchange},
+        .service = {send_table, ask_for_table, get_progress, has_standby, exchange},
         .roles = {.changed = on_standing, .arg = exchange},
         .commits = {.ended = on_commit, .arg = exchange},
         .tick = timer_new(&agent->loop, exchange),

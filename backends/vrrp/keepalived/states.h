@@ -22,6 +22,19 @@
 enum vrrp_order_kind { VRRP_ORDER_NONE, VRRP_ORDER_FAIL_OVER, VRRP_ORDER_PRIORITY };
 
 /**
+ * An instance is isolated from its start, or from the loss of its link, until it hears a peer. A
+ * switch port has a carrier long before it forwards, so silence does not show that there is no
+ * master. {0} is not isolated. Core thread.
+ */
+struct vrrp_isolation {
+    bool active;
+    bool lost_link;      /**< It has begun with the loss of the link. */
+    bool was_master;     /**< The instance was master until then. */
+    uint64_t since;      /**< When the instance began to listen, or 0. */
+    uint64_t link_since; /**< When the link was first seen to work, or 0. */
+};
+
+/**
  * The state of an instance's hold: the agent gives the instance the lowest priority, so that it
  * does not preempt (hold.h). Core thread.
  */
@@ -42,6 +55,9 @@ struct vrrp_hold {
     int stranger_heard; /**< The highest priority that a master has advertised meanwhile, or 0. */
     /** Until this time, the hold continues in case the agent on the master is only restarting. */
     uint64_t grace_until;
+    struct vrrp_isolation isolation;
+    /** The held instance may have clients, so it gets the priority 2 and wins against others. */
+    bool outranks;
 };
 
 /** The state of one VRRP instance or sync group. */
