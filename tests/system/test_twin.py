@@ -72,6 +72,18 @@ def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
     assert not excesses
 
 
+@pytest.mark.guests
+@pytest.mark.release
+@pytest.mark.parametrize("event", ["power-return", "cable-return"])
+def test_a_return_behind_slow_switch_ports_costs_no_traffic(folder, monkeypatch, event):
+    """A node that takes the address without the table loses all eight waiting connections."""
+    monkeypatch.setenv("NORIA_BUILD", str(BUILD))
+    subprocess.run([sys.executable, SOURCE / "tests/twin/main.py", "--logs", folder,
+                    "nat", "recipe", event], check=False)
+    result = json.loads((folder / "results.json").read_text())[f"nat {event} recipe"]
+    assert not find_excesses(result, {"lost": 0, "outage": 2})
+
+
 @pytest.mark.parametrize("kind, event, unserved, lost, breach", [
     ("nat", "power-loss", 3.6, {}, None),
     ("nat", "power-loss", 3.6, {"young": 1}, "the recipe loses connections (young)"),

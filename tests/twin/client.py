@@ -37,14 +37,15 @@ class Kept:
 
 class Client(Host):
     def __init__(self, switch, kind):
-        super().__init__(switch, "client", "outside",
-                         [kind.client, kind.other_client, *kind.returning_clients], kind)
+        super().__init__(switch, "client", "outside", [
+            kind.client, kind.other_client, *kind.returning_clients, *kind.sticky_clients], kind)
         self.port = WEB
         self.failures = []  # when the failed new connections began
         self.slow = []  # when the slow ones began and ended
         self.last_served = 0
         self.pausing = False  # while True, the client opens no new connections
         self.renewing = False
+        self.draining = None  # the name of the node in maintenance, which sticky clients may leave
         self.kept, self.ending, self.tasks = [], asyncio.Event(), set()
         self.loop.call_soon_threadsafe(self.launch, self.keep_trying())
 
@@ -148,11 +149,15 @@ class Client(Host):
                 self.kept.append(Kept("returning", real, self.launch(self.come_back(source, real))))
         self.call(visit_all())
 
+    def choose_way(self, _number):
+        """The source address and the port of one of a sort's connections."""
+        return self.kind.client, self.port
+
     def open(self, sort):
         async def open_all():
             request = SUBSCRIBE if sort == "waiting" else ASK
-            opened = await asyncio.gather(*(self.connect(self.kind.client, self.port, 30, request)
-                                            for _ in range(EACH)))
+            opened = await asyncio.gather(*(self.connect(*self.choose_way(number), 30, request)
+                                            for number in range(EACH)))
             self.kept += [Kept(sort, real, self.launch(self.use(connection, sort, self.ending)))
                           for connection, real in filter(None, opened)]
             return all(opened)

@@ -1,17 +1,19 @@
 """What happens to a pair. Each event includes its repair, and fails if it did not take effect."""
 
+import concurrent.futures
+import contextlib
 import dataclasses
 import re
-import threading
 import time
 from typing import Callable
 
-from kinds import JOB, MINOR, SHOP, WEB, WEIGHTS
+from kinds import JOB, LINKS, MINOR, SECURE, SHOP, WEB, WEIGHTS
 from recipes import PROXY_SCRIPT
 from waiting import need, sleep_until, wait
 
 MINOR_PERIOD = 10  # seconds between two checks of the minor service
 REMAINING_LIFE = 15  # seconds from the start of a drain until the clients end their connections
+CHECKS_FAIL = 5  # seconds in which the checks notice that a proxy does not listen
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,6 +73,26 @@ def cable(pair):
         pair.alpha.set_cable(False)
         let_bravo_serve(pair, 10)
         pair.alpha.set_cable(True)
+
+
+@event("nat proxies production")
+def power_return(pair):
+    """alpha boots behind slow ports. The clients have connected while it was off."""
+    pair.alpha.switch_off()
+    let_bravo_serve(pair, CHECKS_FAIL)
+    with pair.watched(), pair.slow_ports(pair.alpha):
+        pair.alpha.switch_on()
+
+
+@event("nat proxies production")
+def cable_return(pair):
+    """alpha's cables return to slow ports. The clients have connected while they were pulled."""
+    for link in LINKS:
+        pair.alpha.set_cable(False, link)
+    let_bravo_serve(pair, CHECKS_FAIL)
+    with pair.watched(), pair.slow_ports(pair.alpha):
+        for link in LINKS:
+            pair.alpha.set_cable(True, link)
 
 
 @event("nat dr nat-ipv6 proxy")
@@ -316,29 +338,55 @@ def hand_over(pair):
         pair.side.take_back(pair.alpha)
 
 
-@event("nat dr nat-ipv6 wlc persistence proxies proxy", planned=True)
+def accompany_drain(pair, node):
+    """The clients end their connections. In production, the operator first stops the proxy."""
+    end = time.monotonic() + REMAINING_LIFE
+    if pair.kind.production:
+        drained = rf"-r {pair.kind.real(node.name)}:({WEB}|{SECURE}) .* -w 0"
+        wait(lambda: all(len(re.findall(drained, one.sh("ipvsadm -Sn"))) == 2
+                         for one in pair.nodes), f"the drain of {node.name}", seconds=30, pause=1)
+        node.stop_proxy_gracefully()
+        time.sleep(CHECKS_FAIL)
+    sleep_until(end)
+    pair.release_connections()
+
+
+@event("nat dr nat-ipv6 wlc persistence proxies production proxy", planned=True)
 def patch(pair):
     """Both nodes in turn: maintenance, a reboot, and the return.
 
     No connection outlives its proxy. So the clients of a pair of proxies end their connections
     during each drain, and open others while the node is off.
     """
-    with pair.watched(planned=True):
+    with pair.watched(planned=True), concurrent.futures.ThreadPoolExecutor() as threads:
         for node in pair.nodes:
             pair.before_move()
-            release = threading.Timer(REMAINING_LIFE, pair.release_connections)
+            pair.client.draining = node.name
             if pair.kind.balances_proxies:
-                release.start()
+                drain = threads.submit(accompany_drain, pair, node)
             pair.side.begin_maintenance(node)
             wait(lambda: pair.holders() == [one for one in pair.nodes if one is not node],
                  f"the address to leave {node.name}")
             node.shut_down()
             if pair.kind.balances_proxies:
-                release.join()
+                drain.result()
                 pair.open_connections()
-            node.switch_on()
+            with pair.slow_ports(node) if pair.kind.production else contextlib.nullcontext():
+                node.switch_on()
+            pair.client.draining = None
             pair.side.take_back(node)
             pair.rest()
+
+
+@event("production", quiet=True)
+def apt_upgrade(pair):
+    """Both nodes get new packages in turn, unattended and without a maintenance."""
+    for node in pair.nodes:
+        node.install_needrestart(pair.side.spared_units)
+    with pair.watched(planned=True):
+        for node in (pair.bravo, pair.alpha):
+            node.upgrade_packages()
+        time.sleep(12)  # longer than an alarm's usual delay
 
 
 @event("nat proxies", only_noria=True, planned=True)

@@ -1,6 +1,7 @@
 """The files that an operator has written on a node: keepalived's, HAProxy's and the network's."""
 
-from kinds import GREEDY_CHECK, JOB, LINKS, MINOR, SHOP, WEB, WEIGHTS
+from kinds import (DATAGRAMS, FORWARD_DELAY, GREEDY_CHECK, JOB, LINKS, MINOR, SECURE, SHOP, STICKY,
+                   WEB, WEIGHTS)
 from recipes import PROXY_SCRIPT
 
 # It is ordered as Debian's networking.service is.
@@ -38,6 +39,7 @@ nodelist {
 }
 """
 TUNING = "/etc/scripts/tuning"  # runs at each boot, if it exists
+CONN_TAB_BITS = 18
 
 
 def network_script(kind, number):
@@ -54,7 +56,7 @@ def network_script(kind, number):
 
 def tuning_script(kind):
     """Gives the kernel of keepalived's director the parameters that Noria's agent sets."""
-    script = """modprobe ip_vs
+    script = f"""modprobe ip_vs conn_tab_bits={CONN_TAB_BITS}
 sysctl -qw net.ipv4.vs.sloppy_tcp=1 net.ipv4.vs.expire_nodest_conn=1 \\
     net.ipv4.vs.sync_refresh_period=4 net.ipv4.vs.sync_threshold='0 0'
 """
@@ -63,6 +65,8 @@ sysctl -qw net.ipv4.vs.sloppy_tcp=1 net.ipv4.vs.expire_nodest_conn=1 \\
     net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
 ip address add {kind.virtual}/32 dev lo
 """
+    if kind.production:
+        script += "sysctl -qw net.ipv4.vs.expire_quiescent_template=1\n"
     return script
 
 
@@ -78,12 +82,15 @@ defaults
   timeout server 1h
 listen web
   bind :{WEB}
+  bind :{SECURE}
 {servers}"""
 
 
 def scheduling(kind, port):
-    """The web service has the kind's scheduler, and the others have Noria's default."""
-    if port != WEB:
+    """The main services have the kind's scheduler, and the others have Noria's default."""
+    if port == SECURE and kind.production:
+        return f"lb_algo mh\n  mh-fallback\n  persistence_timeout {STICKY}"
+    if port not in (WEB, SECURE, DATAGRAMS):
         return "lb_algo wlc"
     flags = ["mh-port", "mh-fallback"] if kind.scheduler == "mh" else []
     persistence = [f"persistence_timeout {kind.persistence}"] if kind.persistence else []
@@ -94,7 +101,13 @@ def virtual_server(kind, port, weights):
     """The timers are those of Noria's side: the recipe's, and else its defaults."""
     page = "HTTP_GET {\n      url {\n        path /\n      }\n    }"
     quick = "TCP_CHECK {\n      connect_timeout 1\n    }"
+    if kind.production:  # a proxy that stops gracefully keeps its connections
+        quick += "\n    inhibit_on_failure"
+    echo = "UDP_CHECK {\n      connect_timeout 1\n      payload 3f\n      require_reply 3f\n    }"
     reals, delay, check = {
+        SECURE: (weights, 1, quick),
+        # Weight 0 moves no sender, so the operator deletes a drained real server.
+        DATAGRAMS: ({name: weight for name, weight in weights.items() if weight}, 1, echo),
         WEB: (weights, 1, quick) if kind.has_proxy else (weights, 10, page),
         SHOP: (weights, 2, page),
         MINOR: ({"c": 1}, 10, "TCP_CHECK {\n    }"),
@@ -105,7 +118,7 @@ def virtual_server(kind, port, weights):
   }}
 """ for name, weight in reals.items())
     return f"""virtual_server {kind.virtual} {port} {{
-  protocol TCP
+  protocol {"UDP" if port == DATAGRAMS else "TCP"}
   {scheduling(kind, port)}
   lb_kind {kind.method.upper()}
   delay_loop {delay}
@@ -115,9 +128,10 @@ def virtual_server(kind, port, weights):
 """
 
 
-def keepalived_conf(kind, priority, ports, weights):
+def keepalived_conf(kind, priority, ports, weights, slow_ports):
     """A director that has started learns connections for some seconds, before it preempts."""
     more_addresses = f"    {kind.gateway}/{kind.prefix} dev eth1\n" if kind.method == "nat" else ""
+    delay = f"  vrrp_startup_delay {FORWARD_DELAY + 3}\n" if slow_ports else ""
     if kind.is_director:
         sync = f"  lvs_sync_daemon eth{LINKS.index(kind.sync_link)} inst web\n"
         script, more = "", "  preempt_delay 12\n"
@@ -129,7 +143,7 @@ def keepalived_conf(kind, priority, ports, weights):
         sync, more, tail = "", "  track_script {\n    proxy\n  }\n", ""
     return f"""global_defs {{
   vrrp_higher_prio_send_advert true
-{sync}}}
+{delay}{sync}}}
 {script}vrrp_instance web {{
   state BACKUP
   interface eth0

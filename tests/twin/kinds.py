@@ -2,8 +2,8 @@
 
     client ── outside ── eth0 [ alpha, bravo ] eth1 ── inside ── real servers
 
-With direct routing, the real servers are on the outside link. In the kind 'proxies', the nodes are
-directors for their own HAProxies, which use the real servers on the inside link.
+With direct routing, the real servers are on the outside link. In 'proxies' and 'production', the
+nodes are directors for their own HAProxies, which use the real servers on the inside link.
 """
 
 import dataclasses
@@ -12,6 +12,9 @@ NODES = ("alpha", "bravo")
 CLIENT_NODE = "client"  # a third guest, for a client that needs a kernel
 LINKS = ("outside", "inside")  # at eth0 and eth1
 WEB, MINOR, SHOP, JOB = 80, 8443, 8080, 8444  # the ports of the virtual servers
+SECURE, DATAGRAMS = 443, 1812  # the second port of two proxies, and a UDP service beside them
+STICKY = 1800  # seconds of persistence
+FORWARD_DELAY = 30  # seconds until a slow switch port forwards
 WEIGHTS = {"a": 1, "b": 1}  # of the real servers of WEB and SHOP; c serves the other ports
 GREEDY_CHECK = "/etc/scripts/greedy"
 
@@ -24,11 +27,12 @@ class Kind:
     scheduler: str = "mh"
     persistence: int = 0  # seconds
     ipv6: bool = False
+    production: bool = False  # README.md lists what such a pair has
     priorities: tuple = (150, 100)
     script_weight: int = 0
     script_interval: int = 1
-    # Whether corosync's sample cluster runs on Noria's sides. The kinds of the system tests lack
-    # it, because it slows each boot down.
+    # Whether corosync's sample cluster runs on Noria's sides. The kinds of the system tests and
+    # 'production' lack it, because it slows each boot down.
     sample_cluster: bool = True
 
     @property
@@ -72,6 +76,10 @@ class Kind:
     def returning_clients(self):
         return [self.address("outside", host) for host in range(211, 219) if self.persistence]
 
+    @property
+    def sticky_clients(self):
+        return [self.address("outside", host) for host in range(221, 229) if self.production]
+
     def address(self, link, host):
         networks = ("2001:db8::", "2001:db8:1::") if self.ipv6 else ("192.0.2.", "198.51.100.")
         return f"{networks[LINKS.index(link)]}{host}"
@@ -94,8 +102,9 @@ KINDS = {kind.name: kind for kind in (
     Kind("dr", "dr"),
     Kind("nat-ipv6", "nat", ipv6=True, sample_cluster=False),
     Kind("wlc", "nat", scheduler="wlc"),
-    Kind("persistence", "nat", scheduler="wlc", persistence=1800),
+    Kind("persistence", "nat", scheduler="wlc", persistence=STICKY),
     Kind("proxies", "dr", has_proxy=True),
+    Kind("production", "dr", has_proxy=True, production=True, sample_cluster=False),
     Kind("proxy", "", has_proxy=True, priorities=(101, 100), script_weight=2, script_interval=2,
          sample_cluster=False),
     Kind("proxy-unweighted", "", has_proxy=True))}

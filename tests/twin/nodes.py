@@ -22,6 +22,7 @@ class Node(Machine):
     """The folder 'system' is its disk. Commands of sh() run beside its systemd."""
 
     CARD = "depth=128"  # the options of a network card
+    KEPT = ("/etc/corosync",)  # the folders on its disk, besides those of start.sh
 
     def __init__(self, folder, number, disks):
         super().__init__(folder, number, disks)
@@ -53,9 +54,8 @@ class Node(Machine):
         self.write("/etc/scripts/network", files.network_script(kind, self.number))
         self.write(GREEDY_CHECK, files.GREEDY)
         units = self.system / UNITS.lstrip("/")
-        wanted = units / "multi-user.target.wants"
-        wanted.mkdir()
-        (wanted / "networking.service").symlink_to(f"{UNITS}/networking.service")
+        (units / "multi-user.target.wants").mkdir()
+        self.enable_unit("networking", UNITS)
         for needless in ("getty.target", "systemd-logind.service"):
             (units / needless).symlink_to("/dev/null")
         self.enable_unit("keepalived")
@@ -68,9 +68,9 @@ class Node(Machine):
         self.write("/etc/corosync/corosync.conf", files.SAMPLE_CLUSTER)
         self.enable_unit("corosync")
 
-    def enable_unit(self, name):
+    def enable_unit(self, name, folder="/lib/systemd/system"):
         link = self.system / UNITS.lstrip("/") / "multi-user.target.wants" / f"{name}.service"
-        link.symlink_to(f"/lib/systemd/system/{name}.service")
+        link.symlink_to(f"{folder}/{name}.service")
 
     def must(self, *command, text=""):
         """Run a command in the guest, outside the node."""
@@ -114,7 +114,7 @@ class Node(Machine):
                    str(SOURCE / "tests/system/scenes/boot.sh"), self.name, str(self.installation),
                    str(SOURCE))
         self.systemd = self.must("sh", "-c", FIND_SYSTEMD).strip()
-        self.sh(f"sh {HERE}/start.sh {self.system} /etc/corosync")
+        self.sh(f"sh {HERE}/start.sh {self.system} {' '.join(self.KEPT)}")
         self.spawn("journal", "journalctl", "--directory=/run/log/journal", "--follow",
                    "--lines=all", "--output=short-precise")
 
@@ -139,8 +139,8 @@ class Node(Machine):
         self.sh(f"mount --bind {installation} /opt/noria; cp -rsf /opt/noria/usr /; "
                 "systemctl daemon-reload; systemctl restart noriad")
 
-    def set_cable(self, plugged):
-        self.must("ip", "link", "set", "cable0", "up" if plugged else "down")
+    def set_cable(self, plugged, link="outside"):
+        self.must("ip", "link", "set", f"cable{LINKS.index(link)}", "up" if plugged else "down")
 
     @contextlib.contextmanager
     def paused(self):

@@ -2,15 +2,19 @@
 
 import concurrent.futures
 import contextlib
+import os
 import time
 
 from client import LATE, Client
+from kinds import FORWARD_DELAY
 from machines import Rack
 from nodes import Node
+from production_client import ProductionClient
+from production_nodes import ProductionNode
 from real_servers import PORTS, RealServer
 from sides import SIDES
 from switch import Switch
-from waiting import NoEffect, wait
+from waiting import NoEffect, need, wait
 from watcher import Watcher
 
 AGE = 5  # seconds; the sync daemons have copied a connection by then
@@ -23,7 +27,9 @@ class Pair:
     def __init__(self, folder, kind, side, sorts=("busy", "idle")):
         """The client keeps connections of these sorts through each event."""
         self.kind, self.sorts = kind, sorts
-        self.rack = Rack(folder, [], 2, Node)
+        if kind.production:
+            os.environ["LAB_KERNEL"] = "packaged"
+        self.rack = Rack(folder, [], 2, ProductionNode if kind.production else Node)
         self.nodes = self.alpha, self.bravo = self.rack.machines
         self.side = SIDES[side](self)
         self.switch = self.client = self.reals = self.watcher = self.result = None
@@ -41,8 +47,11 @@ class Pair:
         with concurrent.futures.ThreadPoolExecutor() as threads:
             list(threads.map(Node.boot, self.nodes))
         self.side.set_up()
-        self.client = Client(self.switch, self.kind)
+        self.client = (ProductionClient if self.kind.production else Client)(self.switch, self.kind)
         self.rest()
+        if self.kind.production:
+            for node in self.nodes:
+                node.check_set_up()
 
     def watch_status(self):
         """From now on, each result has a report for the law of the status."""
@@ -94,6 +103,20 @@ class Pair:
         """The time until a backup takes over depends on the master's last advertisement, by a
         whole second. So all sides get their fault just after one."""
         self.before_move(after_advertisement=True)
+
+    @contextlib.contextmanager
+    def slow_ports(self, node):
+        """A node returns in this block, and its ports forward only some time after the block.
+
+        The time does not count from the carrier, because a guest starts its units so slowly.
+        """
+        self.side.expect_slow_ports(True)
+        with self.switch.port_blocked(node, "outside"), self.switch.port_blocked(node, "inside"):
+            yield
+            need(node.sh("cat /sys/class/net/eth?/carrier").split() == ["1", "1"],
+                 f"a link of {node.name} has no carrier")
+            time.sleep(FORWARD_DELAY)
+        self.side.expect_slow_ports(False)
 
     def stop_real(self, name):
         """No director can save the connections of this real server, so they do not count."""

@@ -5,22 +5,24 @@ from kinds import KINDS
 from rule import PEER
 from sides import SIDES
 
-# The default events of each kind. An event is left out if another kind shows the same.
+# The default events of each kind. An event is left out if another row shows the same, or if the
+# limits of test_twin.py say all about it.
 USUAL = {
-    "nat": """power-loss reboot cable cut pause keepalived-killed agent-killed agent-restarted
-              out-of-memory minor-server all-servers unanswered-client weight patch""",
+    "nat": "power-loss reboot cable cut pause agent-killed all-servers weight patch",
     "dr": "power-loss patch",
-    "nat-ipv6": "cut patch ring-closed",
-    "wlc": "power-loss hand-over patch",
+    "nat-ipv6": "cut patch",
+    "wlc": "power-loss patch",
     "persistence": "patch",
-    "proxies": "dead-proxy patch long-connections maintenance-restart",
-    "proxy": "script-fails dead-standby hand-over",
+    "proxies": "dead-proxy long-connections maintenance-restart",
+    "production": "apt-upgrade patch power-return",
+    "proxy": "script-fails",
     "proxy-unweighted": "reboot script-fails"}
 # A moved pair differs from the recipe only by its imported settings.
 USUAL_MOVED = {
     "nat": "power-loss cut all-servers patch",
     "proxy": "script-fails"}
-LENGTHS = {"patch": 3, "ring-closed": 2, "out-of-memory": 2, "minor-server": 2}  # others have 1
+LENGTHS = {"patch": 3, "ring-closed": 2, "out-of-memory": 2, "minor-server": 2,
+           "power-return": 2}  # others have 1
 
 
 def choose_events(words, kind, side):

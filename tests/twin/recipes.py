@@ -6,10 +6,11 @@ The recipes of getting-started.md are read from examples/, and a test keeps the 
 import re
 from pathlib import Path
 
-from kinds import WEB
+from kinds import DATAGRAMS, NODES, SECURE, STICKY, WEB
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
 PROXY_SCRIPT = "/usr/bin/pgrep -x haproxy"
+KEEP_ADDRESSES, KEEP_ROUTES = "KeepConfiguration=static", "ManageForeignRoutes=no"  # of networkd
 
 
 def read_example(name, words):
@@ -35,6 +36,21 @@ def directors(kind):
     return lines
 
 
+def proxies(kind):
+    """In production, the second port has "Sticky clients" of pair-recipes.md."""
+    lines = read_example("proxies", {})
+    if not kind.production:
+        return lines
+    secure = next(line.split()[2] for line in lines if f"address {kind.virtual}:{SECURE}" in line)
+    return [*lines, f"delete virtual-server {secure} scheduler-flags",
+            f"set virtual-server {secure} persistence timeout {STICKY}s",
+            *(f"set virtual-server echo {words}" for words in (
+                f"address {kind.virtual}:{DATAGRAMS} protocol udp",
+                "scheduler mh scheduler-flags port forwarding-method dr local-real-server true",
+                *(f"real-server {kind.real(name)}:{DATAGRAMS}" for name in NODES),
+                "health delay-loop 1s timeout 1s check udp payload 3f require-reply 3f"))]
+
+
 def proxy(kind):
     """A weight is a row of the table in vrrp.md."""
     weighted = [f"set vrrp instance web track-script proxy weight {kind.script_weight}",
@@ -42,6 +58,10 @@ def proxy(kind):
     return [*read_example("proxy", {"150": str(kind.priorities[0])}),
             *(weighted if kind.script_weight else [])]
 
+
+# pair-recipes.md, for two proxies that share the load.
+PROXY_AFTER_AGENT = r"""mkdir -p /etc/systemd/system/haproxy.service.d
+printf '[Unit]\nAfter=noriad.service\n' >/etc/systemd/system/haproxy.service.d/noria.conf"""
 
 # from-keepalived.md, "Move without an outage". The import ends with 3 if it has a remark.
 IMPORT = """systemctl enable --now noriad

@@ -6,7 +6,7 @@ import time
 
 import files
 import recipes
-from kinds import GREEDY_CHECK, JOB, MINOR, NODES, SHOP, WEB, WEIGHTS
+from kinds import DATAGRAMS, GREEDY_CHECK, JOB, MINOR, NODES, SECURE, SHOP, WEB, WEIGHTS
 from waiting import need, wait
 
 DRAIN = 30  # seconds that keepalived's operator waits; a proxy never sees a lost connection end
@@ -41,26 +41,37 @@ class Side:
     def __init__(self, pair):
         self.pair, self.kind = pair, pair.kind
 
+    def expect_slow_ports(self, whether):
+        """Give the nodes what a boot behind such ports needs, or take it away."""
+
 
 class Keepalived(Side):
     """keepalived in Debian's unit, as an expert tunes and operates it."""
 
     scripts_unit = "keepalived"
+    spared_units = ("haproxy", "keepalived")  # in the operator's file for needrestart
     has_group = False
 
     def __init__(self, pair):
         super().__init__(pair)
         self.ports, self.weights = [WEB, MINOR], dict(WEIGHTS)
         if self.kind.balances_proxies:
-            self.ports, self.weights = [WEB], dict.fromkeys(NODES, 1)
+            self.ports, self.weights = [WEB, SECURE], dict.fromkeys(NODES, 1)
+        if self.kind.production:
+            self.ports.append(DATAGRAMS)
+        self.slow_ports = False
         self.lowered = None  # the node that has handed its address over
 
     def write_files(self):
         """A node that is off gets its file, too, as from a configuration manager at its boot."""
         for node in self.pair.nodes:
             priority = 1 if node is self.lowered else self.kind.priorities[node.number - 1]
-            node.write("/etc/keepalived/keepalived.conf",
-                       files.keepalived_conf(self.kind, priority, self.ports, self.weights))
+            node.write("/etc/keepalived/keepalived.conf", files.keepalived_conf(
+                self.kind, priority, self.ports, self.weights, self.slow_ports))
+
+    def expect_slow_ports(self, whether):
+        self.slow_ports = whether
+        self.write_files()
 
     def reload(self):
         self.write_files()
@@ -123,6 +134,7 @@ class Noria(Side):
     """Noria in a device group."""
 
     scripts_unit = "noria-commands"
+    spared_units = ("haproxy",)
     has_group = True
     web = "web"
 
@@ -197,10 +209,12 @@ class Recipe(Noria):
     def set_up(self):
         alpha = self.pair.alpha
         for node in self.pair.nodes:
+            if self.kind.balances_proxies:
+                node.sh(recipes.PROXY_AFTER_AGENT)
             node.sh("systemctl enable --now noriad")
         self.join(self.invite())
         if self.kind.balances_proxies:
-            alpha.commit(recipes.read_example("proxies", {}))
+            alpha.commit(recipes.proxies(self.kind))
         elif self.kind.is_director:
             alpha.commit([*recipes.directors(self.kind), *self.service_lines(MINOR)])
         else:
