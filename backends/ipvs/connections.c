@@ -13,6 +13,7 @@
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/ports.h"
+#include "base/milliseconds.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 
@@ -131,7 +132,9 @@ static void put_connection(struct lyd_node *reply, const struct ipvs_connection 
 static enum outcome list(FILE *table, const struct wanted *wanted, struct backend_call *call)
 {
     uint64_t matched = 0;
-    for (struct ipvs_connection connection; ipvs_connections_next(table, &connection);)
+    const int64_t deadline = milliseconds_now() + IPVS_CONNECTIONS_LIMIT_MS;
+    struct ipvs_connection connection;
+    while (milliseconds_now() < deadline && ipvs_connections_next(table, &connection))
         if (is_wanted(wanted, &connection) && matched++ < wanted->limit)
             put_connection(call->reply, &connection);
     if (ferror(table))
@@ -139,6 +142,8 @@ static enum outcome list(FILE *table, const struct wanted *wanted, struct backen
                     "The kernel's connection table could not be read to its end: %s.",
                     strerror(errno));
     state_add_number(call->reply, "matched", matched);
+    if (!feof(table))
+        state_add(call->reply, "incomplete", "");
     return DONE;
 }
 

@@ -341,7 +341,7 @@ static void run_statement(struct evaluation *run, const char *name)
         firewall_target_extension(effect, run->expression);
     } else if (!strcmp(name, "limit")) {
         firewall_require(effect, true, !(number(run, NFTA_LIMIT_FLAGS) & NFT_LIMIT_F_INV));
-    } else if (!strcmp(name, "reject")) {
+    } else if (!strcmp(name, "reject") || !strcmp(name, "nat") || !strcmp(name, "redir")) {
         effect->verdict = NF_DROP;
     } else if (!strcmp(name, "notrack")) {
         effect->packet.state = FIREWALL_UNTRACKED;

@@ -17,7 +17,7 @@ enum firewall_match { FIREWALL_NO, FIREWALL_MAYBE, FIREWALL_YES };
 /** The effect of a rule, if it matches. */
 struct firewall_effect {
     enum firewall_match match;
-    int verdict;                         /**< NF_ACCEPT, NF_DROP, or enum nft_verdicts. */
+    int verdict; /**< NF_ACCEPT, NF_DROP (also for NAT), or enum nft_verdicts. */
     const struct firewall_chain *target; /**< The target of a jump or goto, or NULL. */
     struct firewall_packet packet;       /**< The packet after the rule. */
     bool marks;                          /**< The rule sets the packet's mark. */

@@ -103,14 +103,14 @@ struct firewall_chain *firewall_find_chain(const struct firewall *firewall,
 static struct firewall_chain read_chain(uint8_t family, struct firewall_bytes chain)
 {
     const struct firewall_bytes hook = firewall_value(chain, NFTA_CHAIN_HOOK);
-    return (struct firewall_chain){
-        .family = family,
-        .table = firewall_text(chain, NFTA_CHAIN_TABLE),
-        .name = firewall_text(chain, NFTA_CHAIN_NAME),
-        .filters = hook.data && strcmp(firewall_text(chain, NFTA_CHAIN_TYPE), "nat") != 0,
-        .hook = (uint32_t)firewall_number(hook, NFTA_HOOK_HOOKNUM),
-        .priority = (int32_t)firewall_number(hook, NFTA_HOOK_PRIORITY),
-        .drops = firewall_number(chain, NFTA_CHAIN_POLICY) == NF_DROP};
+    return (struct firewall_chain){.family = family,
+                                   .table = firewall_text(chain, NFTA_CHAIN_TABLE),
+                                   .name = firewall_text(chain, NFTA_CHAIN_NAME),
+                                   .attached = hook.data,
+                                   .is_nat = !strcmp(firewall_text(chain, NFTA_CHAIN_TYPE), "nat"),
+                                   .hook = (uint32_t)firewall_number(hook, NFTA_HOOK_HOOKNUM),
+                                   .priority = (int32_t)firewall_number(hook, NFTA_HOOK_PRIORITY),
+                                   .drops = firewall_number(chain, NFTA_CHAIN_POLICY) == NF_DROP};
 }
 
 static void note_table(struct firewall *firewall, uint8_t family, struct firewall_bytes table)
@@ -120,7 +120,7 @@ static void note_table(struct firewall *firewall, uint8_t family, struct firewal
     for (size_t i = 0; i < firewall->count; i++)
         if (firewall->chains[i].family == family &&
             !strcmp(firewall->chains[i].table, firewall_text(table, NFTA_TABLE_NAME)))
-            firewall->chains[i].filters = false;
+            firewall->chains[i].attached = false;
 }
 
 /* Extend a chain's range of rules by one rule. The rules of a chain are adjacent in the dump. */

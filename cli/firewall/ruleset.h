@@ -25,10 +25,11 @@ struct firewall_chain {
     uint8_t family; /**< NFPROTO_* */
     const char *table, *name;
     /**
-     * True for a base chain that can filter: it is attached to a hook, and is not of type nat. Only
-     * then are the fields `hook`, `priority` and `drops` valid.
+     * True for a base chain that is attached to a hook. Only then are the fields `is_nat`, `hook`,
+     * `priority` and `drops` valid.
      */
-    bool filters;
+    bool attached;
+    bool is_nat;
     uint32_t hook;
     int32_t priority;
     bool drops;                  /**< The chain's policy is drop. */

@@ -1,5 +1,6 @@
 #include "cli/firewall/trace.h"
 
+#include <linux/netfilter_ipv4.h>
 #include <string.h>
 
 #include "cli/firewall/rule.h"
@@ -78,7 +79,7 @@ static const struct firewall_chain *next_chain(const struct firewall_trace *trac
     const struct firewall_chain *next = NULL;
     for (size_t i = 0; i < trace->firewall->count; i++) {
         const struct firewall_chain *chain = &trace->firewall->chains[i];
-        if (chain->filters && chain->hook == hook &&
+        if (chain->attached && chain->is_nat == trace->in_nat && chain->hook == hook &&
             (chain->family == NFPROTO_INET ? strcmp(chain->table, PRIVILEGE_FILTER_TABLE) != 0
                                            : chain->family == family) &&
             (!after || is_before(after, chain)) && (!next || is_before(chain, next)))
@@ -104,4 +105,15 @@ void firewall_trace_hook(struct firewall_trace *trace, uint32_t hook, int32_t la
         if (walk.drop.certain || !trace->drop.chain)
             trace->drop = walk.drop;
     }
+}
+
+struct firewall_drop firewall_trace_dnat(const struct firewall *firewall,
+                                         const struct firewall_packet *packet)
+{
+    struct firewall_trace before = {.firewall = firewall, .packet = *packet};
+    firewall_trace_hook(&before, NF_INET_PRE_ROUTING, NF_IP_PRI_NAT_DST);
+    struct firewall_trace trace = {.firewall = firewall, .packet = before.packet, .in_nat = true};
+    if (trace.packet.state != FIREWALL_UNTRACKED)
+        firewall_trace_hook(&trace, NF_INET_PRE_ROUTING, INT32_MAX);
+    return trace.drop;
 }

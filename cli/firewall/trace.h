@@ -27,9 +27,14 @@ struct firewall_trace {
     bool may_get_mark;         /**< A rule on the packet's way may set the mark `wanted_mark`. */
     struct firewall_drop drop; /**< The first certain drop, or else the first possible drop. */
     size_t chains;             /**< The number of base chains that the packet has entered. */
+    bool in_nat;               /**< Walk the chains of type nat instead of the others. */
 };
 
 /** Run the packet through the chains of a hook (NF_INET_*) whose priority is at most `last`. */
 void firewall_trace_hook(struct firewall_trace *trace, uint32_t hook, int32_t last);
+
+/** Find the rule that changes an arriving packet's destination. For IPVS, that is like a drop. */
+struct firewall_drop firewall_trace_dnat(const struct firewall *firewall,
+                                         const struct firewall_packet *packet);
 
 #endif

@@ -125,7 +125,7 @@ void firewall_target_extension(struct firewall_effect *effect, struct firewall_b
     const char *name = firewall_text(target, NFTA_TARGET_NAME);
     union info info;
     read_info(firewall_value(target, NFTA_TARGET_INFO), &info);
-    if (!strcmp(name, "REJECT")) {
+    if (!strcmp(name, "REJECT") || !strcmp(name, "DNAT") || !strcmp(name, "REDIRECT")) {
         effect->verdict = NF_DROP;
     } else if (!strcmp(name, "NOTRACK") ||
                (!strcmp(name, "CT") && (info.ct.flags & XT_CT_NOTRACK))) {

@@ -40,7 +40,12 @@ static void show_table(const struct lyd_node *reply)
     size_t shown = table_rows(table);
     uint64_t matched = data_number(reply, "matched");
     table_show(table, 0);
-    if (!matched)
+    if (data_find(reply, "incomplete"))
+        terminal_print(PLAIN,
+                       "The list is incomplete: the kernel's table is too large to read in time.\n"
+                       "At least %llu connections match. 'noria servers' counts all.\n",
+                       (unsigned long long)matched);
+    else if (!matched)
         terminal_print(PLAIN, "No connections.\n");
     else if (matched > shown)
         terminal_print(FAINT, "and %llu more: -n shows as many as you like\n",

@@ -22,6 +22,7 @@
 
 #define BLOCK 512
 #define LIMIT_MS 20000
+#define OUTPUT_MOST (64 << 20)
 
 extern char **environ;
 
@@ -130,4 +131,14 @@ bool archive_write(struct archive *archive, const char *path)
         unlink(path);
     errno = error;
     return written;
+}
+
+char *archive_output_of(const char *const *arguments)
+{
+    AUTO_CLOSE const int fd = memfd_create("output", MFD_CLOEXEC);
+    char *text;
+    size_t size;
+    if (fd < 0 || !archive_run(arguments, -1, fd) || lseek(fd, 0, SEEK_SET))
+        return NULL;
+    return file_read(fd, OUTPUT_MOST, &text, &size) ? text : NULL;
 }

@@ -41,4 +41,8 @@ void archive_free(struct archive *archive);
  */
 bool archive_run(const char *const *arguments, int input, int output);
 
+/** Run a program by archive_run(). Return its output, which the caller frees, or NULL if it fails.
+ */
+char *archive_output_of(const char *const *arguments);
+
 #endif

@@ -447,17 +447,31 @@ static char *find_only_server(struct session *session)
                                                    : NULL;
 }
 
+static const struct column columns[] = {{"", false, SHRINK_NOT},
+                                        {"LOOKED AT", false, SHRINK_NOT},
+                                        {"FOUND", false, SHRINK_WRAP},
+                                        {"WHAT TO DO", false, SHRINK_BELOW},
+                                        {NULL, false, SHRINK_NOT}};
+
+/* A node with only VRRP has no virtual server to name, but the notes on its system apply. */
+static void show_system_notes(struct session *session)
+{
+    if (!session_is_local(session) || terminal.json)
+        return;
+    struct diagnosis diagnosis = {.session = session, .table = table_new(columns)};
+    AUTO_TREE struct lyd_node *surroundings = read_surroundings(&diagnosis);
+    diagnosis_check_system(&diagnosis);
+    table_show(diagnosis.table, 0);
+}
+
 enum status operate_diagnose(struct session *session, int argc, char **argv)
 {
-    static const struct column columns[] = {{"", false, SHRINK_NOT},
-                                            {"LOOKED AT", false, SHRINK_NOT},
-                                            {"FOUND", false, SHRINK_WRAP},
-                                            {"WHAT TO DO", false, SHRINK_BELOW},
-                                            {NULL, false, SHRINK_NOT}};
     struct operate_server found;
     AUTO_FREE char *only = argc > 1 ? NULL : find_only_server(session);
-    if (argc < 2 && !only)
+    if (argc < 2 && !only) {
+        show_system_notes(session);
         return command_usage(argv[0], "SERVER is missing");
+    }
     struct format room;
     const char *name = only ? only : look_server_name(session, argv[0], argv[1], &room);
     if (!name || !operate_read(session, name, &found))
@@ -483,6 +497,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         diagnosis_check_pair(&diagnosis);
         diagnosis_check_source(&diagnosis);
         diagnosis_check_kernel_settings(&diagnosis);
+        diagnosis_check_system(&diagnosis);
         diagnosis_check_firewall(&diagnosis);
         diagnosis_check_answers(&diagnosis);
     }

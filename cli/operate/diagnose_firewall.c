@@ -7,7 +7,6 @@
  * forget each packet.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <ifaddrs.h>
 #include <inttypes.h>
 #include <net/if.h>
@@ -16,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/file.h"
+#include "cli/firewall/legacy.h"
 #include "cli/firewall/trace.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/drain_director.h"
@@ -28,10 +27,7 @@
 #define VRRP_PROTOCOL 112
 #define SYNC_GROUP "224.0.0.81"
 #define SYNC_PORT 8848
-/*
- * The maximum number of member services, ports, real servers or interfaces that are traced. The
- * limit applies to each kind separately.
- */
+/* The most member services, ports, real servers or interfaces that are traced, of each kind. */
 #define FOLLOWED_MOST 16
 
 /*
@@ -180,6 +176,22 @@ static void follow_connection(struct survey *survey, const struct lyd_node *real
     follow(survey, CLOSING, nat, request);
 }
 
+struct firewall_packet diagnosis_make_request(const struct lyd_node *service, const char *port,
+                                              const char *outer)
+{
+    const char *address = data_text(service, "address");
+    return (struct firewall_packet){
+        .is_v6 = strchr(address, ':') || data_is(service, "address-family", "ipv6"),
+        .protocol = data_is(service, "protocol", "udp")    ? IPPROTO_UDP
+                    : data_is(service, "protocol", "sctp") ? IPPROTO_SCTP
+                                                           : IPPROTO_TCP,
+        .tcp_flags = TH_SYN,
+        .from = {NULL, CLIENT_PORT, outer},
+        .to = {*address ? address : NULL, (uint16_t)strtoul(port, NULL, 10), ""},
+        .to_local = true,
+        .state = FIREWALL_NEW};
+}
+
 /*
  * Trace connections from one virtual port to the enabled real servers.
  * @param service The virtual server, or an entry of its list "member" if it groups several
@@ -187,17 +199,7 @@ static void follow_connection(struct survey *survey, const struct lyd_node *real
  */
 static void follow_port(struct survey *survey, const struct lyd_node *service, const char *port)
 {
-    const char *address = data_text(service, "address");
-    const struct firewall_packet request = {
-        .is_v6 = strchr(address, ':') || data_is(service, "address-family", "ipv6"),
-        .protocol = data_is(service, "protocol", "udp")    ? IPPROTO_UDP
-                    : data_is(service, "protocol", "sctp") ? IPPROTO_SCTP
-                                                           : IPPROTO_TCP,
-        .tcp_flags = TH_SYN,
-        .from = {NULL, CLIENT_PORT, survey->outer},
-        .to = {*address ? address : NULL, (uint16_t)strtoul(port, NULL, 10), ""},
-        .to_local = true,
-        .state = FIREWALL_NEW};
+    const struct firewall_packet request = diagnosis_make_request(service, port, survey->outer);
     size_t count = 0;
     DATA_FOR(survey->diagnosis->server, "real-server", real)
         if (!data_is(real, "enabled", "false") && count++ < FOLLOWED_MOST)
@@ -299,9 +301,7 @@ static void say_drop(const struct survey *survey, const struct finding *finding,
 
 static bool has_legacy_table(const char *name)
 {
-    AUTO_FREE char *four = file_read_at(AT_FDCWD, "/proc/net/ip_tables_names", 256, NULL);
-    AUTO_FREE char *six = file_read_at(AT_FDCWD, "/proc/net/ip6_tables_names", 256, NULL);
-    return (four && strstr(four, name)) || (six && strstr(six, name));
+    return firewall_legacy_has_table(name, false) || firewall_legacy_has_table(name, true);
 }
 
 /*
@@ -589,6 +589,7 @@ void diagnosis_check_firewall(struct diagnosis *diagnosis)
         if (survey.firewall.count)
             check_chains(&survey, links);
     }
+    diagnosis_check_dnat(diagnosis, &survey.firewall);
     if (has_legacy_table("filter"))
         SAY(diagnosis, diagnosis->unanswered ? STATUS_WARNING : STATUS_WELL, "firewall",
             "iptables-legacy -nvL", "the rules of iptables-legacy were not looked at");

@@ -10,10 +10,10 @@
 #include "cli/operate/drain_director.h"
 #include "view/data.h"
 
-/* The agent walks the whole connection table for the count. A busier service has its alarm. */
+/* The agent walks the connection table for the count. A busier service has its alarm. */
 #define ACTIVE_MOST 1000
 
-uint64_t diagnosis_count_half_open(const struct diagnosis *diagnosis, struct session *session)
+uint64_t diagnosis_count_half_open(struct diagnosis *diagnosis, struct session *session)
 {
     AUTO_TREE struct lyd_node *reply = NULL;
     char request[512];
@@ -23,6 +23,10 @@ uint64_t diagnosis_count_half_open(const struct diagnosis *diagnosis, struct ses
              "</show-connections>",
              director_of(diagnosis->server), diagnosis->name);
     session_call(session, request, &reply, NULL);
+    if (data_find(reply, "incomplete"))
+        NOTE(
+            diagnosis, "handshakes", "",
+            "were counted only in a part of the connection table: it is too large to read in time");
     return data_number(reply, "matched");
 }
 

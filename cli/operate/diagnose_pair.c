@@ -114,7 +114,7 @@ static struct connections count_connections(const struct diagnosis *diagnosis, c
 }
 
 /* Count a member's half-open connections. Its kernel calls them active, but does not send them. */
-static uint64_t count_half_open(const struct diagnosis *diagnosis, const char *member)
+static uint64_t count_half_open(struct diagnosis *diagnosis, const char *member)
 {
     struct session *session = NULL;
     CLEANUP(error_clear) struct error err = {0};
@@ -175,6 +175,11 @@ void diagnosis_check_pair(struct diagnosis *diagnosis)
         !data_find(diagnosis->director, "sync-daemon/backup"))
         return;
     check_return(diagnosis, diagnosis->moving, diagnosis->director);
+    if (data_is(diagnosis->director, "sync-daemon/peer-answers", "false"))
+        NOTE(diagnosis, "synchronisation",
+             "let UDP port 8848 pass; without multicast, use a tunnel: see pair-recipes.md",
+             "no other director is heard on %s, so a move would break connections",
+             data_text(diagnosis->director, "sync-daemon/backup/interface"));
     /* The kernel sends only established connections. */
     if (!diagnosis->unfinished && !diagnosis->unanswered)
         check_connections(diagnosis);

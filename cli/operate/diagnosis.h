@@ -4,9 +4,12 @@
 #ifndef NORIA_CLIENT_DIAGNOSIS_H
 #define NORIA_CLIENT_DIAGNOSIS_H
 
+#include "cli/firewall/packet.h"
 #include "cli/look/display.h"
 #include "cli/operate/node.h"
 #include "cli/terminal.h"
+
+struct firewall;
 
 /**
  * The suffix of an advised 'sysctl -w' command that makes the setting survive a reboot: sysctl
@@ -65,6 +68,15 @@ void diagnosis_begin_line(struct diagnosis *diagnosis, enum status status, const
         table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
     } while (0)
 
+/** Like SAY(), for what does not stop the traffic now. A note leaves the exit status alone. */
+#define NOTE(DIAGNOSIS, WHAT, DO, ...)                                                             \
+    do {                                                                                           \
+        table_cell((DIAGNOSIS)->table, look_colour(STATUS_WARNING), "note");                       \
+        table_cell((DIAGNOSIS)->table, STRONG, "%s", WHAT);                                        \
+        table_cell((DIAGNOSIS)->table, PLAIN, __VA_ARGS__);                                        \
+        table_cell((DIAGNOSIS)->table, PLAIN, "%s", DO);                                           \
+    } while (0)
+
 /** Return the address of the virtual server or of its first member. A firewall mark has "". */
 const char *diagnosis_first_address(const struct diagnosis *diagnosis);
 
@@ -95,10 +107,10 @@ void diagnosis_check_addresses(struct diagnosis *diagnosis);
 
 /**
  * Return the number of the virtual server's half-open connections on the node of `session`, or 0 if
- * they cannot be read. The agent walks its whole connection table. Defined in
+ * they cannot be read. Add a note if the agent has read only a part of its table. Defined in
  * diagnose_handshakes.c.
  */
-uint64_t diagnosis_count_half_open(const struct diagnosis *diagnosis, struct session *session);
+uint64_t diagnosis_count_half_open(struct diagnosis *diagnosis, struct session *session);
 
 /** Set `diagnosis->unfinished`. Defined in diagnose_handshakes.c. */
 void diagnosis_count_handshakes(struct diagnosis *diagnosis);
@@ -134,6 +146,23 @@ void diagnosis_check_rules(struct diagnosis *diagnosis);
 
 /** Add the lines about the firewall of this network namespace. Defined in diagnose_firewall.c. */
 void diagnosis_check_firewall(struct diagnosis *diagnosis);
+
+/**
+ * Return a client's first packet to a port of a virtual server, or of one of its members. Defined
+ * in diagnose_firewall.c.
+ * @param outer The interface of arrival, which the packet borrows.
+ */
+struct firewall_packet diagnosis_make_request(const struct lyd_node *service, const char *port,
+                                              const char *outer);
+
+/** Add a line for each port that a destination NAT takes from IPVS. Defined in diagnose_dnat.c. */
+void diagnosis_check_dnat(struct diagnosis *diagnosis, const struct firewall *firewall);
+
+/**
+ * Add the notes about systemd-networkd, IPVS's hash table and needrestart. The diagnosis may lack a
+ * virtual server. Defined in diagnose_system.c.
+ */
+void diagnosis_check_system(struct diagnosis *diagnosis);
 
 /**
  * Return whether source NAT is in place but has not translated any connection yet. Defined in

@@ -1,8 +1,10 @@
 /*
  * The kernel's messages about chains and rules, with a packet that passes each hook.
+ * The input is also read as the output of iptables-legacy-save.
  */
 #include "tests/fuzz/fuzz.h"
 
+#include "cli/firewall/legacy.h"
 #include "cli/firewall/trace.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -22,6 +24,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         if (trace.drop.certain && !trace.drop.chain)
             abort();
     }
+    const struct firewall_packet request = {
+        .protocol = IPPROTO_TCP, .from.interface = "eth0", .to = {"192.0.2.80", 80, ""}};
+    char *text = strndup((const char *)data, size);
+    firewall_trace_dnat(&firewall, &request);
+    if (text)
+        firewall_legacy_find_dnat(text, &request);
+    free(text);
     firewall_clear(&firewall);
     return 0;
 }

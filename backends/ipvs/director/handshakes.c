@@ -80,9 +80,12 @@ bool ipvs_handshakes_count(FILE *list, const struct ipvs_table *held,
 {
     struct ipvs_connection connection;
     struct ipvs_index index;
+    const int64_t deadline = milliseconds_now() + IPVS_CONNECTIONS_LIMIT_MS;
     ipvs_index_make(held, &index);
     for (size_t read = 0; read < IPVS_HANDSHAKES_MOST && ipvs_connections_next(list, &connection);
          read++) {
+        if (milliseconds_now() >= deadline)
+            break;
         if (strcmp(connection.protocol, "tcp") != 0 || !connection.client.port)
             continue;
         for (size_t i = 0; i < count; i++)

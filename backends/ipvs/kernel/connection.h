@@ -8,6 +8,12 @@
 #include <stdint.h>
 #include <stdio.h>
 
+/**
+ * The time after which a reader must give the list up. Linux 6.1 and 6.12 walk the table from its
+ * start for each page, including the connections of other namespaces.
+ */
+#define IPVS_CONNECTIONS_LIMIT_MS 5000
+
 /** One end of a connection. */
 struct ipvs_end {
     uint16_t family;
