@@ -91,9 +91,14 @@ static void on_root_end(uv_poll_t *poll, int status, int events)
 {
     struct agent *agent = poll->data;
     uv_poll_stop(poll);
-    log_error(AREA_AGENT, "noria-root or noria-commands has ended, which have the agent's rights; "
-                          "the agent ends, to be started anew");
-    agent->failed = true;
+    agent->failed = !root_is_stopping();
+    if (agent->failed)
+        log_error(AREA_AGENT,
+                  "noria-root or noria-commands has ended, which have the agent's rights; "
+                  "the agent ends, to be started anew");
+    else
+        log_notice(AREA_AGENT,
+                   "noria-commands is being stopped; the agent ends, to be started anew");
     begin_end(agent);
 }
 

@@ -92,6 +92,8 @@ static int run(const struct agent_options *options)
         while ((status = live(options, root)) == EX_TEMPFAIL && !supervised)
             ;
     }
+    if (status == EXIT_SUCCESS && root_is_stopping())
+        status = EX_TEMPFAIL;
     root_end();
     log_queue_flush();
     return status;

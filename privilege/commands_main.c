@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,8 @@
 #include "base/log_queue.h"
 #include "privilege/operations.h"
 #include "privilege/root.h"
+
+static int control; /* the socket to the agent */
 
 static int socket_option(int name)
 {
@@ -45,11 +48,17 @@ static int accept_agent(void)
 {
     struct ucred agent;
     socklen_t size = sizeof(agent);
-    int control = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC);
-    if (control < 0 || getsockopt(control, SOL_SOCKET, SO_PEERCRED, &agent, &size))
+    int fd = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC);
+    if (fd < 0 || getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &agent, &size))
         return -1;
     errno = EPERM;
-    return agent.uid == geteuid() && join_network(agent.pid) ? control : -1;
+    return agent.uid == geteuid() && join_network(agent.pid) ? fd : -1;
+}
+
+/* Ask the agent to end (root_is_stopping()). Its requests are still served until it has ended. */
+static void on_stop(int number)
+{
+    shutdown(control, SHUT_WR);
 }
 
 int main(void)
@@ -58,13 +67,14 @@ int main(void)
         fprintf(stderr, "noria-commands is started by noria-commands.socket.\n");
         return 2;
     }
-    int control = socket_option(SO_ACCEPTCONN) ? accept_agent() : STDIN_FILENO;
+    control = socket_option(SO_ACCEPTCONN) ? accept_agent() : STDIN_FILENO;
     if (control < 0) {
         fprintf(stderr, "noria-commands cannot serve its client: %s.\n", strerror(errno));
         return 1;
     }
     if (control != STDIN_FILENO || getenv("WATCHDOG_USEC"))
         root_end_when_stalled();
+    signal(SIGTERM, on_stop);
     log_queue_start();
     root_serve(control, true);
     /* Exit without clean-up, because other threads may be blocked on a file system. */

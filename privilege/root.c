@@ -27,7 +27,8 @@
 
 static pid_t process;
 static int pidfd = -1;
-static int ends = -1; /* An epoll instance that becomes readable when either server exits. */
+static int commands = -1; /* The control socket of noria-commands. client.c owns it. */
+static int ends = -1;     /* An epoll instance that becomes readable when either server exits. */
 
 /* Start a server process. Return the control socket to it, or -1 with errno set. */
 static int start_server(char *const *arguments, bool configured, pid_t *pid)
@@ -109,7 +110,7 @@ int root_start(void)
     privilege_continue_orphans();
     follow_remounts(getenv("STATE_DIRECTORY"));
     ends = epoll_create1(EPOLL_CLOEXEC);
-    int commands = ends >= 0 && sandboxed ? reach_commands(path) : -1;
+    commands = ends >= 0 && sandboxed ? reach_commands(path) : -1;
     if (ends < 0 || (sandboxed && !watch_end(commands)))
         return -1;
     int control = start_server((char *[]){"noria-root", NULL}, false, &process);
@@ -122,10 +123,18 @@ int root_start(void)
     return ends;
 }
 
+bool root_is_stopping(void)
+{
+    /* A server that has died has closed both directions, which adds POLLHUP. */
+    struct pollfd control = {.fd = commands, .events = POLLIN};
+    return poll(&control, 1, 0) > 0 && control.revents == POLLIN;
+}
+
 void root_end(void)
 {
     struct pollfd end = {.fd = pidfd, .events = POLLIN};
     root_disconnect();
+    commands = -1;
     if (pidfd < 0)
         return;
     if (poll(&end, 1, END_MS) > 0)

@@ -20,9 +20,13 @@
  * Start noria-root, and connect to noria-commands if the environment names its socket. These
  * servers carry out all later privileged operations. Until this function is called, the calling
  * process carries the operations out itself.
- * @return A descriptor that becomes readable when either server exits, or -1 with errno set.
+ * @return A descriptor that becomes readable when either server exits or root_is_stopping(), or
+ *     -1 with errno set.
  */
 int root_start(void);
+
+/** Return whether noria-commands has got SIGTERM, and waits for the agent to end in order. */
+bool root_is_stopping(void);
 
 /**
  * Disconnect from both servers, which makes them exit, and wait for noria-root. Call it after the
