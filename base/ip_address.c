@@ -1,6 +1,7 @@
 #include "base/ip_address.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <string.h>
 
 bool ip_parse(const char *text, struct ip_address *address)
@@ -75,6 +76,11 @@ bool socket_address_parse(const char *text, uint16_t port, union socket_address 
         memcpy(&address->v6.sin6_addr, parsed.octets, sizeof(address->v6.sin6_addr));
     socket_address_set_port(address, port);
     return true;
+}
+
+bool ip_is_needless_wildcard(const char *text, int error)
+{
+    return error == EAFNOSUPPORT && !strcmp(text, "::");
 }
 
 socklen_t socket_address_size(const union socket_address *address)

@@ -52,6 +52,12 @@ bool ip_covers(struct ip_address prefix, struct ip_address address);
 /** Make a socket address. If the text is NULL or invalid, return false and leave it all zero. */
 bool socket_address_parse(const char *text, uint16_t port, union socket_address *address);
 
+/**
+ * Return whether an errno of socket(2) only says that the kernel has no IPv6, and the address is
+ * "::". A listener on all IPv6 addresses then misses no client, so its failure is no fault.
+ */
+bool ip_is_needless_wildcard(const char *text, int error);
+
 /** Return the size that bind(2) and connect(2) need. */
 socklen_t socket_address_size(const union socket_address *address);
 

@@ -61,7 +61,7 @@ void listener_judge(struct backend *part, const struct lyd_node *listener, enum 
         judgement_add_for(judgement, NOT_LISTENING, listener,
                           "This node no longer has the address %s, so no client reaches %s there.",
                           address, part->ops->name);
-    else if (error)
+    else if (error && !ip_is_needless_wildcard(address, error))
         judgement_add_for(judgement, ADDRESS_UNKNOWN, listener,
                           "The agent cannot check whether this node has the address %s: %s.",
                           address, strerrordesc_np(error));

@@ -82,6 +82,11 @@ static void set_keepalive(int descriptor)
     setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 }
 
+static bool is_missing(const struct listener *listener)
+{
+    return listener->socket < 0 && !ip_is_needless_wildcard(listener->address, listener->reason);
+}
+
 static bool open_listener(struct listeners *listeners, struct listener *listener)
 {
     listener->number = ++listeners->last_number;
@@ -184,7 +189,7 @@ static void report(struct listeners *listeners)
 {
     const struct listener *missing = NULL;
     for (size_t i = 0; i < listeners->set.count && !missing; i++)
-        if (listeners->set.all[i].socket < 0)
+        if (is_missing(&listeners->set.all[i]))
             missing = &listeners->set.all[i];
     if (missing) {
         backend_report_down(listeners->backend,
@@ -243,7 +248,7 @@ static struct listener *go_over(struct listeners *listeners, const struct snapsh
         if (listener->socket >= 0 || open_listener(listeners, listener))
             continue;
         /* One that could not be had before is no reason to refuse the change of others. */
-        if (!find_place(&before, listener))
+        if (is_missing(listener) && !find_place(&before, listener))
             missing = missing ? missing : listener;
     }
     pthread_mutex_unlock(&listeners->lock);
@@ -319,7 +324,8 @@ enum outcome listeners_check(struct listeners *listeners, const struct snapshot 
         int trial = bind_socket(&wanted.all[i]);
         if (trial >= 0)
             close(trial);
-        else if (errno != EADDRINUSE || !is_our_port(listeners, &wanted.all[i]))
+        else if (errno == EADDRINUSE ? !is_our_port(listeners, &wanted.all[i])
+                                     : !ip_is_needless_wildcard(wanted.all[i].address, errno))
             outcome = say_why(&wanted.all[i], errno, err);
     }
     free_set(&wanted);

@@ -165,9 +165,11 @@ enum outcome snmp_listeners_open(struct snmp_listeners *listeners,
         if (!strcmp(listeners->open[i].spec, address->spec))
             return DONE;
     }
+    char host[INET6_ADDRSTRLEN];
+    ip_text(ip_of_socket(&address->socket.any), host);
     const int socket = open_socket(address);
     if (socket < 0)
-        return fail_address(address, errno, err);
+        return ip_is_needless_wildcard(host, errno) ? DONE : fail_address(address, errno, err);
     listeners->open =
         xreallocarray(listeners->open, listeners->count + 1, sizeof(*listeners->open));
     struct snmp_listener *made = &listeners->open[listeners->count++];
