@@ -10,8 +10,10 @@
 #include <unistd.h>
 
 #include "agent/program/generated_file.h"
+#include "agent/replica/peers.h"
 #include "backends/vrrp/keepalived/trial.h"
 #include "backends/vrrp/keepalived/version.h"
+#include "backends/vrrp/model/long_lines.h"
 #include "backends/vrrp/model/password.h"
 #include "backends/vrrp/script_trial.h"
 #include "backends/vrrp/vrrp.h"
@@ -108,9 +110,25 @@ static enum outcome try(struct vrrp_plan *plan, struct error *err)
     return DONE;
 }
 
+/* Refuse only the long lines that this commit brings: an earlier version may have stored some. */
+static enum outcome check_lines(const struct vrrp_plan *plan, struct error *err)
+{
+    const struct backend_step *step = plan->step;
+    CLEANUP(error_clear) struct error ignored = {0};
+    CLEANUP(vrrp_text_clear) struct vrrp_text former = {0};
+    if (step->rollback || replica_catches_up(step->backend->agent) ||
+        vrrp_long_lines_check(plan->text.text, NULL, &ignored) == DONE)
+        return DONE;
+    error_clear(&ignored);
+    vrrp_text_make(plan->vrrp, step->changes->before, &former, &ignored);
+    return vrrp_long_lines_check(plan->text.text, former.text, err);
+}
+
 static enum outcome generate(struct vrrp_plan *plan, struct error *err)
 {
-    return vrrp_text_make(plan->vrrp, plan->step->changes->after, &plan->text, err);
+    const enum outcome outcome =
+        vrrp_text_make(plan->vrrp, plan->step->changes->after, &plan->text, err);
+    return outcome == DONE ? check_lines(plan, err) : outcome;
 }
 
 /* The part that changes. @return false: there is none. */
