@@ -71,7 +71,9 @@ static bool find_removal(const struct finding *finding, int64_t since)
         if (!item->removed_at || clock_restated(item->removed_at) < since)
             continue;
         snprintf(finding->cause->detail, sizeof(finding->cause->detail),
-                 "another program has removed the address %s", item->removed);
+                 "another program has removed the address %s; systemd-networkd does so "
+                 "unless it has KeepConfiguration=static",
+                 item->removed);
         return found(finding, "address-removed");
     }
     return false;

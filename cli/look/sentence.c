@@ -118,7 +118,7 @@ static const char *describe_cause(const char *cause)
         {"quorum-lost", "a tracked virtual server has lost its quorum"},
         {"agent", "a backend of the agent is down"},
         {"tracked", "something that it tracks has failed"},
-        {"address-removed", "another program removed its address"},
+        {"address-removed", "another program, such as systemd-networkd, removed its address"},
         {"recovered", "the fault is over"},
         {"keepalived-ended", "keepalived has ended"},
         {"unknown", NULL},

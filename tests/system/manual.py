@@ -152,6 +152,7 @@ class Scene:
         self.nodes = tuple(settings.pop("nodes", "alpha").split())
         self.slow = settings.pop("slow", "no") == "yes"
         self.qemu = settings.pop("kernel", "uml") == "qemu"
+        self.boot = settings.pop("boot", "")
         self.blocks = []
         assert not settings, f"{name}: unknown settings {settings}"
 

@@ -23,7 +23,7 @@ SOCKET = "/run/noria/netconf.sock"
 LONG = 240  # seconds for a command: a guest is slow, and may share two processors with other work
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LC_ALL": "C.UTF-8",
                "TERM": "dumb", "NO_COLOR": "1", "SYSTEMD_PAGER": "",
-               "LVM_SUPPRESS_FD_WARNINGS": "1"}
+               "LVM_SUPPRESS_FD_WARNINGS": "1", "LAB_CACHE": os.environ.get("LAB_CACHE", "")}
 # Any part of a command that fails counts. ^C ends the command, and not the shell.
 SHELL = r"""
 cd; . /opt/source/tests/system/scenes/functions.sh; set -o pipefail; trap : INT

@@ -46,7 +46,7 @@ def marks_of(scene):
 def play(scene, installation, folder):
     """The guests share an empty disk, /dev/ubda."""
     starter = folder / "starter"
-    starter.write_text(f'#!/bin/sh\nexec "$@" ubd0c={folder}/disk\n')
+    starter.write_text(f'#!/bin/sh\nexec "$@" ubd0c={folder}/disk {scene.boot}\n')
     starter.chmod(0o755)
     with open(folder / "disk", "wb") as disk:
         disk.truncate(24 << 30)

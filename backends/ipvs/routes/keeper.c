@@ -126,9 +126,11 @@ static void read_routes(struct ipvs_keeper *keeper)
     if ((keeper->error = ipvs_routes_read(keeper->requests, note_seen, keeper)))
         return;
     IPVS_EACH_ROUTE(&keeper->book, route) {
-        char address[INET6_ADDRSTRLEN], text[128];
+        char address[INET6_ADDRSTRLEN], text[192];
         if (keeper->known && route->held && !route->seen && ipvs_book_wants(route)) {
-            snprintf(text, sizeof text, "the route to %s was removed from table %" PRIu32,
+            snprintf(text, sizeof text,
+                     "the route to %s was removed from table %" PRIu32
+                     ", as systemd-networkd does without ManageForeignRoutes=no",
                      ipvs_routes_text(&route->key, address), route->key.table);
             /*
              * noria-guard may have withdrawn this route while the agent hung. The check results are
