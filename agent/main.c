@@ -11,6 +11,7 @@
 #include "agent/life.h"
 #include "agent/offline.h"
 #include "agent/options.h"
+#include "agent/program/kept_socket.h"
 #include "agent/schema/secret_keys.h"
 #include "agent/status.h"
 #include "agent/watchdog.h"
@@ -85,6 +86,7 @@ static int run(const struct agent_options *options)
     const bool supervised = getenv("INVOCATION_ID") && getenv("NOTIFY_SOCKET");
     struct error error = {0};
     int root, status = EXIT_FAILURE;
+    kept_socket_inherit();
     if (life_give_up_rights(&root, &error) != DONE) {
         tell_failure(&error);
     } else {

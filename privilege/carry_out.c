@@ -96,6 +96,9 @@ void request_carry_out(struct request *request, struct answer *answer)
     case OPEN_SOCKET:
         give_file(answer, operation_open_socket(&request->socket));
         break;
+    case OPEN_SYNC_TAP:
+        give_file(answer, operation_open_sync_tap((uint16_t)request->number));
+        break;
     case OPEN_PROBES:
         give_file(answer, operation_open_probes(request->number));
         break;

@@ -489,6 +489,11 @@ int privilege_open_ping(bool is_v6)
     return open_it((struct request){.operation = OPEN_PING, .number = is_v6, NO_FILES});
 }
 
+int privilege_open_sync_tap(uint16_t port)
+{
+    return open_it((struct request){.operation = OPEN_SYNC_TAP, .number = port, NO_FILES});
+}
+
 int privilege_open_probes(bool is_v6)
 {
     return open_it((struct request){.operation = OPEN_PROBES, .number = is_v6, NO_FILES});

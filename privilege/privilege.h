@@ -149,6 +149,12 @@ int privilege_open_ping(bool is_v6);
  */
 int privilege_open_probes(bool is_v6);
 
+/**
+ * Open a non-blocking packet socket, which the caller binds. It receives only the UDP packets that
+ * this node sends to a multicast group at `port`, from another port.
+ */
+int privilege_open_sync_tap(uint16_t port);
+
 /** Open a non-blocking socket for ARP, or for IPv6 neighbour discovery. */
 int privilege_open_neighbours(const char *namespace, bool is_v6);
 

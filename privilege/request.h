@@ -43,6 +43,7 @@ enum operation {
     READ_FILTER,
     OPEN_NEIGHBOURS,
     OPEN_PROBES,
+    OPEN_SYNC_TAP,
     OPERATION_END,
 };
 

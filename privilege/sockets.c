@@ -6,8 +6,10 @@
 #include <net/ethernet.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
+#include <netinet/ip6.h>
 #include <netinet/ip_icmp.h>
 #include <netinet/udp.h>
+#include <netpacket/packet.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -107,6 +109,55 @@ int operation_open_ping(bool is_v6)
     return fd;
 }
 
+/* Open a socket with a filter that the agent cannot change. */
+static int open_filtered(int family, int type, int protocol, const struct sock_fprog *filter)
+{
+    const int fd = socket(family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
+    if (fd < 0 || (!setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, filter, sizeof(*filter)) &&
+                   !setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &(int){1}, sizeof(int))))
+        return fd;
+    const int error = errno;
+    close(fd);
+    errno = error;
+    return -1;
+}
+
+/* Two steps of a filter, which drop the packet unless the accumulator has a value. */
+#define REQUIRE(value) BPF_JUMP(BPF_JMP | BPF_JEQ, value, 1, 0), BPF_STMT(BPF_RET, 0)
+
+int operation_open_sync_tap(uint16_t port)
+{
+    enum { IPV4_STEPS = 9, IPV6_STEPS = 5 };
+    struct sock_filter steps[] = {
+        BPF_STMT(BPF_LD | BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
+        REQUIRE(PACKET_OUTGOING),
+        BPF_STMT(BPF_LD | BPF_ABS, SKF_AD_OFF + SKF_AD_PROTOCOL),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, ETH_P_IPV6, IPV4_STEPS, 0),
+
+        REQUIRE(ETH_P_IP),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(struct iphdr, daddr)),
+        BPF_STMT(BPF_ALU | BPF_AND, 0xf0),
+        REQUIRE(0xe0),
+        BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(struct iphdr, protocol)),
+        BPF_STMT(BPF_JMP | BPF_JA, IPV6_STEPS),
+
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(struct ip6_hdr, ip6_dst)),
+        REQUIRE(0xff),
+        BPF_STMT(BPF_LDX | BPF_IMM, sizeof(struct ip6_hdr)),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(struct ip6_hdr, ip6_nxt)),
+
+        REQUIRE(IPPROTO_UDP),
+        BPF_STMT(BPF_LD | BPF_H | BPF_IND, offsetof(struct udphdr, dest)),
+        REQUIRE(port),
+        BPF_STMT(BPF_LD | BPF_H | BPF_IND, offsetof(struct udphdr, source)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, port, 0, 1),
+        BPF_STMT(BPF_RET, 0),
+        BPF_STMT(BPF_RET, UINT16_MAX),
+    };
+    return open_filtered(AF_PACKET, SOCK_DGRAM, 0, &(struct sock_fprog){COUNT(steps), steps});
+}
+
 int operation_open_probes(bool is_v6)
 {
     /*
@@ -120,16 +171,8 @@ int operation_open_probes(bool is_v6)
         BPF_STMT(BPF_RET, UINT16_MAX),
         BPF_STMT(BPF_RET, 0),
     };
-    const struct sock_fprog filter = {COUNT(steps), steps};
-    const int fd =
-        socket(is_v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_UDP);
-    if (fd < 0 || (!setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) &&
-                   !setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &(int){1}, sizeof(int))))
-        return fd;
-    const int error = errno;
-    close(fd);
-    errno = error;
-    return -1;
+    return open_filtered(is_v6 ? AF_INET6 : AF_INET, SOCK_RAW, IPPROTO_UDP,
+                         &(struct sock_fprog){COUNT(steps), steps});
 }
 
 int operation_open_neighbours(const char *namespace, bool is_v6)

@@ -81,7 +81,9 @@ void vrrp_hold_begin_learning(struct vrrp_item *item)
 /* The exchange of the table has its own limit for a master that answers. */
 static uint64_t get_learning_limit(const struct vrrp_hold_facts *facts)
 {
-    return facts->table == CONNECTION_TABLE_COMING ? UINT64_MAX : facts->learning_ms;
+    return facts->table == CONNECTION_TABLE_COMING || facts->table == CONNECTION_TABLE_PARTIAL
+               ? UINT64_MAX
+               : facts->learning_ms;
 }
 
 /*
@@ -112,6 +114,7 @@ static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts
         hold->learning_since = facts->now;
     if (item->heard_at >= hold->learning_since && item->heard_priority > hold->master_priority)
         hold->master_priority = item->heard_priority;
+    hold->has_part = facts->table == CONNECTION_TABLE_PARTIAL;
     hold->learning = !has_learnt(item, facts);
 }
 

@@ -302,8 +302,11 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
                 judgement, STRANGER, seen->node,
                 "It does not preempt, as this node has met no member since its start.");
         if (seen->item->hold.learning && seen->item->state != VRRP_INITIALIZE)
-            judgement_add_for(judgement, LEARNING, seen->node,
-                              "It is learning the master's connections.");
+            judgement_add_for(
+                judgement, LEARNING, seen->node, "It is learning the master's connections.%s",
+                seen->item->hold.has_part ? " The master could send only a part of its table, so a "
+                                            "move may reset idle connections."
+                                          : "");
         hold_unknown(seen, judgement);
     }
     EACH_VRRP_ADDRESS(seen->node, address)

@@ -79,7 +79,8 @@ static bool update(struct vrrp *vrrp, struct vrrp_item *item, struct heard_links
     const bool unsettled = vrrp_hold_update(item, &facts);
     if (item->hold.learning_since && item->hold.learning_since != before.learning_since)
         connection_table_ask(vrrp->backend->agent);
-    item->due |= before.learning != item->hold.learning || before.stranger != item->hold.stranger;
+    item->due |= before.learning != item->hold.learning || before.stranger != item->hold.stranger ||
+                 before.has_part != item->hold.has_part;
     if (item->hold.barred && !before.barred && facts.readiness == READINESS_NOT &&
         item->order.kind != VRRP_ORDER_FAIL_OVER)
         tell_hold(vrrp, item);

@@ -1,9 +1,9 @@
 """How soon a new standby has all idle connections of the master.
 
-A master has 500,000 connections, or as many as SIZE says, and another master has a tenth. Each gets
-a new standby again and again. The time runs from the standby's commit until its kernel has bound
-every connection to the real server. The last line is the time for each connection of the large
-table, over that of the small one.
+A master has 300,000 idle connections, or as many as SIZE says, and another master has a tenth. Each
+gets a new standby again and again, while 1,000 short flows a second come and go. The time runs from
+the standby's commit until its kernel has bound every idle connection to the real server. The last
+line is the time for each connection of the large table, over that of the small one.
 """
 
 import contextlib
@@ -19,27 +19,32 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from bridge_hosts import REAL, add_host, remove_host  # noqa: E402
 from daemon import Daemon  # noqa: E402
+from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
-from sync_table import count_connections, fill_table, make_entry  # noqa: E402
 from usage import memory, processor_time  # noqa: E402
 from vrrp import ADDRESS, Node, instance, run  # noqa: E402
 
-SIZE = int(os.environ.get("SIZE", 500_000))
+SIZE = int(os.environ.get("SIZE", 300_000))
 KEEPING = "<keep-connections>eth0</keep-connections>"
-LIMIT_SECONDS = 900
+DIRECT = "<forwarding-method>dr</forwarding-method>"
+LIMIT_SECONDS = 30 * max(1, SIZE / 300_000)
+RATE = 1000
+STEADY_SECONDS = 12  # The first short flows expire after ten.
 
 
 @contextlib.contextmanager
 def run_director(name: str, bridge: str, number: int) -> Iterator[Node]:
-    """An agent with one virtual server, in a new namespace on the bridge."""
+    """An agent with two virtual servers, in a new namespace on the bridge."""
     add_host(bridge, name, f"10.9.0.{10 + number}")
     with tempfile.TemporaryDirectory() as folder:
         node = Node(number, Daemon(folder, prefix=["ip", "netns", "exec", name]).start())
         node.name = name
         try:
             with node.daemon.session() as session:
-                session.set(servers(server("web", real(REAL, 80), ADDRESS, 80)))
+                session.set(servers("".join(
+                    server(service, DIRECT + real(REAL, port), ADDRESS, port)
+                    for service, port in (("web", IDLE_PORT), ("short", SHORT_PORT)))))
             yield node
         finally:
             node.daemon.stop()
@@ -50,12 +55,11 @@ def run_director(name: str, bridge: str, number: int) -> Iterator[Node]:
 def time_standby(master: Node, size: int) -> float:
     """Return the seconds, and print what the sending has meant for the master's agent."""
     slowest = largest = 0.0
-    time.sleep(3)  # The kernel frees the last standby's table.
     with run_director("standby", master.name, 2) as standby, master.daemon.session() as session:
         standby.set(instance(more=KEEPING, interval=300))
         used = processor_time(master.daemon.process.pid)
         began = looked = time.perf_counter()
-        while (known := count_connections(standby.name)) < size:
+        while (known := count_flows(standby.name, IDLE_PORT)) < size:
             assert time.perf_counter() < began + LIMIT_SECONDS, f"{known} of {size} have come"
             time.sleep(0.05)
             if time.perf_counter() > looked:
@@ -70,21 +74,44 @@ def time_standby(master: Node, size: int) -> float:
     return took
 
 
+def measure_share(master: Node) -> float:
+    """Return the agent's percentage of a processor."""
+    used = processor_time(master.daemon.process.pid)
+    time.sleep(STEADY_SECONDS)
+    return 100 * (processor_time(master.daemon.process.pid) - used) / STEADY_SECONDS
+
+
+def play_round(master: Node, flows: Flows) -> tuple[float, float]:
+    """Return the standby's seconds, and the master's steady percentage of a processor."""
+    with flows.come_and_go(RATE):
+        share = measure_share(master)
+        short = count_flows(master.name, SHORT_PORT)
+        assert 8 * RATE < short < 12 * RATE, f"the master has {short} short flows"
+        return time_standby(master, flows.idle), share
+
+
 def main() -> None:
     measures = {}
     with contextlib.ExitStack() as stack:
         for name, size in (("large", SIZE), ("small", SIZE // 10)):
             run("ip", "link", "add", name, "up", "type", "bridge")
             master = stack.enter_context(run_director(name, name, 1))
-            fill_table(name, [make_entry(number, ADDRESS, REAL) for number in range(size)])
             master.set(instance(priority=150, more=KEEPING, interval=300))
             wait_for(master.holds, "the master", pause=0.5)
-            measures[size] = functools.partial(time_standby, master, size)
-        took = in_turn(measures, warm_up=1)
-    for size, times in took.items():
-        print(f"{size} connections on Linux {os.uname().release}: {spread(times, 's')}")
-    large, small = ([each / size for each in times] for size, times in took.items())
-    conclude("the time for each connection, over that with a tenth of them", Ratio(large, small))
+            print(f"without connections, the agent uses {measure_share(master):.1f}% of a "
+                  f"processor and {memory(master.daemon.process.pid)[0][1]:.0f} MB", flush=True)
+            add_host(name, f"c{name}", "10.9.0.31")
+            flows = stack.enter_context(contextlib.closing(Flows(f"c{name}", name)))
+            flows.add_idle(size)
+            measures[size] = functools.partial(play_round, master, flows)
+        rounds = in_turn(measures)
+    for size, results in rounds.items():
+        times, shares = zip(*results)
+        print(f"{size} connections on Linux {os.uname().release}: {spread(times, 's')}; the "
+              f"agent steadily uses {spread(shares, '%')} of a processor")
+    large, small = ([took / size for took, _ in results] for size, results in rounds.items())
+    conclude("the time for each connection, over that with a tenth of them", Ratio(large, small),
+             most=1.5)
 
 
 if __name__ == "__main__":

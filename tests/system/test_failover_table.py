@@ -97,9 +97,10 @@ def test_failover_table_is_not_sent_without_end(nodes, bridge):
 
     def gets_table(token):
         peer.sendto(make_note(ask, token), SYNC_GROUP)
-        answers = (peer.recv(64) for _ in range(60))  # the master also sends a note each second
-        return next(answer == make_note(sent, token) for answer in answers
-                    if answer in (make_note(sent, token), make_note(sending, token)))
+        # The master also sends a note each second. Release 0.4.0 reads only these octets.
+        answers = (peer.recv(20)[8:] for _ in range(60))
+        return next(answer == make_note(sent, token)[8:] for answer in answers
+                    if answer in (make_note(sent, token)[8:], make_note(sending, token)[8:]))
 
     node = nodes(1, null=False)
     commit(node, INSTANCE, WEB, KEEPING)

@@ -88,7 +88,7 @@ struct ipvs_engine {
     _Atomic int64_t learnt_at;
     /** Until this time, another agent is known to hear the sync daemons' group. Any thread. */
     _Atomic int64_t peer_until;
-    /** The node has just become VRRP master, and keeps its backup sync daemon for a moment. */
+    /** The node is about to become VRRP master, or has just done so. It runs both sync daemons. */
     bool overlaps;
     uv_mutex_t lock; /**< Guards the fields below. */
     struct ipvs_status status;

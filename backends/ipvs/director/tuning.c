@@ -231,11 +231,11 @@ static bool is_backup_only(const struct ipvs_settings *held)
 static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const char *instance,
                                   const struct ipvs_settings *held)
 {
-    if (!instance)
+    if (!instance || (engine->overlaps && !is_backup_only(held)))
         return IPVS_FOLLOW_NONE;
     switch (standing_get(engine->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN)) {
     case STANDING_MASTER:
-        return engine->overlaps && !is_backup_only(held) ? IPVS_FOLLOW_HELD : IPVS_FOLLOW_MASTER;
+        return IPVS_FOLLOW_MASTER;
     case STANDING_BACKUP:
         return IPVS_FOLLOW_BACKUP;
     default:

@@ -82,7 +82,7 @@ void ipvs_settings_desired(const struct director_setup *setup, struct ipvs_setti
 
 /** Which of the configured synchronisation daemons must run. */
 enum ipvs_follow {
-    IPVS_FOLLOW_NONE,   /**< All daemons, because they are not tied to a VRRP instance. */
+    IPVS_FOLLOW_NONE,   /**< All daemons, because no VRRP instance is followed, or it moves. */
     IPVS_FOLLOW_MASTER, /**< The master daemon, because the followed VRRP instance is master. */
     IPVS_FOLLOW_BACKUP, /**< The backup daemon, because the VRRP instance is not master. */
     /** The VRRP role is not known yet: keep the running daemon, or else run the backup. */

@@ -1,42 +1,21 @@
 #include "backends/ipvs/sync/channel.h"
 
 #include <errno.h>
-#include <linux/filter.h>
-#include <netinet/udp.h>
+#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <uv.h>
 
-#include "backends/ipvs/sync/wire.h"
-#include "base/array.h"
+#include "base/cleanup.h"
+#include "base/milliseconds.h"
 #include "privilege/privilege.h"
 
-/* "NoTb". A connection in this place begins with 0 or 1. */
-#define NOTE_MAGIC 0x4e6f5462
-
-struct note {
-    struct sync_header header;
-    uint32_t magic, kind, token; /* in network order */
-};
+#define DAEMON_MS 250
 
 static bool set_option(int fd, int level, int name, int value)
 {
     return !setsockopt(fd, level, name, &value, sizeof value);
-}
-
-/* The daemons' own datagrams may come by the thousand, and must not wake the agent. */
-static bool filter_notes(int fd, uint8_t sync_id)
-{
-    const unsigned start = sizeof(struct udphdr);
-    struct sock_filter steps[] = {
-        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, start + offsetof(struct note, magic)),
-        BPF_JUMP(BPF_JMP | BPF_JEQ, NOTE_MAGIC, 0, 3),
-        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, start), /* a zero, and the sync ID */
-        BPF_JUMP(BPF_JMP | BPF_JEQ, sync_id, 0, 1),
-        BPF_STMT(BPF_RET, UINT16_MAX),
-        BPF_STMT(BPF_RET, 0),
-    };
-    const struct sock_fprog filter = {COUNT(steps), steps};
-    return !setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
 }
 
 static bool join_group(const struct sync_channel *channel, unsigned interface, int ttl)
@@ -59,15 +38,10 @@ int sync_channel_open(struct sync_channel *channel, const struct ipvs_daemon *da
     socket_address_parse(ip_text(ip_of_octets(daemon->family, daemon->group), group), daemon->port,
                          &channel->group);
     channel->sync_id = daemon->sync_id;
+    channel->agent = (uint32_t)uv_hrtime() | 1;
     channel->fd = privilege_open_socket(&(struct privilege_socket){
         .family = daemon->family, .type = SOCK_DGRAM, .interface = daemon->interface});
-    if (channel->fd < 0)
-        return errno;
-    if (filter_notes(channel->fd, daemon->sync_id) && join_group(channel, interface, daemon->ttl))
-        return 0;
-    const int error = errno;
-    close(channel->fd);
-    return error;
+    return channel->fd >= 0 && join_group(channel, interface, daemon->ttl) ? 0 : errno;
 }
 
 int sync_channel_send(const struct sync_channel *channel, const void *datagram, size_t size)
@@ -77,19 +51,46 @@ int sync_channel_send(const struct sync_channel *channel, const void *datagram, 
     return sent < 0 ? errno : 0;
 }
 
-void sync_send_note(const struct sync_channel *channel, enum sync_note kind, uint32_t token)
+void sync_send_note(const struct sync_channel *channel, enum sync_note_kind kind, uint32_t token)
 {
-    const struct note note = {sync_make_header(channel->sync_id, 0, sizeof note), htonl(NOTE_MAGIC),
-                              htonl(kind), htonl(token)};
+    const struct sync_note_datagram note = sync_write_note(
+        channel->sync_id, (struct sync_note){.kind = kind, .token = token, .from = channel->agent});
     sync_channel_send(channel, &note, sizeof note);
 }
 
-bool sync_receive_note(const struct sync_channel *channel, uint32_t *kind, uint32_t *token)
+bool sync_channel_has_carrier(const struct sync_channel *channel, const char *interface)
 {
-    struct note note;
-    if (recv(channel->fd, &note, sizeof note, 0) != sizeof note)
+    struct ifreq link = {0};
+    snprintf(link.ifr_name, sizeof link.ifr_name, "%s", interface);
+    return !ioctl(channel->fd, SIOCGIFFLAGS, &link) && (link.ifr_flags & IFF_RUNNING);
+}
+
+/* The backup daemon's socket is the other one with the channel's port. Return whether it exists. */
+static bool read_daemon_socket(const struct sync_channel *channel, bool *busy, uint64_t *drops)
+{
+    const bool is_v6 = channel->group.any.sa_family == AF_INET6;
+    AUTO_FCLOSE FILE *sockets = fopen(is_v6 ? "/proc/net/udp6" : "/proc/net/udp", "re");
+    char line[256], port[8], queued[16], inode[24], dropped[24];
+    struct stat own;
+    if (!sockets || fstat(channel->fd, &own))
         return false;
-    *kind = ntohl(note.kind);
-    *token = ntohl(note.token);
-    return true;
+    while (fgets(line, sizeof line, sockets))
+        if (sscanf(line, "%*s %*[^:]:%7s %*s %*s %*[^:]:%15s %*s %*s %*s %*s %23s %*s %*s %23s",
+                   port, queued, inode, dropped) == 4 &&
+            strtoul(port, NULL, 16) == socket_address_port(&channel->group) &&
+            strtoull(inode, NULL, 10) != own.st_ino) {
+            *busy = strtoul(queued, NULL, 16) > 0;
+            *drops = strtoull(dropped, NULL, 10);
+            return true;
+        }
+    return false;
+}
+
+bool sync_channel_await_daemon(const struct sync_channel *channel, uint64_t *drops)
+{
+    const int64_t deadline = milliseconds_now() + DAEMON_MS;
+    for (bool busy; read_daemon_socket(channel, &busy, drops); uv_sleep(1))
+        if (!busy || milliseconds_now() >= deadline)
+            return true;
+    return false;
 }

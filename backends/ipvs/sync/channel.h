@@ -8,29 +8,21 @@
 #define NORIA_IPVS_SYNC_CHANNEL_H
 
 #include "backends/ipvs/model/settings.h"
+#include "backends/ipvs/sync/wire.h"
 #include "base/ip_address.h"
-
-/** What an agent tells the others. The numbers are on the wire. */
-enum sync_note {
-    SYNC_ALONE,    /**< The sender hears no other agent. */
-    SYNC_PRESENT,  /**< The sender hears another agent. */
-    SYNC_ASK,      /**< The sender wants the table. The note has a token for the answers. */
-    SYNC_SENDING,  /**< The master is at work on the request with that token. */
-    SYNC_SENT,     /**< The master has sent its whole table since that request. */
-    SYNC_PREEMPTS, /**< The sender is about to take the master's addresses. */
-};
 
 /** An open socket, and its destination. */
 struct sync_channel {
     int fd; /**< Non-blocking. The owner of the channel closes it. */
     union socket_address group;
     uint8_t sync_id;
+    uint32_t agent; /**< This agent's number in notes. */
 };
 
 /**
  * Open a channel with the settings of a daemon. The node's own backup daemon does not hear it.
  * @param interface The index of the daemon's interface.
- * @return 0 or an errno.
+ * @return 0 or an errno. The descriptor is -1 or open in both cases.
  */
 int sync_channel_open(struct sync_channel *channel, const struct ipvs_daemon *daemon,
                       unsigned interface);
@@ -39,9 +31,16 @@ int sync_channel_open(struct sync_channel *channel, const struct ipvs_daemon *da
 int sync_channel_send(const struct sync_channel *channel, const void *datagram, size_t size);
 
 /** Send a note, which may get lost. */
-void sync_send_note(const struct sync_channel *channel, enum sync_note kind, uint32_t token);
+void sync_send_note(const struct sync_channel *channel, enum sync_note_kind kind, uint32_t token);
 
-/** Take a note, whose kind may be unknown. Return false if none has come. */
-bool sync_receive_note(const struct sync_channel *channel, uint32_t *kind, uint32_t *token);
+/** Return whether an interface has a carrier. */
+bool sync_channel_has_carrier(const struct sync_channel *channel, const char *interface);
+
+/**
+ * Wait briefly until the node's backup daemon has read its socket.
+ * @param[out] drops The datagrams that this socket has dropped so far.
+ * @return false if no backup daemon runs.
+ */
+bool sync_channel_await_daemon(const struct sync_channel *channel, uint64_t *drops);
 
 #endif

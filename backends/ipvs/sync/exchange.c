@@ -1,7 +1,9 @@
 #include "backends/ipvs/sync/exchange.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
@@ -13,7 +15,9 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "backends/ipvs/sync/sender.h"
+#include "backends/ipvs/sync/survey.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 #include "base/timer.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -21,12 +25,17 @@
 #define TICK_MS 1000
 #define SILENCE_MS 5000 /* A note counts for so long. */
 #define OVERLAP_MS 1000 /* A new master receives its predecessor's last changes for so long. */
+#define MOVE_MS 15000   /* A standby expects an announced move for so long. */
 
 /*
- * A standby asks a second time after this pause. A datagram may have been lost, and the kernel's
- * list skips lines while connections end. Real servers may also have come into the table since.
+ * A standby asks again after this pause if it has got only a part of the table. It also asks once
+ * after the whole table, since real servers may have come into its own table meanwhile.
  */
-#define SECOND_COPY_MS 15000
+#define NEXT_COPY_MS 15000
+
+/* A master of 0.4.0 sends the kernel's list. If that takes longer, it may have skipped many lines.
+ */
+#define QUICK_COPY_MS 3000
 
 struct sync_exchange {
     struct agent *agent;
@@ -37,10 +46,12 @@ struct sync_exchange {
     uv_timer_t *tick, *overlap, *preemption;
     struct sync_sender *sender;
 
-    struct ipvs_daemon daemon; /* the settings of the channel */
-    int interface;             /* the index of its interface, or 0 */
-    struct sync_channel channel;
-    uv_poll_t *poll; /* NULL while the channel is closed */
+    struct ipvs_daemon daemon;      /* the settings of the channel */
+    int interface;                  /* the index of its interface, or 0 */
+    struct sync_recorder *recorder; /* NULL while the channel is closed */
+    uv_poll_t *poll;                /* for its notes */
+    struct sync_survey survey;
+    uint32_t timeout; /* the seconds after which an idle connection expires */
     int open_error;
 
     size_t instances, masters; /* the instances concerned, and those that are master here */
@@ -50,7 +61,10 @@ struct sync_exchange {
     uint32_t token;        /* of this node's request */
     int64_t ask_at;        /* when the request is due, or 0 if there is none */
     int64_t sending_until; /* until then, the master counts as working on the request */
-    bool received;         /* the first copy has come */
+    int64_t asked_at;      /* when this node began to ask */
+    uint32_t epoch;        /* of the records, since the last copy */
+    bool partial;          /* a part of the table has come */
+    bool received;         /* the whole table has come */
 };
 
 static struct director_setup read_setup(const struct sync_exchange *exchange)
@@ -70,10 +84,10 @@ static void send_status(const struct sync_exchange *exchange)
     const int64_t now = milliseconds_now();
     const bool asks =
         exchange->ask_at && now >= exchange->ask_at && exchange->masters < exchange->instances;
-    const enum sync_note kind = asks ? SYNC_ASK : SYNC_PRESENT;
+    const enum sync_note_kind kind = asks ? SYNC_ASK : SYNC_PRESENT;
     if (exchange->poll)
-        sync_send_note(&exchange->channel, now < exchange->hears_until ? kind : SYNC_ALONE,
-                       exchange->token);
+        sync_send_note(&exchange->recorder->channel,
+                       now < exchange->hears_until ? kind : SYNC_ALONE, exchange->token);
 }
 
 static void ask_for_table(void *self)
@@ -81,9 +95,42 @@ static void ask_for_table(void *self)
     struct sync_exchange *exchange = self;
     if (exchange->received || !exchange->ask_at)
         exchange->token = (uint32_t)uv_hrtime() ^ (uint32_t)getpid();
-    exchange->received = false;
-    exchange->ask_at = milliseconds_now();
+    if (exchange->recorder)
+        exchange->epoch = sync_records_begin_epoch(exchange->recorder->records);
+    exchange->received = exchange->partial = false;
+    exchange->ask_at = exchange->asked_at = milliseconds_now();
     send_status(exchange);
+}
+
+static void end_copy(struct sync_exchange *exchange, const struct sync_note *note)
+{
+    struct sync_records *records = exchange->recorder->records;
+    const int64_t now = milliseconds_now();
+    const bool may_skip = !note->from && now - exchange->ask_at > QUICK_COPY_MS;
+    const bool whole =
+        note->kind == SYNC_SENT && !(may_skip && sync_records_have_finds(records, exchange->epoch));
+    if (whole && !exchange->masters)
+        sync_records_close_gaps(records, exchange->epoch);
+    exchange->ask_at = exchange->received ? 0 : now + NEXT_COPY_MS;
+    exchange->received |= whole;
+    exchange->partial = !whole;
+    exchange->token++;
+    exchange->epoch = sync_records_begin_epoch(records);
+}
+
+static void on_overlap_end(uv_timer_t *timer);
+
+/* Start the master daemon before a move, so that it reports the very first connections. */
+static void expect_addresses(struct sync_exchange *exchange)
+{
+    const char *followed = read_setup(exchange).followed;
+    if (!followed || exchange->masters)
+        return;
+    uv_timer_start(exchange->overlap, on_overlap_end, MOVE_MS, 0);
+    if (!exchange->engine->overlaps) {
+        exchange->engine->overlaps = true;
+        ipvs_tuning_follow(exchange->engine->directors, followed);
+    }
 }
 
 static void on_note(uv_poll_t *poll, int status, int events)
@@ -91,9 +138,11 @@ static void on_note(uv_poll_t *poll, int status, int events)
     struct sync_exchange *exchange = poll->data;
     const int64_t now = milliseconds_now();
     const bool was_alone = now >= exchange->hears_until;
-    uint32_t kind, token;
-    if (!sync_receive_note(&exchange->channel, &kind, &token))
+    struct sync_note note;
+    if (read(exchange->recorder->notes[0], &note, sizeof note) != sizeof note)
         return;
+    const uint32_t kind = note.kind, token = note.token;
+    sync_sender_set_listener(exchange->sender, note.from);
     exchange->hears_until = now + SILENCE_MS;
     if (kind != SYNC_ALONE)
         exchange->engine->peer_until = now + SILENCE_MS;
@@ -105,15 +154,16 @@ static void on_note(uv_poll_t *poll, int status, int events)
         send_status(exchange);
 
     if (kind == SYNC_ASK && can_send(exchange) && !exchange->engine->overlaps) {
-        sync_sender_answer_request(exchange->sender, token);
+        sync_survey_start(&exchange->survey, exchange->recorder->records);
+        sync_sender_answer_request(exchange->sender, &note);
     } else if (kind == SYNC_PREEMPTS && can_send(exchange)) {
         sync_sender_expect_preemption(exchange->sender);
     } else if (kind == SYNC_SENDING && token == exchange->token) {
         exchange->sending_until = now + SILENCE_MS;
-    } else if (kind == SYNC_SENT && token == exchange->token) {
-        exchange->ask_at = exchange->received ? 0 : now + SECOND_COPY_MS;
-        exchange->received = true;
-        exchange->token++;
+    } else if ((kind == SYNC_SENT || kind == SYNC_SENT_PART) && token == exchange->token) {
+        end_copy(exchange, &note);
+    } else if (kind == SYNC_MOVES) {
+        expect_addresses(exchange);
     }
 }
 
@@ -128,9 +178,9 @@ static void close_channel(struct sync_exchange *exchange)
 {
     if (exchange->poll) {
         uv_close((uv_handle_t *)TAKE(exchange->poll), free_handle);
-        close(exchange->channel.fd);
+        sync_survey_stop(&exchange->survey);
+        sync_recorder_end(TAKE(exchange->recorder));
     }
-    exchange->channel.fd = -1;
     exchange->hears_until = 0;
     exchange->engine->peer_until = 0;
     exchange->received = false;
@@ -138,20 +188,22 @@ static void close_channel(struct sync_exchange *exchange)
 
 static int open_channel(struct sync_exchange *exchange)
 {
-    struct sync_channel channel;
     AUTO_FREE uv_poll_t *poll = xcalloc(1, sizeof *poll);
-    int error = sync_channel_open(&channel, &exchange->daemon, (unsigned)exchange->interface);
-    if (error)
-        return error;
-    error = -uv_poll_init(&exchange->agent->loop, poll, channel.fd);
+    struct sync_recorder *recorder = sync_recorder_begin(
+        &exchange->daemon, (unsigned)exchange->interface, exchange->agent->options.run_dir);
+    if (!recorder)
+        return errno;
+    const int error = -uv_poll_init(&exchange->agent->loop, poll, recorder->notes[0]);
     if (error) {
-        close(channel.fd);
+        sync_recorder_end(recorder);
         return error;
     }
     poll->data = exchange;
     uv_poll_start(poll, UV_READABLE, on_note);
     exchange->poll = TAKE(poll);
-    exchange->channel = channel;
+    exchange->recorder = recorder;
+    sync_sender_set_recorder(exchange->sender, recorder);
+    sync_survey_start(&exchange->survey, recorder->records);
     return 0;
 }
 
@@ -163,7 +215,7 @@ static void review_channel(struct sync_exchange *exchange, const struct ipvs_dae
         daemon->on && sock ? ipvs_interface_index(sock->fd, daemon->interface) : 0;
     if (interface != exchange->interface ||
         !ipvs_daemon_same(&exchange->daemon, daemon, IPVS_MASTER)) {
-        sync_sender_cancel_transfer(exchange->sender);
+        sync_sender_set_recorder(exchange->sender, NULL);
         close_channel(exchange);
     }
     exchange->daemon = *daemon;
@@ -191,6 +243,32 @@ static void count_roles(struct sync_exchange *exchange, const char *followed)
     }
 }
 
+/* Return whether the recorder hears of each connection, and again while its packets pass. */
+static bool reports_all(const struct director_setup *setup, const struct ipvs_daemon *daemon)
+{
+    const char *refresh = connection_sync_parameter(setup, "sync-refresh-period");
+    const char *ports = connection_sync_parameter(setup, "sync-ports");
+    const bool may_fragment = daemon->family == AF_INET6 && daemon->max_length;
+    return refresh && !same_string(refresh, "0") && (!ports || same_string(ports, "1")) &&
+           same_string(connection_sync_parameter(setup, "sync-period"), "0") &&
+           !same_string(connection_sync_parameter(setup, "sync-persist-mode"), "true") &&
+           !may_fragment;
+}
+
+static void tell_recorder(const struct sync_exchange *exchange)
+{
+    const struct director_setup setup = read_setup(exchange);
+    if (!exchange->recorder)
+        return;
+    /* A direct cable has no carrier while the peer is off, so nothing passes the tap. */
+    if (exchange->masters &&
+        !sync_channel_has_carrier(&exchange->recorder->channel, exchange->daemon.interface))
+        sync_records_note_gap(exchange->recorder->records);
+    exchange->recorder->receives =
+        !setup.followed || !exchange->masters || exchange->engine->overlaps;
+    exchange->recorder->period = reports_all(&setup, &exchange->daemon) ? exchange->timeout : 0;
+}
+
 static void on_tick(uv_timer_t *timer)
 {
     struct sync_exchange *exchange = timer->data;
@@ -201,10 +279,23 @@ static void on_tick(uv_timer_t *timer)
     settings.daemons[IPVS_MASTER].on &= settings.daemons[IPVS_BACKUP].on;
     review_channel(exchange, &settings.daemons[IPVS_MASTER]);
     if (!exchange->daemon.on) {
+        sync_recorder_remove(exchange->agent->options.run_dir);
         uv_timer_stop(timer);
         return;
     }
+    exchange->timeout =
+        MAX(settings.timeouts[IPVS_TIMEOUT_TCP], ipvs_standard_timeouts[IPVS_TIMEOUT_TCP]);
+    /* In that time, each connection that the copies have lacked has been reported or has expired.
+     */
+    const int64_t now = milliseconds_now();
+    if (now < exchange->hears_until &&
+        now - exchange->asked_at > INT64_C(1000) * exchange->timeout &&
+        exchange->masters < exchange->instances)
+        exchange->received = true;
+    if (now >= exchange->hears_until)
+        sync_sender_set_listener(exchange->sender, 0);
     count_roles(exchange, setup.followed);
+    tell_recorder(exchange);
     send_status(exchange);
 }
 
@@ -215,7 +306,8 @@ static void on_overlap_end(uv_timer_t *timer)
     exchange->engine->overlaps = false;
     if (followed)
         ipvs_tuning_follow(exchange->engine->directors, followed);
-    if (can_send(exchange)) /* No daemon has sent the connections of that time. */
+    tell_recorder(exchange);
+    if (can_send(exchange)) /* The master daemon may have started after the first connections. */
         sync_sender_send_table(exchange->sender);
 }
 
@@ -225,23 +317,27 @@ static void follow_roles(struct sync_exchange *exchange)
     const size_t before = exchange->masters;
     count_roles(exchange, followed);
     if (exchange->masters > before) {
-        exchange->received = false; /* A later master will have other connections. */
         sync_sender_cancel_transfer(exchange->sender);
         exchange->engine->overlaps = followed && milliseconds_now() < exchange->hears_until;
         uv_timer_start(exchange->overlap, on_overlap_end, OVERLAP_MS, 0);
     } else if (exchange->masters < before) {
+        exchange->engine->overlaps = false;
         /* The move may be a surprise. A node that has long been master does not hear this table. */
         if (followed && milliseconds_now() < exchange->hears_until)
             sync_sender_prepare_move(exchange->sender, NULL, NULL);
         sync_sender_finish_move(exchange->sender);
+        /* The other master may have served while this node heard nothing. */
+        exchange->received = exchange->partial = false;
+        exchange->asked_at = milliseconds_now();
     }
+    tell_recorder(exchange);
 }
 
 static void on_preemption(uv_timer_t *timer)
 {
     const struct sync_exchange *exchange = timer->data;
     if (exchange->poll)
-        sync_send_note(&exchange->channel, SYNC_PREEMPTS, 0);
+        sync_send_note(&exchange->recorder->channel, SYNC_PREEMPTS, 0);
 }
 
 static void on_standing(void *arg, const char *kind, const char *name)
@@ -293,6 +389,8 @@ static enum connection_table_progress get_progress(const void *self)
         return CONNECTION_TABLE_UNUSED;
     if (exchange->received)
         return CONNECTION_TABLE_RECEIVED;
+    if (exchange->partial && milliseconds_now() < exchange->hears_until)
+        return CONNECTION_TABLE_PARTIAL;
     return milliseconds_now() < exchange->sending_until ? CONNECTION_TABLE_COMING
                                                         : CONNECTION_TABLE_UNANSWERED;
 }
@@ -316,8 +414,7 @@ struct sync_exchange *sync_exchange_begin(struct ipvs_directors *directors)
         .tick = timer_new(&agent->loop, exchange),
         .overlap = timer_new(&agent->loop, exchange),
         .preemption = timer_new(&agent->loop, exchange),
-        .sender = sync_sender_begin(agent, directors->engines[0]->cache, &exchange->channel),
-        .channel.fd = -1};
+        .sender = sync_sender_begin(agent, directors->engines[0]->cache)};
     connection_table_set_sender(agent, &exchange->service);
     standing_follow(agent, &exchange->roles);
     transactions_follow(agent->transactions, &exchange->commits);

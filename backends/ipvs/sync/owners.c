@@ -80,18 +80,19 @@ static bool may_own(const struct sync_owner *owner, const struct ipvs_end *virtu
 }
 
 /* Return how well an owner fits. The more of the connection it names, the higher is the number. */
-static int rate_owner(const struct sync_owner *owner, const struct ipvs_connection *connection)
+static int rate_owner(const struct sync_owner *owner, const struct sync_entry *entry)
 {
     const uint16_t port = owner->destination->id.port;
     const int by_service = owner->server ? 3 : owner->id.mark ? 1 : 2;
-    const int by_port = port == connection->real.port ? 2 : !port;
+    const int by_port = port == entry->real.port ? 2 : !port;
     return 3 * by_service + by_port;
 }
 
 static struct sync_owner find_owner(const struct sync_owners *owners,
-                                    const struct ipvs_connection *connection, uint8_t protocol)
+                                    const struct sync_entry *entry)
 {
-    const struct ipvs_end *virtual = &connection->virtual, *real = &connection->real;
+    const uint8_t protocol = entry->protocol;
+    const struct ipvs_end *virtual = &entry->virtual, *real = &entry->real;
     struct ipvs_service_id id = {.family = virtual->family, .protocol = protocol};
     struct ipvs_destination_id real_id = {.family = real->family, .port = real->port};
     id.port = virtual->port;
@@ -111,19 +112,19 @@ static struct sync_owner find_owner(const struct sync_owners *owners,
          i < owners->count && !compare_address(real->address, &owners->wide[i]); i++) {
         const struct sync_owner *owner = &owners->wide[i];
         if (may_own(owner, virtual, protocol) &&
-            (!best.destination || rate_owner(owner, connection) > rate_owner(&best, connection)))
+            (!best.destination || rate_owner(owner, entry) > rate_owner(&best, entry)))
             best = *owner;
     }
     return best;
 }
 
-bool sync_complete_entry(const struct sync_owners *owners, const struct ipvs_connection *connection,
-                         struct sync_entry *entry)
+bool sync_complete_entry(const struct sync_owners *owners, struct sync_entry *entry)
 {
-    const struct sync_owner owner = find_owner(owners, connection, entry->protocol);
+    const struct sync_owner owner = find_owner(owners, entry);
     if (!owner.destination)
         return false;
-    entry->mark = owner.service->id.mark;
+    if (!entry->mark)
+        entry->mark = owner.service->id.mark;
     /*
      * A receiver takes the method from its own destination, and uses this one only without it.
      * Never name a tunnel: ip_vs_tunnel_xmit() reads the destination without a check.
@@ -133,7 +134,7 @@ bool sync_complete_entry(const struct sync_owners *owners, const struct ipvs_con
     if (!(entry->flags & IP_VS_CONN_F_TEMPLATE))
         return true;
     /* The receiver finds the destination by this port, and renews the template by this time. */
-    entry->real_port = owner.destination->id.port;
+    entry->real.port = owner.destination->id.port;
     entry->timeout = owner.service->timeout;
     return owner.service->flags & IP_VS_SVC_F_PERSISTENT;
 }

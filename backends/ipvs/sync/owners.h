@@ -1,7 +1,7 @@
 /*
  * Finds the service and the destination that own a connection. The kernel's list of connections
- * names neither, but the receiver needs the firewall mark and the forwarding method. Pure
- * functions. Any thread.
+ * names neither, but the receiver needs the firewall mark and the forwarding method. A record may
+ * also have outlived its destination. Pure functions. Any thread.
  */
 #ifndef NORIA_IPVS_SYNC_OWNERS_H
 #define NORIA_IPVS_SYNC_OWNERS_H
@@ -27,12 +27,12 @@ void sync_owners_make(struct sync_owners *owners, const struct ipvs_index *servi
                       struct entry_list servers);
 
 /**
- * Complete an entry from sync_begin_entry(). If several of the operator's own firewall marks have
- * the same real server, only its port can tell them apart. Otherwise one of them is chosen.
+ * Complete an entry from wire.h. If it has no mark, and several of the operator's own firewall
+ * marks have the same real server, only its port can tell them apart. Otherwise one of them is
+ * chosen.
  * @return false if the table has no destination for the connection.
  */
-bool sync_complete_entry(const struct sync_owners *owners, const struct ipvs_connection *connection,
-                         struct sync_entry *entry);
+bool sync_complete_entry(const struct sync_owners *owners, struct sync_entry *entry);
 
 /** Free what the index owns. */
 void sync_owners_clear(struct sync_owners *owners);

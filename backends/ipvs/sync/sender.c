@@ -25,12 +25,6 @@
 #define LEAST_DEBT_MS 1000
 #define DEBT_LIMIT_MS 300000
 
-/* The tokens of requests. A standby that finds no room asks again. */
-struct tokens {
-    uint32_t list[16];
-    size_t count;
-};
-
 struct waiter {
     void (*done)(void *arg);
     void *arg;
@@ -39,13 +33,15 @@ struct waiter {
 struct sync_sender {
     struct agent *agent;
     struct ipvs_cache *cache;
-    const struct sync_channel *channel;
+    const struct sync_recorder *recorder; /* or NULL */
+    uint32_t listener;
     struct sync_transfer *transfer; /* or NULL */
     bool due;                       /* another transfer is wanted */
-    struct tokens current, next;    /* the requests that these two transfers answer */
-    int64_t move_until;             /* until then, a move is expected */
-    int64_t began;                  /* of the transfer */
-    int64_t paid_at;                /* when the debt of the earlier transfers ends */
+    /* The requests that these two transfers answer, if their kind is SYNC_ASK. */
+    struct sync_note current, next;
+    int64_t move_until; /* until then, a move is expected */
+    int64_t began;      /* of the transfer */
+    int64_t paid_at;    /* when the debt of the earlier transfers ends */
     struct waiter *waiters;
     size_t count, room;
     uv_timer_t *limit; /* of the oldest waiter */
@@ -90,23 +86,27 @@ static void start_transfer(struct sync_sender *sender)
     sender->due = false;
     sender->began = milliseconds_now();
     sender->current = sender->next;
-    sender->next.count = 0;
-    if (sender->channel->fd < 0)
+    sender->next = (struct sync_note){0};
+    if (!sender->recorder)
         return;
     struct sync_transfer *transfer = xcalloc(1, sizeof *transfer);
     transfer->agent = sender->agent;
     transfer->cache = sender->cache;
+    transfer->recorder = sender->recorder;
+    transfer->listener = sender->current.kind == SYNC_ASK ? sender->current.from : sender->listener;
     transfer->changed = &sender->changed;
     transfer->repeat_until = sender->move_until;
     transfer->deadline = NEVER;
     find_foreign(sender->agent, &transfer->foreign);
-    if (sync_transfer_start(transfer, sender->channel))
+    if (sync_transfer_start(transfer))
         sender->transfer = transfer;
 }
 
 static void expect_move(struct sync_sender *sender)
 {
     sender->move_until = milliseconds_now() + BEFORE_MOVE_MS;
+    if (sender->recorder)
+        sync_send_note(&sender->recorder->channel, SYNC_MOVES, 0);
     if (sender->transfer)
         sender->transfer->repeat_until = sender->move_until;
 }
@@ -123,14 +123,23 @@ static void release_waiters(struct sync_sender *sender)
         waiters[i].done(waiters[i].arg);
 }
 
+/* An agent of 0.4.0 knows no partial table, so it has to go on waiting. */
+static enum sync_note_kind choose_answer(const struct sync_sender *sender)
+{
+    if (sender->transfer->whole)
+        return SYNC_SENT;
+    return sender->current.from ? SYNC_SENT_PART : SYNC_SENDING;
+}
+
 static void review_transfer(struct sync_sender *sender)
 {
     struct sync_transfer *transfer = sender->transfer;
     const bool ended = transfer && transfer->ended;
     if (transfer && transfer->complete) {
-        while (sender->current.count)
-            sync_send_note(&transfer->channel, SYNC_SENT,
-                           sender->current.list[--sender->current.count]);
+        if (sender->current.kind == SYNC_ASK)
+            sync_send_note(&sender->recorder->channel, choose_answer(sender),
+                           sender->current.token);
+        sender->current = (struct sync_note){0};
         if (sender->due && transfer->deadline == NEVER)
             transfer->deadline = 0;
     }
@@ -141,7 +150,7 @@ static void review_transfer(struct sync_sender *sender)
     if (!sender->transfer && sender->due)
         start_transfer(sender);
     if (!sender->transfer)
-        sender->current.count = 0;
+        sender->current = (struct sync_note){0};
     if (!sender->transfer || (sender->transfer->complete && !sender->due))
         release_waiters(sender);
 }
@@ -163,21 +172,14 @@ void sync_sender_send_table(struct sync_sender *sender)
     review_transfer(sender);
 }
 
-static bool has_token(const struct tokens *tokens, uint32_t token)
+/* A standby that has to wait asks again. */
+void sync_sender_answer_request(struct sync_sender *sender, const struct sync_note *request)
 {
-    for (size_t i = 0; i < tokens->count; i++)
-        if (tokens->list[i] == token)
-            return true;
-    return false;
-}
-
-void sync_sender_answer_request(struct sync_sender *sender, uint32_t token)
-{
-    if (has_token(&sender->current, token) || has_token(&sender->next, token) ||
-        needs_rest(sender)) {
-        sync_send_note(sender->channel, SYNC_SENDING, token);
-    } else if (sender->next.count < COUNT(sender->next.list)) {
-        sender->next.list[sender->next.count++] = token;
+    const bool runs = sender->current.kind == SYNC_ASK && sender->current.token == request->token;
+    if (runs || sender->next.kind == SYNC_ASK || needs_rest(sender)) {
+        sync_send_note(&sender->recorder->channel, SYNC_SENDING, request->token);
+    } else {
+        sender->next = *request;
         sync_sender_send_table(sender);
     }
 }
@@ -205,7 +207,7 @@ void sync_sender_expect_preemption(struct sync_sender *sender)
 void sync_sender_finish_move(struct sync_sender *sender)
 {
     sender->due = sender->count > 0; /* Other addresses are about to move. */
-    sender->next.count = 0;
+    sender->next = (struct sync_note){0};
     sender->move_until = 0;
     if (sender->transfer)
         sender->transfer->deadline = milliseconds_now() + AFTER_MOVE_MS;
@@ -218,13 +220,25 @@ void sync_sender_cancel_transfer(struct sync_sender *sender)
         sender->transfer->deadline = 0;
 }
 
-struct sync_sender *sync_sender_begin(struct agent *agent, struct ipvs_cache *cache,
-                                      const struct sync_channel *channel)
+void sync_sender_set_recorder(struct sync_sender *sender, const struct sync_recorder *recorder)
+{
+    sync_sender_cancel_transfer(sender);
+    if (sender->transfer)
+        sync_transfer_finish(TAKE(sender->transfer));
+    sender->recorder = recorder;
+    uv_async_send(&sender->changed);
+}
+
+void sync_sender_set_listener(struct sync_sender *sender, uint32_t listener)
+{
+    sender->listener = listener;
+}
+
+struct sync_sender *sync_sender_begin(struct agent *agent, struct ipvs_cache *cache)
 {
     struct sync_sender *sender = xcalloc(1, sizeof *sender);
     sender->agent = agent;
     sender->cache = cache;
-    sender->channel = channel;
     sender->limit = timer_new(&agent->loop, sender);
     uv_async_init(&agent->loop, &sender->changed, on_changed);
     sender->changed.data = sender;

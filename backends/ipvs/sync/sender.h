@@ -12,10 +12,14 @@ struct sync_sender;
 /**
  * Make an idle sender. End it with sync_sender_end().
  * @param cache That of the director "main". Borrowed.
- * @param channel Borrowed. Its descriptor is negative while nothing can be sent.
  */
-struct sync_sender *sync_sender_begin(struct agent *agent, struct ipvs_cache *cache,
-                                      const struct sync_channel *channel);
+struct sync_sender *sync_sender_begin(struct agent *agent, struct ipvs_cache *cache);
+
+/** End a running transfer, and borrow another recorder. With NULL, nothing can be sent. */
+void sync_sender_set_recorder(struct sync_sender *sender, const struct sync_recorder *recorder);
+
+/** Name the agent that is to confirm the transfers which nobody has asked for. 0 is none. */
+void sync_sender_set_listener(struct sync_sender *sender, uint32_t listener);
 
 /** Give a running transfer up to a second, and free the sender. No callback is called. */
 void sync_sender_end(struct sync_sender *sender);
@@ -25,7 +29,7 @@ void sync_sender_send_table(struct sync_sender *sender);
 
 /** The same for the request of another agent, which gets answers. A repeated request is harmless.
  */
-void sync_sender_answer_request(struct sync_sender *sender, uint32_t token);
+void sync_sender_answer_request(struct sync_sender *sender, const struct sync_note *request);
 
 /**
  * Have the table sent, and then its changes for some seconds.
@@ -39,7 +43,7 @@ void sync_sender_expect_preemption(struct sync_sender *sender);
 /** Let a running transfer send the last changes, and then end: addresses have left this node. */
 void sync_sender_finish_move(struct sync_sender *sender);
 
-/** End a running transfer, whose channel or whose addresses are out of date. */
+/** End a running transfer, whose addresses are out of date. */
 void sync_sender_cancel_transfer(struct sync_sender *sender);
 
 #endif

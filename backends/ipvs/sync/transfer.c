@@ -1,7 +1,6 @@
 #include "backends/ipvs/sync/transfer.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -10,69 +9,47 @@
 
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/sync/owners.h"
-#include "base/hash_table.h"
 #include "base/milliseconds.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /*
- * The pace: at most 50,000 connections a second. Nothing is acknowledged, and the default buffer of
- * a receiver's socket holds about ten such bursts of IPv4.
+ * The default buffer of a backup daemon's socket holds two batches of IPv6. Without a listener, the
+ * pause limits the pace to 50,000 connections a second.
  */
-#define BURST 250
+#define BATCH 500
+#define BATCH_PAUSE_MS 10
+#define RECEIPT_MS 500
+#define TRIES 10
+
+/* A table of up to this size is compared with the kernel's list before it is sent. */
+#define SMALL_TABLE 20000
+#define COMPARISON_MS 2000
+
 #define PAUSE_MS 5
-
-#define FULL_SOCKET_MS 1000
 #define READING_AGE_NS 1000000000
-
-/*
- * Older kernels walk the table from its start for each read(2), and return at most a page. stdio
- * would ask /proc for a quarter of that.
- */
-#define READ_SIZE 65536
-
-/* The record of what has been sent takes at most 8 MB. What finds no slot is sent in each round. */
-#define SLOTS (1 << 20)
-#define PROBES 8
-#define STATE_BITS 4
+#define FULL_SOCKET_MS 1000
 
 /* What only the transfer's thread uses. */
 struct work {
     struct sync_transfer *transfer;
+    const struct sync_recorder *recorder;
     struct sync_owners owners;
     struct sync_datagram datagram;
-    size_t count;      /* the connections sent */
-    int64_t burst_end; /* the time before which the next burst must not begin */
-    char buffer[READ_SIZE];
-    uint64_t sent[SLOTS]; /* a connection's hash, with its state in the lowest bits */
+    struct sync_note batch_end; /* counts the datagrams; `to` is 0 once the listener has failed */
+    struct sync_entry batch[BATCH];
+    FILE *list;
+    char buffer[SYNC_LIST_BUFFER];
 };
 
-/*
- * Record a connection, and return whether it is new or has a new state. A repetition could
- * overwrite the state that the next master has seen meanwhile.
- */
-static bool record_change(struct work *work, const struct ipvs_connection *connection,
-                          const struct sync_entry *entry)
+static bool is_over(const struct work *work)
 {
-    const struct ipvs_end ends[] = {connection->client, connection->virtual, connection->real};
-    const uint64_t hash =
-        hash_bytes(hash_text(entry->protocol, connection->data), ends, sizeof ends) >> STATE_BITS;
-    const uint64_t record = hash << STATE_BITS | entry->state;
-    for (size_t i = 0; i < PROBES; i++) {
-        uint64_t *slot = &work->sent[(hash + i) % SLOTS];
-        if (*slot == record)
-            return false;
-        if (!*slot || *slot >> STATE_BITS == hash) {
-            *slot = record;
-            break;
-        }
-    }
-    return true;
+    return milliseconds_now() >= work->transfer->deadline;
 }
 
 static int flush_datagram(struct work *work)
 {
-    const struct sync_channel *channel = &work->transfer->channel;
+    const struct sync_channel *channel = &work->recorder->channel;
     struct sync_datagram *datagram = &work->datagram;
     const size_t size = sizeof datagram->header + datagram->used;
     if (!datagram->used)
@@ -84,50 +61,127 @@ static int flush_datagram(struct work *work)
         error = sync_channel_send(channel, datagram, size);
     }
     *datagram = (struct sync_datagram){0};
+    work->batch_end.count++;
     return error;
 }
 
-static int send_entry(struct work *work, const struct ipvs_connection *connection,
-                      const struct sync_entry *entry)
+/* Send an entry, unless it is another master's or has no destination. Return 0 or an errno. */
+static int send_entry(struct work *work, struct sync_entry entry,
+                      const struct ipvs_connection *listed)
 {
+    const struct ip_address address = ip_of_octets(entry.virtual.family, entry.virtual.address);
     int error = 0;
-    while (!error && !sync_append_entry(&work->datagram, connection, entry))
+    if (ipvs_prefixes_have(&work->transfer->foreign, &address) ||
+        !sync_complete_entry(&work->owners, &entry))
+        return 0;
+    while (!error && !sync_append_entry(&work->datagram, &entry, listed))
         error = flush_datagram(work);
-    if (++work->count % BURST == 0) {
-        const int64_t rest = work->burst_end - milliseconds_now();
-        uv_sleep(rest > 1 ? (unsigned)rest : 1);
-        work->burst_end = milliseconds_now() + PAUSE_MS;
-    }
     return error;
 }
 
-static bool is_foreign(const struct sync_transfer *transfer, const struct ipvs_end *virtual)
+/*
+ * Record the kernel's list, and send what differs from the records. A repetition could overwrite
+ * the state that the next master has seen meanwhile.
+ * @return 0 or an errno, which is ECANCELED after either deadline.
+ */
+static int send_changes(struct work *work, int64_t deadline)
 {
-    const struct ip_address address = ip_of_octets(virtual->family, virtual->address);
-    return ipvs_prefixes_have(&transfer->foreign, &address);
-}
-
-/* Return 0 or an errno, which is ECANCELED after the deadline. */
-static int send_round(struct work *work, FILE *list)
-{
-    const struct sync_transfer *transfer = work->transfer;
     /* Only a further round would correct the state of a handshake. */
-    const bool with_handshakes = milliseconds_now() < transfer->repeat_until;
+    const bool with_handshakes = milliseconds_now() < work->transfer->repeat_until;
     struct ipvs_connection connection;
     struct sync_entry entry;
-    int error = 0;
-    if (fseek(list, 0, SEEK_SET))
-        return errno;
-    for (size_t line = 0; !error && ipvs_connections_next(list, &connection); line++) {
-        if (line % BURST == 0 && milliseconds_now() >= transfer->deadline)
+    int error = fseek(work->list, 0, SEEK_SET) ? errno : 0;
+    for (size_t sent = 0; !error && ipvs_connections_next(work->list, &connection);) {
+        if (is_over(work) || milliseconds_now() >= deadline) {
+            flush_datagram(work);
             return ECANCELED;
-        if (!is_foreign(transfer, &connection.virtual) && sync_begin_entry(&connection, &entry) &&
-            (with_handshakes || !entry.opening) &&
-            sync_complete_entry(&work->owners, &connection, &entry) &&
-            record_change(work, &connection, &entry))
-            error = send_entry(work, &connection, &entry);
+        }
+        if (!sync_begin_entry(&connection, &entry) || (!with_handshakes && sync_is_opening(&entry)))
+            continue;
+        /* The records have no room for the data of a persistence engine. */
+        if (!*connection.data &&
+            !sync_records_put(work->recorder->records, &entry, SYNC_FROM_TABLE))
+            continue;
+        error = send_entry(work, entry, &connection);
+        if (++sent % BATCH == 0)
+            uv_sleep(BATCH_PAUSE_MS);
     }
-    return error ? error : ferror(list) ? EIO : flush_datagram(work);
+    return error ? error : ferror(work->list) ? EIO : flush_datagram(work);
+}
+
+/*
+ * Make the records of a small table equal to the kernel's list. The second pass finds what the
+ * first has skipped.
+ */
+static void compare_small_table(struct work *work)
+{
+    struct sync_records *records = work->recorder->records;
+    const uint32_t epoch = sync_records_begin_epoch(records);
+    const int64_t deadline = milliseconds_now() + COMPARISON_MS;
+    for (int pass = 0; pass < 2; pass++)
+        if (sync_records_count(records) > SMALL_TABLE || send_changes(work, deadline))
+            return;
+    sync_records_sweep(records, epoch);
+    sync_records_close_gaps(records, epoch);
+}
+
+/* Return whether the listener confirms the datagrams since the last call. */
+static bool await_receipt(struct work *work)
+{
+    const struct sync_recorder *recorder = work->recorder;
+    const int64_t deadline = milliseconds_now() + RECEIPT_MS;
+    struct sync_note receipt;
+    work->batch_end.token++;
+    const struct sync_note_datagram end =
+        sync_write_note(recorder->channel.sync_id, work->batch_end);
+    work->batch_end.count = 0;
+    sync_channel_send(&recorder->channel, &end, sizeof end);
+    while (!is_over(work) && milliseconds_now() < deadline) {
+        poll(&(struct pollfd){.fd = recorder->receipts[0], .events = POLLIN}, 1, PAUSE_MS);
+        if (read(recorder->receipts[0], &receipt, sizeof receipt) == sizeof receipt &&
+            receipt.token == work->batch_end.token)
+            return receipt.kind == SYNC_TAKEN;
+    }
+    return false;
+}
+
+static int send_batch(struct work *work, size_t count)
+{
+    int error = is_over(work) ? ECANCELED : 0;
+    for (size_t i = 0; i < count && !error; i++)
+        if (!sync_is_opening(&work->batch[i]))
+            error = send_entry(work, work->batch[i], NULL);
+    return error ? error : flush_datagram(work);
+}
+
+/* Send all records. A batch is read anew for each try, since its connections may have changed. */
+static int send_records(struct work *work)
+{
+    const int64_t began = milliseconds_now();
+    size_t start = 0, end = 0, total = 0;
+    unsigned failures = 0;
+    for (size_t count;
+         (count = sync_records_read(work->recorder->records, &end, work->batch, BATCH));) {
+        const int error = send_batch(work, count);
+        if (error)
+            return error;
+        if (!work->batch_end.to) {
+            uv_sleep(BATCH_PAUSE_MS);
+        } else if (!await_receipt(work)) {
+            uv_sleep(failures * BATCH_PAUSE_MS);
+            if (++failures == TRIES)
+                work->batch_end.to = 0;
+            end = start;
+            continue;
+        }
+        failures = 0;
+        start = end;
+        total += count;
+    }
+    if (total)
+        log_info(AREA_IPVS, "%zu connections were sent to the other directors in %" PRId64 " ms",
+                 total, milliseconds_now() - began);
+    return 0;
 }
 
 /* Pause for as long as the last round took, within limits. Return whether another round is due. */
@@ -147,18 +201,19 @@ static int send_rounds(struct work *work)
     if (!list)
         return errno;
     setvbuf(list, work->buffer, _IOFBF, sizeof work->buffer);
-    int64_t began = milliseconds_now();
-    int error = send_round(work, list);
+    work->list = list;
+    compare_small_table(work);
+    const bool whole = sync_records_are_whole(work->recorder->records);
+    int error = send_records(work);
     if (error)
         return error;
-    if (work->count)
-        log_info(AREA_IPVS, "%zu connections were sent to the other directors in %" PRId64 " ms",
-                 work->count, milliseconds_now() - began);
+    int64_t began = milliseconds_now();
+    transfer->whole = whole && work->batch_end.to == transfer->listener;
     transfer->complete = true;
     uv_async_send(transfer->changed);
     while (!error && await_round(transfer, milliseconds_now() - began)) {
         began = milliseconds_now();
-        error = send_round(work, list);
+        error = send_changes(work, transfer->repeat_until + COMPARISON_MS);
     }
     return error;
 }
@@ -178,6 +233,9 @@ static void run_transfer(void *arg)
     int error = ipvs_cache_read(transfer->cache, uv_hrtime(), READING_AGE_NS, &reading);
     if (!error) {
         work->transfer = transfer;
+        work->recorder = transfer->recorder;
+        work->batch_end = (struct sync_note){
+            .kind = SYNC_BATCH_END, .token = (uint32_t)uv_hrtime(), .to = transfer->listener};
         sync_owners_make(&work->owners, &reading->index,
                          lookup_list(transfer->agent->schema, running, SERVERS));
         error = send_rounds(work);
@@ -194,19 +252,13 @@ static void run_transfer(void *arg)
 
 static void free_transfer(struct sync_transfer *transfer)
 {
-    if (transfer->channel.fd >= 0)
-        close(transfer->channel.fd);
     ipvs_prefixes_clear(&transfer->foreign);
     free(transfer);
 }
 
-bool sync_transfer_start(struct sync_transfer *transfer, const struct sync_channel *channel)
+bool sync_transfer_start(struct sync_transfer *transfer)
 {
-    transfer->channel = *channel;
-    transfer->channel.fd = fcntl(channel->fd, F_DUPFD_CLOEXEC, 0);
-    const int error = transfer->channel.fd < 0
-                          ? errno
-                          : -uv_thread_create(&transfer->thread, run_transfer, transfer);
+    const int error = -uv_thread_create(&transfer->thread, run_transfer, transfer);
     if (error) {
         log_failure(error);
         free_transfer(transfer);

@@ -1,7 +1,7 @@
 /*
- * A transfer sends the kernel's connections to the other directors, on a thread of its own. Its
- * first round sends the whole table. While a move is expected, further rounds send the connections
- * that are new or have another state, because the kernel's daemon holds those back for seconds.
+ * A transfer sends the recorded connections to the other directors, on a thread of its own. While a
+ * move is expected, it then reads the kernel's list in rounds, and sends the connections that are
+ * new or have another state. The kernel's daemon holds those back for seconds.
  *
  * The functions belong to the core thread.
  */
@@ -11,21 +11,23 @@
 #include "agent/core/agent.h"
 #include "backends/ipvs/kernel/cache.h"
 #include "backends/ipvs/kernel/prefixes.h"
-#include "backends/ipvs/sync/channel.h"
+#include "backends/ipvs/sync/recorder.h"
 
-/** A transfer. The creator fills in the first six fields, and may later change the two times. */
+/** A transfer. The creator fills in the first eight fields, and may later change the two times. */
 struct sync_transfer {
     struct agent *agent;
     struct ipvs_cache *cache; /**< Of the director "main". Borrowed. */
     /** The sorted virtual addresses whose connections are mere copies on this node. Owned. */
     struct ipvs_prefixes foreign;
+    const struct sync_recorder *recorder; /**< Borrowed. */
+    uint32_t listener;                    /**< The agent that is to confirm each batch, or 0. */
     uv_async_t *changed; /**< Is signalled when `complete` or `ended` has been set. Borrowed. */
     _Atomic int64_t repeat_until; /**< No later round begins after this milliseconds_now(). */
-    _Atomic int64_t deadline;     /**< Even the first round ends at this time. */
+    _Atomic int64_t deadline;     /**< The transfer ends at this time. */
 
-    atomic_bool complete; /**< The whole table has been sent once. */
+    atomic_bool complete; /**< All records have been sent once. */
+    atomic_bool whole;    /**< They had no gap, and the listener has confirmed them. */
     atomic_bool ended;
-    struct sync_channel channel; /**< With a descriptor of its own. */
     uv_thread_t thread;
 };
 
@@ -33,7 +35,7 @@ struct sync_transfer {
  * Start a transfer that was allocated with malloc(). The transfer logs its own failures.
  * @return Whether the transfer runs. Otherwise it has been freed.
  */
-bool sync_transfer_start(struct sync_transfer *transfer, const struct sync_channel *channel);
+bool sync_transfer_start(struct sync_transfer *transfer);
 
 /** Wait for the end of a transfer, and free it. */
 void sync_transfer_finish(struct sync_transfer *transfer);

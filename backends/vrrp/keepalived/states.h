@@ -46,6 +46,7 @@ struct vrrp_hold {
     /** The hold comes from an earlier agent process, and the instance's state is not known yet. */
     bool inherited;
     bool learning; /**< The master may have IPVS connections that this node has not received yet. */
+    bool has_part; /**< The master could send only a part of them. */
     /** When the instance began to receive the master's connections, or 0 if it has not begun. */
     uint64_t learning_since;
     /** The highest priority advertised by a master since `learning_since`, or 0. */

@@ -1,0 +1,130 @@
+"""A standby gets a table that is too large to list, or says that it has not."""
+
+import contextlib
+import socket
+import struct
+
+import pytest
+
+from bridge_hosts import REAL
+from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
+from netconf import stays, wait_for
+from sync_table import SYNC_GROUP, entered, make_entry
+from test_failover_recipes import KEEPING, commit, host, inside, runs_daemon
+from test_failover_table import ADDRESS6, CLIENT, INSTANCE, read_counters
+from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
+from verdict import Verdict
+from vrrp import ADDRESS, run
+
+pytestmark = pytest.mark.kernel
+
+LARGE = 21000
+SERVERS = "".join(f"set virtual-server {words}\n" for words in (
+    *(f"p{port} address {ADDRESS}:{port} forwarding-method dr real-server {REAL}:{port}"
+      for port in (IDLE_PORT, SHORT_PORT)),
+    f"six address [{ADDRESS6}]:53 protocol udp real-server [2001:db8:7::1]:53", "six persistence"))
+PREFERRED = "set vrrp instance web priority 150\n"
+PRESENT, ASK, SENDING, SENT = 1, 2, 3, 4
+
+
+@pytest.fixture(name="busy")
+def fixture_busy(nodes, bridge):
+    """A master with a large table, and its clients."""
+    master = nodes(1, null=False)
+    commit(master, INSTANCE, SERVERS, KEEPING)
+    wait_for(lambda: runs_daemon(master, "master"), "the master", pause=0.5)
+    with host(bridge, "client", CLIENT) as name, \
+            contextlib.closing(Flows(name, master.name)) as flows:
+        flows.add_idle(LARGE)
+        yield master, flows
+
+
+def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
+    """The master's agent is killed, and misses some connections."""
+    master, flows = busy
+    run(*inside(master), "ip", "address", "add", ADDRESS6, "dev", "lo")
+    master.daemon.kill()
+    flows.add_idle(500)
+    master.daemon.start()
+    standby = nodes(2, null=False)
+    with entered(master.name), socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as client:
+        client.sendto(b"?", (ADDRESS6, 53))
+    with flows.come_and_go(100):
+        commit(standby, INSTANCE, SERVERS, KEEPING, PREFERRED)
+        wait_for(standby.holds, "the preemption", pause=0.5)
+    assert count_flows(standby.name, IDLE_PORT) == flows.idle
+    six, = (line.split() for line in read_counters(standby) if "2001:db8:7::1" in line)
+    assert six[-3:] == ["1", "0", "1"], "a template and a flow"
+
+
+@pytest.mark.release
+def test_traffic_table_stays_incomplete_while_the_link_drops_datagrams(nodes, busy):
+    master, flows = busy
+    standby = nodes(2, null=False)
+    shaper = (*inside(master), "tc", "qdisc")
+    run(*shaper, "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "600",
+        "limit", "100000")  # drops larger frames
+    flows.add_idle(100)  # The master's agent does not see these.
+    commit(standby, INSTANCE, SERVERS, KEEPING, PREFERRED)
+    wait_for(lambda: "only a part of its table" in find_learning(standby), "the word", pause=0.5)
+    stays(master.holds, "the master", 13, 0.5)
+    run(*shaper, "delete", "dev", "eth0", "root")
+    flows.add_idle(100)
+    wait_for(standby.holds, "the preemption", pause=0.5)
+    assert count_flows(standby.name, IDLE_PORT) == flows.idle
+
+
+def find_learning(node):
+    with node.daemon.session() as session:
+        return str(Verdict(session).find("vrrp-learning"))
+
+
+class OldAgent:
+    """The notes of release 0.4.0."""
+
+    def __init__(self, peer):
+        self.peer = peer
+        peer.settimeout(60)
+        peer.bind(SYNC_GROUP)
+        peer.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_LOOP, 0)
+        peer.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(CLIENT))
+        peer.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP,
+                        socket.inet_aton(SYNC_GROUP[0]) + socket.inet_aton(CLIENT))
+
+    def send(self, body, count=0):
+        self.peer.sendto(struct.pack("!BBHBBH", 0, 51, 8 + len(body), count, 1, 0) + body,
+                         SYNC_GROUP)
+
+    def tell(self, kind, token=0):
+        self.send(struct.pack("!4sII", b"NoTb", kind, token))
+
+    def await_request(self):
+        for _ in range(60):
+            magic, kind, token = struct.unpack("!8x4sII", self.peer.recv(20))
+            self.tell(PRESENT)
+            if (magic, kind) == (b"NoTb", ASK):
+                return token
+        raise AssertionError("no request has come")
+
+    def send_slowly(self, entry):
+        for _ in range(7):
+            self.tell(SENDING, token := self.await_request())
+        self.send(entry, 1)
+        self.tell(SENT, token)
+
+
+@pytest.mark.release
+def test_traffic_table_of_an_old_master_counts_when_a_copy_brings_nothing_new(nodes, bridge):
+    master, standby = nodes(1), nodes(2, null=False)
+    commit(master, INSTANCE)
+    wait_for(master.holds, "the master", pause=0.5)
+    with host(bridge, "peer", CLIENT) as name, entered(name), \
+            socket.socket(type=socket.SOCK_DGRAM) as peer:
+        old = OldAgent(peer)
+        commit(standby, INSTANCE, SERVERS, KEEPING, PREFERRED)
+        old.send_slowly(make_entry(1, ADDRESS, REAL))
+        wait_for(lambda: "only a part" in find_learning(standby), "the word", pause=0.2)
+        old.await_request()
+        assert not standby.holds()
+        old.send_slowly(make_entry(1, ADDRESS, REAL))
+        wait_for(standby.holds, "the preemption", pause=0.5)
