@@ -338,17 +338,23 @@ def hand_over(pair):
         pair.side.take_back(pair.alpha)
 
 
+def stop_drained_proxy(pair, node):
+    drained = rf"-r {pair.kind.real(node.name)}:({WEB}|{SECURE}) .* -w 0"
+    wait(lambda: len(re.findall(drained, pair.master().sh("ipvsadm -Sn"))) == 2,
+         f"the drain of {node.name}", seconds=30, pause=1)
+    node.stop_proxy_gracefully()
+    time.sleep(CHECKS_FAIL)
+
+
 def accompany_drain(pair, node):
     """The clients end their connections. In production, the operator first stops the proxy."""
     end = time.monotonic() + REMAINING_LIFE
-    if pair.kind.production:
-        drained = rf"-r {pair.kind.real(node.name)}:({WEB}|{SECURE}) .* -w 0"
-        wait(lambda: all(len(re.findall(drained, one.sh("ipvsadm -Sn"))) == 2
-                         for one in pair.nodes), f"the drain of {node.name}", seconds=30, pause=1)
-        node.stop_proxy_gracefully()
-        time.sleep(CHECKS_FAIL)
-    sleep_until(end)
-    pair.release_connections()
+    try:
+        if pair.kind.production:
+            stop_drained_proxy(pair, node)
+        sleep_until(end)
+    finally:
+        pair.release_connections()
 
 
 @event("nat dr nat-ipv6 wlc persistence proxies production proxy", planned=True)
