@@ -1,9 +1,12 @@
 # What 'cmake --install' puts where.
 install(TARGETS noriad DESTINATION ${CMAKE_INSTALL_SBINDIR})
 file(GLOB modules CONFIGURE_DEPENDS yang/*.yang)
+file(GLOB payloads CONFIGURE_DEPENDS examples/netconf/*.xml)
 foreach(engine ${left_out_engines})
   list(FILTER modules EXCLUDE REGEX "/noria-${engine}\\.yang$")
+  list(FILTER payloads EXCLUDE REGEX "/${engine}[a-z-]*\\.xml$")
 endforeach()
+install(FILES ${payloads} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/examples/netconf)
 install(FILES ${modules} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/yang)
 install(FILES ${CMAKE_BINARY_DIR}/mibs/NORIA-MIB.txt DESTINATION ${CMAKE_INSTALL_DATADIR}/snmp/mibs)
 install(FILES dist/noriad.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
@@ -38,9 +41,6 @@ noria_install_setting(noria.xml noria noria.xml "OWNER_READ OWNER_WRITE")
 noria_install_setting(needrestart.conf needrestart/conf.d noria.conf
   "OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ")
 install(FILES dist/modprobe.conf DESTINATION lib/modprobe.d RENAME 0-0-noria.conf)
-
-install(DIRECTORY examples/netconf DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/examples
-  FILES_MATCHING PATTERN *.xml)
 
 # Each Munin plugin is one file, so it gets a copy of the code that several of them share.
 file(READ integrations/munin/limit.pl NORIA_MUNIN_LIMIT)
