@@ -36,6 +36,7 @@ struct parameter {
 static const struct parameter parameters[] = {
     {.name = "conf/%s/accept_local"},
     {.name = "conf/%s/rp_filter"},
+    {.name = "conf/all/accept_local", .most = 1},
     {.name = "conf/all/arp_announce", .most = 2},
     {.name = "conf/all/arp_ignore", .most = 1},
     {.name = "vs/am_droprate", .most = UINT_MAX},
