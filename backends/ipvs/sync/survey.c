@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "backends/ipvs/kernel/area.h"
 #include "base/cleanup.h"
 #include "base/milliseconds.h"
 
@@ -44,6 +45,9 @@ static void run_survey(void *arg)
             uv_sleep(STEP_MS);
         if (!sync_records_have_finds(survey->records, epoch))
             sync_records_close_gaps(survey->records, epoch);
+        else
+            log_info(AREA_IPVS,
+                     "the record of connections was incomplete; reading the table again");
     }
     survey->deadline = 0;
 }
