@@ -86,10 +86,11 @@ def test_traffic_of_a_large_table_is_listed_for_a_limited_time(tmp_path):
         assert list_lines(agent, "four", "hash table") == []
         assert "incomplete" not in noria(agent, "connections").out
         agent.stop()  # It would stop the sync daemon that fills the table.
+        address = SERVICES["four"][0]
         # Only one entry is active, so that diagnose counts the handshakes.
-        fill_table(DIRECTOR, [make_entry(number, "192.0.2.80", "192.0.2.80", state=4, flags=INACTIVE)
+        fill_table(DIRECTOR, [make_entry(number, address, address, state=4, flags=INACTIVE)
                               for number in range(1, 150000)]
-                   + [make_entry(0, "192.0.2.80", "192.0.2.80")])
+                   + [make_entry(0, address, address)])
         agent.start()
         began = time.monotonic()
         listed = noria(agent, "connections", "other").out

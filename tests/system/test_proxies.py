@@ -3,6 +3,7 @@
 import collections
 import concurrent.futures
 import contextlib
+import re
 import struct
 import subprocess
 import sys
@@ -49,10 +50,12 @@ import socket, sys
 def ask(client):
     client.send(b"?")
     return client.recv(64).decode()
+address, port, source = sys.argv[1:]
 clients = []
 for line in sys.stdin:
     if line == "open\\n":
-        clients += [socket.create_connection(tuple(sys.argv[1:]), 30) for _ in range(24)]
+        clients += [socket.create_connection((address, port), 30, (source, 0) if source else None)
+                    for _ in range(24)]
     clients = [client for client in clients if line != f"close {ask(client)}\\n"]
     print(*map(ask, clients), flush=True)
 """
@@ -71,8 +74,8 @@ def start_proxy(member):
 
 
 @contextlib.contextmanager
-def clients(node, address, port=80):
-    with start_python(node, CLIENTS, address, str(port)) as process:
+def clients(node, address, port=80, source=""):
+    with start_python(node, CLIENTS, address, str(port), source) as process:
         def ask(line=""):
             print(line, file=process.stdin, flush=True)
             answer = process.stdout.readline()
@@ -152,6 +155,7 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
             member.stop_service()
             member.power_off()
             run(*member.node.prefix, "sh", "-ec", f"ip address flush to {address}; ipvsadm -C; "
+                "ip route flush table local proto 110; "
                 "sysctl -qw net.ipv4.conf.all.arp_ignore=0 net.ipv4.conf.all.arp_announce=0")
             assert ask("open") == rest + 24 * [other.name]
             start_proxy(member)
@@ -168,6 +172,66 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
             with member.session() as session:
                 alarms = session.get("alarms/alarm-list/alarm/alarm-type-id")
             assert not [alarm for alarm in alarms if "real-server" in alarm or "quorum" in alarm]
+
+
+def read_own_routes(member):
+    """The number of routes for the node's own clients, and accept_local."""
+    routes = run(*member.node.prefix, *"ip route show table local proto 110".split())
+    return (len(routes.splitlines()),
+            int(run(*member.node.prefix, "sysctl", "-n", "net.ipv4.conf.all.accept_local")))
+
+
+@pytest.mark.kernel
+@pytest.mark.parametrize("family", ["ipv4", pytest.param("ipv6", marks=pytest.mark.release)])
+def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, family):
+    with directors(tmp_path, null=False) as (alpha, bravo):
+        for member in (alpha, bravo):
+            start_proxy(member)
+            run(*member.node.prefix, "sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1")
+        address = commit_example(alpha, bravo, family)
+        wait_for_master(alpha, bravo)
+        source = "" if family == "ipv4" else f"{NETWORK6}11"
+        for port in (80, 443):
+            with clients(alpha.node, address, port, source) as ask:
+                assert set(ask("open")) == {"alpha", "bravo"}
+            with clients(bravo.node, address, port) as ask:
+                assert set(ask("open")) == {"bravo"}
+
+
+@pytest.mark.release
+@pytest.mark.kernel
+def test_traffic_outlives_a_maintenance_without_multicast_by_the_tunnel(tmp_path):
+    def is_unheard():
+        return "no other director is heard" in alpha.noria("diagnose", "--json", "https").out
+    [tunnel] = re.findall("pre-up ip (.*)", (SOURCE / "docs/pair-recipes.md").read_text())
+    run("modprobe", "vxlan")
+    with directors(tmp_path, null=False) as (alpha, bravo):
+        alpha.switch.ip("link set switch0 type bridge mcast_snooping 0")
+        ports = run(*alpha.switch.prefix, *"ip -br link show master switch0".split())
+        for port in re.findall(r"^[^@ ]+", ports, re.M):
+            alpha.switch.ip(f"link set {port} type bridge_slave mcast_flood off")
+        for member, other in ((alpha, bravo), (bravo, alpha)):
+            start_proxy(member)
+            member.node.ip(tunnel.replace("192.0.2.12", other.address))
+            member.node.ip(f"address add 10.51.0.1{member.number}/24 dev sync0")
+            member.node.ip("link set sync0 up")
+        commit_example(alpha, bravo, "ipv4")
+        alpha.commit(*(f"set vrrp instance web unicast-peer {one.address}"
+                       for one in (alpha, bravo)))
+        wait_for(is_unheard, "the note", pause=1)
+        alpha.commit("set vrrp instance web keep-connections sync0")
+        wait_for(lambda: not is_unheard(), "the note to go", pause=1)
+        wait_for_master(alpha, bravo)
+        with clients(alpha.switch, ADDRESS, 443) as ask:
+            assert set(ask("open")) == {"alpha", "bravo"}
+            assert "443" in refusal(alpha, "group", "maintenance", "--timeout", "5s")
+            ask("open")
+            rest = ask("close alpha")
+            alpha.do("group", "maintenance", "--timeout", "30s")
+            assert ask() == rest
+            alpha.do("group", "take-back")
+            wait_for_master(alpha, bravo)
+            assert ask() == rest
 
 
 def send_stale_connection(sender, receiver):
@@ -213,6 +277,9 @@ def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
         alpha.commit(f"set virtual-server web address {ADDRESS}:80 forwarding-method dr "
                      f"local-real-server true real-server {alpha.address}:80")
         assert (read_set_up(alpha), read_set_up(bravo)) == ((True, 1, 2), (True, 2, 2))
+        assert (read_own_routes(alpha), read_own_routes(bravo)) == ((1, 1), (0, 1))
+        alpha.commit(f"set virtual-server web real-server {bravo.address}:80")
+        assert read_own_routes(bravo) == (1, 1)
         assert "is in no VRRP instance" in " ".join(alpha.noria().out.split())
         alpha.do(*"set virtual-server web bind-address interface eth0".split())
         assert "local-real-server" in refusal(alpha, "commit")
@@ -224,6 +291,7 @@ def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
         in_sync(alpha, bravo)
         alpha.commit("delete virtual-server web local-real-server")
         assert (read_set_up(alpha), read_set_up(bravo)) == ((False, 0, 0), (False, 2, 1))
+        assert read_own_routes(alpha) == read_own_routes(bravo) == (0, 0)
 
 
 @pytest.fixture(name="pair")

@@ -21,8 +21,10 @@
 static const struct parameter {
     const char *name, *file;
     long least;
-} parameters[] = {{"arp_ignore", "conf/all/arp_ignore", 1},
-                  {"arp_announce", "conf/all/arp_announce", 2}};
+    bool optional; /* Only the node's own clients need it. */
+} parameters[] = {{"arp_ignore", "conf/all/arp_ignore", 1, false},
+                  {"arp_announce", "conf/all/arp_announce", 2, false},
+                  {"accept_local", "conf/all/accept_local", 1, true}};
 
 /* Return 0 or an errno. */
 static int read_value(const struct ipvs_engine *engine, const struct parameter *parameter,
@@ -73,18 +75,30 @@ static void write_mark(const struct ipvs_engine *engine, const struct parameter 
                     strerrordesc_np(errno), parameter->name);
 }
 
+/* Return 0 or an errno. */
+static int raise_value(const struct ipvs_engine *engine, const struct parameter *parameter)
+{
+    long value = 0;
+    const int error = read_value(engine, parameter, &value);
+    if (error || value >= parameter->least)
+        return error;
+    write_mark(engine, parameter, value);
+    return write_value(engine, parameter, parameter->least);
+}
+
 int ipvs_arp_hide_loopback(const struct ipvs_engine *engine)
 {
-    int error = 0;
-    for (size_t i = 0; i < COUNT(parameters) && !error; i++) {
-        long value = 0;
-        error = read_value(engine, &parameters[i], &value);
-        if (error || value >= parameters[i].least)
-            continue;
-        write_mark(engine, &parameters[i], value);
-        error = write_value(engine, &parameters[i], parameters[i].least);
+    for (size_t i = 0; i < COUNT(parameters); i++) {
+        const int error = raise_value(engine, &parameters[i]);
+        if (error && !parameters[i].optional)
+            return error;
+        if (error)
+            log_warning(AREA_IPVS,
+                        "cannot set net.ipv4.conf.all.%s: %s; programs on this node may not reach "
+                        "the virtual address",
+                        parameters[i].name, strerrordesc_np(error));
     }
-    return error;
+    return 0;
 }
 
 /* An address stays if its removal has failed, or if the kernel cannot mark it as the agent's. */

@@ -12,7 +12,8 @@ struct ipvs_engine;
 
 /**
  * Raise net.ipv4.conf.all.arp_ignore to 1 and arp_announce to 2, in a director's namespace. Higher
- * values stay. Call it before an address is put on the loopback.
+ * values stay. Call it before an address is put on the loopback. It also tries to set accept_local,
+ * so that the node's own clients get the replies that other real servers send from that address.
  * @return 0 or an errno.
  */
 int ipvs_arp_hide_loopback(const struct ipvs_engine *engine);

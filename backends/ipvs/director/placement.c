@@ -10,6 +10,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/addresses/configured.h"
 #include "backends/ipvs/addresses/election.h"
+#include "backends/ipvs/addresses/own_clients.h"
 #include "backends/ipvs/addresses/source.h"
 #include "backends/ipvs/director/arp.h"
 #include "backends/ipvs/director/directors.h"
@@ -263,6 +264,12 @@ static enum outcome place(const struct ipvs_placement *placement, struct wish *w
     const bool stays = found && may_stay(held, found, wish);
     if (wish->state != IPVS_PLACED || (stays && (found->family == AF_INET || !found->source)))
         return DONE;
+    const struct wish *before = find_wish(&placement->wishes, &wish->address);
+    if (!found && wish->linked && before && before->state == IPVS_PLACED)
+        log_warning(
+            AREA_IPVS,
+            "%s was removed from %s, as systemd-networkd does without KeepConfiguration=static",
+            text_of(&wish->address, text), wish->address.interface);
     int error = stays ? ipvs_route_deprecate(placement->requests, &wish->address)
                       : ipvs_route_add(placement->requests, &wish->address);
     if (error == EEXIST)
@@ -486,23 +493,30 @@ static bool needs_arp_settings(const struct wish *wish)
     return wish->hidden && wish->address.family == AF_INET;
 }
 
-/* Set the parameters of ARP if an address needs them, or else restore them. */
-static enum outcome adjust_arp(const struct ipvs_placement *placement, const struct wishes *wishes,
-                               struct error *err)
+/* Set the sysctls and routes that hidden addresses need, or else restore them. */
+static enum outcome adjust_hiding(const struct ipvs_placement *placement,
+                                  const struct wishes *wishes, const struct ipvs_addresses *held,
+                                  struct error *err)
 {
+    struct ipvs_own_routes routes = {0};
+    bool hides = false;
     for (size_t i = 0; i < wishes->count; i++) {
-        if (!needs_arp_settings(&wishes->list[i]))
+        const struct wish *wish = &wishes->list[i];
+        if (!needs_arp_settings(wish))
             continue;
-        const int error = ipvs_arp_hide_loopback(placement->engine);
-        if (!error)
-            return DONE;
-        AUTO_FREE char *path = make_path(&wishes->list[i]);
-        return fail(err, TAG_OPERATION_FAILED, path,
-                    "Cannot keep the virtual address out of ARP: %s. Set the sysctls "
-                    "net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2.",
-                    strerrordesc_np(error));
+        const int error = hides ? 0 : ipvs_arp_hide_loopback(placement->engine);
+        if (error) {
+            AUTO_FREE char *path = make_path(wish);
+            return fail(err, TAG_OPERATION_FAILED, path,
+                        "Cannot keep the virtual address out of ARP: %s. Set the sysctls "
+                        "net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2.",
+                        strerrordesc_np(error));
+        }
+        hides = true;
+        ipvs_own_routes_want(placement->requests, &routes, &wish->address, wish->node, held);
     }
-    ipvs_arp_restore(placement->engine, placement->requests);
+    if (ipvs_own_routes_apply(placement->requests, &routes) && !hides)
+        ipvs_arp_restore(placement->engine, placement->requests);
     return DONE;
 }
 
@@ -531,7 +545,7 @@ static enum outcome bring_about(struct ipvs_placement *placement, struct wishes 
         drop_monitor(placement);
     else if (!placement->monitor && !start_monitor(placement))
         on_decision(placement); /* news since the reading may have been missed */
-    const enum outcome arp = adjust_arp(placement, wishes, err);
+    const enum outcome arp = adjust_hiding(placement, wishes, &held, err);
     enum outcome outcome = arp;
     for (size_t i = 0; i < wishes->count; i++) {
         struct wish *wish = &wishes->list[i];
