@@ -78,7 +78,7 @@ class Kind:
 
     @property
     def sticky_clients(self):
-        return [self.address("outside", host) for host in range(221, 229) if self.production]
+        return [self.address("outside", host) for host in range(221, 253) if self.production]
 
     def address(self, link, host):
         networks = ("2001:db8::", "2001:db8:1::") if self.ipv6 else ("192.0.2.", "198.51.100.")

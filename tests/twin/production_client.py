@@ -1,6 +1,7 @@
 """The client of the kind 'production'. It adds a second port, sticky clients and UDP senders."""
 
 import asyncio
+import collections
 import contextlib
 import socket
 import sys
@@ -22,17 +23,20 @@ class ProductionClient(Client):
     def __init__(self, switch, kind):
         super().__init__(switch, kind)
         self.steady = False  # while True, the sticky clients and the senders go on
+        self.sources = collections.deque(kind.sticky_clients)  # an event uses the first ones
 
     def choose_way(self, number):
         if number % 2:
-            return self.kind.sticky_clients[number], SECURE
+            return self.sources[number], SECURE
         return super().choose_way(number)
 
     def visit(self):
+        """Each event has new clients, since the last may have left them all on one proxy."""
         async def begin():
             self.steady = True
-            for number, source in enumerate(self.kind.sticky_clients):
-                phase = number / EACH
+            self.sources.rotate(EACH)
+            for number in range(EACH):
+                source, phase = self.sources[number], number / EACH
                 self.kept += [Kept("sticky", "", self.launch(self.stick(source, phase))),
                               Kept("sender", "", self.launch(self.send(source, phase)))]
         self.call(begin())
