@@ -109,6 +109,8 @@ WELL, CRITICAL = ["well", "All is well"], ["critical", "Something does not serve
     ([[0, 20, *WELL], [21, 54, *CRITICAL], [55, 80, *WELL]], {}, None),
     ([[0, 20, *WELL], [21, 57, *CRITICAL], [58, 80, *WELL]], {}, "clients are served"),
     ([[0, 20, *WELL], [21, 57, *CRITICAL], [58, 80, *WELL]], {"risks": [[45, 50]]}, None),
+    ([[60, 62, *CRITICAL], [63, 80, *WELL]], {"openings": [["alpha", 60]]}, None),
+    ([[60, 62, *CRITICAL], [63, 80, *WELL]], {"openings": [["bravo", 60]]}, "clients are served"),
     ([[0, 20, *WELL], [21, 80, "well", "In progress"]], {}, "clients are unserved"),
     ([[0, 10, *WELL], [30, 80, *WELL]], {}, None),
     ([[0, 71, "warning", "Something is down"]], {}, "the repair was at 40 s"),

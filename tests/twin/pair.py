@@ -19,6 +19,7 @@ from watcher import Watcher
 
 AGE = 5  # seconds; the sync daemons have copied a connection by then
 QUIET = 6  # seconds without a move or a failure that end an event
+GIVE_WAY = 3  # seconds in which a master that was cut off has to hear the other one
 
 
 class Pair:
@@ -35,6 +36,8 @@ class Pair:
         self.switch = self.client = self.reals = self.watcher = self.result = None
         self.stopped, self.excused_until = set(), 0
         self.other_outages, self.risks = [], []
+        self.unseen_gains = set()  # of the address, behind a port that did not forward
+        self.openings = []  # the name of a node, and when its slow ports began to forward
 
     def set_up(self, installation):
         for node in self.nodes:
@@ -65,7 +68,8 @@ class Pair:
 
     def moves(self):
         """When a node has gained the address, as its kernel reports."""
-        return sorted(moment for node in self.nodes for moment in node.follow_address()[1])
+        return sorted(moment for node in self.nodes for moment in node.follow_address()[1]
+                      if moment not in self.unseen_gains)
 
     def await_master(self, node):
         wait(lambda: node in self.holders(), f"{node.name} to get the address")
@@ -111,11 +115,17 @@ class Pair:
         The time does not count from the carrier, because a guest starts its units so slowly.
         """
         self.side.expect_slow_ports(True)
+        earlier = len(node.follow_address()[1])
         with self.switch.port_blocked(node, "outside"), self.switch.port_blocked(node, "inside"):
             yield
             need(node.sh("cat /sys/class/net/eth?/carrier").split() == ["1", "1"],
                  f"a link of {node.name} has no carrier")
             time.sleep(FORWARD_DELAY)
+            gains = node.follow_address()[1][earlier:]
+        self.openings.append((node.name, time.monotonic()))
+        with contextlib.suppress(NoEffect):  # if the node keeps the address, that was a move
+            wait(lambda: node not in self.holders(), "the node to give way", GIVE_WAY)
+            self.unseen_gains.update(gains)
         self.side.expect_slow_ports(False)
 
     def stop_real(self, name):
@@ -148,6 +158,7 @@ class Pair:
         """Measure an event, until the pair is at rest again."""
         self.stopped, self.excused_until = set(), 0
         self.other_outages, self.risks = [], []
+        self.openings = []
         self.client.visit()
         self.open_connections()
         if planned and self.kind.is_director:
@@ -178,3 +189,5 @@ class Pair:
             self.result["status"] = self.watcher.report(
                 began, repaired, self.client.find_outages(began, moves) + self.other_outages,
                 self.risks)
+            self.result["status"]["openings"] = [[name, round(moment - began, 1)]
+                                                 for name, moment in self.openings]

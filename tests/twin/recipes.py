@@ -10,7 +10,9 @@ from kinds import DATAGRAMS, NODES, SECURE, STICKY, WEB
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
 PROXY_SCRIPT = "/usr/bin/pgrep -x haproxy"
-KEEP_ADDRESSES, KEEP_ROUTES = "KeepConfiguration=static", "ManageForeignRoutes=no"  # of networkd
+# The lines of getting-started.md for systemd-networkd.
+KEEP_ADDRESSES = "KeepConfiguration=static"
+KEEP_ROUTES = "ManageForeignRoutes=no\nManageForeignRoutingPolicyRules=no"
 
 
 def read_example(name, words):

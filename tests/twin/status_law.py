@@ -45,8 +45,9 @@ def find_breaches(report, planned):
     breaches = []
     for member, first, last, status, summary in list_spans(report):
         says = f"from {first:g} to {last:g} s, {member} is {status} ({summary})"
-        if status == "critical" and not is_justified(first, last,
-                                                     report["outages"] + report["risks"]):
+        cut_off = [[end, end] for name, end in report.get("openings", []) if name == member]
+        if status == "critical" and not is_justified(
+                first, last, report["outages"] + report["risks"] + cut_off):
             breaches.append(f"{says}, although clients are served")
         aware = max(first, find_return(report["statuses"][member], first) + NOTICE)
         if status == "well" and any(max(aware, start + NOTICE) <= min(last, end - EARLY)
