@@ -127,7 +127,7 @@ static void change_duty(struct backend_call *call, enum duty duty, const char *k
     request.order.marks = duty == DUTY_MAINTENANCE ? READINESS_DRAINS : 0;
     if (outcome == DONE)
         outcome = move_check_duty(&request, stranded);
-    if (outcome != DONE || leaf_flag(call->request, "dry-run"))
+    if (outcome != DONE)
         call_done(call, outcome);
     else
         move_give(call->backend->agent->services, &request, answer_when_seen);

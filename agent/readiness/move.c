@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "agent/readiness/internal.h"
 #include "base/clock.h"
@@ -227,19 +228,6 @@ static void renew_record(struct services *services, const struct move_request *r
     json_object_set_new(services->moves.record, "owner", json_string(user));
 }
 
-static void note_stranded(json_t *record, const json_t *stranded)
-{
-    if (!json_array_size(stranded))
-        return;
-    json_object_set_new(
-        record, "warning",
-        json_sprintf("The virtual server %s has no real server on another node, and serves no new "
-                     "client during the maintenance.%s",
-                     json_string_value(json_array_get(stranded, 0)),
-                     json_array_size(stranded) > 1 ? " That also holds for others." : ""));
-    log_warning(AREA_GROUP, "%s", move_text(record, "warning"));
-}
-
 void move_begin(struct services *services, const struct move_request *request)
 {
     const char *instance = request->instance ? request->instance : "";
@@ -258,7 +246,7 @@ void move_begin(struct services *services, const struct move_request *request)
     json_object_set_new(record, "kind", json_string(request->kind));
     json_object_set_new(record, "instance", json_string(instance));
     json_object_set_new(record, "forced", json_boolean(move_is_forced(request->call)));
-    note_stranded(record, request->stranded);
+    move_note_warnings(record, request);
     move_note_services(services, request, former.kind != request->order.kind);
     services->moves.clocks = (struct move_clocks){0};
     move_bind_waiter(services, request->call);
@@ -271,6 +259,10 @@ void move_begin(struct services *services, const struct move_request *request)
 void move_give(struct services *services, const struct move_request *request,
                void (*given)(void *call))
 {
+    if (leaf_flag(request->call->request, "dry-run")) {
+        move_answer_dry_run(request);
+        return;
+    }
     const struct place place = find_place(services, request->instance);
     struct storing *storing = begin_storing(services);
     storing->call = request->call;

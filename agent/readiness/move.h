@@ -37,7 +37,17 @@ struct move_engine {
     void (*prepare)(struct agent *agent, void (*done)(void *arg), void *arg);
     /** Whether this node has the only current data of a volume that follows an instance. */
     bool (*holds_data)(void *arg, const char *name);
+    /** Whether an instance without its order would displace the present master. */
+    bool (*preempts)(void *arg, const char *name);
+    /** Whether an instance is `other`, or is in its sync group. */
+    bool (*moves_with)(void *arg, const char *name, const char *other);
 };
+
+/** Add a warning of what a service's move would cost to the JSON object `losses`. Any thread. */
+void move_add_loss(json_t *losses, enum service_kind kind, const char *name, const char *text);
+
+/** Replace this node's warnings by those of move_add_loss(). It takes the reference. */
+void move_set_losses(struct agent *agent, json_t *losses);
 
 /** Register the engine of a kind of service. The struct is copied. NULL removes the engine. */
 void move_set_engine(struct agent *agent, enum service_kind kind, const struct move_engine *engine);

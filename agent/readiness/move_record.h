@@ -4,7 +4,7 @@
  * The record is JSON, in memory and in the state file "move":
  *
  *     {"kind": "maintenance", "state": "moving", "owner": "root", "since": NANOSECONDS,
- *      "instance": "web", "reason": "...", "warning": "...", "remaining": ["..."],
+ *      "instance": "web", "reason": "...", "warning": ["..."], "remaining": ["..."],
  *      "draining": false, "forced": false, "confirming": false, "recall": {"web": true},
  *      "orders": {"": [SINCE, FORMER_ORDER]},
  *      "services": {"vrrp-instance": {"web": [SERVED, GUARDED, EXCUSED]}}}
@@ -79,7 +79,10 @@ bool move_is(const json_t *record, const char *field, const char *value);
  */
 void move_begin(struct services *services, const struct move_request *request);
 
-/** Call move_begin(), and give the order. `given` gets the call once the order is in force. */
+/**
+ * Call move_begin(), and give the order. `given` gets the call once the order is in force. A dry
+ * run is only answered.
+ */
 void move_give(struct services *services, const struct move_request *request,
                void (*given)(void *call));
 
@@ -134,6 +137,17 @@ void move_cancel_retries(struct services *services);
 
 /** Answer or repeat the calls whose time has come. */
 void move_serve_waiters(struct services *services);
+
+/* Functions of move_warnings.c. */
+
+/** Add what clients lose by a request to the record, and log it. */
+void move_note_warnings(json_t *record, const struct move_request *request);
+
+/** Add a JSON array of texts, which may be NULL, as the leaf-list "warning". */
+void move_show_warnings(struct lyd_node *parent, const json_t *warnings);
+
+/** End the call of a request with the warnings that its move would have. */
+void move_answer_dry_run(const struct move_request *request);
 
 /* Functions of move_checks.c. */
 

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/life.h"
@@ -60,11 +59,8 @@ static enum outcome refuse_unfinished(struct move_waiter *waiter, bool ending)
 
 static enum outcome add_warnings(const struct move_waiter *waiter)
 {
-    const json_t *remaining = json_object_get(waiter->record, "remaining");
-    state_add(waiter->call.reply, "warning",
-              json_string_value(json_object_get(waiter->record, "warning")));
-    for (size_t i = 0; i < json_array_size(remaining); i++)
-        state_add(waiter->call.reply, "warning", json_string_value(json_array_get(remaining, i)));
+    move_show_warnings(waiter->call.reply, json_object_get(waiter->record, "warning"));
+    move_show_warnings(waiter->call.reply, json_object_get(waiter->record, "remaining"));
     return DONE;
 }
 

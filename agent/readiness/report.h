@@ -24,6 +24,7 @@
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  * "move" is the member's last planned move (move_record.h).
+ * "losses" has the warnings for a move of each service, as of the last question (move_warnings.c).
  * "evidence" has the member's faults while a commit is watched (evidence.h).
  * "claim" is not 0 while the member waits for its turn to decide a move, or has it (admission.c).
  *
@@ -41,6 +42,7 @@
 #define REPORT_FITNESS "fitness"
 #define REPORT_BINDING "binding"
 #define REPORT_CAUSES "causes"
+#define REPORT_LOSSES "losses"
 #define REPORT_ORDERS "orders"
 #define REPORT_OUTAGES "outages"
 #define REPORT_SERVING "serving"

@@ -54,7 +54,7 @@ static void add_remaining(struct lyd_node *maintenance, const json_t *report)
 
 static void add_move(struct lyd_node *node, const json_t *record)
 {
-    static const char *const texts[] = {"kind", "state", "instance", "owner", "reason", "warning"};
+    static const char *const texts[] = {"kind", "state", "instance", "owner", "reason"};
     const json_t *remaining = json_object_get(record, "remaining");
     if (!record)
         return;
@@ -62,6 +62,7 @@ static void add_move(struct lyd_node *node, const json_t *record)
     for (size_t i = 0; i < COUNT(texts); i++)
         state_add(move, texts[i],
                   *move_text(record, texts[i]) ? move_text(record, texts[i]) : NULL);
+    move_show_warnings(move, json_object_get(record, "warning"));
     state_add_time(move, "since", json_integer_value(json_object_get(record, "since")));
     state_add_flag(move, "draining", json_is_true(json_object_get(record, "draining")));
     for (size_t i = 0; i < json_array_size(remaining); i++)

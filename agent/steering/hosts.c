@@ -218,7 +218,7 @@ void hosts_open(struct steering *steering)
 
 struct progress {
     uint64_t all, drained;     /* real servers */
-    struct drain_progress sum; /* of this node alone */
+    struct drain_progress sum; /* of this node alone, except for `cut` */
 };
 
 /*
@@ -234,7 +234,9 @@ static struct progress look_at(const struct steering *steering, const char *addr
         if (!order || !keeps_away(order) || strcmp(record->address, address) != 0)
             continue;
         progress.all++;
-        progress.drained += progress_of_real(steering, record).drained;
+        const struct drain_progress real = progress_of_real(steering, record);
+        progress.drained += real.drained;
+        progress.sum.cut += real.cut;
         progress.sum.drained &= !steering_drains(order);
         if (steering_drains(order) && record->connections > 0)
             progress.sum.connections += record->connections;

@@ -18,8 +18,10 @@ enum { DRAINED = 1, CONFIGURED = 2, TIES = 4, HOST = 8 };
 
 struct order steering_general_order(const struct steering_order *order)
 {
-    struct order general = {
-        .kind = order->kind, .value = order->weight, .since = order->since, .until = order->until};
+    struct order general = {.kind = order->kind,
+                            .value = order->drained ? order->cut : order->weight,
+                            .since = order->since,
+                            .until = order->until};
     general.marks = (order->drained ? DRAINED : 0) | (order->configured ? CONFIGURED : 0) |
                     (order->ties ? TIES : 0) | (order->host ? HOST : 0);
     memcpy(general.owner, order->owner, sizeof(general.owner));
@@ -30,7 +32,8 @@ struct order steering_general_order(const struct steering_order *order)
 static struct steering_order own_order(const struct order *general)
 {
     struct steering_order order = {.kind = (enum steering_order_kind)general->kind,
-                                   .weight = general->value,
+                                   .weight = general->marks & DRAINED ? 0 : general->value,
+                                   .cut = general->marks & DRAINED ? general->value : 0,
                                    .drained = general->marks & DRAINED,
                                    .configured = general->marks & CONFIGURED,
                                    .ties = general->marks & TIES,
@@ -231,7 +234,8 @@ void steering_set_connections(struct agent *agent, const struct steering_key *ke
     notice_drain(agent, key, record->order->kind, "waiting", record->connections);
 }
 
-void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out)
+void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out,
+                        uint64_t cut)
 {
     struct steering_record *record = steering_table_find(&agent->steering->table, key);
     if (!record || !record->order || !steering_drains(record->order))
@@ -239,6 +243,7 @@ void steering_end_drain(struct agent *agent, const struct steering_key *key, boo
     struct steering_order order = *record->order;
     notice_drain(agent, key, order.kind, timed_out ? "timed-out" : "ended", record->connections);
     record->ended = true;
+    order.cut = cut < INT32_MAX ? (int32_t)cut : INT32_MAX;
     if (order.kind == STEERING_ORDER_DRAIN)
         order.drained = true;
     else
@@ -253,6 +258,7 @@ static bool shared_held(struct steering *steering, const char *target, struct or
     orders_read(steering->orders, target, general);
     const struct steering_order order = own_order(general);
     general->marks &= TIES;
+    general->value = order.weight;
     return steering_is_operators(&order);
 }
 

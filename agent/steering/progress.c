@@ -3,6 +3,8 @@
  *
  *     {"reals": {TARGET: N}, "hosts": {ADDRESS: N}, "question": N, "answers": {MEMBER: N}}
  *
+ * Its "cut": {TARGET: N} has the finished drains whose deadline has cut connections.
+ *
  * A drain that a report lacks has either ended, or not begun yet. So each drain that begins raises
  * the sender's question, and a report counts for that drain only if it answers the question. The
  * order itself has reached the other member by then, because the ring keeps the order of messages.
@@ -93,7 +95,7 @@ static void follow_members(struct steering *steering)
 /* Reporting. */
 
 /* Add the real servers that drain. Return whether any has a drain, even a finished one. */
-static bool list_reals(const struct steering *steering, json_t *reals)
+static bool list_reals(const struct steering *steering, json_t *reals, json_t *cut)
 {
     const struct steering_record *record = NULL;
     char target[ORDER_TARGET_SIZE];
@@ -106,6 +108,8 @@ static bool list_reals(const struct steering *steering, json_t *reals)
         steering_target_of_key(&key, target);
         if (!record->order->drained)
             json_object_set_new(reals, target, json_integer(record->connections));
+        else if (record->order->cut)
+            json_object_set_new(cut, target, json_integer(record->order->cut));
     }
     return any;
 }
@@ -133,11 +137,11 @@ json_t *progress_turn(struct steering *steering)
     follow_members(steering);
     if (!progress->peer_count)
         return NULL;
-    json_t *reals = json_object();
-    if (list_reals(steering, reals) || steering->hosts.count)
+    json_t *reals = json_object(), *cut = json_object();
+    if (list_reals(steering, reals, cut) || steering->hosts.count)
         uv_timer_start(steering->look, on_timer, LOOK_MS, 0);
-    json_t *report = json_pack("{so so sI so}", keys[ORDER_ON_REAL], reals, keys[ORDER_ON_HOST],
-                               hosts_list_draining(steering), "question",
+    json_t *report = json_pack("{so so so sI so}", "cut", cut, keys[ORDER_ON_REAL], reals,
+                               keys[ORDER_ON_HOST], hosts_list_draining(steering), "question",
                                (json_int_t)progress->question, "answers", list_answers(progress));
     const bool same = json_equal(report, progress->sent);
     json_decref(progress->sent);
@@ -177,6 +181,10 @@ void progress_of_group(const struct steering *steering, enum order_scope scope, 
     for (size_t i = 0; i < steering->progress.peer_count; i++) {
         const struct progress_peer *peer = &steering->progress.peers[i];
         const json_t *left = json_object_get(json_object_get(peer->report, keys[scope]), target);
+        const int64_t cut =
+            json_integer_value(json_object_get(json_object_get(peer->report, "cut"), target));
+        if (peer->answered >= question && cut > progress->cut)
+            progress->cut = cut;
         if (!left && peer->answered && peer->answered >= question)
             continue;
         *(peer->heard ? &progress->draining : &progress->unheard) |= UINT32_C(1) << i;
@@ -194,7 +202,8 @@ struct drain_progress progress_of_real(const struct steering *steering,
     const struct steering_key key = steering_record_key(record);
     const struct steering_order *order = record->order;
     const bool drains = steering_drains(order);
-    struct drain_progress progress = {!drains, .connections = drains ? record->connections : -1};
+    struct drain_progress progress = {!drains, .connections = drains ? record->connections : -1,
+                                      .cut = order->cut};
     char target[ORDER_TARGET_SIZE];
     steering_target_of_key(&key, target);
     if (order->kind == STEERING_ORDER_DRAIN)
@@ -206,6 +215,8 @@ struct drain_progress progress_of_real(const struct steering *steering,
 void progress_add_members(const struct steering *steering, const struct drain_progress *progress,
                           struct lyd_node *parent)
 {
+    if (progress->cut > 0)
+        state_add_number(parent, "connections-cut", (uint64_t)progress->cut);
     if (progress->draining_here)
         state_add(parent, "draining-member", steering->progress.self);
     for (size_t i = 0; i < steering->progress.peer_count; i++)

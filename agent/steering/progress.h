@@ -44,6 +44,7 @@ struct drain_progress {
     int64_t connections;        /**< -1 if no member has counted them. */
     uint32_t draining, unheard; /**< Bit N stands for peers[N]. */
     bool draining_here;
+    int64_t cut; /**< The connections that the deadline has cut. */
 };
 
 /**

@@ -113,6 +113,7 @@ struct steering_order {
     enum steering_order_kind kind;
     int32_t weight; /**< The weight for STEERING_ORDER_WEIGHT. */
     bool drained;   /**< The drain has finished. */
+    int32_t cut;    /**< The connections that the deadline of a finished drain has cut. */
     int64_t since;  /**< When the order was given, in nanoseconds since 1970 UTC. */
     /**
      * When the order expires, or 0 for never. For DRAIN and LEAVE, it is the deadline for the
@@ -296,8 +297,10 @@ void steering_set_connections(struct agent *agent, const struct steering_key *ke
  * marked as drained, and the drain of a removed server (STEERING_ORDER_LEAVE) is deleted. The
  * forwarding engine calls it. Core thread.
  * @param timed_out True if the drain's deadline has passed, false if all connections have ended.
+ * @param cut The connections that break. UDP flows and idle persistent clients only move.
  */
-void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out);
+void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out,
+                        uint64_t cut);
 
 /**
  * Return a counter that increases with every change that is reported to the subscribers

@@ -22,6 +22,7 @@
 #include "backends/ipvs/effects.h"
 #include "backends/ipvs/filter/filter.h"
 #include "backends/ipvs/judge.h"
+#include "backends/ipvs/losses.h"
 #include "backends/ipvs/metrics.h"
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/observe.h"
@@ -55,6 +56,7 @@ static void on_closed(uv_handle_t *handle)
 /* End work, and free what there is while the loop runs out. */
 static void close_directors(struct ipvs_directors *directors)
 {
+    ipvs_losses_end(directors->losses);
     sync_exchange_end(directors->exchange);
     serving_unfollow(directors->backend->agent, &directors->serving);
     ipvs_filter_end(directors);
@@ -106,6 +108,7 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     directors->watch = ipvs_watch_begin(directors);
     add_engines(directors);
     directors->exchange = sync_exchange_begin(directors);
+    directors->losses = ipvs_losses_begin(directors);
     ipvs_director_drains_begin(directors);
     return directors;
 }

@@ -6,6 +6,9 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "agent/group/fixed_addresses.h"
+#include "agent/readiness/readiness.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/backup.h"
 #include "backends/ipvs/director/preset.h"
@@ -19,6 +22,7 @@
 #include "base/timer.h"
 
 #define COUNT_MS 1000
+#define SOCKETS_MS 5000 /* the longest listing of sockets */
 
 /*
  * The least time of a drain, in nanoseconds: a connection that was on its way when the weight
@@ -29,6 +33,13 @@
 /* The least time of a drain that moves clients. Their last requests are answered by then. */
 #define MOVING_TIME (3 * LEAST_TIME)
 
+/* Where the sockets of a real server are. */
+enum place {
+    ELSEWHERE,
+    PERHAPS_HERE, /* it has this node's address, but its packets may be passed on */
+    HERE,         /* local-real-server says so */
+};
+
 /* A real server that drains. */
 struct draining {
     char *virtual_server; /* owned */
@@ -36,6 +47,7 @@ struct draining {
     bool moves_clients;   /* UDP flows and persistent clients are moved, and not waited for */
     bool movable;         /* it has such clients */
     uint64_t connections; /* in all services of its virtual server */
+    uint64_t open;        /* those of them that a removal would cut */
     int error;            /* of the reading */
 };
 
@@ -45,13 +57,15 @@ struct counted {
     struct ipvs_engine *engine; /* one reference, or NULL: nobody serves it */
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
-    bool ties;        /* clients that persistence ties to it count, too */
-    bool own;         /* the real server is this node, which has a socket for each connection */
+    bool ties; /* clients that persistence ties to it count, too */
+    enum place place;
     bool persistent;  /* the service has persistence */
     bool moves_flows; /* UDP flows do not count, since the end of the drain moves them */
     bool movable;     /* it has UDP flows or persistent clients */
-    uint64_t connections;
-    int error; /* of the reading */
+    uint64_t open;    /* connections, which a removal would cut */
+    uint64_t awaited; /* flows and persistent clients for which the drain waits */
+    uint64_t sockets; /* this node's, on the service's address and port */
+    int error;        /* of the reading */
 };
 
 struct ipvs_drains {
@@ -60,6 +74,7 @@ struct ipvs_drains {
     uv_timer_t *timer; /* runs while there are names */
     char **names;      /* of virtual servers of which some real server may drain; owned */
     size_t name_count, name_room;
+    json_t *addresses; /* the node's own, while on_time() needs them; owned */
 
     bool counting; /* the helper thread has what follows */
     uv_work_t work;
@@ -77,28 +92,41 @@ static void count_destination(struct counted *counted, const struct ipvs_destina
     const uint16_t protocol = counted->service.protocol;
     const bool stateful = protocol == IPPROTO_TCP || protocol == IPPROTO_SCTP;
     const uint64_t flows = stateful ? 0 : destination->inactive;
-    counted->connections = destination->active;
+    counted->open = destination->active;
     counted->movable = flows || destination->persistent;
     if (!counted->moves_flows)
-        counted->connections += flows;
+        counted->awaited += flows;
     if (counted->ties)
-        counted->connections += destination->persistent;
+        counted->awaited += destination->persistent;
+}
+
+static void count_socket(void *arg, const struct ipvs_tcp_socket *tcp)
+{
+    struct ipvs_drains *drains = arg;
+    for (size_t i = 0; i < drains->count && !tcp->listens; i++) {
+        const struct ipvs_service_id *service = &drains->counted[i].service;
+        if (service->port == tcp->port &&
+            ip_equal(tcp->address, ip_of_octets(service->family, service->address)))
+            drains->counted[i].sockets++;
+    }
 }
 
 /*
- * A copy from another director can overwrite the end of a connection, which IPVS then counts until
- * its time-out. For a real server on this node, the sockets tell better.
+ * For a real server on this node, the sockets tell better than IPVS. IPVS forgets an idle
+ * connection, and a copy from another director can overwrite the end of a closed one.
  */
-static void drop_closed_connections(struct counted *counted)
+static void count_sockets(struct ipvs_drains *drains)
 {
-    const struct ipvs_service_id *service = &counted->service;
-    if (!counted->own || !counted->connections || counted->ties || service->mark ||
-        service->protocol != IPPROTO_TCP || !service->port)
-        return;
-    const uint64_t open =
-        ipvs_count_tcp_sockets(ip_of_octets(service->family, service->address), service->port);
-    if (open < counted->connections)
-        counted->connections = open;
+    bool any = false;
+    for (size_t i = 0; i < drains->count; i++)
+        any |= drains->counted[i].place != ELSEWHERE;
+    const int error = any ? ipvs_list_tcp_sockets(SOCKETS_MS, count_socket, drains) : 0;
+    for (size_t i = 0; i < drains->count; i++) {
+        struct counted *counted = &drains->counted[i];
+        if ((counted->place == HERE && !error) ||
+            (counted->place != ELSEWHERE && counted->sockets > counted->open))
+            counted->open = counted->sockets;
+    }
 }
 
 /* Count those from the first on that are of one service. @return How many these are. */
@@ -115,7 +143,6 @@ static size_t count_service(struct ipvs_socket *sock, struct counted *first, siz
             ipvs_service_find(&service, &first[count].destination);
         if (found)
             count_destination(&first[count], found);
-        drop_closed_connections(&first[count]);
         count++;
     }
     free(service.destinations);
@@ -147,6 +174,7 @@ static void count_all(uv_work_t *work)
     struct ipvs_drains *drains = work->data;
     for (size_t i = 0; i < drains->count;)
         i += count_director(&drains->counted[i], drains->count - i);
+    count_sockets(drains);
 }
 
 /* -- Its outcome ------------------------------------------------------------------------------ */
@@ -167,9 +195,9 @@ static void judge(struct ipvs_drains *drains, const struct draining *draining)
     if (!draining->error)
         steering_set_connections(agent, &key, draining->connections);
     if (!draining->error && !draining->connections && time - order->begun >= least)
-        steering_end_drain(agent, &key, false);
+        steering_end_drain(agent, &key, false, 0);
     else if (order->due && time >= order->due)
-        steering_end_drain(agent, &key, true);
+        steering_end_drain(agent, &key, true, draining->open);
 }
 
 static void counted_all(uv_work_t *work, int status)
@@ -178,7 +206,8 @@ static void counted_all(uv_work_t *work, int status)
     drains->counting = false;
     for (size_t i = 0; i < drains->count; i++) {
         struct draining *draining = &drains->draining[drains->counted[i].draining];
-        draining->connections += drains->counted[i].connections;
+        draining->connections += drains->counted[i].open + drains->counted[i].awaited;
+        draining->open += drains->counted[i].open;
         draining->movable |= drains->counted[i].movable;
         draining->error = draining->error ? draining->error : drains->counted[i].error;
         ipvs_engine_unref(drains->counted[i].engine);
@@ -193,13 +222,33 @@ static void counted_all(uv_work_t *work, int status)
 
 /* -- What is to be counted -------------------------------------------------------------------- */
 
-/*
- * Those from the first on that drain, in one service.
- * @param own The real server that is this node, or NULL.
- */
+/* Only with dr and tun do the sockets of a real server have the virtual address. */
+static enum place find_place(struct ipvs_drains *drains, const struct counted *counted,
+                             const struct lyd_node *server)
+{
+    const struct agent *agent = drains->directors->backend->agent;
+    const struct steering_row *row = &drains->draining[counted->draining].row;
+    const struct ipvs_service_id *service = &counted->service;
+    const bool local = leaf_flag(server, "local-real-server");
+    if (!counted->engine || counted->engine->path || service->mark || !service->port ||
+        service->protocol != IPPROTO_TCP || (!local && !readiness_in_maintenance(agent)))
+        return ELSEWHERE;
+    const struct lyd_node *real = steering_configured_in(
+        server, &(struct steering_key){.address = row->address, .port = row->port});
+    const char *method = leaf_value_or(server, "forwarding-method", "nat");
+    if (!strcmp(leaf_value_or(real, "forwarding-method", method), "nat"))
+        return ELSEWHERE;
+    if (!drains->addresses)
+        drains->addresses = group_fixed_addresses(agent->running);
+    if (!json_object_get(drains->addresses, row->address) &&
+        !leaf_is(ipvs_backup_own_real(counted->engine, server), "address", row->address))
+        return ELSEWHERE;
+    return local ? HERE : PERHAPS_HERE;
+}
+
+/* Those from the first on that drain, in one service. */
 static void add_service(struct ipvs_drains *drains, size_t first, struct ipvs_engine *engine,
-                        const struct ipvs_service_id *service, const struct lyd_node *server,
-                        const struct lyd_node *own)
+                        const struct ipvs_service_id *service, const struct lyd_node *server)
 {
     for (size_t i = first; i < drains->draining_count; i++) {
         const struct steering_row *row = &drains->draining[i].row;
@@ -211,12 +260,12 @@ static void add_service(struct ipvs_drains *drains, size_t first, struct ipvs_en
                              .service = *service,
                              .ties = row->server.order.ties && !moves,
                              .persistent = child_node(server, "persistence"),
-                             .moves_flows = moves && engine && atomic_load(&engine->reschedules),
-                             .own = leaf_is(own, "address", row->address)};
+                             .moves_flows = moves && engine && atomic_load(&engine->reschedules)};
         if (!ipvs_destination_id_parse(row->address, row->port, service, &counted->destination))
             continue;
         if (engine && engine->sock)
             counted->engine = ipvs_engine_ref(engine);
+        counted->place = find_place(drains, counted, server);
         drains->count++;
     }
 }
@@ -226,13 +275,10 @@ static void add_services(struct ipvs_drains *drains, size_t first, const struct 
 {
     struct ipvs_engine *engine =
         ipvs_directors_find(drains->directors, ipvs_desired_director(node));
-    const struct lyd_node *own = engine && leaf_is(node, "local-real-server", "true")
-                                     ? ipvs_backup_own_real(engine, node)
-                                     : NULL;
     struct ipvs_ids ids;
     const bool valid = ipvs_ids_of(node, &ids, NULL) == DONE;
     for (size_t i = 0; i < ids.count; i++)
-        add_service(drains, first, engine, &ids.list[i], node, own);
+        add_service(drains, first, engine, &ids.list[i], node);
     for (size_t i = first; i < drains->draining_count && !valid; i++)
         drains->draining[i].error = EINVAL;
     ipvs_ids_clear(&ids);
@@ -303,6 +349,7 @@ static void on_time(uv_timer_t *timer)
             free(drains->names[i]);
     }
     drains->name_count = kept;
+    json_decref(TAKE(drains->addresses));
     for (size_t i = 0; i < drains->directors->count; i++) {
         struct ipvs_engine *engine = drains->directors->engines[i];
         ipvs_preset_untie(engine, needs_untying(drains, engine));

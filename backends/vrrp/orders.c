@@ -241,12 +241,38 @@ static bool holds_data(void *arg, const char *name)
     return standing_get(vrrp->backend->agent, STANDING_PEER_BEHIND, name, 0);
 }
 
+/* Whether an instance would take the addresses from a master that it hears. */
+static bool would_preempt(struct vrrp *vrrp, const char *name, int priority)
+{
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    const struct lyd_node *node =
+        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
+    return item && item->heard_priority && item->heard_priority < priority &&
+           leaf_flag(node, "preempt/enabled") &&
+           uv_now(vrrp->backend->loop) - item->heard_at < VRRP_SETTLED_MS + vrrp_interval_ms(node);
+}
+
+static bool preempts(void *arg, const char *name)
+{
+    return would_preempt(arg, name, configured_priority(arg, name));
+}
+
+static bool moves_with(void *arg, const char *name, const char *other)
+{
+    struct vrrp *vrrp = arg;
+    const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, other, false);
+    EACH_IN_SYNC_GROUP(instance, item)
+        if (!item->group && !strcmp(item->name, name))
+            return true;
+    return false;
+}
+
 void vrrp_orders_open(struct vrrp *vrrp)
 {
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
     move_set_engine(vrrp->backend->agent, SERVICE_INSTANCE,
                     &(struct move_engine){vrrp_watch_move, vrrp, vrrp->orders,
-                                          connection_table_send, holds_data});
+                                          connection_table_send, holds_data, preempts, moves_with});
 }
 
 void vrrp_order_add(const struct order *order, struct lyd_node *node)
@@ -277,17 +303,6 @@ static enum outcome check_giving(struct backend_call *call)
         return DONE;
     return readiness_check_giving(call->backend->agent, SERVICE_INSTANCE,
                                   leaf_value(lyd_parent(call->request), "name"), &call->error);
-}
-
-/* Whether an instance would take the addresses from a master that it hears. */
-static bool would_preempt(struct vrrp *vrrp, const char *name, int priority)
-{
-    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
-    const struct lyd_node *node =
-        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
-    return item && item->heard_priority && item->heard_priority < priority &&
-           leaf_flag(node, "preempt/enabled") &&
-           uv_now(vrrp->backend->loop) - item->heard_at < VRRP_SETTLED_MS + vrrp_interval_ms(node);
 }
 
 /* The members of a sync group are held together. */
@@ -347,7 +362,7 @@ static void fail_over(void *arg)
         call_done(call, REFUSED);
         return;
     }
-    if (leaf_flag(call->request, "dry-run")) {
+    if (leaf_flag(call->request, "dry-run") && !is_watched(call)) {
         call_done(call, DONE);
         return;
     }

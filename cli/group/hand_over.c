@@ -16,7 +16,6 @@
 #include "cli/look/display.h"
 #include "cli/operate/drain_director.h"
 #include "cli/operate/fail_over.h"
-#include "cli/operate/losses.h"
 #include "cli/progress.h"
 #include "cli/terminal.h"
 #include "view/data.h"
@@ -97,8 +96,7 @@ static void wait_for_move(struct session *session, const struct duty_request *re
 {
     const int64_t began = milliseconds_now();
     take_look(session, request, look);
-    if (data_find(look->move, "warning"))
-        terminal_print(WARNING, "%s\n", data_text(look->move, "warning"));
+    fail_over_print_warnings(look->move);
     for (char told[1024] = ""; look->moving; take_look(session, request, look)) {
         const char *remaining = text_string(&look->remaining);
         const int64_t passed = milliseconds_now() - began;
@@ -141,7 +139,6 @@ static enum status give_away(struct session *session, const struct duty_request 
 {
     CLEANUP(look_clear) struct look look = {0};
     const char *member = request->member;
-    losses_tell(session, NULL);
     enum status status = send_request(session, request);
     if (status != STATUS_WELL)
         return status;

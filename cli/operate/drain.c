@@ -33,6 +33,8 @@
     "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\"><virtual-server><name/>"       \
     "<real-server><address>%s</address><port/><order xmlns=\"" OPERATIONS "\"/></real-server>"     \
     "</virtual-server></virtual-servers>"
+#define LAST_MOVE                                                                                  \
+    "<device-group xmlns=\"" GROUP_NAMESPACE "\"><status><move/></status></device-group>"
 #define REALS_OF "<virtual-server><name>%s</name><real-server/></virtual-server>"
 
 /* The target of a drain or resume command, and the command's options. */
@@ -285,15 +287,18 @@ static char *make_request(const struct target *target, const char *name)
  */
 struct progress {
     uint64_t all, drained, connections;
+    uint64_t cut; /* The connections that the time-out has cut. */
     bool goes_on; /* The drain goes on where the agent can see it. */
     bool unheard; /* The agent does not hear some member of its device group. */
 };
 
-/* @param order A node with the leaves drained, draining-member and unheard-member. */
+/* @param order A node with the leaves drained, connections-cut, draining-member and unheard-member.
+ */
 static void note_members(const struct lyd_node *order, struct progress *progress)
 {
     const bool unheard = data_find(order, "unheard-member");
     progress->unheard |= unheard;
+    progress->cut += data_number(order, "connections-cut");
     progress->goes_on |=
         unheard ? data_find(order, "draining-member") != NULL : !data_is(order, "drained", "true");
 }
@@ -373,6 +378,7 @@ static enum status wait_for_end(struct session *session, const struct target *ta
 struct visit {
     const struct target *target;
     size_t *count; /* How many members have been asked. */
+    uint64_t *cut; /* The most connections that any of them reports as cut. */
 };
 
 /*
@@ -396,7 +402,10 @@ static enum status wait_for_member(struct session *session, const void *arg)
         return command_failed(&err);
     if (now.all)
         terminal_print(PLAIN, "Waiting for %s.\n", session_member(session));
-    return now.all ? wait_for_end(session, target, &now) : STATUS_WELL;
+    const enum status status = now.all ? wait_for_end(session, target, &now) : STATUS_WELL;
+    if (now.cut > *visit->cut)
+        *visit->cut = now.cut;
+    return status;
 }
 
 /* Agents before version 0.3.0 neither report their drains to other members, nor answer for them. */
@@ -450,7 +459,11 @@ static enum status wait_for_all(struct session *session, const struct target *ta
     enum status status =
         target->elsewhere && !target->here ? STATUS_WELL : wait_for_end(session, target, &end);
     if (status == STATUS_WELL && (target->elsewhere || end.unheard || !answers_for_group(session)))
-        status = group_each_other(session, wait_for_member, &(struct visit){target, &asked});
+        status =
+            group_each_other(session, wait_for_member, &(struct visit){target, &asked, &end.cut});
+    if (status == STATUS_WELL && end.cut)
+        terminal_print(WARNING, "The drain's time is over: it has cut %" PRIu64 " connection%s.\n",
+                       end.cut, end.cut == 1 ? "" : "s");
     if (status == STATUS_WELL && (target->lacking || end.drained < end.all)) {
         terminal_print(
             WARNING,
@@ -463,6 +476,8 @@ static enum status wait_for_all(struct session *session, const struct target *ta
                        "A member is away, and may still have clients: see 'noria group'.\n");
         return STATUS_WARNING;
     }
+    if (status == STATUS_WELL && end.cut)
+        return STATUS_WARNING;
     if (status == STATUS_WELL)
         terminal_print(GOOD, "Drained: no client is left.\n");
     return status;
@@ -549,6 +564,16 @@ static void print_resumed(struct session *session, const struct target *target)
             target->server);
 }
 
+/* Print what clients lose by the take-back that has just begun. */
+static void print_return_warnings(struct session *session)
+{
+    AUTO_TREE struct lyd_node *data = NULL;
+    session_get(session, LAST_MOVE, &data, NULL);
+    const struct lyd_node *move = data_find(data_sibling(data, "device-group"), "status/move");
+    if (data_is(move, "kind", "take-back") && data_is(move, "state", "moving"))
+        fail_over_print_warnings(move);
+}
+
 enum status operate_resume(struct session *session, int argc, char **argv)
 {
     struct target target = {0};
@@ -559,6 +584,8 @@ enum status operate_resume(struct session *session, int argc, char **argv)
     if (argc == 1 || (argc == 3 && !strcmp(argv[1], "--vrrp"))) {
         const struct fail_over request = {.name = argc == 3 ? argv[2] : NULL, .force = force};
         const enum status ended = fail_over_end(session, &request, &found);
+        if (found && ended == STATUS_WELL)
+            print_return_warnings(session);
         if (argc == 1)
             director_mention_drains(session);
         if (found || argc == 3)

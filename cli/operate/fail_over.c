@@ -13,13 +13,13 @@
 #include "base/string_match.h"
 #include "cli/grammar/capture.h"
 #include "cli/look/display.h"
-#include "cli/operate/losses.h"
 #include "cli/operate/operate.h"
 #include "cli/progress.h"
 #include "view/data.h"
 #include "view/format.h"
 
 #define AGAIN_US 500000
+#define DRY_RUN "<dry-run>true</dry-run>"
 
 /* The services of a volume may take minutes to stop and to start. */
 #define WAIT "<wait>600</wait>"
@@ -44,15 +44,29 @@ static struct lyd_node *read_instances(struct session *session, bool *read)
     return data;
 }
 
-enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err)
+void fail_over_print_warnings(const struct lyd_node *parent)
+{
+    DATA_FOR(parent, "warning", warning)
+        terminal_print(WARNING, "%s\n", data_text(warning, ""));
+    fflush(stdout);
+}
+
+/* @param[out] reply As for session_call(). */
+static enum outcome call_patiently(struct session *session, const char *xml,
+                                   struct lyd_node **reply, struct error *err)
 {
     for (const int64_t deadline = milliseconds_now() + READY_MS;; progress_pause(AGAIN_US)) {
-        const enum outcome outcome = session_call(session, xml, NULL, err);
+        const enum outcome outcome = session_call(session, xml, reply, err);
         if (outcome == DONE || !same_string(err->app_tag, "not-ready-yet") ||
             milliseconds_now() > deadline)
             return outcome;
         error_clear(err);
     }
+}
+
+enum outcome fail_over_call_patiently(struct session *session, const char *xml, struct error *err)
+{
+    return call_patiently(session, xml, NULL, err);
 }
 
 /* Build the XML of an action on a VRRP instance. The caller frees it. */
@@ -152,17 +166,24 @@ static enum status report_missing(const char *name)
 
 /*
  * Check with a dry run that another node is ready for every instance, so that either all instances
- * move or none. Errors other than "not ready", such as those of an older agent, are ignored here
- * and left to the real fail-over requests.
+ * move or none, and print the warnings. Errors other than "not ready", such as those of an older
+ * agent, are ignored here and left to the real fail-over requests.
  */
-static enum status check_takers(struct session *session, const struct lyd_node *instances)
+static enum status check_takers(struct session *session, const struct lyd_node *instances,
+                                const struct fail_over *request)
 {
+    /* Outside a group, only a request with "wait" is a planned move. */
+    const char *input = is_watching(session) ? DRY_RUN "<wait>1</wait>" : DRY_RUN;
     DATA_FOR(instances, "instance", instance) {
+        const struct fail_over trial = {.name = data_text(instance, "name"),
+                                        .force = request->force};
+        if (request->name && strcmp(request->name, trial.name) != 0)
+            continue;
         struct error err = {0};
-        AUTO_FREE char *xml =
-            write_action("fail-over", "<dry-run>true</dry-run>",
-                         &(struct fail_over){.name = data_text(instance, "name")});
-        fail_over_call_patiently(session, xml, &err);
+        AUTO_TREE struct lyd_node *reply = NULL;
+        AUTO_FREE char *xml = write_action("fail-over", input, &trial);
+        call_patiently(session, xml, &reply, &err);
+        fail_over_print_warnings(reply);
         if (same_string(err.app_tag, "not-ready") || same_string(err.app_tag, "not-ready-yet"))
             return command_failed(&err);
         error_clear(&err);
@@ -172,15 +193,11 @@ static enum status check_takers(struct session *session, const struct lyd_node *
 
 static enum status fail_over_begin(struct session *session, const struct fail_over *request)
 {
-    enum status status = STATUS_WELL;
     bool read, found = false;
     AUTO_TREE struct lyd_node *data = read_instances(session, &read);
-    if (!request->name && !request->force && data_count(data, "instance") > 1) {
-        found = true;
-        status = check_takers(session, data);
-    }
-    if (status == STATUS_WELL)
-        losses_tell(session, request->name);
+    enum status status = check_takers(session, data, request);
+    if (status != STATUS_WELL)
+        return status;
     DATA_FOR(data, "instance", instance) {
         if (status != STATUS_WELL || (request->name && !data_is(instance, "name", request->name)))
             continue;

@@ -37,4 +37,7 @@ enum outcome fail_over_call_patiently(struct session *session, const char *xml, 
  */
 void fail_over_mention(struct session *session, const char *command, const char *word);
 
+/** Print the warnings in the reply or the state of a planned move. `parent` may be NULL. */
+void fail_over_print_warnings(const struct lyd_node *parent);
+
 #endif

@@ -6,6 +6,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from cli import noria
 from health import QUICK, check, health
 from netconf import RpcError, item, items, real, server, servers, stays, wait_for
 from test_notifications import Subscriber
@@ -164,11 +165,20 @@ def test_a_drain_ends_when_its_time_is_over(daemon, ipvs):
         held.process.kill()
 
 
+@pytest.mark.parametrize("target", [("web", ONE),
+                                    pytest.param(("--host", ONE), marks=pytest.mark.release)])
+def test_traffic_that_a_time_out_cuts_is_reported(daemon, target):
+    with connection_to(ONE) as held:
+        done = noria(daemon, "drain", *target, "--timeout", "1", "--wait")
+        assert done.status == 1 and "has cut 1 connection." in done.out, done
+        held.process.kill()
+
+
 def unties():
     return pathlib.Path("/proc/sys/net/ipv4/vs/expire_quiescent_template").read_text() == "1\n"
 
 
-@pytest.mark.parametrize("sticky", [False, True])
+@pytest.mark.parametrize("sticky", [pytest.param(False, marks=pytest.mark.release), True])
 def test_traffic_of_a_draining_server_outlasts_its_failed_check(daemon, ipvs, tmp_path, sticky):
     failed = tmp_path / "failed"
     failed.write_text("0\n")

@@ -33,6 +33,20 @@ for line in sys.stdin:
     print(*map(ask, senders), flush=True)
 """
 
+LISTENER = """
+import socket, sys
+listener = socket.create_server(("", int(sys.argv[1])), family=socket.AF_INET6, dualstack_ipv6=True)
+print(flush=True)
+sys.stdin.read()
+"""
+
+IDLE_CLIENT = """
+import socket, sys
+client = socket.create_connection((sys.argv[1], int(sys.argv[2])), 30)
+print(flush=True)
+sys.stdin.read()
+"""
+
 Proxies = collections.namedtuple("Proxies", "alpha bravo address stack")
 
 
@@ -84,3 +98,71 @@ def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxi
     assert "may reset" not in member.do("group", "maintenance", "--timeout", "30s")
     assert read_answers(senders) == {other.name}
     wait_for(lambda: not unties(alpha) and not unties(bravo), "the old parameter", pause=0.3)
+
+
+def connect_beside_ipvs(proxies, member, port):
+    """Hold a connection to a port without a virtual server. Return how a warning names it."""
+    start(proxies.stack, member.node, LISTENER, port)
+    start(proxies.stack, member.switch, IDLE_CLIENT, proxies.address, port)
+    return f"{proxies.address} port {port}. That port has no virtual server"
+
+
+@pytest.mark.parametrize("proxies", ["ipv4", pytest.param("ipv6", marks=pytest.mark.release)],
+                         indirect=True)
+def test_traffic_to_a_port_without_a_virtual_server_is_named(proxies):
+    alpha, bravo, _, _ = proxies
+    warning = connect_beside_ipvs(proxies, alpha, "993")
+    assert warning in alpha.do("call", "begin-maintenance", "dry-run", "true")
+    assert alpha.status().findtext("duty") == "in-service"
+    assert warning in alpha.do("group", "maintenance")
+    warning = connect_beside_ipvs(proxies, bravo, "5432")
+    assert warning in alpha.do("call", "end-maintenance", "wait", "40")
+
+
+@pytest.mark.release
+def test_traffic_without_connection_sync_gets_a_warning_from_each_move(proxies):
+    alpha, bravo, _, stack = proxies
+    alpha.commit("delete vrrp instance web keep-connections",
+                 "set director main parameters sloppy-tcp true")
+    for away, back in (("fail-over", "resume"), ("group hand-over", "group take-back")):
+        wait_for_master(alpha, bravo)
+        for command in (away, back):
+            start(stack, alpha.switch, IDLE_CLIENT, ADDRESS, "80")
+            assert "may reset the open connections of web" in alpha.do(*command.split()), command
+    wait_for_master(alpha, bravo)
+    assert "may reset" not in bravo.do("group", "hand-over") + bravo.do("group", "take-back")
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("name, proxies", [("alpha", "ipv4"), ("bravo", "ipv6")],
+                         indirect=["proxies"])
+def test_traffic_that_ipvs_has_forgotten_holds_a_maintenance_up(proxies, name):
+    member = getattr(proxies, name)
+    proxies.alpha.commit("set director main timeouts tcp 3s")
+    count = proxies.stack.enter_context(clients(member.switch, proxies.address))("open").count(name)
+    wait_for(lambda: "ESTABLISHED" not in run(*member.node.prefix, "ipvsadm", "-Lnc"),
+             "IPVS to forget the connections", pause=0.5)
+    done = member.noria("group", "maintenance", "--timeout", "5s")
+    assert done.status == 1 and f"{count} connections to the real server" in done.err, done
+    assert "may reset the idle connections" in done.out
+
+
+@pytest.mark.release
+@pytest.mark.packet_filter
+def test_traffic_that_a_dnat_takes_from_ipvs_is_named(proxies):
+    alpha, _, _, stack = proxies
+    run(*alpha.node.prefix, *"iptables-legacy -t nat -A PREROUTING -p tcp --dport 80 -j DNAT "
+        f"--to-destination {alpha.address}:80".split())
+    start(stack, alpha.switch, IDLE_CLIENT, ADDRESS, "80")
+    assert f"{ADDRESS} port 80. A DNAT rule" in alpha.do("group", "maintenance")
+
+
+@pytest.mark.release
+def test_traffic_stays_sticky_if_the_operator_says_so(proxies):
+    alpha, _, _, stack = proxies
+    alpha.commit("set virtual-server web persistence timeout 600",
+                 "set director main parameters expire-quiescent-template false")
+    ask = stack.enter_context(clients(alpha.switch, ADDRESS))
+    member = getattr(proxies, ask("open")[0])
+    assert "still has" in refusal(member, "group", "maintenance", "--timeout", "4s")
+    assert set(ask("open")) == {member.name}

@@ -30,6 +30,7 @@ struct ipvs_directors {
     struct ipvs_steered *steered;
     struct ipvs_backup *backup; /**< The addresses for which this node is a VRRP backup. Owned. */
     struct ipvs_drains *drains; /**< The real servers that are draining. Owned. */
+    struct ipvs_losses *losses; /**< Finds what a planned move would cost. Owned. */
     /** The operators' drains of whole directors. Owned. Any thread may read them. */
     struct orders *orders;
     /** Waits until drained directors get no more packets. Owned. */

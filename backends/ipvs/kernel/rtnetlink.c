@@ -49,6 +49,14 @@ bool ipvs_route_drain(int fd)
 
 /* -- Requests --------------------------------------------------------------------------------- */
 
+/* sock_diag ends a dump with an error if it lacks a module. For routes, that is an empty table. */
+static int find_dump_error(int fd, const struct nlmsghdr *done)
+{
+    int protocol = NETLINK_ROUTE;
+    getsockopt(fd, SOL_SOCKET, SO_PROTOCOL, &protocol, &(socklen_t){sizeof protocol});
+    return protocol == NETLINK_SOCK_DIAG ? -*(const int *)nlmsg_data(done) : 0;
+}
+
 /* Go through what was received. @return Whether the answer is complete. */
 static bool go_through(int fd, char *buffer, ssize_t length, ipvs_route_take take, void *data,
                        int *error)
@@ -58,8 +66,10 @@ static bool go_through(int fd, char *buffer, ssize_t length, ipvs_route_take tak
     for (; nlmsg_ok(msg, rest); msg = nlmsg_next(msg, &rest)) {
         if (msg->nlmsg_flags & NLM_F_DUMP_INTR && !*error)
             *error = EINTR; /* what was told before is not so any more */
-        if (msg->nlmsg_type == NLMSG_DONE)
+        if (msg->nlmsg_type == NLMSG_DONE) {
+            *error = *error ? *error : find_dump_error(fd, msg);
             return true;
+        }
         if (msg->nlmsg_type == NLMSG_ERROR) {
             *error = -((struct nlmsgerr *)nlmsg_data(msg))->error;
             return true;

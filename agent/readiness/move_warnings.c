@@ -1,0 +1,109 @@
+/*
+ * Says what clients lose by a planned move. Each member reports the losses of its own services, so
+ * a take-back can warn of the connections that another member has.
+ */
+#include <string.h>
+
+#include "agent/core/state.h"
+#include "agent/readiness/internal.h"
+
+/* The most warnings of one service, and of one move. */
+#define WARNINGS_MAX 10
+
+static void add_warning(json_t *warnings, const char *text)
+{
+    const size_t count = json_array_size(warnings);
+    json_auto_t *warning = json_string(text);
+    for (size_t i = 0; i < count; i++)
+        if (json_equal(json_array_get(warnings, i), warning))
+            return;
+    if (count < WARNINGS_MAX)
+        json_array_append(warnings, warning);
+    else if (count == WARNINGS_MAX)
+        json_array_append_new(warnings, json_string("Further warnings are left out."));
+}
+
+void move_add_loss(json_t *losses, enum service_kind kind, const char *name, const char *text)
+{
+    if (!json_object_get(losses, service_keys[kind]))
+        json_object_set_new(losses, service_keys[kind], json_object());
+    json_t *part = json_object_get(losses, service_keys[kind]);
+    if (!json_object_get(part, name))
+        json_object_set_new(part, name, json_array());
+    add_warning(json_object_get(part, name), text);
+}
+
+void move_set_losses(struct agent *agent, json_t *losses)
+{
+    services_put(agent->services, agent->services->own, REPORT_LOSSES, losses);
+}
+
+/* Return whether a request takes a service from the member that has this report. */
+static bool takes_from(const struct services *services, const struct move_request *request,
+                       const json_t *report, enum service_kind kind, const char *name)
+{
+    const struct move_engine *engine = &services->moves.engines[kind];
+    if (request->instance &&
+        (kind != SERVICE_INSTANCE || !engine->moves_with(engine->arg, name, request->instance)))
+        return false;
+    if (!strcmp(request->kind, MOVE_TAKE_BACK))
+        return report != services->own && engine->preempts && engine->preempts(engine->arg, name);
+    return report == services->own &&
+           (request->instance || duty_withholds(request->order.kind, kind));
+}
+
+static void add_losses(const struct services *services, const struct move_request *request,
+                       const json_t *report, json_t *warnings)
+{
+    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
+        json_t *texts, *losses = report_part(report, REPORT_LOSSES, kind);
+        const char *name;
+        json_object_foreach(losses, name, texts)
+        {
+            if (!takes_from(services, request, report, kind, name))
+                continue;
+            for (size_t i = 0; i < json_array_size(texts); i++)
+                add_warning(warnings, json_string_value(json_array_get(texts, i)));
+        }
+    }
+}
+
+static void find_warnings(const struct move_request *request, json_t *warnings)
+{
+    const struct services *services = request->call->backend->agent->services;
+    if (json_array_size(request->stranded)) {
+        AUTO_FREE char *text =
+            xformat("The virtual server %s has no real server on another node, and serves no new "
+                    "client during the maintenance.%s",
+                    json_string_value(json_array_get(request->stranded, 0)),
+                    json_array_size(request->stranded) > 1 ? " That also holds for others." : "");
+        add_warning(warnings, text);
+    }
+    for (size_t i = 0; i < services->reports.count; i++)
+        add_losses(services, request, services->reports.members[i].report, warnings);
+}
+
+void move_note_warnings(json_t *record, const struct move_request *request)
+{
+    if (!json_is_array(json_object_get(record, "warning")))
+        json_object_set_new(record, "warning", json_array());
+    json_t *warnings = json_object_get(record, "warning");
+    const size_t known = json_array_size(warnings);
+    find_warnings(request, warnings);
+    for (size_t i = known; i < json_array_size(warnings); i++)
+        log_warning(AREA_GROUP, "%s", json_string_value(json_array_get(warnings, i)));
+}
+
+void move_show_warnings(struct lyd_node *parent, const json_t *warnings)
+{
+    for (size_t i = 0; i < json_array_size(warnings); i++)
+        state_add(parent, "warning", json_string_value(json_array_get(warnings, i)));
+}
+
+void move_answer_dry_run(const struct move_request *request)
+{
+    json_auto_t *warnings = json_array();
+    find_warnings(request, warnings);
+    move_show_warnings(request->call->reply, warnings);
+    call_done(request->call, DONE);
+}

@@ -1,0 +1,304 @@
+#include "backends/ipvs/losses.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
+#include "agent/readiness/move.h"
+#include "agent/steering/standing.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/tuning.h"
+#include "backends/ipvs/kernel/prefixes.h"
+#include "backends/ipvs/kernel/tcp_sockets.h"
+#include "backends/ipvs/model/desired.h"
+#include "backends/ipvs/model/group.h"
+#include "base/array.h"
+#include "base/milliseconds.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+
+/* The time for each listing. Together, they must fit into the wait of readiness_refresh(). */
+#define SOCKETS_MS 1000
+#define TRANSLATIONS_MS 200
+
+/* Why a move costs connections. */
+enum loss {
+    NO_LOSS,
+    NO_SYNC,
+    NO_TABLE,
+    NO_ANSWER,
+    OWN_SOURCE,
+    FIXED_SOURCE,
+    NO_SERVER,
+    DNAT,
+    IDLE,
+    UNKNOWN
+};
+
+static const struct {
+    const char *connections, *reason;
+} texts[] = {
+    [NO_SYNC] = {"open", "The instance's setting 'keep-connections' keeps them."},
+    [NO_TABLE] = {"idle and the newest", "They need the instance's setting 'keep-connections'."},
+    [NO_ANSWER] = {"open", "No other director answers in the sync daemons' multicast group: let "
+                           "that multicast pass. Version 0.3.0 receives without an answer."},
+    [OWN_SOURCE] = {"open", "Source NAT needs a 'source-nat-address' that moves along."},
+    [FIXED_SOURCE] = {"waiting", "With source NAT, a real server's packets pass only after the "
+                                 "client's next one: let the clients send TCP keep-alives."},
+    [NO_SERVER] = {"open", "That port has no virtual server, so nothing drains it."},
+    [DNAT] = {"open", "A DNAT rule, such as Docker's for a published port, keeps them from IPVS."},
+    [IDLE] = {"idle", "IPVS has forgotten them: raise the director's 'timeouts tcp', or let the "
+                      "server send TCP keep-alives."},
+    [UNKNOWN] = {"open", "The agent could not list them all."},
+};
+
+/* A virtual address, and the service with which it moves. */
+struct holder {
+    struct ip_address address; /* First, as the key for sorting. */
+    enum service_kind kind;
+    const char *name; /* Points into survey.running. */
+    bool standby;     /* Another node is the VRRP master. */
+};
+
+/* One look at the node. It owns all that it points to. */
+struct survey {
+    struct snapshot *running;
+    struct entry_list servers;
+    struct ipvs_engine *engine;
+    bool has_ipvs;
+    struct holder *holders;
+    size_t count, room;
+    struct ipvs_reading *reading; /* NULL without IPVS. */
+    struct ipvs_settings settings;
+    struct ipvs_prefixes nat_servers;
+    bool listens[UINT16_MAX + 1];
+    json_t *found; /* For move_set_losses(). */
+};
+
+struct ipvs_losses {
+    struct ipvs_directors *directors;
+    struct readiness_follower follower;
+    uv_work_t work;
+    struct survey *survey; /* The helper thread's, or NULL. */
+    uint64_t began;        /* When the last survey began, by uv_hrtime(). */
+};
+
+/* The survey, on the helper thread. */
+
+static int compare_addresses(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct ip_address));
+}
+
+static const struct holder *find_holder(const struct survey *survey, struct ip_address address)
+{
+    return bsearch(&address, survey->holders, survey->count, sizeof *survey->holders,
+                   compare_addresses);
+}
+
+static void add_holder(struct survey *survey, struct holder holder)
+{
+    ARRAY_APPEND(survey->holders, survey->count, survey->room, holder);
+}
+
+static const struct ipvs_service *find_service(const struct survey *survey,
+                                               const struct ipvs_service_id *id)
+{
+    return survey->reading ? ipvs_index_find(&survey->reading->index, id) : NULL;
+}
+
+/* A standby moves no address, but its drain sends forgotten connections to another real server. */
+static void warn(struct survey *survey, const struct holder *holder, enum loss loss,
+                 const char *what)
+{
+    char text[512];
+    if (loss == NO_LOSS || (holder->standby && loss != IDLE))
+        return;
+    snprintf(text, sizeof text, "The move may reset the %s connections of %s. %s",
+             texts[loss].connections, what, texts[loss].reason);
+    move_add_loss(survey->found, holder->kind, holder->name, text);
+}
+
+static enum loss judge_server(const struct survey *survey, const struct lyd_node *server)
+{
+    const struct director_setup setup =
+        connection_sync_setup(survey->engine->backend->schema, survey->running, IPVS_MAIN);
+    const bool translates = leaf_flag(server, "source-nat");
+    if (translates && !child_node(server, "source-nat-address"))
+        return OWN_SOURCE;
+    if (!setup.keeper && !setup.followed)
+        return survey->settings.daemons[IPVS_MASTER].on ? NO_TABLE : NO_SYNC;
+    if (milliseconds_now() >= survey->engine->peer_until)
+        return NO_ANSWER;
+    return translates ? FIXED_SOURCE : NO_LOSS;
+}
+
+static void look_at_service(struct survey *survey, const struct lyd_node *server,
+                            const struct ipvs_service_id *id)
+{
+    const struct ipvs_service *service = find_service(survey, id);
+    const struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
+    bool busy = false;
+    for (size_t i = 0; service && i < service->count; i++) {
+        const struct ipvs_destination *real = &service->destinations[i];
+        const struct ip_address address = ip_of_octets(real->id.family, real->id.address);
+        busy |= real->active > 0;
+        if (real->method == IP_VS_CONN_F_MASQ)
+            ipvs_prefixes_add(&survey->nat_servers, &address);
+    }
+    if (busy && holder && holder->kind == SERVICE_INSTANCE)
+        warn(survey, holder, judge_server(survey, server), leaf_value(server, "name"));
+}
+
+static void add_own_address(struct survey *survey, const struct lyd_node *server,
+                            const struct ipvs_service_id *id)
+{
+    const bool announced = child_node(server, "announce");
+    if (announced || child_node(server, "bind-address"))
+        add_holder(survey, (struct holder){.address = ip_of_octets(id->family, id->address),
+                                           .kind = announced ? SERVICE_ROUTE : SERVICE_ADDRESS,
+                                           .name = leaf_value(server, "name")});
+}
+
+static void each_service(struct survey *survey,
+                         void (*visit)(struct survey *survey, const struct lyd_node *server,
+                                       const struct ipvs_service_id *id))
+{
+    for (size_t i = 0; i < survey->servers.count; i++) {
+        const struct lyd_node *server = survey->servers.entries[i]->node;
+        CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
+        if (!strcmp(ipvs_desired_director(server), IPVS_MAIN))
+            ipvs_ids_of(server, &ids, NULL);
+        for (size_t j = 0; j < ids.count; j++)
+            visit(survey, server, &ids.list[j]);
+    }
+}
+
+static bool has_service(const struct survey *survey, struct ip_address address, uint16_t port)
+{
+    struct ipvs_service_id id = {.family = address.family, .protocol = IPPROTO_TCP, .port = port};
+    memcpy(id.address, address.octets, sizeof id.address);
+    return find_service(survey, &id);
+}
+
+static enum loss judge_connection(const struct survey *survey, const struct ipvs_tcp_socket *tcp)
+{
+    const uint32_t timeout = survey->settings.timeouts[0];
+    if (tcp->target.family) /* conntrack may also show the translations of IPVS itself. */
+        return ipvs_prefixes_have(&survey->nat_servers, &tcp->target) ? NO_LOSS : DNAT;
+    if (has_service(survey, tcp->address, tcp->port) || has_service(survey, tcp->address, 0))
+        return timeout && tcp->idle_seconds >= timeout ? IDLE : NO_LOSS;
+    /* The node's outgoing connections have no listener, but neither has a server that stops. */
+    return survey->listens[tcp->port] || tcp->port < IPPORT_RESERVED ? NO_SERVER : NO_LOSS;
+}
+
+static void look_at_connection(void *arg, const struct ipvs_tcp_socket *tcp)
+{
+    struct survey *survey = arg;
+    const struct holder *holder = find_holder(survey, tcp->address);
+    char address[INET6_ADDRSTRLEN], what[INET6_ADDRSTRLEN + 16];
+    survey->listens[tcp->port] |= tcp->listens;
+    if (!holder || tcp->listens)
+        return;
+    snprintf(what, sizeof what, "%s port %u", ip_text(tcp->address, address), (unsigned)tcp->port);
+    warn(survey, holder, judge_connection(survey, tcp), what);
+}
+
+/* Return 0 or an errno. */
+static int read_ipvs(struct survey *survey)
+{
+    struct ipvs_lease lease;
+    int error = ipvs_pool_take(survey->engine->pool, &lease);
+    if (error)
+        return error;
+    error = ipvs_tuning_read(lease.sock, NULL, &survey->settings);
+    ipvs_pool_give(survey->engine->pool, &lease, error);
+    return error ? error : ipvs_cache_read(survey->engine->cache, uv_hrtime(), 0, &survey->reading);
+}
+
+static void run_survey(uv_work_t *work)
+{
+    struct survey *survey = ((struct ipvs_losses *)work->data)->survey;
+    each_service(survey, add_own_address);
+    if (!survey->count)
+        return;
+    qsort(survey->holders, survey->count, sizeof *survey->holders, compare_addresses);
+    int error = survey->has_ipvs ? read_ipvs(survey) : 0;
+    if (!error) {
+        error = ipvs_list_tcp_sockets(SOCKETS_MS, look_at_connection, survey);
+        each_service(survey, look_at_service);
+        ipvs_prefixes_sort(&survey->nat_servers);
+        /* A node without conntrack has no such list, and a part of a long one is a fair sample. */
+        ipvs_list_tcp_translations(TRANSLATIONS_MS, look_at_connection, survey);
+    }
+    for (size_t i = 0; error && i < survey->count; i++)
+        warn(survey, &survey->holders[i], UNKNOWN, "the virtual addresses");
+}
+
+/* Beginning and ending a survey. */
+
+static void end_survey(uv_work_t *work, int status)
+{
+    struct ipvs_losses *losses = work->data;
+    AUTO_FREE struct survey *survey = TAKE(losses->survey);
+    move_set_losses(losses->directors->backend->agent, survey->found);
+    ipvs_prefixes_clear(&survey->nat_servers);
+    ipvs_settings_clear(&survey->settings);
+    ipvs_reading_unref(survey->reading);
+    ipvs_engine_unref(survey->engine);
+    snapshot_unref(survey->running);
+    free(survey->holders);
+}
+
+static struct survey *new_survey(const struct ipvs_directors *directors)
+{
+    const struct agent *agent = directors->backend->agent;
+    struct survey *survey = xcalloc(1, sizeof *survey);
+    survey->running = snapshot_ref(agent->running);
+    survey->servers = lookup_list(agent->schema, survey->running, SERVERS);
+    survey->engine = ipvs_engine_ref(directors->engines[0]);
+    survey->has_ipvs = survey->engine->sock;
+    survey->found = json_object();
+    EACH_ENTRY(agent->schema, survey->running, INSTANCES, instance) {
+        struct holder holder = {.kind = SERVICE_INSTANCE,
+                                .name = leaf_value(instance->node, "name")};
+        holder.standby = standing_get(agent, STANDING_INSTANCE, holder.name, STANDING_UNKNOWN) !=
+                         STANDING_MASTER;
+        EACH_VRRP_ADDRESS(instance->node, entry)
+            if (ipvs_prefix_parse(leaf_value(entry, "address"), &holder.address))
+                add_holder(survey, holder);
+    }
+    return survey;
+}
+
+static bool refresh(void *arg, const struct readiness_question *question)
+{
+    struct ipvs_losses *losses = arg;
+    if (!losses->survey && losses->began < question->since) {
+        losses->began = uv_hrtime();
+        losses->survey = new_survey(losses->directors);
+        uv_queue_work(losses->directors->backend->loop, &losses->work, run_survey, end_survey);
+    }
+    return !losses->survey;
+}
+
+struct ipvs_losses *ipvs_losses_begin(struct ipvs_directors *directors)
+{
+    struct ipvs_losses *losses = xmalloc(sizeof *losses);
+    *losses = (struct ipvs_losses){.directors = directors,
+                                   .follower = {.refresh = refresh, .arg = losses},
+                                   .work.data = losses};
+    readiness_follow(directors->backend->agent, &losses->follower);
+    return losses;
+}
+
+void ipvs_losses_end(struct ipvs_losses *losses)
+{
+    readiness_unfollow(losses->directors->backend->agent, &losses->follower);
+    while (losses->survey)
+        uv_run(losses->directors->backend->loop, UV_RUN_ONCE);
+    free(losses);
+}
