@@ -196,6 +196,10 @@ def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, fami
                 assert set(ask("open")) == {"alpha", "bravo"}
             with clients(bravo.node, address, port) as ask:
                 assert set(ask("open")) == {"bravo"}
+        # With IPv6, IPVS would hold on to eth0, and the kernel could not delete the namespaces.
+        for member in (alpha, bravo):
+            member.stop()
+            run(*member.node.prefix, "ipvsadm", "-C")
 
 
 @pytest.mark.release
