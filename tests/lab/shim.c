@@ -10,6 +10,8 @@
  * timer_settime: makes the periodic tick of the first moments of a boot 20 times as fast. Until the
  * kernel leaves it for one-shot timers it only waits: 0.85 s of a 1.4 s boot are spent counting
  * 16 ticks for each of five ways to compute RAID-6. The guest's clock is then ahead; init sets it.
+ * It also repeats a one-shot timer until the kernel sets the next one. Linux 6.1 can miss the
+ * signal on a busy host, and no timer of the guest would ever expire again.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -22,6 +24,8 @@
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
+
+#define REPEAT_NS 50000000
 
 static long set_registers(long pid, const struct iovec *in)
 {
@@ -71,6 +75,8 @@ int timer_settime(timer_t timer, int flags, const struct itimerspec *value, stru
     if (value->it_interval.tv_sec || value->it_interval.tv_nsec) {
         hasten(&fast.it_interval);
         hasten(&fast.it_value);
+    } else {
+        fast.it_interval.tv_nsec = REPEAT_NS;
     }
     return next(timer, flags, &fast, old);
 }
