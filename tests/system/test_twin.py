@@ -81,7 +81,7 @@ def test_a_return_behind_slow_switch_ports_costs_no_traffic(folder, monkeypatch,
     subprocess.run([sys.executable, SOURCE / "tests/twin/main.py", "--logs", folder,
                     "nat", "recipe", event], check=False)
     result = json.loads((folder / "results.json").read_text())[f"nat {event} recipe"]
-    assert not find_excesses(result, {"lost": 0, "outage": 2})
+    assert not find_excesses(result, {"lost": 0, "outage": 2, "moves": 1})
 
 
 @pytest.mark.parametrize("kind, event, unserved, lost, breach", [
