@@ -292,8 +292,7 @@ struct progress {
     bool unheard; /* The agent does not hear some member of its device group. */
 };
 
-/* @param order A node with the leaves drained, connections-cut, draining-member and unheard-member.
- */
+/* @param order A node with the leaves of a drain's progress, such as drained. */
 static void note_members(const struct lyd_node *order, struct progress *progress)
 {
     const bool unheard = data_find(order, "unheard-member");
@@ -476,9 +475,7 @@ static enum status wait_for_all(struct session *session, const struct target *ta
                        "A member is away, and may still have clients: see 'noria group'.\n");
         return STATUS_WARNING;
     }
-    if (status == STATUS_WELL && end.cut)
-        return STATUS_WARNING;
-    if (status == STATUS_WELL)
+    if (status == STATUS_WELL && !end.cut)
         terminal_print(GOOD, "Drained: no client is left.\n");
     return status;
 }

@@ -170,7 +170,7 @@ def test_a_drain_ends_when_its_time_is_over(daemon, ipvs):
 def test_traffic_that_a_time_out_cuts_is_reported(daemon, target):
     with connection_to(ONE) as held:
         done = noria(daemon, "drain", *target, "--timeout", "1", "--wait")
-        assert done.status == 1 and "has cut 1 connection." in done.out, done
+        assert done.status == 0 and "has cut 1 connection." in done.out, done
         held.process.kill()
 
 
