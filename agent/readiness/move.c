@@ -122,7 +122,7 @@ static struct storing *begin_storing(struct services *services)
     return storing;
 }
 
-static void store_record(struct services *services)
+void move_store_record(struct services *services)
 {
     state_file_store(services->moves.file, &begin_storing(services)->waiter);
 }
@@ -141,7 +141,7 @@ void move_set_state(struct services *services, const char *state)
     for (size_t i = 0; i < COUNT(leaves); i++)
         notice_add_nonempty(notice, leaves[i], move_text(record, leaves[i]));
     event_emit(services->agent, notice);
-    store_record(services);
+    move_store_record(services);
 }
 
 /* The orders of a move. */
@@ -202,7 +202,7 @@ void move_restore_orders(struct services *services, const char *reason)
         if (is_in_force(place, entry))
             orders_set(place.orders, place.target, &former, end_storing, begin_storing(services));
     }
-    store_record(services);
+    move_store_record(services);
 }
 
 /* Beginning a move. */
@@ -251,7 +251,7 @@ void move_begin(struct services *services, const struct move_request *request)
     services->moves.clocks = (struct move_clocks){0};
     move_bind_waiter(services, request->call);
     if (repeats)
-        store_record(services);
+        move_store_record(services);
     else
         move_set_state(services, "moving");
 }

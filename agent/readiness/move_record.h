@@ -6,10 +6,11 @@
  *     {"kind": "maintenance", "state": "moving", "owner": "root", "since": NANOSECONDS,
  *      "instance": "web", "reason": "...", "warning": ["..."], "remaining": ["..."],
  *      "draining": false, "forced": false, "confirming": false, "recall": {"web": true},
- *      "orders": {"": [SINCE, FORMER_ORDER]},
+ *      "arrived": true, "orders": {"": [SINCE, FORMER_ORDER]},
  *      "services": {"vrrp-instance": {"web": [SERVED, GUARDED, EXCUSED]}}}
  *
  * The fields up to "draining" are the leaves of the container "move" in the YANG model.
+ * "arrived" exists once only the drains have remained.
  * "confirming" is true while the members repeat their checks before the outcome. "recall"
  * exists while an undone move waits for its VRRP instances. "orders" has the orders that the move
  * has changed: the duty under "", and each fail-over under its instance. "services" has a struct
@@ -94,6 +95,9 @@ bool move_has_orders(const struct services *services);
 
 /** Put the orders from before the move back, and note the reason, which is a clause. */
 void move_restore_orders(struct services *services, const char *reason);
+
+/** Begin to store the record. */
+void move_store_record(struct services *services);
 
 /** Set the move's state, report it as an event, and store the record. */
 void move_set_state(struct services *services, const char *state);

@@ -25,6 +25,9 @@
 /* The time in which the engines of a restarted agent report what they still hold. */
 #define RESUME_MS 3000
 
+/* A node that boots during its drain may hear nobody for so long, as under spanning tree. */
+#define SLOW_PORT_MS 90000
+
 static bool has_lasted(const struct services *services, enum move_progress progress, int64_t limit)
 {
     const int64_t since = services->moves.clocks.since[progress];
@@ -101,6 +104,10 @@ static void watch_services(struct services *services)
     const bool arrived = has_arrived(services, &survey), drains = survey.first[MOVE_DRAINING];
     json_object_set_new(record, "remaining", survey.remaining);
     json_object_set_new(record, "draining", json_boolean(arrived && drains));
+    if (arrived && drains && !json_object_get(record, "arrived")) {
+        json_object_set_new(record, "arrived", json_true());
+        move_store_record(services);
+    }
     /* A take-back ends drains, so this node may report an old fault a little longer than others. */
     if (failure && (!move_is(record, "kind", MOVE_TAKE_BACK) || is_confirmed(services)))
         move_restore_orders(services, failure);
@@ -130,11 +137,13 @@ static bool is_resuming(const struct services *services)
 {
     const int64_t age = milliseconds_now() - services->started;
     const struct reports *reports = &services->reports;
+    const int64_t meeting =
+        json_object_get(services->moves.record, "arrived") ? SLOW_PORT_MS : MEETING_MS;
     bool lacks_report = reports->away;
     for (size_t i = 1; i < reports->count; i++)
         lacks_report |= !reports->members[i].report;
     return services->moves.clocks.resumed &&
-           (!services->assessor.ended || age < (lacks_report ? MEETING_MS : RESUME_MS));
+           (!services->assessor.ended || age < (lacks_report ? meeting : RESUME_MS));
 }
 
 void move_watch(struct services *services)
