@@ -14,6 +14,7 @@
 #include "backends/ipvs/kernel/tcp_sockets.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
+#include "backends/ipvs/sync/transfer.h"
 #include "base/array.h"
 #include "base/milliseconds.h"
 
@@ -32,6 +33,7 @@ enum loss {
     NO_ANSWER,
     OWN_SOURCE,
     FIXED_SOURCE,
+    LARGE_TABLE,
     NO_SERVER,
     DNAT,
     IDLE,
@@ -48,6 +50,9 @@ static const struct {
     [OWN_SOURCE] = {"open", "Source NAT needs a 'source-nat-address' that moves along."},
     [FIXED_SOURCE] = {"waiting", "With source NAT, a real server's packets pass only after the "
                                  "client's next one: let the clients send TCP keep-alives."},
+    [LARGE_TABLE] =
+        {"newest",
+         "The table is too large to list, and the sync daemon holds its last few entries back."},
     [NO_SERVER] = {"open", "That port has no virtual server, so nothing drains it."},
     [DNAT] = {"open", "A DNAT rule, such as Docker's for a published port, keeps them from IPVS."},
     [IDLE] = {"idle", "IPVS has forgotten them: raise the director's 'timeouts tcp', or let the "
@@ -72,6 +77,7 @@ struct survey {
     struct holder *holders;
     size_t count, room;
     struct ipvs_reading *reading; /* NULL without IPVS. */
+    uint64_t entries;             /* Of the connection table. */
     struct ipvs_settings settings;
     struct ipvs_prefixes nat_servers;
     bool listens[UINT16_MAX + 1];
@@ -133,7 +139,18 @@ static enum loss judge_server(const struct survey *survey, const struct lyd_node
         return survey->settings.daemons[IPVS_MASTER].on ? NO_TABLE : NO_SYNC;
     if (milliseconds_now() >= survey->engine->peer_until)
         return NO_ANSWER;
-    return translates ? FIXED_SOURCE : NO_LOSS;
+    if (translates)
+        return FIXED_SOURCE;
+    return survey->entries > SYNC_SMALL_TABLE ? LARGE_TABLE : NO_LOSS;
+}
+
+static void count_entries(struct survey *survey, const struct lyd_node *server,
+                          const struct ipvs_service_id *id)
+{
+    const struct ipvs_service *service = find_service(survey, id);
+    for (size_t i = 0; service && i < service->count; i++)
+        survey->entries +=
+            (uint64_t)service->destinations[i].active + service->destinations[i].inactive;
 }
 
 static void look_at_service(struct survey *survey, const struct lyd_node *server,
@@ -229,6 +246,7 @@ static void run_survey(uv_work_t *work)
     int error = survey->has_ipvs ? read_ipvs(survey) : 0;
     if (!error) {
         error = ipvs_list_tcp_sockets(SOCKETS_MS, look_at_connection, survey);
+        each_service(survey, count_entries);
         each_service(survey, look_at_service);
         ipvs_prefixes_sort(&survey->nat_servers);
         /* A node without conntrack has no such list, and a part of a long one is a fair sample. */

@@ -7,6 +7,7 @@ import struct
 import pytest
 
 from bridge_hosts import REAL
+from cli import noria
 from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
 from netconf import stays, wait_for
 from sync_table import SYNC_GROUP, entered, make_entry
@@ -55,6 +56,8 @@ def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
     assert count_flows(standby.name, IDLE_PORT) == flows.idle
     six, = (line.split() for line in read_counters(standby) if "2001:db8:7::1" in line)
     assert six[-3:] == ["1", "0", "1"], "a template and a flow"
+    done = noria(standby.daemon, "fail-over")
+    assert done.status == 0 and "the newest connections of p80" in done.out, done
 
 
 @pytest.mark.release

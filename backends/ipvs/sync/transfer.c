@@ -22,8 +22,6 @@
 #define RECEIPT_MS 500
 #define TRIES 10
 
-/* A table of up to this size is compared with the kernel's list before it is sent. */
-#define SMALL_TABLE 20000
 #define COMPARISON_MS 2000
 
 #define PAUSE_MS 5
@@ -119,7 +117,7 @@ static void compare_small_table(struct work *work)
     const uint32_t epoch = sync_records_begin_epoch(records);
     const int64_t deadline = milliseconds_now() + COMPARISON_MS;
     for (int pass = 0; pass < 2; pass++)
-        if (sync_records_count(records) > SMALL_TABLE || send_changes(work, deadline))
+        if (sync_records_count(records) > SYNC_SMALL_TABLE || send_changes(work, deadline))
             return;
     sync_records_sweep(records, epoch);
     sync_records_close_gaps(records, epoch);

@@ -13,6 +13,9 @@
 #include "backends/ipvs/kernel/prefixes.h"
 #include "backends/ipvs/sync/recorder.h"
 
+/** The kernel lists a table of up to this size quickly. It is listed before it is sent. */
+#define SYNC_SMALL_TABLE 20000
+
 /** A transfer. The creator fills in the first eight fields, and may later change the two times. */
 struct sync_transfer {
     struct agent *agent;
