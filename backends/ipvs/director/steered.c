@@ -183,11 +183,29 @@ static struct ipvs_destination find_own(const struct ipvs_engine *engine,
     return (struct ipvs_destination){0};
 }
 
+/*
+ * Whether a maintenance has moved the persistent clients of this node's own real server. The sync
+ * daemon never changes a template's destination. So the real server has to leave the table with its
+ * templates, or else these would call the clients back when this node is master again.
+ */
+static bool has_lost_its_clients(struct agent *agent, const struct ipvs_service *service,
+                                 const struct ipvs_destination *own)
+{
+    const struct steering_key key = key_of(leaf_value(service->node, "name"), own);
+    struct steering_server server;
+    steering_read(agent, &key, &server);
+    return service->flags & IP_VS_SVC_F_PERSISTENT && server.order.drained &&
+           steering_host_in_maintenance(agent, key.address);
+}
+
 /* Give all new connections to one destination. */
-static void schedule_only(struct ipvs_service *service, struct ipvs_destination only)
+static void schedule_only(struct agent *agent, struct ipvs_service *service,
+                          struct ipvs_destination only)
 {
     for (size_t i = 0; i < service->count; i++)
         service->destinations[i].weight = 0;
+    if (has_lost_its_clients(agent, service, &only))
+        return;
     only.weight = only.weight ? only.weight : 1;
     add_destination(service, desired_already(service, service->count, &only.id), &only, only.node);
 }
@@ -213,7 +231,7 @@ static void steer_service(const struct ipvs_engine *engine, struct ipvs_service 
     for (size_t i = 0; i < service->sorry_count; i++)
         add_sorry(service, reals, &service->sorry[i], lost, can_quiesce(engine, service));
     if (own.node)
-        schedule_only(service, own);
+        schedule_only(agent, service, own);
     ipvs_hashing_adapt(service);
 }
 
