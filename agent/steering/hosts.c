@@ -389,6 +389,7 @@ void hosts_drain(struct backend *backend, struct backend_call *call)
         call_done(call, outcome);
         return;
     }
+    member_drain_warn(backend->agent, address, call->reply);
     hosts_date_drain(backend->agent->steering, address, &order);
     if (timeout)
         order.until = order.since + (int64_t)timeout * SECOND;

@@ -103,14 +103,40 @@ static bool is_enough(const struct lyd_node *server, uint64_t weight)
            weight + leaf_number(health, "hysteresis") >= leaf_number_or(health, "quorum", 1);
 }
 
+/* Return whether a virtual server fails without some hosts. Set the weight that would remain. */
+static bool needs_hosts(struct agent *agent, const struct lyd_node *server, const json_t *hosts,
+                        uint64_t *elsewhere)
+{
+    const char *name = leaf_value(server, "name");
+    uint64_t here = 0;
+    *elsewhere = 0;
+    CHILDREN(server, "real-server", real)
+        *(is_at(real, hosts) ? &here : elsewhere) += find_weight(agent, name, real);
+    return here && !is_enough(server, *elsewhere);
+}
+
+void member_drain_warn(struct agent *agent, const char *address, struct lyd_node *reply)
+{
+    json_auto_t *hosts = json_pack("{sb}", address, true);
+    uint64_t elsewhere;
+    EACH_ENTRY(agent->schema, agent->running, SERVERS, entry) {
+        if (leaf_is(entry->node, "enabled", "false") ||
+            !needs_hosts(agent, entry->node, hosts, &elsewhere))
+            continue;
+        AUTO_FREE char *text = xformat(
+            "Without %s, the virtual server %s %s.", address, leaf_value(entry->node, "name"),
+            elsewhere ? "lacks its quorum" : "has no real server for new clients");
+        state_add(reply, "warning", text);
+        return;
+    }
+}
+
 static enum outcome check_server(struct agent *agent, const struct lyd_node *server,
                                  const json_t *hosts, json_t *stranded, struct error *err)
 {
     const char *name = leaf_value(server, "name");
-    uint64_t here = 0, elsewhere = 0;
-    CHILDREN(server, "real-server", real)
-        *(is_at(real, hosts) ? &here : &elsewhere) += find_weight(agent, name, real);
-    if (!here || is_enough(server, elsewhere))
+    uint64_t elsewhere;
+    if (!needs_hosts(agent, server, hosts, &elsewhere))
         return DONE;
     if (!has_real_server_elsewhere(server, hosts)) {
         json_array_append_new(stranded, json_string(name));

@@ -504,6 +504,7 @@ static enum status order(struct session *session, int argc, char **argv, struct 
     AUTO_FREE char *xml = make_request(target, argv[0]);
     enum outcome outcome = session_call(session, xml, &reply, &err);
     target->lacking = group_print_lacking(reply);
+    fail_over_print_warnings(reply);
     const char *member = data_text(reply, "maintenance-of");
     target->stays = *member;
     if (target->stays)

@@ -5,7 +5,7 @@ import contextlib
 
 import pytest
 
-from netconf import wait_for
+from netconf import stays, wait_for
 from test_proxies import clients, commit_example, start_proxy, start_python, wait_for_master
 from test_readiness import ADDRESS, directors, refusal
 from vrrp import run
@@ -98,6 +98,36 @@ def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxi
     assert "may reset" not in member.do("group", "maintenance", "--timeout", "30s")
     assert read_answers(senders) == {other.name}
     wait_for(lambda: not unties(alpha) and not unties(bravo), "the old parameter", pause=0.3)
+
+
+@pytest.mark.release
+def test_traffic_of_sticky_clients_stays_on_its_new_server_after_a_take_back(proxies):
+    alpha, bravo, _, stack = proxies
+    alpha.commit("set virtual-server web persistence timeout 600")
+    alpha.do("drain", "--host", bravo.address, "--wait")
+    ask = stack.enter_context(clients(alpha.switch, ADDRESS))
+    assert set(ask("open")) == {"alpha"}
+    ask("close alpha")
+    alpha.do("resume", "--host", bravo.address)
+    alpha.do("group", "maintenance")
+    assert set(ask("open")) == {"bravo"}
+    assert "has no real server for new clients" in alpha.do("drain", "--host", bravo.address)
+    alpha.do("resume", "--host", bravo.address)
+    alpha.do("group", "take-back")
+    assert set(ask("open")) == {"bravo"}
+
+
+@pytest.mark.release
+def test_traffic_that_still_drains_keeps_the_maintenance_through_a_slow_boot(proxies):
+    alpha, bravo, _, stack = proxies
+    stack.enter_context(clients(alpha.switch, ADDRESS))("open")
+    assert "still has" in refusal(alpha, "group", "maintenance", "--timeout", "6s")
+    alpha.stop()
+    alpha.cut()
+    alpha.start()
+    stays(lambda: alpha.status().findtext("duty") == "maintenance", "the maintenance", 25, 1)
+    alpha.mend()
+    stays(lambda: alpha.status().findtext("duty") == "maintenance", "the maintenance", 8, 1)
 
 
 def connect_beside_ipvs(proxies, member, port):
