@@ -17,6 +17,9 @@
 /** How long the members may need to exchange their reports when an agent restarts. */
 #define MEETING_MS 15000
 
+/** A node that boots may hear nobody for so long, as behind a switch port with spanning tree. */
+#define SLOW_PORT_MS 75000
+
 /** The only target of the order that holds the member's duty. */
 #define DUTY_TARGET "member"
 
@@ -246,5 +249,11 @@ enum outcome services_operational(struct backend *backend, const struct state_re
 
 /** This member's duty, as metrics. Any thread. */
 extern const struct metric_source services_duty_source;
+
+/**
+ * Return whether the node has just started in a maintenance, and has lost no member since. Then
+ * silence may only mean that its switch port is not open yet. Core thread, or with the lock.
+ */
+bool services_await_port(const struct services *services);
 
 #endif

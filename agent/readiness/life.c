@@ -10,6 +10,12 @@
 #include "base/milliseconds.h"
 #include "base/state_file.h"
 
+bool services_await_port(const struct services *services)
+{
+    return atomic_load(&services->maintenance) && !services->departed_at &&
+           milliseconds_now() - services->started < SLOW_PORT_MS;
+}
+
 static enum cover find_cover(void *arg, const struct condition *condition)
 {
     struct services *services = arg;
@@ -26,7 +32,7 @@ static enum cover find_cover(void *arg, const struct condition *condition)
         .running = running,
         .configured = configured,
         .reports = &services->reports,
-        .meeting = services->started > lately,
+        .meeting = services->started > lately || services_await_port(services),
         .departed = services->departed_at > lately ? services->departed : NULL,
     };
     const bool has_peers = services->reports.count > 1 || services->reports.away;

@@ -25,9 +25,6 @@
 /* The time in which the engines of a restarted agent report what they still hold. */
 #define RESUME_MS 3000
 
-/* A node that boots during its drain may hear nobody for so long, as under spanning tree. */
-#define SLOW_PORT_MS 90000
-
 static bool has_lasted(const struct services *services, enum move_progress progress, int64_t limit)
 {
     const int64_t since = services->moves.clocks.since[progress];

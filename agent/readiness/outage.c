@@ -200,6 +200,7 @@ void outages_review(struct services *services)
     struct review review = {.services = services,
                             .facts = {.started = services->started, .now = milliseconds_now()},
                             .judgement = {.table = &readiness_conditions, .topic = TOPIC_OUTAGES}};
+    review.facts.planned = services->reports.away && services_await_port(services);
     for (size_t i = 0; i < services->reports.count; i++)
         review.facts.planned |= is_in_move(services->reports.members[i].report);
     /* Outside a group, readiness withholds no address and no route. */
