@@ -200,9 +200,12 @@ void outages_review(struct services *services)
     struct review review = {.services = services,
                             .facts = {.started = services->started, .now = milliseconds_now()},
                             .judgement = {.table = &readiness_conditions, .topic = TOPIC_OUTAGES}};
-    review.facts.planned = services->reports.away && services_await_port(services);
-    for (size_t i = 0; i < services->reports.count; i++)
-        review.facts.planned |= is_in_move(services->reports.members[i].report);
+    const bool awaits_port = services_await_port(services);
+    review.facts.planned = awaits_port && services->reports.away;
+    for (size_t i = 0; i < services->reports.count; i++) {
+        const json_t *report = services->reports.members[i].report;
+        review.facts.planned |= report ? is_in_move(report) : awaits_port;
+    }
     /* Outside a group, readiness withholds no address and no route. */
     for (enum service_kind kind = SERVICE_ROUTE; services->self && kind <= SERVICE_ADDRESS; kind++)
         reports_each_service(&services->reports, kind, review_service, &review);
