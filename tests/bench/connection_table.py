@@ -10,6 +10,7 @@ import contextlib
 import functools
 import os
 import pathlib
+import statistics
 import sys
 import tempfile
 import time
@@ -98,17 +99,18 @@ def main() -> None:
             master = stack.enter_context(run_director(name, name, 1))
             master.set(instance(priority=150, more=KEEPING, interval=300))
             wait_for(master.holds, "the master", pause=0.5)
-            print(f"without connections, the agent uses {measure_share(master):.1f}% of a "
-                  f"processor and {memory(master.daemon.process.pid)[0][1]:.0f} MB", flush=True)
             add_host(name, f"c{name}", "10.9.0.31")
             flows = stack.enter_context(contextlib.closing(Flows(f"c{name}", name)))
-            flows.add_idle(size)
+            flows.add_idle(1)
+            print(f"with one connection, the agent uses {measure_share(master):.1f}% of a "
+                  f"processor and {memory(master.daemon.process.pid)[0][1]:.0f} MB", flush=True)
+            flows.add_idle(size - 1)
             measures[size] = functools.partial(play_round, master, flows)
         rounds = in_turn(measures)
     for size, results in rounds.items():
         times, shares = zip(*results)
         print(f"{size} connections on Linux {os.uname().release}: {spread(times, 's')}; the "
-              f"agent steadily uses {spread(shares, '%')} of a processor")
+              f"agent steadily uses {statistics.median(shares):.1f}% of a processor")
     large, small = ([took / size for took, _ in results] for size, results in rounds.items())
     conclude("the time for each connection, over that with a tenth of them", Ratio(large, small),
              most=1.5)
