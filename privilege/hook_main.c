@@ -75,6 +75,27 @@ static bool is_safe(const char *file)
     return is_safe_path(file) && (!realpath(file, real) || is_safe_path(real));
 }
 
+/*
+ * Return whether only root can change a program. As at the commit, the links in its folder's path
+ * do not count. Others may change those at any time, so `program` may get the resolved path.
+ */
+static bool make_safe(char **program)
+{
+    static char resolved[2 * PATH_MAX];
+    char named[PATH_MAX], folder[PATH_MAX];
+    const char *name = strrchr(*program, '/');
+    if (is_safe(*program))
+        return true;
+    snprintf(named, sizeof(named), "%.*s", name ? (int)(name - *program) : 0, *program);
+    if (!name || !realpath(named, folder))
+        return false;
+    snprintf(resolved, sizeof(resolved), "%s%s", folder, name);
+    if (access(resolved, F_OK) || !is_safe(resolved))
+        return false;
+    *program = resolved;
+    return true;
+}
+
 /* The user and the group with which a command runs. */
 struct account {
     uid_t uid;
@@ -92,7 +113,7 @@ static bool find_account(struct hook hook, struct account *account)
         return false;
     account->uid = user->pw_uid;
     account->gid = group ? group->gr_gid : user->pw_gid;
-    account->unsafe = (!account->uid || !account->gid) && !is_safe(hook.command[0]);
+    account->unsafe = (!account->uid || !account->gid) && !make_safe(&hook.command[0]);
     return true;
 }
 

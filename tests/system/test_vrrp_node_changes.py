@@ -98,16 +98,22 @@ def test_a_script_fails_until_its_user_exists(nodes, tmp_path):
 
 
 def test_a_script_follows_a_link_to_the_next_release(nodes, tmp_path):
-    node, current = nodes(1), tmp_path / "current"
+    """A deployment user owns the link, and only root can run the script."""
+    node, current = nodes(1), tmp_path / "app" / "current"
+    current.parent.mkdir()
+    os.chown(current.parent, 1, 1)
     for release in ("true", "false"):
         (tmp_path / release).mkdir()
         shutil.copy(f"/usr/bin/{release}", tmp_path / release / "check")
-    current.symlink_to("false")
+        (tmp_path / release / "check").chmod(0o700)
+    current.symlink_to("../false")
     node.set(script(current / "check") + instance(more=TRACK))
     wait_for_state(node, "fault")
     current.unlink()
-    current.symlink_to("true")
+    current.symlink_to("../true")
     wait_for_state(node, "master")
+    os.chown(tmp_path / "true", 1, 1)
+    wait_for_text(node, "vrrp-fault", "started as nobody")
 
 
 @pytest.mark.parametrize("boots", [True, False], ids=["late", "anew"])
