@@ -12,6 +12,7 @@ from vrrp import ADDRESS, run
 
 IDLE_PORT, SHORT_PORT = 80, 81
 ACK, RST = 0x10, 0x04
+REQUEST = bytes(200)  # The agent would take a series of small packets for unanswered SYNs.
 
 
 def count_flows(namespace, port):
@@ -34,10 +35,10 @@ class Flows:
         self.socket.close()
 
     def send(self, number, port, flags):
-        ip = struct.pack("!BxH4xBB2xI4s", 0x45, 40, 64, socket.IPPROTO_TCP,
+        ip = struct.pack("!BxH4xBB2xI4s", 0x45, 40 + len(REQUEST), 64, socket.IPPROTO_TCP,
                          0xc6120001 + number % 60013, socket.inet_aton(ADDRESS))
         tcp = struct.pack("!HH8xBBH4x", 1024 + number % 50021, port, 5 << 4, flags, 1000)
-        self.socket.sendto(ip + tcp, (ADDRESS, 0))
+        self.socket.sendto(ip + tcp + REQUEST, (ADDRESS, 0))
 
     def add_idle(self, count):
         for number in range(self.idle, self.idle + count):
