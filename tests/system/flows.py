@@ -7,6 +7,7 @@ import threading
 import time
 
 from bridge_hosts import REAL
+from netconf import wait_for
 from sync_table import entered, read_lines
 from vrrp import ADDRESS, run
 
@@ -43,8 +44,10 @@ class Flows:
     def add_idle(self, count):
         for number in range(self.idle, self.idle + count):
             self.send(number, IDLE_PORT, ACK)
+            if not number:
+                wait_for(lambda: count_flows(self.director, IDLE_PORT), "the link and ARP")
         self.idle += count
-        assert count_flows(self.director, IDLE_PORT) == self.idle
+        wait_for(lambda: count_flows(self.director, IDLE_PORT) == self.idle, "the entries")
 
     @contextlib.contextmanager
     def come_and_go(self, rate):
