@@ -11,6 +11,7 @@
 #include "backends/health/io/blocking.h"
 #include "backends/health/io/transfers.h"
 #include "base/ip_address.h"
+#include "base/string_match.h"
 
 /* How libcurl is told. */
 struct protocol {
@@ -38,7 +39,8 @@ static void talk(struct check_job *job)
     const struct session *session = job->parameters;
     struct transfer transfer;
     const CURLcode result = transfer_run(&transfer, session->options, job->target);
-    if (result == CURLE_OK)
+    /* An SMTP server that has accepted the greeting may still refuse NOOP. */
+    if (result == CURLE_OK || starts_with(transfer.error, "Command failed: 5"))
         check_pass(job);
     else
         transfer_end_check(job, &transfer, result);
