@@ -1,8 +1,12 @@
 #include "backends/health/io/dialogue.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* So many bytes of an answer are quoted. Redis repeats a command's arguments only after them. */
+#define QUOTE_MAX 48
 
 /* How far a step is. */
 enum progress {
@@ -11,9 +15,31 @@ enum progress {
     ENDED, /* the run has; the job is not to be touched */
 };
 
+/* Add the start of the answer to a message. The result is valid until the next call. */
+static const char *with_answer(const char *message, const struct dialogue_run *run)
+{
+    static char text[CHECK_ERROR_SIZE];
+    char quote[QUOTE_MAX + sizeof("\\xff")], *end = quote;
+    size_t taken = 0;
+    if (!run->answer || !run->size)
+        return message;
+    while (taken < run->size && end < quote + QUOTE_MAX) {
+        const unsigned char octet = (unsigned char)run->answer[taken++];
+        if (octet == '\r' || octet == '\n')
+            end = stpcpy(end, octet == '\r' ? "\\r" : "\\n");
+        else
+            end += sprintf(end, octet < ' ' || octet > '~' ? "\\x%02x" : "%c", octet);
+    }
+    snprintf(text, sizeof(text), "%s; received '%s%s'", message, quote,
+             taken < run->size ? "..." : "");
+    return text;
+}
+
 void dialogue_cancel(struct check_job *job)
 {
     struct dialogue_run *run = job->state;
+    if (run->size)
+        job->phase = with_answer("waiting for the answer to match", run);
     stream_close(&run->stream, job);
     free(run->answer);
     run->answer = NULL;
@@ -23,7 +49,7 @@ static void end_failed(struct check_job *job, const char *what)
 {
     const struct dialogue *dialogue = job->parameters;
     const struct dialogue_run *run = job->state;
-    check_abort(job, "%s: %s", dialogue->steps[run->step].name, what);
+    check_abort(job, "%s: %s", dialogue->steps[run->step].name, with_answer(what, run));
 }
 
 /* Hold what has come against what is waited for. */
