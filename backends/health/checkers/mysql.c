@@ -4,6 +4,7 @@
 #include <errmsg.h>
 #include <errno.h>
 #include <mysql.h>
+#include <mysqld_error.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
@@ -30,6 +31,8 @@
     X(mariadb, mysql_close)                                                                        \
     X(mariadb, mysql_errno)                                                                        \
     X(mariadb, mysql_error)                                                                        \
+    X(mariadb, mysql_get_server_info)                                                              \
+    X(mariadb, mysql_get_server_version)                                                           \
     X(mariadb, mysql_get_socket)                                                                   \
     X(mariadb, mysql_get_ssl_cipher)
 
@@ -48,6 +51,9 @@ static struct library library = {
 
 /* MYSQL_CLIENT_AUTHENTICATION_PLUGIN, whose header includes a file that is not installed. */
 #define LOGIN_PLUGIN 2
+
+/* The first version of MySQL with the hint MAX_EXECUTION_TIME. */
+#define HINT_VERSION 50708
 
 /* Of this thread's run. The library passes no argument to wait_for_socket(). */
 static _Thread_local struct {
@@ -97,10 +103,42 @@ static void end_with_its_error(struct check_job *job, MYSQL *mysql)
                   mariadb.mysql_error(mysql));
 }
 
+/*
+ * A server may go on with a query whose client has left. So the query gets a time limit, in a
+ * comment: a SET would make ProxySQL tie the session to one host group.
+ * @return The new query, which the caller frees; or NULL if this query can have no limit.
+ */
+static char *add_time_limit(MYSQL *mysql, const char *query, unsigned milliseconds)
+{
+    const double seconds = milliseconds / 1000.0;
+    if (strstr(mariadb.mysql_get_server_info(mysql), "MariaDB"))
+        return xformat(
+            "/*M!100102 SET STATEMENT max_statement_time = "
+            "IF(@@max_statement_time, LEAST(@@max_statement_time, %.3f), %.3f) FOR */ %s",
+            seconds, seconds, query);
+    const char *rest = sql_after_keyword(query, "SELECT");
+    /* MySQL reads only the first comment with hints. */
+    if (!rest || strstr(rest, "/*+") || mariadb.mysql_get_server_version(mysql) < HINT_VERSION)
+        return NULL;
+    return xformat("SELECT /*+ MAX_EXECUTION_TIME(%u) */%s", milliseconds, rest);
+}
+
+/* @return Whether the server has accepted the query, if possible with a time limit. */
+static bool send_query(const struct check_job *job, MYSQL *mysql, const char *query)
+{
+    AUTO_FREE char *limited = add_time_limit(mysql, query, job->timeout + SQL_LIMIT_MARGIN_MS);
+    if (limited && !mariadb.mysql_query(mysql, limited))
+        return true;
+    /* ProxySQL's admin interface reports each error as denied access. */
+    const unsigned error = mariadb.mysql_errno(mysql);
+    const bool plain = !limited || error == ER_PARSE_ERROR || error == ER_ACCESS_DENIED_ERROR;
+    return plain && !mariadb.mysql_query(mysql, query);
+}
+
 static void run_query(struct check_job *job, MYSQL *mysql, const char *query)
 {
     blocking_set_phase("waiting for the query's answer");
-    MYSQL_RES *rows = mariadb.mysql_query(mysql, query) ? NULL : mariadb.mysql_use_result(mysql);
+    MYSQL_RES *rows = send_query(job, mysql, query) ? mariadb.mysql_use_result(mysql) : NULL;
     bool more = rows && mariadb.mysql_fetch_row(rows);
     if (more)
         check_pass(job);

@@ -36,6 +36,8 @@
     X(libpq, PQisBusy)                                                                             \
     X(libpq, PQgetResult)                                                                          \
     X(libpq, PQresultStatus)                                                                       \
+    X(libpq, PQresultErrorField)                                                                   \
+    X(libpq, PQtransactionStatus)                                                                  \
     X(libpq, PQclear)                                                                              \
     X(libpq, PQfinish)
 
@@ -84,30 +86,75 @@ static void end_with_its_error(struct check_job *job, const PGconn *connection)
         check_end(job, ours ? CHECK_UNABLE : CHECK_FAILED, CHECK_WEIGHT_NONE, "%s", error);
 }
 
-/* Wait for the next result. @return Its status; PGRES_FATAL_ERROR also if there is none. */
-static ExecStatusType read_result(PGconn *connection)
+/* What counts of a PGresult. */
+struct result {
+    ExecStatusType status;      /* PGRES_FATAL_ERROR also if there is no result. */
+    bool needs_own_transaction; /* The statement cannot follow another one in a transaction. */
+};
+
+static struct result read_result(PGconn *connection)
 {
     while (libpq.PQisBusy(connection))
         if (!wait_for_server(connection, POLLIN) || !libpq.PQconsumeInput(connection))
-            return PGRES_FATAL_ERROR;
-    PGresult *result = libpq.PQgetResult(connection);
-    const ExecStatusType status = libpq.PQresultStatus(result);
-    libpq.PQclear(result);
-    return status;
+            return (struct result){.status = PGRES_FATAL_ERROR};
+    PGresult *next = libpq.PQgetResult(connection);
+    const char *code = libpq.PQresultErrorField(next, PG_DIAG_SQLSTATE);
+    const struct result result = {.status = libpq.PQresultStatus(next),
+                                  .needs_own_transaction =
+                                      code && (!strcmp(code, "25001") || !strcmp(code, "2D000"))};
+    libpq.PQclear(next);
+    return result;
+}
+
+/* Send a query. @return The status of its first result. */
+static ExecStatusType ask(PGconn *connection, const char *query)
+{
+    const bool sent = libpq.PQsendQuery(connection, query) && libpq.PQsetSingleRowMode(connection);
+    return sent ? read_result(connection).status : PGRES_FATAL_ERROR;
+}
+
+/*
+ * Like ask(), but the server ends the query in time, although it does not notice that its client
+ * has left. A shorter limit of the account stays. If the limit is refused, the query runs without.
+ *
+ * The statements of one message form one transaction, with which the limit ends. So a pooled
+ * session stays as it was. PgBouncer would refuse an option at the login, and in statement pooling
+ * a BEGIN.
+ */
+static ExecStatusType ask_with_limit(PGconn *connection, const char *query, unsigned milliseconds)
+{
+    AUTO_FREE char *limited =
+        xformat("SELECT set_config('statement_timeout', '%u', true) WHERE "
+                "current_setting('statement_timeout')::interval NOT BETWEEN '1ms' AND '%ums'; %s",
+                milliseconds, milliseconds, query);
+    ExecStatusType status = ask(connection, limited);
+    if (status == PGRES_SINGLE_TUPLE)
+        status = read_result(connection).status;
+    if (status == PGRES_TUPLES_OK) {
+        const struct result first = read_result(connection);
+        if (!first.needs_own_transaction)
+            return first.status;
+    }
+    read_result(connection); /* After an error, the server says that it is ready, or hangs up. */
+    const bool ready = libpq.PQtransactionStatus(connection) == PQTRANS_IDLE;
+    return ready ? ask(connection, query) : PGRES_FATAL_ERROR;
 }
 
 static void run_query(struct check_job *job, PGconn *connection, const char *query)
 {
     blocking_set_phase("waiting for the query's answer");
-    const bool sent = libpq.PQsendQuery(connection, query) && libpq.PQsetSingleRowMode(connection);
-    const ExecStatusType status = sent ? read_result(connection) : PGRES_FATAL_ERROR;
+    /* SHOW waits for no lock, and poolers know their own SHOW commands only if those come alone. */
+    const ExecStatusType status =
+        sql_after_keyword(query, "SHOW")
+            ? ask(connection, query)
+            : ask_with_limit(connection, query, job->timeout + SQL_LIMIT_MARGIN_MS);
     if (status == PGRES_SINGLE_TUPLE)
         check_pass(job);
     else if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK)
         check_fail(job, "the query gives no row");
     else
         end_with_its_error(job, connection);
-    for (int i = 0; i < SQL_ROWS_MAX && read_result(connection) != PGRES_FATAL_ERROR; i++)
+    for (int i = 0; i < SQL_ROWS_MAX && read_result(connection).status != PGRES_FATAL_ERROR; i++)
         continue;
 }
 

@@ -1,6 +1,7 @@
 #include "backends/health/checkers/sql_login.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/health/io/check.h"
@@ -30,4 +31,12 @@ enum outcome sql_login_parse(const struct lyd_node *config, blocking_talk *talk,
     login->blocking =
         blocking_new(talk, free_login, login->tls ? tls_settings_new(config, false) : NULL);
     return credentials_copy(config, "password", "password-file", &login->password, err);
+}
+
+const char *sql_after_keyword(const char *query, const char *keyword)
+{
+    static const char space[] = " \t\r\n";
+    const char *word = query + strspn(query, space);
+    const size_t length = strcspn(word, space);
+    return length == strlen(keyword) && !strncasecmp(word, keyword, length) ? word + length : NULL;
 }

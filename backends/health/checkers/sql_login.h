@@ -19,6 +19,12 @@
 #define SQL_RECEIVED_MAX_MIB 16
 
 /**
+ * The server ends a query this much later than the run's time-out. The run must end first, since
+ * some interrupted queries still give a row.
+ */
+#define SQL_LIMIT_MARGIN_MS 100
+
+/**
  * A database login and a query. The strings are owned. If they are not configured, the password is
  * "" and the others are NULL.
  */
@@ -34,5 +40,8 @@ struct sql_login {
  */
 enum outcome sql_login_parse(const struct lyd_node *config, blocking_talk *talk, void **parameters,
                              struct error *err);
+
+/** Return the rest of a query that begins with a keyword and white space, or NULL. Any thread. */
+const char *sql_after_keyword(const char *query, const char *keyword);
 
 #endif

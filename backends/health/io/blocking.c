@@ -294,8 +294,10 @@ void blocking_start(struct check_job *job)
     free((char *)blocking->target.director);
     blocking->target = *job->target;
     blocking->target.director = xstrdup(job->target->director);
-    blocking->copy = (struct check_job){
-        .runner = &runner, .target = &blocking->target, .parameters = job->parameters};
+    blocking->copy = (struct check_job){.runner = &runner,
+                                        .target = &blocking->target,
+                                        .parameters = job->parameters,
+                                        .timeout = job->timeout};
     blocking->phase = job->phase = "connecting";
     blocking->cut = blocking->crowded = false;
     if (blocking->tls && !tls_settings_prepare(blocking->tls, &blocking->copy.certificate, error)) {

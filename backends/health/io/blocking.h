@@ -18,7 +18,7 @@ struct blocking;
 /**
  * A dialogue, which runs on a thread. It ends the run once, by check_end() or its like, but not by
  * check_abort(). Then it has half a second to take its leave of the server.
- * @param job A copy with only `target` and `parameters`. It is valid until the function returns.
+ * @param job A copy with only `target`, `parameters` and `timeout`, valid during the call.
  */
 typedef void blocking_talk(struct check_job *job);
 
