@@ -45,6 +45,10 @@ static struct request *judge(struct request *request, unsigned status, const cha
         check_fail(http->job, "%s: %s", url, fault);
     else if (++http->at < http->count)
         return begin_request(http);
+    else if (http->partly_seen)
+        check_end(http->job, CHECK_PASSED, CHECK_WEIGHT_NONE,
+                  "regex-no-match sees only a part of the body; raise max-body for %s",
+                  http->partly_seen->url);
     else
         check_pass(http->job);
     return NULL;
@@ -58,6 +62,29 @@ static void answered(struct request *request, unsigned status, const char *fault
         http_plain_ask(request, answered);
 }
 
+/*
+ * Return whether an answer is judged despite libcurl's error. Status scripts often answer sloppily,
+ * and keepalived and ldirectord accept that. http_plain.c tolerates the same faults.
+ */
+static bool is_tolerated(const struct request *request, CURL *easy, CURLcode result)
+{
+    curl_off_t length = -1;
+    switch (result) {
+    case CURLE_WRITE_ERROR:
+        return request->cut;
+    case CURLE_PARTIAL_FILE:
+        libcurl.curl_easy_getinfo(easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+        return length >= 0 || !http_examines_body(request);
+    case CURLE_RECV_ERROR: /* Many servers close without TLS's close_notify. */
+        return request->http->secure;
+    case CURLE_WEIRD_SERVER_REPLY:
+    case CURLE_BAD_CONTENT_ENCODING:
+        return !http_examines_body(request);
+    default:
+        return false;
+    }
+}
+
 /* @return As judge(). */
 static struct request *ask_by_libcurl(struct request *request)
 {
@@ -69,7 +96,7 @@ static struct request *ask_by_libcurl(struct request *request)
     const CURLcode result = transfer_run(&transfer, request->options, job->target);
     libcurl.curl_easy_getinfo(transfer.easy, CURLINFO_RESPONSE_CODE, &status);
     libcurl.curl_easy_getinfo(transfer.easy, CURLINFO_EFFECTIVE_URL, &url);
-    if (result == CURLE_OK || (result == CURLE_WRITE_ERROR && request->cut)) {
+    if (result == CURLE_OK || (status && is_tolerated(request, transfer.easy, result))) {
         next = judge(request, (unsigned)status, url);
     } else if (request->no_memory) {
         end_failed(request, NULL);
@@ -86,6 +113,7 @@ static struct request *begin_run(struct check_job *job)
     struct http *http = job->parameters;
     http->job = job;
     http->at = 0;
+    http->partly_seen = NULL;
     return begin_request(http);
 }
 

@@ -54,6 +54,8 @@ struct http {
     uint32_t max_body;
     size_t count, at;
     struct request *requests;
+    /** A request of this run whose regex-no-match has not seen the whole body, or NULL. */
+    const struct request *partly_seen;
 };
 
 /**
@@ -82,6 +84,9 @@ void http_free(void *parameters);
 
 /** Consume a chunk of a response body. Return less than `size` if no more data is wanted. */
 size_t http_take_body(void *request, const char *data, size_t size);
+
+/** Return whether the result depends on the body. Otherwise the status alone decides. */
+bool http_examines_body(const struct request *request);
 
 /** Free the stored part of the response body. */
 void http_forget_body(struct request *request);

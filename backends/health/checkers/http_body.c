@@ -6,6 +6,11 @@
 
 #include "backends/health/checkers/http.h"
 
+bool http_examines_body(const struct request *request)
+{
+    return request->regex || request->digest;
+}
+
 void http_forget_body(struct request *request)
 {
     free(request->body);
@@ -61,6 +66,12 @@ const char *http_body_fault(struct request *request)
                                                     request->regex_from, request->regex_to);
     if (match == PATTERN_TOO_MUCH)
         return "the regular expression takes too long on this body";
+    if (match == PATTERN_NO && request->cut) {
+        if (!request->no_match)
+            return "the body does not match within max-body";
+        if (request->regex_to >= request->size)
+            request->http->partly_seen = request;
+    }
     if ((match == PATTERN_YES) == request->no_match)
         return request->no_match ? "the body matches" : "the body does not match";
     return NULL;

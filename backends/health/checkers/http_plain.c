@@ -51,6 +51,17 @@ static enum sending send_rest(struct request *request)
     return SENT;
 }
 
+/* Return whether an answer is judged despite the parser's fault, as in http.c. */
+static bool is_tolerated(const struct request *request, const struct http_answer *answer,
+                         bool closed)
+{
+    if (answer->part == HTTP_BODY) /* The Content-Length is too large. */
+        return true;
+    if (answer->part == HTTP_HEADER && (closed || answer->head > HTTP_HEAD_MAX))
+        return false;
+    return answer->part != HTTP_STATUS_LINE && !http_examines_body(request);
+}
+
 static void receive(struct request *request)
 {
     struct check_job *job = request->http->job;
@@ -64,7 +75,7 @@ static void receive(struct request *request)
             return;
         /* A server that has not read the request ends by a reset, which may have cut the body. */
         if (got < 0 && (errno != ECONNRESET || run->answer.part != HTTP_BODY_UNTIL_CLOSE ||
-                        request->digest || request->regex)) {
+                        http_examines_body(request))) {
             end_network(request, "receive", errno);
             return;
         }
@@ -73,7 +84,8 @@ static void receive(struct request *request)
                     : http_answer_close(&run->answer);
         if (progress != HTTP_MORE) {
             connection_end(job);
-            run->answered(request, run->answer.status, run->answer.fault);
+            run->answered(request, run->answer.status,
+                          is_tolerated(request, &run->answer, got <= 0) ? NULL : run->answer.fault);
             return;
         }
     }

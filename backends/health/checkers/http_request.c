@@ -211,6 +211,9 @@ static void set_version(CURL *easy, const char *version)
     for (size_t i = 0; i < COUNT(versions); i++)
         if (!strcmp(version, versions[i].name))
             libcurl.curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, versions[i].value);
+    /* libcurl 7 would offer only "http/1.0" by ALPN, which Go's servers and IIS refuse. */
+    if (!strcmp(version, "1.0"))
+        libcurl.curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L);
 }
 
 static void set_method(CURL *easy, const char *method)

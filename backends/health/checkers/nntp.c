@@ -103,13 +103,22 @@ static bool log_in(struct nntp_run *run, const struct nntp *nntp)
            ask(run, "AUTHINFO PASS", nntp->password, "281");
 }
 
+/* Only TLS needs the answer, which may be the first sign that the server accepts the handshake. */
+static bool quit(struct nntp_run *run, const struct nntp *nntp)
+{
+    if (nntp->tls)
+        return ask(run, "QUIT", NULL, "205");
+    blocking_stream_send_farewell(&run->stream, "QUIT\r\n", strlen("QUIT\r\n"));
+    return true;
+}
+
 static void talk(struct check_job *job)
 {
     const struct nntp *nntp = job->parameters;
     struct nntp_run run;
     if (blocking_stream_open(&run.stream, job) && begin_session(&run, nntp) &&
         (!nntp->user || log_in(&run, nntp)) &&
-        (!nntp->group || ask(&run, "GROUP", nntp->group, "211")) && ask(&run, "QUIT", NULL, "205"))
+        (!nntp->group || ask(&run, "GROUP", nntp->group, "211")) && quit(&run, nntp))
         check_pass(job);
     blocking_stream_close(&run.stream);
 }
