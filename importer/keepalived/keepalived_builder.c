@@ -68,9 +68,15 @@ static bool is_of_outer(const struct builder *builder, const char *keyword)
 void keepalived_report_unknown(struct import *import, const struct statement *statement,
                                const struct statement *block)
 {
+    const char *keyword = statement->words[0];
+    if (!strcmp(keyword, "nat_mask") || !strcmp(keyword, "plugin_dir")) {
+        import_same(import, statement->place, "%s: keepalived ignores this obsolete keyword",
+                    keyword);
+        return;
+    }
     import_left(import, statement->place,
                 "%s: the import knows no such keyword%s%s, and leaves it out; " KEEPALIVED_MAY_OBEY,
-                statement->words[0], block ? " in " : "", block ? block->words[0] : "");
+                keyword, block ? " in " : "", block ? block->words[0] : "");
 }
 
 static void pass_over(struct builder *builder, const struct statement *statement)

@@ -125,7 +125,8 @@ static void take_url(const struct reading *reading, const struct statement *stat
         import_left(reading->import, path->place, "path: the check asks for / instead");
         return;
     }
-    if (!valid)
+    /* Noria would remove the dot segments and the fragment of a path. */
+    if (!valid || strstr(value, "./") || strchr(value, '#'))
         import_leaf(reading->import, path->place, url, "request-target", value);
     take_keywords(reading->import, statement, url, keywords);
     if (import_find(url, "regex") || import_find(url, "digest"))

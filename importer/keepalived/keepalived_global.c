@@ -1,11 +1,16 @@
 /*
  * keepalived's settings of all: what they become, and what to do instead.
  */
+#include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/string_match.h"
 #include "importer/keepalived/keepalived.h"
 #include "importer/service.h"
+
+/* Where snmpd listens for subagents by default. */
+#define AGENTX_SOCKET "/var/agentx/master"
 
 static void take_timeouts(const struct reading *reading, const struct statement *statement)
 {
@@ -132,6 +137,13 @@ bool keepalived_serves_snmp(const struct statement *all)
     return false;
 }
 
+/* Without snmpd, the mode agentx would only silence the agent's own listener. */
+static bool may_have_snmpd(const struct reading *reading)
+{
+    return reading->import->other_node || keepalived_global(reading->all, "snmp_socket") ||
+           !access(AGENTX_SOCKET, F_OK) || errno == EACCES;
+}
+
 /* The agent takes keepalived's place behind snmpd, which keeps its users and trap receivers. */
 static void take_snmp(const struct reading *reading, const struct statement *statement)
 {
@@ -143,10 +155,15 @@ static void take_snmp(const struct reading *reading, const struct statement *sta
         import_leaf(import, place, snmp, "keepalived-notifications", "true");
     if (!strcmp(keyword, "snmp_socket") && statement_argument(statement))
         import_leaf(import, place, snmp, "agentx-socket", statement_argument(statement));
-    if (keepalived_serves_snmp(reading->all))
+    if (!keepalived_serves_snmp(reading->all))
+        import_left(import, place, "%s: if keepalived runs with -x, set snmp-agent mode agentx",
+                    keyword);
+    else if (may_have_snmpd(reading))
         import_leaf(import, place, snmp, "mode", "agentx");
     else
-        import_left(import, place, "%s: if keepalived runs with -x, set snmp-agent mode agentx",
+        import_same(import, place,
+                    "%s: it has no effect without snmpd's socket " AGENTX_SOCKET
+                    "; if you start snmpd, set snmp-agent mode agentx",
                     keyword);
 }
 

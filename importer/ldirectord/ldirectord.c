@@ -143,14 +143,18 @@ static void make_real(struct import *import, const struct section *section,
     else
         import_left(import, setting->place, "real: gate, masq or ipip is missing");
     while ((word = next_word(&rest))) {
-        if (!strncmp(word, "l:", 2) || !strncmp(word, "u:", 2))
+        const bool quoted = word[-1] == '"' || word[-1] == '\'';
+        const bool before_weight = !count && !import_find(node, "weight");
+        if (quoted && count < 2)
+            texts[count++] = word;
+        else if (!strncmp(word, "l:", 2) || !strncmp(word, "u:", 2))
             import_leaf(import, setting->place, node,
                         *word == 'l' ? "lower-threshold" : "upper-threshold", word + 2);
-        else if (!count && !texts[0] && isdigit((unsigned char)*word) &&
-                 !import_find(node, "weight"))
+        else if (before_weight && isdigit((unsigned char)*word))
             import_leaf(import, setting->place, node, "weight", word);
-        else if (count < 2)
-            texts[count++] = word;
+        else if (before_weight && isdigit((unsigned char)rest[strspn(rest, " \t")]))
+            import_same(import, setting->place, "real: ldirectord ignores %s before the weight",
+                        word);
         else
             import_left(import, setting->place, "real: %s is not understood", word);
     }

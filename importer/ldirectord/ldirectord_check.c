@@ -93,12 +93,30 @@ static char *own_name(void)
     return xformat("ldirectord@%s", node.nodename);
 }
 
+/* ldirectord puts a slash before a request that has none. */
+static const char *bare_request(const struct source *source)
+{
+    return source->request && *source->request == '/' ? source->request + 1 : source->request;
+}
+
 /* Who logs in. */
 static void set_login(const struct source *source, struct lyd_node *node)
 {
+    static const char *const anonymous[] = {"http", "https", "smtp", "nntp"};
     const struct setting *password = ldirectord_setting(source->section, "passwd");
-    set(source, node, "username", ldirectord_value(source->section, "login", NULL));
-    if (password && ldirectord_setting(source->section, "login"))
+    const struct setting *login = ldirectord_setting(source->section, "login");
+    if (!login)
+        return;
+    if (string_index(LYD_NAME(node), anonymous, COUNT(anonymous)) >= 0 ||
+        (!password && !strcmp(LYD_NAME(node), "ldap"))) {
+        import_same(source->import, login->place,
+                    "login: ldirectord does not log in for this check");
+        if (password)
+            import_same(source->import, password->place, "passwd: it is unused, like the login");
+        return;
+    }
+    set(source, node, "username", login->value);
+    if (password)
         import_secret(source->import, password->place, node, "password", password->value);
 }
 
@@ -110,8 +128,13 @@ static void set_login(const struct source *source, struct lyd_node *node)
 static void set_exchange(const struct source *source, struct lyd_node *web, struct lyd_node *url)
 {
     set(source, web, "user-agent", USER_AGENT);
+    set_login(source, web);
+    set(source, web, "method", ldirectord_value(source->section, "httpmethod", NULL));
     if (url && source->receive) {
-        set(source, url, "regex", source->receive);
+        /* In Perl, a dot matches no line end. */
+        AUTO_FREE char *regex =
+            xformat("%s%s", strchr(source->receive, '.') ? "(?-s)" : "", source->receive);
+        set(source, url, "regex", regex);
         set(source, web, "max-body", IMPORT_WHOLE_BODY);
     } else if (url) {
         set(source, url, "status-code", "200-399");
@@ -141,9 +164,7 @@ static void take_web(const struct source *source, const struct kind *kind, struc
     set_exchange(source, web, url);
     if (source->receive)
         set(source, web, "max-redirects", REDIRECTS);
-    set(source, web, "method", ldirectord_value(source->section, "httpmethod", NULL));
     set(source, web, "virtual-host", ldirectord_value(source->section, "virtualhost", NULL));
-    set_login(source, web);
 }
 
 /* A proxy is asked for a whole URL. */
@@ -156,8 +177,6 @@ static void take_proxy(const struct source *source, const struct kind *kind, str
                                 : xformat("%s%s", request[0] == '/' ? "" : "/", request);
     struct lyd_node *entry = add_url(source, web, url);
     set_exchange(source, web, entry);
-    set(source, web, "virtual-host", ldirectord_value(source->section, "virtualhost", NULL));
-    set_login(source, web);
 }
 
 /* An address is asked for by its reverse name. */
@@ -165,7 +184,7 @@ static void take_dns(const struct source *source, const struct kind *kind, struc
 {
     struct lyd_node *dns = import_container(source->import, source->place, check, "dns");
     struct in_addr address;
-    const char *request = source->request;
+    const char *request = bare_request(source);
     if (request && inet_pton(AF_INET, request, &address) == 1) {
         const uint8_t *octets = (const uint8_t *)&address;
         AUTO_FREE char *name =
@@ -217,12 +236,6 @@ static void take_session(const struct source *source, const struct kind *kind,
                     kind->name);
 }
 
-/* ldirectord puts a slash before a request that has none. */
-static const char *bare_request(const struct source *source)
-{
-    return source->request && *source->request == '/' ? source->request + 1 : source->request;
-}
-
 static void take_ldap(const struct source *source, const struct kind *kind, struct lyd_node *check)
 {
     struct lyd_node *ldap = make(source, kind, check);
@@ -230,7 +243,14 @@ static void take_ldap(const struct source *source, const struct kind *kind, stru
     if (kind->tls)
         set(source, ldap, "tls", "implicit");
     set(source, ldap, "base", bare_request(source));
-    set(source, ldap, "expect", source->receive);
+    if (!source->receive)
+        return;
+    /* ldirectord matches the entry's name, which the check sees as a line "DN: name". */
+    const char *anchored = after_prefix(source->receive, "^");
+    AUTO_FREE char *expect =
+        xformat("%s%s%s", strchr(source->receive, '$') ? "(?m)" : "", anchored ? "^DN: " : "",
+                anchored ? anchored : source->receive);
+    set(source, ldap, "expect", expect);
 }
 
 static void take_radius(const struct source *source, const struct kind *kind,
@@ -269,7 +289,7 @@ static void take_sip(const struct source *source, const struct kind *kind, struc
 static void take_tcp(const struct source *source, const struct kind *kind, struct lyd_node *check)
 {
     struct lyd_node *tcp = import_container(source->import, source->place, check, "tcp");
-    const char *from = source->request ? source->request : "";
+    const char *from = source->request ? bare_request(source) : "";
     char *send = xmalloc(2 * strlen(from) + 1), *to = send;
     for (; *from; from++) {
         if (*from == '\\' && from[1] != 'n')
@@ -277,9 +297,49 @@ static void take_tcp(const struct source *source, const struct kind *kind, struc
         *to++ = *from;
     }
     *to = '\0';
-    if (*send || source->receive)
-        add_step(source, tcp, "1", *send ? send : NULL, source->receive);
+    /* ldirectord matches each line by itself. */
+    const char *receive = source->receive;
+    AUTO_FREE char *expect =
+        receive ? xformat("%s%s", strpbrk(receive, "^$.") ? "(?m-s)" : "", receive) : NULL;
+    if (*send || expect)
+        add_step(source, tcp, "1", *send ? send : NULL, expect);
     free(send);
+}
+
+/* Return why ldirectord can come to another result than the imported check, or NULL. */
+static const char *find_difference(const struct source *source, const struct kind *kind)
+{
+    const bool receives = source->receive && *source->receive;
+    if (kind->take == take_web && source->request && !receives)
+        return "without receive, a redirection passes, whereas ldirectord follows it; to follow "
+               "it, set max-redirects";
+    if (kind->take == take_dns && !receives)
+        return "without receive, ldirectord fails every server, whereas the check accepts any "
+               "address";
+    if (kind->take == take_sql && !source->request)
+        return "without request, ldirectord fails every server, whereas the check logs in";
+    if (kind->take == take_tcp && !receives)
+        return "without receive, the check awaits no answer, unlike ldirectord; set expect";
+    if (kind->take == take_tcp && source->request && !ends_with(source->request, "\\n"))
+        return "ldirectord ends the request by a half-close, and the check does not; end the "
+               "request with \\n";
+    if (!strcmp(kind->name, "ftp") && !receives)
+        return "without receive, ldirectord passes even a dead server, and the check does not";
+    if (starts_with(kind->name, "pop") && !ldirectord_setting(source->section, "login"))
+        return "without login, ldirectord passes even a dead server, and the check does not";
+    return NULL;
+}
+
+static void list_differences(const struct source *source, const struct kind *kind)
+{
+    const char *difference = find_difference(source, kind);
+    if (difference)
+        import_left(source->import, source->place, "service %s: %s", kind->name, difference);
+    if (!strcmp(kind->name, "https") || (kind->tls && kind->take == take_session))
+        import_left(source->import, source->place,
+                    "service %s: ldirectord refuses an untrusted certificate, and the check does "
+                    "not; to refuse it, set verify and server-name",
+                    kind->name);
 }
 
 /* A script in Perl is run by its interpreter; ldirectord would run it in itself. */
@@ -346,6 +406,8 @@ static void add_check(const struct source *source, const char *type, struct lyd_
                     kind->name);
         kind = NULL;
     }
+    if (kind)
+        list_differences(source, kind);
     if (connections_of(type))
         import_number(source->import, source->place, check, "delay-loop",
                       atol(interval_of(section)) * (connections_of(type) + 1));
@@ -486,6 +548,13 @@ void ldirectord_port(struct import *import, struct place place, const struct sec
 {
     const struct kind *kind = kind_of(section);
     const char *served = lyd_get_value(import_find(real, "port"));
+    const unsigned asked = (unsigned)atoi(ldirectord_value(section, "checkport", port));
+    if (kind && starts_with(kind->name, "imap") && asked && asked != kind->port &&
+        negotiates(ldirectord_value(section, "checktype", "negotiate")))
+        import_left(
+            import, place,
+            "real: the check asks port %u, whereas ldirectord's IMAP library always asks port %u",
+            asked, kind->port);
     if (ldirectord_setting(section, "checkport") ||
         !has_port(ldirectord_value(section, "checktype", "negotiate")))
         return;

@@ -386,7 +386,7 @@ def test_a_file_of_ldirectord_reaches_a_running_agent(tmp_path, daemon_factory):
     file = tmp_path / "ldirectord.cf"
     file.write_text(LDIRECTORD)
     done = run("ldirectord", file)
-    assert left(done) == ["34 virtual"]
+    assert left(done) == ["19 login", "20 passwd", "34 virtual"]
     assert done.returncode == 3
     assert "s3cret" not in done.stderr
     with daemon_factory(null="all", configuration=PERMIT_ADMIN).session() as session:
@@ -415,7 +415,7 @@ def test_a_file_of_ldirectord_reaches_a_running_agent(tmp_path, daemon_factory):
         assert session.get(f"{check_path}/dns/name") == ["7.2.0.192.in-addr.arpa"]
         assert session.get(f"{check_path}/dns/regex") == ["host.example.com"]
         assert session.get(f"{server}/real-server/health/connect-port") == ["25"]
-        assert session.get(f"{check_path}/http/password") == ["s3cret"]
+        assert session.get(f"{check_path}/http/password") == []
 
 
 @pytest.mark.parametrize("quiescent, out", [("yes", 0), ("no", None)])
@@ -485,7 +485,8 @@ def test_services_of_ldirectord(service, tmp_path):
     file.write_text(f"virtual=192.0.2.1:80\n\treal=10.0.0.2:80 gate\n\tservice={service}\n"
                     f"\tprotocol=tcp\n\t{settings}\n")
     done = run("ldirectord", file)
-    assert (done.returncode, done.stderr) == (0, "")
+    listed = {"pgsql": ["1 service"], "pop": ["1 service"], "imaps": ["1 service", "2 real"]}
+    assert left(done) == listed.get(service, [])
     assert expected in without_space(done.stdout)
     assert check(done.stdout, tmp_path).returncode == 0
 

@@ -8,6 +8,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from daemon import BUILD, YANG_DIRS
 from health import Listener, wait_state
 from netconf import wait_for
 from test_import import left, remarks, run
@@ -183,9 +184,25 @@ def test_a_difference_is_listed(name):
     assert done.stdout.count(part) == count, done.stdout
 
 
+def test_a_word_before_a_weight_of_ldirectord_is_no_request():
+    done = run("ldirectord", "-",
+               text='virtual=192.0.2.1:80\n\treal=192.0.2.11:80 gate -w 3\n\treceive="ok"\n')
+    assert done.returncode == 0 and "<weight>3<" in done.stdout and "/-w" not in done.stdout
+
+
+@pytest.mark.parametrize("socket", ["master", "other"])
+def test_the_mode_agentx_needs_the_socket_of_snmpd(socket):
+    script = f'mount -t tmpfs none /var && mkdir /var/agentx && : >/var/agentx/{socket} && "$@"'
+    text = "global_defs {;enable_snmp_checker;};" + checked("weight 1")
+    xml = subprocess.check_output(
+        ["unshare", "-m", "sh", "-c", script, "sh", BUILD / "noria-import", "--yang-dirs", YANG_DIRS,
+         "keepalived", "-"], input=text.replace(";", "\n"), text=True, timeout=60)
+    assert ("<mode>agentx<" in xml) == (socket == "master")
+
+
 def test_a_request_of_ldirectord_is_percent_encoded():
     done = run("ldirectord", "-", text="virtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq\n"
-               '\tservice=http\n\trequest="a b?c=ü"\n')
+               '\tservice=http\n\trequest="a b?c=ü"\n\treceive="ok"\n')
     assert (done.returncode, done.stderr) == (0, "")
     assert "<path>/a%20b?c=%C3%BC<" in done.stdout
 

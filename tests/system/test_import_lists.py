@@ -59,7 +59,11 @@ CASES = {
         "keepalived", SERVER + "vrrp_instance a {\ninterface eth0\nvirtual_router_id 300\n}\n",
         ["3 lb_kind"], ["10 virtual_router_id"]),
     "SNMP, which shows router_id": (
-        "keepalived", "global_defs {\nrouter_id a\nenable_snmp_checker\nenable_traps\n}\n", [], []),
+        "keepalived", "global_defs {\nrouter_id a\nenable_snmp_checker\nenable_traps\n"
+        "snmp_socket /run/agentx\n}\n", [], []),
+    "an obsolete keyword": (
+        "keepalived", SERVER.replace("lb_kind", "nat_mask 255.0.0.0\nlb_kind"),
+        ["3 nat_mask", "4 lb_kind"], []),
     "traps that need keepalived's -x": (
         "keepalived", "global_defs {\nenable_traps\n}\n", [], ["2 enable_traps"]),
     "an empty result": (
