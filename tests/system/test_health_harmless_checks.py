@@ -160,7 +160,7 @@ QUICK_ROWS = {
     "postgresql-lock": (locked_table, "postgres"),
     "mariadb-lock": (
         failing_mariadb, sql("mysql", "stock", "SELECT 1 FROM parts LOCK IN SHARE MODE"),
-                     IN_QUERY),
+        IN_QUERY),
 }
 SLOW_ROWS = {
     **{f"pgbouncer-{mode}": (locked_table, mode) for mode in POOL_MODES},
@@ -168,7 +168,7 @@ SLOW_ROWS = {
         failing_mariadb, sql("mysql", "stock", "SELECT BENCHMARK(1e9, MD5(1))"), IN_QUERY),
     "mariadb-password": (
         failing_mariadb, sql("mysql", "stock", "SELECT 1").replace(PASSWORD, "wrong"),
-                         "Access denied"),
+        "Access denied"),
     "mariadb-certificate": (rejected_certificate,),
     "redis": (blocked_redis, r"<tcp><step><number>1</number><send>BLPOP jobs 0\r\n</send>"
                              "<expect>.</expect></step></tcp>"),
