@@ -202,12 +202,12 @@ static void end_lost(struct child_check *check, const char *why)
 
 static void take_result(struct health_child *child, const char *text, const char *error)
 {
-    unsigned number, run;
+    unsigned number, run, role = 0;
     int ending, weight, adjust, flags;
     unsigned long long microseconds;
     long long begin = 0, end = 0;
     if (sscanf(text, CHILD_RESULT_FORMAT CHILD_CERTIFICATE_FORMAT, &number, &run, &ending, &weight,
-               &adjust, &microseconds, &flags, &begin, &end) < CHILD_RESULT_FIELDS ||
+               &adjust, &microseconds, &flags, &begin, &end, &role) < CHILD_RESULT_FIELDS ||
         !number || number >= child->count || ending < CHECK_PASSED || ending > CHECK_UNABLE ||
         weight < CHECK_WEIGHT_NONE || weight > HEALTH_WEIGHT_MAX)
         return;
@@ -218,7 +218,7 @@ static void take_result(struct health_child *child, const char *text, const char
                                         flags & CHILD_HAS_ERROR ? error : NULL};
     check->job->unheard = flags & CHILD_UNHEARD;
     check->job->refused = flags & CHILD_REFUSED;
-    check->job->certificate = (struct check_certificate){begin, end};
+    check->job->certificate = (struct check_certificate){begin, end, role};
     check->latency = (microseconds ? microseconds : 1) * 1000;
     if (flags & CHILD_CROWDED)
         check_crowded(check->job);

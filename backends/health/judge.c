@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "backends/health/io/check.h"
 #include "base/clock.h"
 
 #define SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
@@ -16,10 +17,6 @@
 
 /* How long the checks of a resumed real server may take to call it up, if none of them fails. */
 #define RESUME_SECONDS 300
-
-/* How long before its end a certificate raises the warning, and the part of a shorter life. */
-#define EXPIRY_SECONDS ((int64_t)14 * 24 * 3600)
-#define EXPIRY_PART 6
 
 static const struct condition_kind kinds[] = {
     [HEALTH_KIND_DOWN] = {"real-server-down", "down", .severity = ALARM_MAJOR, .local = true,
@@ -109,12 +106,6 @@ static void judge_state(const struct health_observation *observation, struct jud
             "It goes up and down, and is kept down until its checks are steady.");
 }
 
-bool health_certificate_ends_soon(int64_t begin, int64_t end, int64_t now)
-{
-    const bool short_lived = begin > end - EXPIRY_SECONDS && begin <= end;
-    return now >= end - (short_lived ? (end - begin) / EXPIRY_PART : EXPIRY_SECONDS);
-}
-
 static void judge_certificate(const struct health_observation *observation,
                               struct judgement *judgement)
 {
@@ -123,9 +114,12 @@ static void judge_certificate(const struct health_observation *observation,
     if (observation->suspended)
         return;
     if (real->expiring)
-        judgement_add(judgement, HEALTH_KIND_EXPIRING, health_resource(observation, resource),
-                      "The certificate that the check %s sees is valid only until %.19sZ.",
-                      real->expiring, clock_text(real->expiry, end));
+        judgement_add(
+            judgement, HEALTH_KIND_EXPIRING, health_resource(observation, resource),
+            "%s certificate that the check %s %s is valid only until %.19sZ.",
+            real->expiring_role & CERTIFICATE_ISSUER ? "A CA of the" : "The", real->expiring,
+            real->expiring_role & CERTIFICATE_OWN ? "has in its certificate-file" : "sees",
+            clock_text(real->expiry, end));
     else if (real->warned)
         add(observation, judgement, HEALTH_KIND_EXPIRING,
             "Its certificate was near its end, and no check has seen a new one.");

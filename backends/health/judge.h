@@ -47,8 +47,9 @@ struct health_real_observation {
     bool resumed;   /**< That order has ended, and no check has failed since. */
     const char *error; /**< The error of the check that took the server down, or NULL. */
     const char
-        *expiring;  /**< The check whose certificate is near its end and ends first, or NULL. */
-    int64_t expiry; /**< That end, in nanoseconds since 1970 UTC. */
+        *expiring; /**< The check whose certificate is near its end and ends first, or NULL. */
+    unsigned expiring_role; /**< That certificate's bits of enum certificate_role. */
+    int64_t expiry;         /**< Its end, in nanoseconds since 1970 UTC. */
     bool
         warned; /**< A check has seen no certificate yet, and an earlier warning is still active. */
 };
@@ -94,12 +95,6 @@ extern const struct condition_table health_conditions;
 /** Write the instance path of the observed object to `resource`, and return `resource`. */
 const char *health_resource(const struct health_observation *observation,
                             char resource[HEALTH_RESOURCE_SIZE]);
-
-/**
- * Return whether a certificate is in its last 14 days, or past them. If it lives for less than
- * that, the last sixth of its life counts. The times are seconds since 1970, and `end` is positive.
- */
-bool health_certificate_ends_soon(int64_t begin, int64_t end, int64_t now);
 
 /**
  * Derive the conditions, such as "real server down", from an observation, and add them to

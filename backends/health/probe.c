@@ -8,6 +8,8 @@
 #include <string.h>
 
 #include "backends/health/drops.h"
+#include "backends/health/io/area.h"
+#include "backends/health/io/certificate_dates.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/judge.h"
 #include "backends/health/probe_internal.h"
@@ -41,6 +43,8 @@ static void note_result(struct health_probe *probe, const struct probe_result *r
     char *error = NULL;
     if (result->error && (!status->error || strcmp(status->error, result->error) != 0))
         error = xstrdup(result->error);
+    if (error && result->ending == CHECK_PASSED)
+        log_warning(AREA_HEALTH, "a check passes, but %s", error);
     uv_mutex_lock(&engine->lock);
     engine->figures.running--;
     engine->figures.runs++;
@@ -65,15 +69,17 @@ static bool note_certificate(struct health_probe *probe, const struct check_cert
 {
     const int64_t second = HEALTH_SECOND, latest = INT64_MAX / second;
     struct probe_status *status = &probe->status;
-    if (seen->end <= 0 || !status->verifies)
+    if (seen->end <= 0 || !status->needs_certificate)
         return false;
     const int64_t end = (seen->end < latest ? seen->end : latest) * second;
     const bool expiring =
         health_certificate_ends_soon(seen->begin, seen->end, clock_now() / second);
-    if (end == status->certificate_end && expiring == status->expiring)
+    if (end == status->certificate_end && expiring == status->expiring &&
+        seen->role == status->certificate_role)
         return false;
     uv_mutex_lock(&probe->settings->engine->lock);
     status->certificate_end = end;
+    status->certificate_role = (uint8_t)seen->role;
     status->expiring = expiring;
     uv_mutex_unlock(&probe->settings->engine->lock);
     return true;

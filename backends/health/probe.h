@@ -73,8 +73,9 @@ struct probe_status {
     char *error; /**< The message of the last failure, or NULL. Owned. */
     /** When the last certificate that a run saw ends, in nanoseconds since 1970 UTC, or 0. */
     int64_t certificate_end;
-    bool verifies; /**< The check verifies its server's certificate. */
-    bool expiring; /**< The certificate was near its end, or past it, in that run. */
+    uint8_t certificate_role; /**< Its bits of enum certificate_role. */
+    bool needs_certificate;   /**< The check verifies its server's certificate, or has its own. */
+    bool expiring;            /**< The certificate was near its end, or past it, in that run. */
     /**
      * The uv_hrtime() after which the next result is long overdue. Valid while the probe has
      * subscribers. It needs no lock.

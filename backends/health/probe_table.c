@@ -169,8 +169,9 @@ static enum outcome set_up(struct health_probe *probe, const struct probe_wish *
     probe_begin_run(probe);
     struct probe_run *run = probe->run;
     run->files = tls_files_new(wish->config);
-    probe->status.verifies = run->files && leaf_flag(wish->config, "verify") &&
-                             pem_file_path(wish->config, PEM_AUTHORITIES);
+    if (run->files && leaf_value(wish->config, "verify"))
+        probe->status.needs_certificate = pem_file_path(
+            wish->config, leaf_flag(wish->config, "verify") ? PEM_AUTHORITIES : PEM_CERTIFICATE);
     if (wish->checker->parse)
         outcome = parse(engine, run, wish->config, err);
     if (outcome == DONE && by_way(wish))

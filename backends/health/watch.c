@@ -63,12 +63,13 @@ static void observe_certificates(const struct health_server *server,
     char resource[HEALTH_RESOURCE_SIZE];
     for (size_t i = 0; i < server->check_count; i++) {
         const struct probe_status *status = probe_status(server->checks[i].subscriber.probe);
-        if (status->verifies && !status->certificate_end)
+        if (status->needs_certificate && !status->certificate_end)
             real->warned = condition_has_alarm(server->service->engine->backend->agent,
                                                &health_conditions.kinds[HEALTH_KIND_EXPIRING],
                                                health_resource(observation, resource), NULL, NULL);
         if (status->expiring && (!real->expiring || status->certificate_end < real->expiry)) {
             real->expiring = server->checks[i].name;
+            real->expiring_role = status->certificate_role;
             real->expiry = status->certificate_end;
         }
     }

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 
 #include "agent/steering/judge.h"
+#include "backends/health/io/certificate_dates.h"
 #include "backends/health/judge.h"
 #include "tests/unit/given_judgement.h"
 

@@ -123,6 +123,8 @@ static void on_ended(struct check_job *job, const struct check_result *result)
                             .crowded = current->crowded,
                             .certificate = job->certificate};
     snprintf(report.error, sizeof(report.error), "%s", result->error ? result->error : "");
+    if (result->ending == CHECK_FAILED && tls_settings_excuse(current->tls, report.error))
+        report.ending = CHECK_UNABLE;
     pthread_mutex_lock(&pool.lock);
     *post_report() = report;
     pthread_mutex_unlock(&pool.lock);

@@ -120,9 +120,16 @@ struct checker {
     void (*cancel)(struct check_job *job);
 };
 
-/** The life of a server's certificate, in seconds since 1970 UTC. `end` is 0 if none is known. */
+/** The bits of a certificate's role. The server's certificate has none. */
+enum certificate_role {
+    CERTIFICATE_OWN = 1,    /**< It is in the check's chain, not in the server's. */
+    CERTIFICATE_ISSUER = 2, /**< It is an authority's. */
+};
+
+/** The life of a certificate, in seconds since 1970 UTC. `end` is 0 if none is known. */
 struct check_certificate {
     int64_t begin, end;
+    unsigned role; /**< Bits of enum certificate_role. */
 };
 
 /** The result of one run. */
@@ -130,7 +137,7 @@ struct check_result {
     enum check_ending ending;
     int32_t weight;    /**< The weight for the real server, or CHECK_WEIGHT_NONE. */
     int32_t adjust;    /**< An amount to add to the real server's weight. */
-    const char *error; /**< The error message, or NULL. Borrowed for the call. */
+    const char *error; /**< The error, a passed run's warning, or NULL. Borrowed for the call. */
 };
 
 /**
@@ -161,7 +168,7 @@ struct check_job {
     bool unheard;  /**< Nothing has been received from the server yet. */
     bool refused;  /**< Nothing listens on the port. */
     bool extended; /**< check_extension() has given the run more time. Initially false. */
-    struct check_certificate certificate; /**< What a verified handshake of this run has shown. */
+    struct check_certificate certificate; /**< The most urgent one of this run's handshakes. */
     char *secrets; /**< The lines that parse() took from files (credentials.h), or NULL. Owned. */
     /*
      * The following fields hold the configured names and addresses. They are for checkers with the

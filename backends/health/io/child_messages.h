@@ -47,8 +47,8 @@ enum child_message {
 #define CHILD_RESULT_FORMAT "%u %u %d %d %d %llu %d"
 #define CHILD_RESULT_FIELDS 7
 
-/** What follows these fields after a verified handshake: a struct check_certificate. */
-#define CHILD_CERTIFICATE_FORMAT " %lld %lld"
+/** What follows these fields after a handshake: a struct check_certificate. */
+#define CHILD_CERTIFICATE_FORMAT " %lld %lld %u"
 
 /** The most bytes of a file in one message. */
 #define CHILD_PART_MAX 16384

@@ -6,8 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/health/io/certificate_dates.h"
 #include "backends/health/io/credentials.h"
 #include "backends/health/io/pem_file.h"
 
@@ -20,8 +22,11 @@ struct tls_settings {
     X509_STORE *authorities;
     X509 *own;
     STACK_OF(X509) * issuers;
+    STACK_OF(X509) * chain; /* `own`, and the issuers that it needs. */
     EVP_PKEY *key;
     struct check_certificate *seen;
+    bool asked;    /* In this run, the server has asked for `own`. */
+    bool rejected; /* Such a run has failed after the end of `chain`. */
 };
 
 struct tls_settings *tls_settings_new(const struct lyd_node *config, bool partial_chain)
@@ -40,11 +45,14 @@ static void free_parsed(struct tls_settings *settings)
     X509_STORE_free(settings->authorities);
     X509_free(settings->own);
     sk_X509_pop_free(settings->issuers, X509_free);
+    sk_X509_pop_free(settings->chain, X509_free);
     EVP_PKEY_free(settings->key);
     settings->authorities = NULL;
     settings->own = NULL;
     settings->issuers = NULL;
+    settings->chain = NULL;
     settings->key = NULL;
+    settings->rejected = false;
 }
 
 void tls_settings_free(struct tls_settings *settings)
@@ -93,12 +101,35 @@ static bool parse_files(struct tls_settings *settings, char *error)
     if (!settings->issuers)
         return refuse_file(files[PEM_CERTIFICATE], "no certificate is found", error);
     settings->own = sk_X509_shift(settings->issuers);
+    settings->chain =
+        certificate_lasting_chain(settings->own, settings->issuers, settings->authorities);
     settings->key = parse_key(files[PEM_KEY], settings->key_password);
     if (!settings->key)
         return refuse_file(files[PEM_KEY], "no private key is found, or its password is wrong",
                            error);
     return X509_check_private_key(settings->own, settings->key) ||
            refuse_file(files[PEM_KEY], "the private key is another certificate's", error);
+}
+
+/* Return what has expired in the check's own chain, or NULL. */
+static const char *find_expired(const struct tls_settings *settings)
+{
+    struct check_certificate first = {0};
+    certificate_note_chain(&first, settings->chain, true);
+    if (!first.end || first.end > time(NULL))
+        return NULL;
+    return first.role & CERTIFICATE_ISSUER ? "a CA of the certificate has expired"
+                                           : "the certificate has expired";
+}
+
+bool tls_settings_excuse(struct tls_settings *settings, char error[CHECK_ERROR_SIZE])
+{
+    const char *fault = settings && settings->asked ? find_expired(settings) : NULL;
+    if (!fault)
+        return false;
+    settings->rejected = true;
+    snprintf(error, CHECK_ERROR_SIZE, "TLS: %s: %s", settings->files[PEM_CERTIFICATE]->path, fault);
+    return true;
 }
 
 bool tls_settings_prepare(struct tls_settings *settings, struct check_certificate *certificate,
@@ -108,43 +139,37 @@ bool tls_settings_prepare(struct tls_settings *settings, struct check_certificat
     for (enum pem_role role = 0; role < PEM_ROLES; role++)
         versions += pem_file_version(settings->files[role]);
     settings->seen = certificate;
+    settings->asked = false;
     if (versions != settings->versions && parse_files(settings, error))
         settings->versions = versions;
     ERR_clear_error();
+    const char *fault = settings->rejected ? find_expired(settings) : NULL;
+    if (fault)
+        return refuse_file(settings->files[PEM_CERTIFICATE], fault, error);
     return versions == settings->versions;
 }
 
 /* -- Handshakes -------------------------------------------------------------------------------- */
 
-static int64_t seconds_of(const ASN1_TIME *time)
+static int on_certificate_request(SSL *ssl, void *arg)
 {
-    struct tm parts;
-    return ASN1_TIME_to_tm(time, &parts) ? timegm(&parts) : 0;
-}
-
-/* Note the certificate that ends first. The top of a longer chain is not the server's. */
-static void note_dates(struct check_certificate *seen, STACK_OF(X509) * chain)
-{
-    const int count = sk_X509_num(chain);
-    for (int i = 0; i < (count > 1 ? count - 1 : count); i++) {
-        const X509 *one = sk_X509_value(chain, i);
-        const int64_t end = seconds_of(X509_get0_notAfter(one));
-        if (!seen->end || end < seen->end)
-            *seen = (struct check_certificate){seconds_of(X509_get0_notBefore(one)), end};
-    }
+    struct tls_settings *settings = arg;
+    settings->asked = true;
+    return 1;
 }
 
 static int verify_chain(X509_STORE_CTX *context, void *arg)
 {
     const struct tls_settings *settings = arg;
-    if (!settings->verify)
-        return 1;
     if (settings->partial_chain)
         X509_STORE_CTX_set_flags(context, X509_V_FLAG_PARTIAL_CHAIN);
-    const int result = X509_verify_cert(context);
-    note_dates(settings->seen, X509_STORE_CTX_get0_chain(context));
     /* libmariadb 3.4 has a callback that passes over each error. */
-    return result > 0 && X509_STORE_CTX_get_error(context) == X509_V_OK;
+    const bool valid = !settings->verify || (X509_verify_cert(context) > 0 &&
+                                             X509_STORE_CTX_get_error(context) == X509_V_OK);
+    if (settings->verify)
+        certificate_note_server(settings->seen, context);
+    certificate_note_chain(settings->seen, settings->chain, true);
+    return valid;
 }
 
 static void apply_settings(struct tls_settings *settings, SSL *ssl)
@@ -153,6 +178,7 @@ static void apply_settings(struct tls_settings *settings, SSL *ssl)
     SSL_set_verify(ssl, settings->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
     SSL_set1_verify_cert_store(ssl, settings->authorities);
     SSL_set1_chain_cert_store(ssl, settings->authorities);
+    SSL_set_cert_cb(ssl, on_certificate_request, settings);
     if (settings->own)
         SSL_use_cert_and_key(ssl, settings->own, settings->key,
                              sk_X509_num(settings->issuers) ? settings->issuers : NULL, 1);

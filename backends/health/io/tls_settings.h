@@ -34,6 +34,14 @@ bool tls_settings_prepare(struct tls_settings *settings, struct check_certificat
                           char error[CHECK_ERROR_SIZE]);
 
 /**
+ * After a failed run: return whether the server has asked for the check's own certificate, and that
+ * has expired. If so, `error` gets a message, and the file is unusable until it changes: MariaDB
+ * bans a client for failed handshakes. The date alone is no fault, since a server may ignore it.
+ * @param settings May be NULL.
+ */
+bool tls_settings_excuse(struct tls_settings *settings, char error[CHECK_ERROR_SIZE]);
+
+/**
  * Apply prepared settings to each handshake on this thread from now on. The session's context must
  * have been made under such settings, and no other check may share it.
  * @param settings Borrowed until the next call. NULL leaves the sessions alone.

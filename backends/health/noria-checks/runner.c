@@ -106,7 +106,8 @@ static void on_ended(struct check_job *job, const struct check_result *result)
              (unsigned long long)((uv_hrtime() - check->started) / 1000), flags);
     if (job->certificate.end)
         snprintf(text + strlen(text), sizeof(text) - strlen(text), CHILD_CERTIFICATE_FORMAT,
-                 (long long)job->certificate.begin, (long long)job->certificate.end);
+                 (long long)job->certificate.begin, (long long)job->certificate.end,
+                 job->certificate.role);
     if (strlen(text) + strlen(error) + 2 > IPC_TEXT_MAX - runner->results.length)
         send_results(runner);
     ipc_add(&runner->results, text);
