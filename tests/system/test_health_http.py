@@ -265,6 +265,19 @@ def test_http_endless_body(session):
     wait_error(session, "longer than max-body")
 
 
+@pytest.mark.parametrize("client", BOTH)
+def test_a_cut_body_names_max_body(daemon, session, client):
+    listener = Listener(http(body=b"x" * 70000 + b"Fatal error"))
+    content = f"<http>{BOTH[client]}<url><path>/</path><regex>Fatal</regex>{{}}</url></http>"
+    set_check(session, listener, content.format("<regex-no-match>true</regex-no-match>"))
+    wait_for(lambda: listener.accepted > 3, "some runs")
+    result = wait_state(session, listener, "up")["checks"]["it"]
+    assert result["failures"] == "0" and "raise max-body" in result["last-error"]
+    assert 0 < daemon.log().count("raise max-body") < 3, "the log warns, but not at each run"
+    set_check(session, listener, content.format(""))
+    wait_error(session, "does not match within max-body")
+
+
 def secure_listener(certificates, names):
     """@param names Gets the names that clients ask for."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

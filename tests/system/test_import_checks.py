@@ -195,8 +195,8 @@ def test_the_mode_agentx_needs_the_socket_of_snmpd(socket):
     script = f'mount -t tmpfs none /var && mkdir /var/agentx && : >/var/agentx/{socket} && "$@"'
     text = "global_defs {;enable_snmp_checker;};" + checked("weight 1")
     xml = subprocess.check_output(
-        ["unshare", "-m", "sh", "-c", script, "sh", BUILD / "noria-import", "--yang-dirs", YANG_DIRS,
-         "keepalived", "-"], input=text.replace(";", "\n"), text=True, timeout=60)
+        ["unshare", "-m", "sh", "-c", script, "sh", BUILD / "noria-import", "--yang-dirs",
+         YANG_DIRS, "keepalived", "-"], input=text.replace(";", "\n"), text=True, timeout=60)
     assert ("<mode>agentx<" in xml) == (socket == "master")
 
 
