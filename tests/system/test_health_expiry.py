@@ -98,7 +98,8 @@ def test_a_server_that_asks_for_no_certificate_is_still_checked(session, site):
 
 
 @pytest.mark.parametrize("kind", ["https", *(
-    pytest.param(each, marks=pytest.mark.release) for each in ROWS if each not in ("https", "dns"))])
+    pytest.param(each, marks=pytest.mark.release)
+    for each in ROWS if each not in ("https", "dns"))])
 def test_the_root_and_the_own_certificate_of_each_type(session, kind):
     with real_servers.running(getattr(real_servers, ROWS[kind][0])) as server:
         pair = Pair(session, kind, server)
