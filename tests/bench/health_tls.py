@@ -6,6 +6,9 @@
 
 The agent sees a copy of the system's authorities that also has the servers' one. keepalived gets
 the same file, but passes a server whatever its certificate.
+
+keepalived ignores openssl.cnf, so the agent sees an empty one. Otherwise the handshakes may
+differ: a preference for P-384 over X25519 more than doubles a check's time with OpenSSL 3.0.
 """
 
 import pathlib
@@ -23,6 +26,7 @@ from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 from real_servers import make_certificates, renew_certificate, run  # noqa: E402
 
 AUTHORITIES = pathlib.Path("/etc/ssl/certs/ca-certificates.crt")
+OPENSSL_CONFIG = "/usr/lib/ssl/openssl.cnf"
 PORT, INTERVAL = 8443, 2
 COMPARED = 100  # servers
 SITE = """server {{
@@ -44,7 +48,8 @@ def count_misses(session: Session) -> int:
 def measure_agent(bundle: pathlib.Path, count: int) -> Figures:
     """A result that is later than the interval fails its check, and so the benchmark."""
     prefix = ["taskset", "-c", "0", "unshare", "-m", "sh", "-ec",
-              f'mount -n --bind {bundle} {AUTHORITIES}; exec "$@"', "sh"]
+              f"mount -n --bind {bundle} {AUTHORITIES}; "
+              f'mount -n --bind /dev/null {OPENSSL_CONFIG}; exec "$@"', "sh"]
     times = f"<delay-loop>{INTERVAL}</delay-loop><timeout>{INTERVAL}</timeout>"
     with tempfile.TemporaryDirectory() as folder:
         daemon = Daemon(folder, null="all", prefix=prefix).start()
@@ -85,7 +90,7 @@ def main(place: str, count: int = 500) -> None:
         tls = make_certificates(pathlib.Path(folder) / "tls")
         # With RSA, nginx would need as much processor time as the checks.
         run("openssl", "ecparam", "-genkey", "-name", "prime256v1", "-out", tls / "server.key")
-        renew_certificate(tls, 0, 30 * 86400)
+        renew_certificate(tls, 0, 29 * 86400)  # it ends before its root, as is usual
         bundle = tls / "bundle"
         bundle.write_bytes(AUTHORITIES.read_bytes() + (tls / "ca.pem").read_bytes())
         with web_server(SITE.format(port=PORT, tls=tls)):
