@@ -29,9 +29,13 @@ static bool is_config(const struct lysc_node *schema)
     return !schema || schema->flags & LYS_CONFIG_W;
 }
 
+static bool reads_leaf(const struct request *request)
+{
+    return request->target.schema && request->target.schema->nodetype & LYD_NODE_TERM;
+}
+
 static struct view view_of(const struct request *request)
 {
-    const struct lysc_node *schema = request->target.schema;
     const char *const *values = request->query.values;
     struct view view = {.depth = request->query.depth, .with_origin = values[QUERY_WITH_ORIGIN]};
     view.nodes = is_given(request, QUERY_CONTENT, "config")      ? VIEW_CONFIG
@@ -41,7 +45,7 @@ static struct view view_of(const struct request *request)
      * Report defaults when a leaf is read (RFC 8040, 3.5.4), for report-all, and by default in the
      * operational datastore (RFC 8342, 5.3).
      */
-    if ((schema && schema->nodetype & LYD_NODE_TERM) ||
+    if (reads_leaf(request) ||
         (values[QUERY_WITH_DEFAULTS] ? is_given(request, QUERY_WITH_DEFAULTS, "report-all")
                                      : request->store == STORE_OPERATIONAL))
         view.defaults = LYD_PRINT_WD_ALL;
@@ -426,6 +430,8 @@ static enum outcome gather(struct display *display, const struct snapshot *runni
     struct request *request = display->request;
     struct rpc *rpc = &request->rpc;
     struct reading reading = {.view = display->view,
+                              .derived_defaults =
+                                  request->store == STORE_OPERATIONAL || reads_leaf(request),
                               .take_server = is_near_top(&request->target) ? take_server : NULL,
                               .arg = display};
     struct snapshot *other = NULL;

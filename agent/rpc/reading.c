@@ -11,6 +11,7 @@
 #include "agent/core/operational.h"
 #include "agent/datastore/xml.h"
 #include "agent/event/event.h"
+#include "agent/rpc/derived_defaults.h"
 #include "agent/rpc/large_read.h"
 #include "agent/rpc/reading.h"
 #include "agent/schema/defaults.h"
@@ -30,8 +31,9 @@ struct output {
     bool open;                   /* Its start tag has been written. */
     enum selection selection;    /* What of its children is asked for. */
     struct filter_set set;
-    struct lyd_node *tree;          /* What has been gathered. */
-    const struct snapshot *running; /* Whose state is read. */
+    struct lyd_node *tree;           /* What has been gathered. */
+    const struct snapshot *running;  /* Whose state is read. */
+    const struct snapshot *settings; /* Whose configuration is shown. */
     struct error *err;
 };
 
@@ -348,10 +350,12 @@ static enum outcome finish(struct rpc *rpc, struct output *output, enum outcome 
 
 /* Configuration */
 
-static enum outcome complete(const struct view *view, struct lyd_node *node, struct error *err)
+/* Return false if out of memory. */
+static bool add_derived(const struct output *output, const struct entry *entry,
+                        struct lyd_node *node)
 {
-    return view_shows_defaults(view) && lyd_new_implicit_tree(node, 0, NULL) ? fail_memory(err)
-                                                                             : DONE;
+    return !output->reading->derived_defaults ||
+           derived_defaults_add(output->filter->schema, output->settings, entry, node);
 }
 
 /* A virtual server lacks the shared defaults; what has not been validated yet lacks all. */
@@ -363,13 +367,16 @@ static enum outcome add_completed(struct output *output, const struct entry *ent
         return FAILED;
     if (!entry->valid && lyd_new_implicit_tree(node, LYD_IMPLICIT_NO_STATE, NULL))
         return fail_memory(output->err);
+    if (!add_derived(output, entry, node))
+        return fail_memory(output->err);
     return add_entry(output, &(struct piece){entry->unit, entry, node, &tree});
 }
 
 static enum outcome add_stored(const struct entry *entry, void *arg)
 {
     struct output *output = arg;
-    if ((!entry->valid || defaults_are_shared(entry->node->schema)) &&
+    if ((!entry->valid || defaults_are_shared(entry->node->schema) ||
+         output->reading->derived_defaults) &&
         view_shows_defaults(output->view))
         return add_completed(output, entry);
     return add_entry(output, &(struct piece){entry->unit, entry, entry->node, NULL});
@@ -381,6 +388,7 @@ enum outcome reading_snapshot(struct rpc *rpc, const struct reading *reading,
     const struct filter *filter = &reading->filter;
     struct output output = begin_output(rpc, reading);
     enum outcome outcome = DONE;
+    output.settings = snapshot;
     for (size_t i = 0; i < filter->schema->unit_count && outcome == DONE; i++) {
         const struct unit *unit = &filter->schema->units[i];
         if (!unit->config || !filter->units[i].wanted)
@@ -493,8 +501,9 @@ static enum outcome add_state(const struct entry *entry, struct lyd_node **tree,
     const struct unit *unit = entry->unit;
     enum outcome outcome = replace_settings(output, entry, tree);
     struct lyd_node *node = outcome == DONE ? entry_instance_in(unit, *tree) : NULL;
-    if (node)
-        outcome = complete(output->view, node, output->err);
+    if (node && view_shows_defaults(output->view) &&
+        (lyd_new_implicit_tree(node, 0, NULL) || !add_derived(output, entry, node)))
+        outcome = fail_memory(output->err);
     if (outcome == DONE && !access_covers(output->access, unit, ACCESS_READ)) {
         if (!access_prune(output->access, *tree))
             *tree = NULL;
@@ -539,6 +548,7 @@ enum outcome reading_operational(struct rpc *rpc, const struct reading *reading)
     const bool large = is_large_read(&reading->filter, running);
     struct output output = begin_output(rpc, reading);
     output.running = running;
+    output.settings = reading->settings ? reading->settings : running;
     if (large && large_read_begin(&rpc->error) != DONE)
         return REFUSED;
     const enum outcome outcome = add_operational(rpc, &output);

@@ -20,6 +20,8 @@
 struct reading {
     struct filter filter;
     struct view view;
+    /** If the view shows defaults, also show the derived ones (derived_defaults.h). */
+    bool derived_defaults;
     /**
      * Only for a path filter, and may be NULL. It gets each virtual server, which then is not in
      * rpc->output. There may be too many of them to hold all as trees.

@@ -5,20 +5,16 @@ import json
 import pytest
 
 from daemon import SOURCE
-from released_calls import WITHOUT_NULL, answer, metrics, objects, prepared, run, run_noria, walk
+from released_calls import (WITHOUT_NULL, answer, leaves, metrics, objects, prepared, run,
+                            run_noria, walk)
 from schema_nodes import from_outline, identities, schema_nodes
+from test_reading import get_data
 
 pytestmark = pytest.mark.smoke
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.calls"))
 # The wrong results of releases that NEWS.md names as corrected.
-CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false",
-             "/data/virtual-servers/virtual-server/real-server/tunnel",
-             "/data/virtual-servers/virtual-server/real-server/tunnel/type = ipip",
-             "/data/virtual-servers/virtual-server/real-server/tunnel/checksum = none",
-             *(f"/data/vrrp/instance/gratuitous-arp/{each}" for each in (
-                 "delay = 5", "repeat = 5", "refresh-repeat = 1", "lower-priority-delay = 5",
-                 "lower-priority-repeat = 5"))]
+CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false"]
 
 
 @pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)
@@ -81,10 +77,19 @@ def test_noria_keeps_the_commands_options_and_exit_statuses_of_a_release(daemon_
         assert (now["status"], missing(then["told"], now["told"])) == (then["status"], []), line
 
 
+def derived_defaults(session):
+    """Since 0.4.0, report-all of running omits these: writing them back changed the node."""
+    in_use = get_data(session, "operational", "<config-filter>true</config-filter>")
+    return [line for line in leaves(in_use, True)
+            if "/real-server/tunnel" in line or "/gratuitous-arp/" in line]
+
+
 def test_requests_of_a_release_get_the_same_answers(daemon_factory, release):
     daemon = daemon_factory(null="all")
     with daemon.session() as session:
         for request, then in recorded(release, "requests.json"):
             now = answer(session, request)
+            if "report-all" in request:
+                now += derived_defaults(session)
             assert missing(then, now + CORRECTED) == [], (request, now)
         assert missing(recorded(release, "walk.json"), [list(row) for row in walk(daemon)]) == []

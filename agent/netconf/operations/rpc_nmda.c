@@ -110,6 +110,7 @@ enum outcome rpc_get_data(struct rpc *rpc)
     enum outcome outcome = read_view(rpc, operational, &reading.view);
     if (outcome == DONE)
         outcome = read_filter(rpc, &reading.filter);
+    reading.derived_defaults = operational;
     reading.filter.defaults = reading.view.defaults;
     if (outcome == DONE)
         outcome = operational ? reading_operational(rpc, &reading)
