@@ -120,6 +120,17 @@ void commit_record_attach(FILE *stream, const struct schema *schema, const char 
     fprintf(stream, " %zu " ATTACHMENT "%s\n", strlen(ATTACHMENT) + strlen(attachment), attachment);
 }
 
+/*
+ * Such a change is stored as a "del" and a "put". An older version that does not know the container
+ * skips the empty "put". Without the "del", it would refuse to start because of the earlier
+ * settings.
+ */
+static bool empties_container(const struct change *change)
+{
+    const char *xml = change->before && !change->unit->list ? entry_text(change->after) : NULL;
+    return xml && foreign_is_empty(xml);
+}
+
 bool commit_record_write(FILE *stream, const struct schema *schema,
                          const struct change_set *changes)
 {
@@ -128,15 +139,14 @@ bool commit_record_write(FILE *stream, const struct schema *schema,
     commit_record_attach(stream, schema, changes->attachment);
     for (size_t i = 0; i < changes->count; i++) {
         const struct change *change = &changes->changes[i];
-        if (change->after) {
-            if (!write_entry(stream, change->after))
-                return false;
-            continue;
+        if (!change->after || empties_container(change)) {
+            fputs("del", stream);
+            write_text(stream, change->unit->path);
+            write_text(stream, change->before->key);
+            fputc('\n', stream);
         }
-        fputs("del", stream);
-        write_text(stream, change->unit->path);
-        write_text(stream, change->before->key);
-        fputc('\n', stream);
+        if (change->after && !write_entry(stream, change->after))
+            return false;
     }
     return !ferror(stream);
 }
