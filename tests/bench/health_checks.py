@@ -35,7 +35,7 @@ from usage import mappings, memory, processor_time  # noqa: E402
 
 TCP_PORT, HTTP_PORT = 7000, 8000
 PER_SERVICE = 100
-WARM, MEASURED = 2, 5  # seconds
+WARM, MEASURED = 2, 6  # seconds; whole intervals, since checks may run in bursts
 BARE_MOST = 1 / 3  # of a core, for the connections alone: the web server needs as much again
 PRELOAD = pathlib.Path("/etc/ld.so.preload")  # of a guest, which has a copy of its own
 
