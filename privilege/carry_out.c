@@ -97,7 +97,7 @@ void request_carry_out(struct request *request, struct answer *answer)
         give_file(answer, operation_open_socket(&request->socket));
         break;
     case OPEN_SYNC_TAP:
-        give_file(answer, operation_open_sync_tap((uint16_t)request->number));
+        give_file(answer, operation_open_sync_tap((int)request->detail, (uint16_t)request->number));
         break;
     case OPEN_PROBES:
         give_file(answer, operation_open_probes(request->number));
@@ -110,6 +110,9 @@ void request_carry_out(struct request *request, struct answer *answer)
         break;
     case MARK:
         answer->result = operation_mark(request->files[0], (uint32_t)request->number);
+        break;
+    case ENLARGE_BUFFER:
+        answer->result = operation_enlarge_buffer(request->files[0]);
         break;
     case BIND:
         bind_socket(request, answer);

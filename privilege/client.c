@@ -489,9 +489,15 @@ int privilege_open_ping(bool is_v6)
     return open_it((struct request){.operation = OPEN_PING, .number = is_v6, NO_FILES});
 }
 
-int privilege_open_sync_tap(uint16_t port)
+int privilege_enlarge_buffer(int fd)
 {
-    return open_it((struct request){.operation = OPEN_SYNC_TAP, .number = port, NO_FILES});
+    return do_here((struct request){.operation = ENLARGE_BUFFER, ONE_FILE(fd)});
+}
+
+int privilege_open_sync_tap(unsigned interface, uint16_t port)
+{
+    return open_it((struct request){
+        .operation = OPEN_SYNC_TAP, .number = port, .detail = interface, NO_FILES});
 }
 
 int privilege_open_probes(bool is_v6)

@@ -44,7 +44,8 @@ static int open_socket(void *arg)
 int operation_open_netlink(const char *namespace, int protocol, uint32_t groups)
 {
     struct opening opening = {.protocol = protocol, .groups = groups};
-    if (protocol != NETLINK_ROUTE && protocol != NETLINK_GENERIC)
+    if (protocol != NETLINK_ROUTE && protocol != NETLINK_GENERIC &&
+        (protocol != NETLINK_SOCK_DIAG || namespace))
         return privilege_refuse(EPERM, "open a netlink socket of protocol %d", protocol);
     errno = privilege_visit(namespace, open_socket, &opening);
     return errno ? -1 : opening.fd;

@@ -24,7 +24,8 @@
 
 /**
  * Open a netlink socket (netlink(7)). It is non-blocking if it subscribes to multicast groups.
- * @param protocol NETLINK_ROUTE or NETLINK_GENERIC.
+ * @param protocol NETLINK_ROUTE or NETLINK_GENERIC; in the agent's namespace also
+ * NETLINK_SOCK_DIAG.
  * @param groups A mask of the RTMGRP_* groups to subscribe to, or 0 for none.
  */
 int privilege_open_netlink(const char *namespace, int protocol, uint32_t groups);
@@ -150,10 +151,13 @@ int privilege_open_ping(bool is_v6);
 int privilege_open_probes(bool is_v6);
 
 /**
- * Open a non-blocking packet socket, which the caller binds. It receives only the UDP packets that
+ * Open a non-blocking packet socket on an interface. It receives only the UDP packets that
  * this node sends to a multicast group at `port`, from another port.
  */
-int privilege_open_sync_tap(uint16_t port);
+int privilege_open_sync_tap(unsigned interface, uint16_t port);
+
+/** Let a socket queue about a million entries of a sync daemon, whatever rmem_max says. */
+int privilege_enlarge_buffer(int fd);
 
 /** Open a non-blocking socket for ARP, or for IPv6 neighbour discovery. */
 int privilege_open_neighbours(const char *namespace, bool is_v6);

@@ -44,6 +44,7 @@ enum operation {
     OPEN_NEIGHBOURS,
     OPEN_PROBES,
     OPEN_SYNC_TAP,
+    ENLARGE_BUFFER,
     OPERATION_END,
 };
 

@@ -32,6 +32,9 @@
  */
 #define NEIGHBOURS_BUFFER (2 << 20)
 
+/* The kernel doubles it. Memory is taken only while datagrams wait, as during a restart. */
+#define SYNC_BUFFER (32 << 20)
+
 struct opening {
     const struct privilege_socket *wanted;
     int fd;
@@ -44,6 +47,15 @@ static int open_socket(void *arg)
     opening->fd =
         socket(wanted->family, wanted->type | SOCK_NONBLOCK | SOCK_CLOEXEC, wanted->protocol);
     return opening->fd < 0 ? errno : 0;
+}
+
+/* Close a socket whose set-up has failed. Keep errno, and return -1. */
+static int give_up(int fd)
+{
+    const int error = errno;
+    close(fd);
+    errno = error;
+    return -1;
 }
 
 static bool is_allowed(const struct privilege_socket *wanted)
@@ -77,10 +89,7 @@ int operation_open_socket(const struct privilege_socket *wanted)
         (!*interface || !setsockopt(opening.fd, SOL_SOCKET, SO_BINDTODEVICE, interface,
                                     (socklen_t)strlen(interface))))
         return opening.fd;
-    int error = errno;
-    close(opening.fd);
-    errno = error;
-    return -1;
+    return give_up(opening.fd);
 }
 
 /* Make an ICMP socket receive only echo replies. */
@@ -116,16 +125,13 @@ static int open_filtered(int family, int type, int protocol, const struct sock_f
     if (fd < 0 || (!setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, filter, sizeof(*filter)) &&
                    !setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &(int){1}, sizeof(int))))
         return fd;
-    const int error = errno;
-    close(fd);
-    errno = error;
-    return -1;
+    return give_up(fd);
 }
 
 /* Two steps of a filter, which drop the packet unless the accumulator has a value. */
 #define REQUIRE(value) BPF_JUMP(BPF_JMP | BPF_JEQ, value, 1, 0), BPF_STMT(BPF_RET, 0)
 
-int operation_open_sync_tap(uint16_t port)
+int operation_open_sync_tap(int interface, uint16_t port)
 {
     enum { IPV4_STEPS = 9, IPV6_STEPS = 5 };
     struct sock_filter steps[] = {
@@ -155,7 +161,16 @@ int operation_open_sync_tap(uint16_t port)
         BPF_STMT(BPF_RET, 0),
         BPF_STMT(BPF_RET, UINT16_MAX),
     };
-    return open_filtered(AF_PACKET, SOCK_DGRAM, 0, &(struct sock_fprog){COUNT(steps), steps});
+    const struct sockaddr_ll link = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = interface};
+    const int fd =
+        open_filtered(AF_PACKET, SOCK_DGRAM, 0, &(struct sock_fprog){COUNT(steps), steps});
+    return fd < 0 || !bind(fd, (const struct sockaddr *)&link, sizeof(link)) ? fd : give_up(fd);
+}
+
+int operation_enlarge_buffer(int fd)
+{
+    return setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &(int){SYNC_BUFFER}, sizeof(int));
 }
 
 int operation_open_probes(bool is_v6)

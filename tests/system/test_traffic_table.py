@@ -54,6 +54,7 @@ def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
         commit(standby, INSTANCE, SERVERS, KEEPING, PREFERRED)
         wait_for(standby.holds, "the preemption", pause=0.5)
     assert count_flows(standby.name, IDLE_PORT) == flows.idle
+    assert "cannot be recorded" not in master.daemon.log()
     six, = (line.split() for line in read_counters(standby) if "2001:db8:7::1" in line)
     assert six[-3:] == ["1", "0", "1"], "a template and a flow"
     done = noria(standby.daemon, "fail-over")

@@ -14,6 +14,7 @@
 #include "backends/ipvs/kernel/rtnetlink.h"
 #include "base/cleanup.h"
 #include "base/milliseconds.h"
+#include "privilege/privilege.h"
 
 #define STATES                                                                                     \
     (1U << TCP_LISTEN | 1U << TCP_ESTABLISHED | 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 |        \
@@ -59,7 +60,7 @@ int ipvs_list_tcp_sockets(int64_t limit_ms, ipvs_tcp_take take, void *arg)
                                        .sdiag_protocol = IPPROTO_TCP,
                                        .idiag_ext = 1 << (INET_DIAG_INFO - 1),
                                        .idiag_states = STATES};
-    AUTO_CLOSE int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+    AUTO_CLOSE int fd = privilege_open_netlink(NULL, NETLINK_SOCK_DIAG, 0);
     if (fd < 0)
         return errno;
     const int error =

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <linux/if_packet.h>
 #include <linux/sock_diag.h>
-#include <net/ethernet.h>
 #include <netinet/ip.h>
 #include <netinet/ip6.h>
 #include <netinet/udp.h>
@@ -23,9 +22,6 @@
 
 #define SWEEP_MS 20000
 #define READS_IN_A_ROW 256
-
-/* The kernel doubles it. That holds about a million reports of IPv4, as during a restart. */
-#define SOCKET_BUFFER (32 << 20)
 
 /* What only the thread uses. */
 struct work {
@@ -169,33 +165,24 @@ static void run_recorder(void *arg)
     }
 }
 
-static void enlarge_buffer(int fd)
-{
-    setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &(int){SOCKET_BUFFER}, sizeof(int));
-}
-
 /* The tap of the last agent has queued all that the master daemon has sent since. */
 static void open_tap(struct sync_recorder *recorder, uint16_t port, unsigned interface)
 {
-    const struct sockaddr_ll link = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = (int)interface};
     AUTO_FREE char *name = xformat("sync-tap-%u-%u", interface, port);
     recorder->tap = kept_socket_take(name);
     if (recorder->tap >= 0)
         return;
     sync_records_note_gap(recorder->records);
-    AUTO_CLOSE int tap = privilege_open_sync_tap(port);
-    if (tap < 0 || bind(tap, (const struct sockaddr *)&link, sizeof link)) {
+    recorder->tap = privilege_open_sync_tap(interface, port);
+    if (recorder->tap < 0) {
         log_warning(
             AREA_IPVS,
             "the sync daemon cannot be recorded, so a large connection table is slow to send: %s",
             strerrordesc_np(errno));
         return;
     }
-    enlarge_buffer(tap);
-    kept_socket_give(name, tap);
-    recorder->tap = tap;
-    tap = -1;
+    privilege_enlarge_buffer(recorder->tap);
+    kept_socket_give(name, recorder->tap);
 }
 
 static void free_recorder(struct sync_recorder *recorder)
@@ -217,7 +204,7 @@ static int start_recorder(struct sync_recorder *recorder, const struct ipvs_daem
     const int error = sync_channel_open(&recorder->channel, daemon, interface);
     if (error)
         return error;
-    enlarge_buffer(recorder->channel.fd);
+    privilege_enlarge_buffer(recorder->channel.fd);
     recorder->stop = eventfd(0, EFD_CLOEXEC);
     if (recorder->stop < 0 || pipe2(recorder->notes, O_NONBLOCK | O_CLOEXEC) ||
         pipe2(recorder->receipts, O_NONBLOCK | O_CLOEXEC))
