@@ -182,7 +182,7 @@ def test_what_ldirectord_makes_of_it(name, tmp_path):
 
 def test_a_long_file_with_the_same_fault_everywhere(tmp_path):
     """libyang names one fault at a time, and validates the whole tree for each."""
-    text = "".join(f"virtual=192.0.2.{number % 250}:{number}\n" + "".join(
+    text = "".join(f"virtual=192.0.2.{number % 250}:{10000 + number}\n" + "".join(
         f"\treal=198.51.100.{last}:80 masq 1 l:{last}\n" for last in range(1, 9))
         for number in range(1, 401))
     done = written("ldirectord", text.encode(), tmp_path)
