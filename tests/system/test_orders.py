@@ -50,7 +50,7 @@ def test_each_order_and_the_checks(session):
     judge(session, verdict("10.0.0.1", "down") + verdict("10.0.0.2", "up", more="<weight>5</weight>"))
     for name, more, sums in [("force-up", "", (-1, 5)),
                              ("override-weight", "<weight>9</weight>", (None, 9)),
-                             ("drain", "", (None, 0)),
+                             ("drain", "", (0, 0)),  # a failed check cuts no connection
                              ("force-down", "", (None, None))]:
         for address, wanted in zip(("10.0.0.1", "10.0.0.2"), sums):
             act(session, name, address, more)
