@@ -14,7 +14,7 @@ int kept_socket_take(const char *name);
 /** Have systemd keep a copy of a socket, in place of the earlier one. */
 void kept_socket_give(const char *name, int fd);
 
-/** Have systemd close its copy, if it has one. */
+/** Have systemd close the kept socket, if there is one. */
 void kept_socket_remove(void);
 
 #endif

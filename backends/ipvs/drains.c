@@ -47,7 +47,7 @@ struct draining {
     bool moves_clients;   /* UDP flows and persistent clients are moved, and not waited for */
     bool movable;         /* it has such clients */
     uint64_t connections; /* in all services of its virtual server */
-    uint64_t open;        /* those of them that a removal would cut */
+    uint64_t open;        /* the connections that a removal would cut */
     int error;            /* of the reading */
 };
 

@@ -13,7 +13,7 @@
 #include "backends/ipvs/sync/channel.h"
 #include "backends/ipvs/sync/records.h"
 
-/** A recorder. It owns all that it refers to. */
+/** A recorder owns its descriptors, its records and its thread. */
 struct sync_recorder {
     struct sync_channel channel;
     struct sync_records *records;
