@@ -16,6 +16,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/listener_judge.h"
 #include "agent/program/companion.h"
+#include "agent/snmp/effects.h"
 #include "agent/snmp/engine_id.h"
 #include "agent/snmp/thread.h"
 #include "agent/snmp/usm.h"
@@ -289,6 +290,7 @@ const struct backend_ops snmp_agent_backend = {
     .objects = objects,
     .judge = judge,
     .sharing = sharing,
+    .preview = &snmp_effects,
     .operations = operations,
     .operational = operational,
     .tables = snmp_tables,

@@ -19,6 +19,7 @@ void snmp_destination_read(struct snmp_destination *destination, const struct ly
                                              .user = xstrdup(leaf_value(node, "user")),
                                              .address = xstrdup(leaf_value(node, "address")),
                                              .port = leaf_number(node, "port"),
+                                             .source = xstrdup(leaf_value(node, "source-address")),
                                              .inform = leaf_is(node, "type", "inform"),
                                              .timeout = leaf_number(node, "timeout"),
                                              .retries = leaf_number(node, "retries")};
@@ -77,6 +78,7 @@ void snmp_destination_clear(struct snmp_destination *destination)
 {
     free(destination->name);
     free(destination->address);
+    free(destination->source);
     if (destination->community)
         explicit_bzero(destination->community, strlen(destination->community));
     free(destination->community);

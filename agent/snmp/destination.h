@@ -14,6 +14,7 @@ struct snmp_destination {
     char *name;      /**< Owned. */
     char *address;   /**< Owned. */
     uint16_t port;   /**< The UDP port. */
+    char *source;    /**< The address to send from, or NULL if the kernel chooses. Owned. */
     char *community; /**< The community, which is a secret. NULL for SNMPv3. Owned. */
     char *user;      /**< The name of one of the agent's own SNMPv3 users, or NULL. Owned. */
     /**

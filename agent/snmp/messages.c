@@ -42,6 +42,7 @@ static void put_destination(struct octets *octets, const struct snmp_destination
     octets_put_text(octets, destination->name);
     octets_put_text(octets, destination->address);
     octets_put(octets, destination->port);
+    octets_put_text(octets, destination->source);
     octets_put_text(octets, destination->community);
     octets_put_text(octets, destination->user);
     put_user(octets, &destination->remote);
@@ -56,6 +57,7 @@ static void get_destination(struct octets *octets, struct snmp_destination *dest
     destination->name = octets_get_text(octets);
     destination->address = octets_get_text(octets);
     destination->port = (uint16_t)octets_get(octets);
+    destination->source = octets_get_text(octets);
     destination->community = octets_get_text(octets);
     destination->user = octets_get_text(octets);
     get_user(octets, &destination->remote);

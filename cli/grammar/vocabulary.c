@@ -104,7 +104,7 @@ const struct synonym vocabulary_settings[] = {
     {"static_ipaddress", "static-address", NULL, NULL},
     {"static_routes", "static-route", NULL, NULL},
     {"static_rules", "static-rule", NULL, NULL},
-    {"mcast_src_ip unicast_src_ip", "source-address", NULL, NULL},
+    {"mcast_src_ip unicast_src_ip", "source-address", "instance", NULL},
     {"mcast_dst_ip", "multicast-destination", NULL, NULL},
     {"track_src_ip", "track-source-address", NULL, NULL},
     {"check_unicast_src", "check-unicast-source", NULL, NULL},

@@ -31,6 +31,8 @@ struct target {
      * the community. Owned.
      */
     char *identity;
+    struct ip_address source; /* All zero if the kernel chooses. */
+    bool lacks_source;        /* The log has said that `source` cannot be used. */
     bool inform;
     bool lost;        /* The last notification is known to be lost. This is logged only once. */
     unsigned waiting; /* The number of informs that are neither acknowledged nor timed out. */
@@ -61,6 +63,22 @@ static void note_loss(struct target *target, const char *reason)
                target->left_out, target->name);
     target->left_out = reason ? target->left_out : 0;
     target->lost = reason;
+}
+
+/* Log when notifications cease to leave from the source address, and when they do so again. */
+static void note_source(struct target *target)
+{
+    char source[INET6_ADDRSTRLEN];
+    const bool lacks = target->source.family && transport_lacks_source(target->transport);
+    if (lacks && !target->lacks_source)
+        report(LOG_LEVEL_WARNING,
+               "the target %s gets notifications from another address: this node cannot send from "
+               "the source-address %s",
+               target->name, ip_text(target->source, source));
+    else if (!lacks && target->lacks_source)
+        report(LOG_LEVEL_NOTICE, "the target %s gets notifications from %s again", target->name,
+               ip_text(target->source, source));
+    target->lacks_source = lacks;
 }
 
 /*
@@ -109,6 +127,7 @@ static void notify(struct target *target, netsnmp_variable_list *variables)
     } else {
         note_loss(target, NULL);
     }
+    note_source(target);
 }
 
 void targets_notify(netsnmp_variable_list *variables)
@@ -257,6 +276,16 @@ static struct target *take_target(struct target **former, size_t count, const ch
     return NULL;
 }
 
+/* The source is no part of the identity, so that pending informs are resent from a new address. */
+static void set_source(struct target *target, const char *text)
+{
+    const struct ip_address before = target->source;
+    ip_parse(text, &target->source);
+    transport_set_source(target->transport, target->source);
+    if (!ip_equal(before, target->source))
+        target->lacks_source = false;
+}
+
 void targets_set(const struct snmp_settings *settings, const struct snmp_engine_id *id)
 {
     struct target **former = targets.list;
@@ -271,8 +300,10 @@ void targets_set(const struct snmp_settings *settings, const struct snmp_engine_
             forget(identity);
         else
             target = open_target(destination, settings, id, identity);
-        if (target)
-            targets.list[targets.count++] = target;
+        if (!target)
+            continue;
+        set_source(target, destination->source);
+        targets.list[targets.count++] = target;
     }
     for (size_t i = 0; i < former_count; i++)
         close_target(former[i]);

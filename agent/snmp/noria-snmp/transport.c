@@ -31,6 +31,7 @@
 struct own {
     bool waits;
     bool resends;
+    bool lacks_source;
     /* The socket's fixed peer. Its address family is 0 if the socket has no fixed peer. */
     struct transport_ends to;
     struct unsent unsent; /* The buffered replies of a TCP connection. */
@@ -139,7 +140,7 @@ static int send_stream(const netsnmp_transport *transport, const char *octets, s
     return -1;
 }
 
-/* Make a reply leave from the address that the request was sent to. */
+/* Make a datagram leave from `ends->own`. If that address is all zero, the kernel chooses. */
 static void set_source(struct msghdr *message, union control *control,
                        const struct transport_ends *ends)
 {
@@ -157,7 +158,7 @@ static void set_source(struct msghdr *message, union control *control,
 static int answer(netsnmp_transport *transport, const void *octets, int length, void **opaque,
                   int *opaque_length)
 {
-    const struct own *own = transport->data;
+    struct own *own = transport->data;
     const struct transport_ends *ends = &own->to;
     union control control = {0};
     if (opaque && *opaque && opaque_length && *opaque_length == sizeof(*ends))
@@ -169,15 +170,17 @@ static int answer(netsnmp_transport *transport, const void *octets, int length, 
                              .msg_namelen = socket_address_size(&ends->peer),
                              .msg_iov = &part,
                              .msg_iovlen = 1};
-    if (ends != &own->to)
-        set_source(&message, &control, ends);
+    set_source(&message, &control, ends);
     ssize_t sent = sendmsg(transport->sock, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
-    /* A broadcast address cannot be the source, so let the kernel choose one. */
-    if (sent < 0 && errno == EINVAL && message.msg_control) {
+    /* The kernel refuses a broadcast address as the source, and one that the node lacks. */
+    const bool refused = sent < 0 && (errno == EINVAL || errno == ENETUNREACH);
+    if (refused) {
         message.msg_control = NULL;
         message.msg_controllen = 0;
         sent = sendmsg(transport->sock, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
     }
+    if (sent >= 0)
+        own->lacks_source = refused;
     return sent < 0 && own->resends && errno != EMSGSIZE ? length : (int)sent;
 }
 
@@ -254,6 +257,20 @@ void transport_wait(netsnmp_transport *transport, bool waits)
 void transport_set_resends(netsnmp_transport *transport)
 {
     ((struct own *)transport->data)->resends = true;
+}
+
+void transport_set_source(netsnmp_transport *transport, struct ip_address source)
+{
+    struct transport_ends *ends = &((struct own *)transport->data)->to;
+    if (ends->peer.any.sa_family == AF_INET6)
+        memcpy(&ends->own.v6.ipi6_addr, source.octets, sizeof(struct in6_addr));
+    else
+        memcpy(&ends->own.v4.ipi_addr, source.octets, sizeof(struct in_addr));
+}
+
+bool transport_lacks_source(const netsnmp_transport *transport)
+{
+    return ((const struct own *)transport->data)->lacks_source;
 }
 
 int transport_unsent(const netsnmp_transport *transport)

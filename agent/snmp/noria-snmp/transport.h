@@ -65,6 +65,16 @@ void transport_put_back(netsnmp_transport *transport, const struct transport_dat
 void transport_set_resends(netsnmp_transport *transport);
 
 /**
+ * Choose the source address of datagrams that are not replies. While the kernel refuses that
+ * address, datagrams leave from the address of their route.
+ * @param source An address of the destination's family, or all zero to let the kernel choose.
+ */
+void transport_set_source(netsnmp_transport *transport, struct ip_address source);
+
+/** Return whether the last sent datagram has left from another address than the chosen one. */
+bool transport_lacks_source(const netsnmp_transport *transport);
+
+/**
  * Check whether replies to the manager are still buffered. Do not read from the transport while
  * they are.
  * @return The milliseconds after which transport_resume() must be called even if the socket is not
