@@ -29,16 +29,18 @@ install(FILES cli/completion.zsh RENAME _noria
   DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/${NORIA_ZSH_COMPLETIONS})
 
 # noria.conf(5) and noria-alarms(7), from the modules that are installed (dist/install.cmake).
-add_executable(noria-reference cli/reference/alarms.c cli/reference/main.c cli/reference/roff.c
-  cli/reference/settings.c cli/reference/usual.c)
+# tools/reference runs the same program for docs/reference.
+pkg_check_modules(NORIA_SNMP REQUIRED IMPORTED_TARGET netsnmp)
+file(GLOB reference_sources CONFIGURE_DEPENDS cli/reference/*.c)
+add_executable(noria-reference ${reference_sources})
 target_compile_definitions(noria-reference PRIVATE
   NORIA_EXAMPLES="${CMAKE_INSTALL_FULL_DATADIR}/noria/examples")
-target_link_libraries(noria-reference PRIVATE noria_grammar PkgConfig::NORIA_CLIENT)
+target_link_libraries(noria-reference PRIVATE noria_grammar PkgConfig::NORIA_CLIENT PkgConfig::NORIA_SNMP)
 file(GLOB examples CONFIGURE_DEPENDS examples/*.conf)
 install(FILES ${examples} DESTINATION ${CMAKE_INSTALL_DATADIR}/noria/examples)
 add_custom_command(OUTPUT noria.conf.5 noria-alarms.7 DEPENDS noria-reference ${modules} ${examples}
-  VERBATIM COMMAND noria-reference noria.conf.5 noria-alarms.7 ${CMAKE_SOURCE_DIR}/examples
-    ${CMAKE_SOURCE_DIR}/yang:${NORIA_STANDARD_YANG_DIRS} ${modules})
+  VERBATIM COMMAND noria-reference man ${CMAKE_SOURCE_DIR}/examples
+    ${CMAKE_SOURCE_DIR}/yang ${modules})
 add_custom_target(reference ALL DEPENDS noria.conf.5 noria-alarms.7)
 # With the command, so that whoever builds that alone has its manual.
 add_dependencies(noria-cli reference)

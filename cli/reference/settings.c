@@ -13,6 +13,7 @@
 #include "cli/grammar/quantity.h"
 #include "cli/grammar/value.h"
 #include "cli/grammar/vocabulary.h"
+#include "cli/reference/nodes.h"
 #include "cli/reference/pages.h"
 #include "cli/reference/roff.h"
 #include "cli/reference/usual.h"
@@ -177,20 +178,6 @@ static void write_leaf(FILE *out, const struct lysc_node *node)
 }
 
 /*
- * Return whether two schema subtrees have the same names and descriptions throughout. libyang
- * interns strings, so equal strings can be compared by pointer.
- */
-static bool is_alike(const struct lysc_node *one, const struct lysc_node *other)
-{
-    const struct lysc_node *a = lysc_node_child(one), *b = lysc_node_child(other);
-    if (one->name != other->name || one->dsc != other->dsc)
-        return false;
-    for (; a && b && is_alike(a, b); a = a->next, b = b->next)
-        ;
-    return !a && !b;
-}
-
-/*
  * Build a node's heading: the parent's heading `way`, the node's name, and its keys in capitals,
  * such as "virtual-server NAME".
  * @return The heading, which the caller frees.
@@ -219,7 +206,7 @@ static void write_place(struct page *page, const char *before, const struct lysc
     ARRAY_APPEND(page->described, page->count, page->room, {node, way});
     roff_line(page->out, *before ? ".SS " : ".SH ", way, "");
     for (size_t i = 0; i + 1 < page->count; i++)
-        if (is_alike(page->described[i].node, node))
+        if (nodes_are_alike(page->described[i].node, node))
             return roff_line(page->out, "As ", page->described[i].way, ".");
     roff_line(page->out, "", node->dsc, "");
     if (!*before)
@@ -251,13 +238,9 @@ static void write_parts(struct page *page, const struct ly_ctx *ctx,
  */
 static void write_contents_entry(struct page *page, const struct lysc_node *part)
 {
-    const char *text = part->dsc ? part->dsc : "";
-    size_t length = 0;
-    while (text[length] && !(text[length] == '.' && strchr(" \n", text[length + 1])))
-        length++;
-    AUTO_FREE char *sentence = xstrndup(text, length);
+    AUTO_FREE char *sentence = node_summary(part->dsc);
     roff_line(page->out, ".TP 18n\n\\fB", part->name, "\\fR");
-    roff_line(page->out, "", sentence, ".");
+    roff_line(page->out, "", sentence, "");
 }
 
 static void write_part(struct page *page, const struct lysc_node *part)

@@ -1,6 +1,7 @@
 """The pages link to files and headings that exist. Those for developers name only such files."""
 
 import fnmatch
+import functools
 import os
 import pathlib
 import re
@@ -46,6 +47,7 @@ def test_documents_link_to_files_of_the_tree():
     assert [(page, target) for page, target in links if not (page.parent / target).exists()] == []
 
 
+@functools.cache
 def list_anchors(page):
     return [re.sub(r"[^\w -]", "", heading).replace(" ", "-")
             for heading in re.findall(r"^#+ (.*)", page.read_text().lower(), re.M)]

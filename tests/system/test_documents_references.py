@@ -1,7 +1,7 @@
-"""The manual pages that the build makes from the YANG modules, and the manual's comparison with
-keepalived."""
+"""The pages that are generated from the models, and the manual's comparison with keepalived."""
 
 import re
+import shutil
 import subprocess
 
 import pytest
@@ -10,6 +10,8 @@ import manual
 from cli import noria
 from daemon import BUILD, SOURCE
 from test_import import run as run_import
+
+REFERENCE = SOURCE / "docs" / "reference"
 
 # Advice is a sentence that begins with one of these verbs, or has one after a condition.
 VERBS = ("add ask bring call cancel change check choose clean commit configure connect correct "
@@ -50,6 +52,42 @@ def test_the_reference_of_alarms_says_what_to_do_about_each_type(session):
     assert list(entries) == sorted(name.split(":")[1] for name in types)
     assert [name for name, text in entries.items()
             if not ADVICE.search(text.replace("\n.sp\n", " "))] == []
+
+
+def check_reference(tree):
+    return subprocess.run([tree / "tools" / "reference", "--check", BUILD], capture_output=True,
+                          text=True, check=False)
+
+
+def test_the_generated_reference_is_not_stale():
+    done = check_reference(SOURCE)
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+
+
+@pytest.mark.parametrize("model, words", [("yang/noria-agent.yang", "UDP port of the trap"),
+                                          ("mibs/NORIA-MIB.txt", "A planned move of services")])
+def test_a_changed_model_makes_the_reference_stale(tmp_path, model, words):
+    for folder in ("yang", "mibs", "tools", "docs/reference"):
+        shutil.copytree(SOURCE / folder, tmp_path / folder)
+    (tmp_path / model).write_text((SOURCE / model).read_text().replace(words, "<b> | *_ip_vs"))
+    done = check_reference(tmp_path)
+    assert done.returncode == 1 and r"\<b> \| \*\_ip_vs" in done.stdout
+
+
+def test_the_generated_reference_has_each_operation_alarm_and_object():
+    def headings(name):
+        return re.findall(r"^##+ (?:.*/)?(.*)", (REFERENCE / name).read_text(), re.M)
+
+    index = (REFERENCE / "README.md").read_text()
+    for module in (SOURCE / "yang").glob("*.yang"):
+        assert f"]({module.stem}.md)" in index
+        for name in re.findall(r"^ +(?:rpc|action|notification) (\S+) {", module.read_text(), re.M):
+            assert name in headings(f"{module.stem}.md") and f"{name}]({module.stem}.md#" in index
+    assert headings("alarms.md") == re.findall(r"^\\fB(\S+)\\fR", read_page("noria-alarms.7"), re.M)
+    objects = re.findall(r"^(noria\w+)(?<!Entry) (?:OBJECT|NOTIFICATION)-TYPE",
+                         (SOURCE / "mibs" / "NORIA-MIB.txt").read_text(), re.M)
+    rows = re.findall(r"^\| \d+ \| `(\w+)`", (REFERENCE / "mib.md").read_text(), re.M)
+    assert len(objects) > 400 and set(objects) - {*rows, *headings("mib.md")} == set()
 
 
 def test_the_reference_of_settings_has_contents_and_paragraphs():
