@@ -42,6 +42,9 @@ class Workstation:
             step = "\n".join(lines[:block.line - 2]).rpartition("\n\n")[2]
             if file := re.search(r"[Ss]ave this .*?`(.*?)`", step):
                 (home / file[1]).write_text(block.text)
+            elif "netopeer2-cli" in block.section:
+                files = re.findall(r"--content (\S+)", block.text)
+                assert files and all((home / name).exists() for name in files)
             else:
                 self.commands += block.text.splitlines()
 
