@@ -31,23 +31,21 @@ bool preview_lacks_interface(const struct preview *preview, const char *interfac
     return json_is_object(interfaces) && !json_object_get(interfaces, interface);
 }
 
-void preview_check_source(struct preview *preview, const struct lyd_node *source, const char *what)
+bool preview_lacks_address(const struct preview *preview, const char *address)
 {
-    const char *text = lyd_get_value(source), *member = preview->members[preview->member].name;
-    const struct ifaddrs *link = get_links(preview);
-    struct ip_address address;
-    if (!link || !ip_parse(text, &address))
-        return;
-    while (link && !ip_equal(ip_of_socket(link->ifa_addr), address))
-        link = link->ifa_next;
-    if (preview->member == preview->self && !link)
-        preview_add(preview, EFFECT_NONE, false, source,
-                    "%s will leave from another address, because no interface has %s.", what, text);
-    else if (preview->member != preview->self && link && !(link->ifa_flags & IFF_LOOPBACK))
-        preview_add(preview, EFFECT_NONE, false, source,
-                    "%s will leave from another address, because %s belongs to %s. 'noria set "
-                    "--member %s' gives that member its own %s.",
-                    what, text, preview->members[preview->self].name, member, LYD_NAME(source));
+    json_auto_t *interfaces =
+        preview->member == preview->self
+            ? group_read_interfaces()
+            : json_deep_copy(group_member_interfaces(preview->agent->group,
+                                                     preview->members[preview->member].id));
+    const char *name;
+    json_t *addresses;
+    json_object_foreach(interfaces, name, addresses)
+    {
+        if (!json_is_object(addresses) || json_object_get(addresses, address))
+            return false;
+    }
+    return json_is_object(interfaces);
 }
 
 static unsigned read_length(const struct ifaddrs *link)

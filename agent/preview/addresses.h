@@ -8,12 +8,8 @@
 /** Return true only if preview->member is known to lack an interface. The name may be NULL. */
 bool preview_lacks_interface(const struct preview *preview, const char *interface);
 
-/**
- * Add an effect if the leaf `source` has an address from which preview->member cannot send. Of
- * another member, only an address of this node is known to be wrong.
- * @param what The packets, as the subject of a sentence.
- */
-void preview_check_source(struct preview *preview, const struct lyd_node *source, const char *what);
+/** Return true only if preview->member is known to lack an address, given in canonical form. */
+bool preview_lacks_address(const struct preview *preview, const char *address);
 
 /** Add a loss if the leaf prefix-length of `setting` takes in more than a network of this node. */
 void preview_check_prefix(struct preview *preview, const struct lyd_node *setting,

@@ -5,12 +5,18 @@
 
 static void compare(struct preview *preview, const struct preview_change *changes, size_t count)
 {
+    const bool in_group = preview->member_count > 1;
     for (size_t i = 0; i < count; i++) {
         const struct lyd_node *source = child_node(changes[i].after, "source-address");
-        if (!source || leaf_is(changes[i].before, "source-address", lyd_get_value(source)))
+        const char *address = source ? lyd_get_value(source) : NULL;
+        if (!address || leaf_is(changes[i].before, "source-address", address) ||
+            !preview_lacks_address(preview, address))
             continue;
-        AUTO_FREE char *what = xformat("Notifications to %s", leaf_value(changes[i].after, "name"));
-        preview_check_source(preview, source, what);
+        preview_add(preview, EFFECT_NONE, false, source,
+                    "%s lacks %s, so its notifications to %s will leave from another address.%s",
+                    in_group ? preview->members[preview->member].name : "This node", address,
+                    leaf_value(changes[i].after, "name"),
+                    in_group ? " 'noria set --member' gives a member its own source-address." : "");
     }
 }
 

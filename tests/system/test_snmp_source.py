@@ -8,7 +8,7 @@ import pytest
 
 from daemon import nacm
 from ecmp import socket_in
-from group import fixture_group_factory  # noqa: F401 (a fixture)
+from group import fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync
 from netconf import RpcError, wait_for
 from test_snmp_notify import fixture_daemon, self_test  # noqa: F401 (a fixture)
@@ -84,15 +84,18 @@ def test_each_member_sends_from_its_own_source_address(group_factory):
         assert done.status == 0, done.err
         return " ".join((done.out + done.err).split())
 
-    alpha, bravo = members = group_factory(2, configuration=nacm())
-    in_sync(*members)
+    alpha, bravo = members = group_factory(2, joined=False, configuration=nacm())
     sources = {alpha: "192.0.2.71", bravo: "192.0.2.72"}
     for member, source in sources.items():
         member.node.ip(f"address add {source}/24 dev eth0")
+    bravo.join(alpha)
+    wait_until_whole(*members)
+    in_sync(*members)
     setting = "snmp-agent target nms source-address"
     commit("snmp-agent target nms address 192.0.2.1 community public")
-    assert "no interface has 192.0.2.17" in commit(f"{setting} 192.0.2.17")
-    assert "'noria set --member bravo'" in commit(f"{setting} {sources[alpha]}")
+    assert "alpha lacks 192.0.2.17" in commit(f"{setting} 192.0.2.17")
+    assert "bravo lacks 192.0.2.71" in commit(f"{setting} {sources[alpha]}")
+    assert "bravo lacks 192.0.2.27" in commit(f"--member bravo {setting} 192.0.2.27")
     assert "another address" not in commit(f"--member bravo {setting} {sources[bravo]}")
     with socket_in(alpha.node, socket.AF_INET, socket.SOCK_DGRAM) as nms:
         nms.bind(("192.0.2.1", 162))
