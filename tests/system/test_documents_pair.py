@@ -117,6 +117,7 @@ def test_a_pair_is_built_and_patched_by_netconf(site):
     assert holds_vip(bravo) and not holds_vip(alpha)
     wait_for(lambda: "<planned-move" in events() and '"maintenance"' in traps(), "the events")
     alpha.restart()
+    wait_for(lambda: "The session is closed" in events(), "events.py to exit")
     assert "<ok/>" in reader.run("end.xml")
     assert holds_vip(alpha)
 
