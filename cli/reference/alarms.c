@@ -25,11 +25,12 @@ static const char introduction[] =
     ".SH ALARMS\n";
 
 static const char markdown_introduction[] =
-    "\n`noria alarms` lists the active alarms of a node. NETCONF has them in `alarms/alarm-list` "
-    "of "
-    "`ietf-alarms`, and SNMP in [noriaAlarmTable](mib.md#noriaalarmtable). Each alarm has one of "
-    "the types below. Its *resource* is the object that has the fault, and its *text* gives the "
-    "cause. A *qualifier* tells several alarms of one type on one resource apart.\n"
+    "\n`noria alarms` lists the active alarms of a node. NETCONF has them in `alarms/alarm-list`, "
+    "in the namespace `urn:ietf:params:xml:ns:yang:ietf-alarms`. SNMP has them in "
+    "[noriaAlarmTable](mib.md#noriaalarmtable).\n"
+    "\nEach alarm has one of the types below. Its *resource* is the object that has the fault, and "
+    "its *text* gives the cause. A *qualifier* tells several alarms of one type on one resource "
+    "apart.\n"
     "\nAn alarm clears by itself when its cause is gone, unless this page says otherwise. "
     "[The index](README.md#actions) lists the actions that this page names.\n";
 

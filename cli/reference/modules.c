@@ -26,6 +26,8 @@ static const char introduction[] =
     "| `!` | a container whose presence has a meaning |\n"
     "| `(name)`, `:(name)` | a choice and its cases, which have no XML element |\n"
     "| `augment` | nodes in another module's tree, which keep their own module's namespace |\n"
+    "\nAn action goes into the element `<action>`, with the path to its node: see "
+    "[the example](../netconf.md#changing).\n"
     "\nAn identity is shown as `MODULE:NAME`, which is its form in JSON. In XML, write NAME alone "
     "if the leaf is of the same module. Otherwise, declare a prefix for that module's namespace.\n"
     "\n## Modules\n\n| module | subject |\n|---|---|\n";
