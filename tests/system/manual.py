@@ -151,6 +151,7 @@ class Scene:
         self.sections = settings.pop("sections").split(" | ") if "sections" in settings else []
         self.nodes = tuple(settings.pop("nodes", "alpha").split())
         self.slow = settings.pop("slow", "no") == "yes"
+        self.packages = settings.pop("packages", "").split()
         self.qemu = settings.pop("kernel", "uml") == "qemu"
         self.boot = settings.pop("boot", "")
         self.blocks = []

@@ -38,9 +38,7 @@ def fixture_installation(tmp_path_factory):
 
 
 def marks_of(scene):
-    if "virtual_machine" in scene.name:
-        return [pytest.mark.release("virtual_machine")]
-    return [pytest.mark.release] if scene.slow else []
+    return [pytest.mark.release(*scene.packages)] if scene.slow else []
 
 
 def play(scene, installation, folder):
