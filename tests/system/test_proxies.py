@@ -121,6 +121,13 @@ def describe_tables(*members):
     return "".join(run(*member.node.prefix, "sh", "-c", script) for member in members)
 
 
+def clear_tables(*members):
+    """With IPv6, IPVS would hold on to eth0, and the kernel could not delete the namespaces."""
+    for member in members:
+        member.stop()
+        run(*member.node.prefix, "ipvsadm", "-C")
+
+
 def read_drains(member):
     with member.session() as session:
         return session.get("host-orders/host/reason")
@@ -172,6 +179,7 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
             with member.session() as session:
                 alarms = session.get("alarms/alarm-list/alarm/alarm-type-id")
             assert not [alarm for alarm in alarms if "real-server" in alarm or "quorum" in alarm]
+        clear_tables(alpha, bravo)
 
 
 def read_own_routes(member):
@@ -196,10 +204,7 @@ def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, fami
                 assert set(ask("open")) == {"alpha", "bravo"}
             with clients(bravo.node, address, port) as ask:
                 assert set(ask("open")) == {"bravo"}
-        # With IPv6, IPVS would hold on to eth0, and the kernel could not delete the namespaces.
-        for member in (alpha, bravo):
-            member.stop()
-            run(*member.node.prefix, "ipvsadm", "-C")
+        clear_tables(alpha, bravo)
 
 
 @pytest.mark.release
