@@ -59,9 +59,9 @@ void move_open(struct services *services)
     move_publish(services);
 }
 
-void move_publish(struct services *services)
+static void publish_record(struct services *services)
 {
-    json_auto_t *shown = services->moves.storing ? NULL : json_copy(services->moves.record);
+    json_auto_t *shown = json_copy(services->moves.record);
     json_object_del(shown, "orders");
     json_object_del(shown, "services");
     if (!shown || json_equal(shown, json_object_get(services->own, REPORT_MOVE)))
@@ -70,6 +70,12 @@ void move_publish(struct services *services)
     json_object_set_new(services->own, REPORT_MOVE, json_deep_copy(shown));
     uv_mutex_unlock(&services->lock);
     services_changed(services);
+}
+
+void move_publish(struct services *services)
+{
+    if (!services->moves.storing)
+        publish_record(services);
 }
 
 /* A write of the record or of an order. */
@@ -100,6 +106,8 @@ static void end_storing(void *arg, enum outcome outcome, struct error *err)
     move_publish(storing->services);
     services_wake_at(storing->services, milliseconds_now());
     if (storing->given && outcome == DONE) {
+        /* The client may read its move next, even if the record's own write has not ended. */
+        publish_record(storing->services);
         storing->given(storing->call);
     } else if (storing->given) {
         error_move(&storing->call->error, err);

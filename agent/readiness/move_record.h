@@ -35,7 +35,7 @@ struct services;
 struct services_moves {
     json_t *record; /**< NULL before the first move. Holds one reference. */
     struct state_file *file;
-    unsigned storing; /**< Writes under way. Nothing is concluded or published meanwhile. */
+    unsigned storing; /**< Writes under way. No outcome is found or published meanwhile. */
     struct move_engine engines[SERVICE_KINDS];
     struct move_waiter *waiters; /**< The calls with the input "wait". Owned. */
     /** What move_watch.c remembers between two looks. A new request resets it. */

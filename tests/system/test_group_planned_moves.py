@@ -11,6 +11,7 @@ import subprocess
 import pytest
 
 from daemon import PERMIT_ADMIN
+from faults import steps_traced
 from group import GROUP
 from group_sync import edit
 from move_clients import CLIENTS, HAND_OVER, MAINTENANCE, RESTCONF_PORT, TAKE_BACK, by_netconf
@@ -296,3 +297,14 @@ def test_the_death_of_the_successor_starts_the_outage_clock(pair):
     assert "holds none of" in alpha.do("resume", "web")
     bravo.power_off()
     wait_for(lambda: "service-unserved" in alpha.noria("status").out, "the clock", 19, pause=0.5)
+
+
+def test_a_move_can_be_read_after_its_reply_although_the_disk_is_slow(pair):
+    """'noria resume' reads the move's warnings right after the reply."""
+    alpha, _ = pair
+    alpha.do("fail-over")
+    with steps_traced(alpha, ("delay_enter=3s", "fsync,fdatasync", 1), ["move.new"]):
+        alpha.do("resume")
+        assert leaf(alpha, "move/kind") == "take-back"
+        wait_for_leaf(alpha, "move/state", "done")
+    assert "DELAYED" in (alpha.folder / "steps").read_text()
