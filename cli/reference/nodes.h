@@ -5,9 +5,6 @@
 #include <libyang/libyang.h>
 #include <stdbool.h>
 
-/** The node types that have a section of their own on a module's page. */
-#define NODES_MESSAGES (LYS_RPC | LYS_ACTION | LYS_NOTIF)
-
 /** A list of schema nodes, which belong to their context. The caller frees `all`. */
 struct nodes {
     const struct lysc_node **all;

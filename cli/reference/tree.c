@@ -8,7 +8,7 @@
 
 static const char *flags_of(const struct lysc_node *node)
 {
-    if (node->nodetype & NODES_MESSAGES)
+    if (node->nodetype & (LYS_RPC | LYS_ACTION | LYS_NOTIF))
         return node->nodetype == LYS_NOTIF ? "-n" : "-x";
     for (const struct lysc_node *above = node; above; above = above->parent)
         if (above->nodetype & (LYS_INPUT | LYS_OUTPUT | LYS_NOTIF))
