@@ -95,6 +95,20 @@ def find(session):
                          "<text>a look at it: ä</text></set-operator-state>"))
 
 
+def watch(daemon):
+    """Watched commits with both outcomes. The journal has its own form for an emptied container."""
+    def commit(line):
+        return noria(daemon, "configure", text=f"{line}\ncommit\n")
+    check = "set virtual-server checked health check"
+    for line in ("set commit-policy watch true", "delete commit-policy watch",
+                 "set commit-policy watch true", f"{check} flag file path /nonexistent/other"):
+        done = commit(line)
+        assert done.status == 0, done.err
+    done = commit(f"{check} port tcp")  # no real server can be reached
+    assert "rolled back" in done.err, done
+    assert noria(daemon, "discard").status == 0
+
+
 def revoke(daemon, session):
     """Make two tokens, and revoke one. A lock keeps its entry in the configuration."""
     def do(line):
@@ -124,6 +138,7 @@ def main():
                 order_as_cluster_manager(session)
                 find(session)
                 drain_and_check(session)
+                watch(daemon)
                 revoke(daemon, session)
             wait_for((daemon.state / "status").exists, "a change of the status")
         finally:

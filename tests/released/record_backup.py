@@ -24,6 +24,8 @@ set virtual-server web description 'Kasse für alle'
 set netconf-server user admin password 'an example'
 set snmp-agent user ann password 'another example'
 commit --comment users
+set commit-policy watch true
+commit
 """
 # Paths of state data that a restore brings back.
 STATE = ["snmp-agent/engine-id", "restconf/token[revoked]/name",

@@ -10,6 +10,7 @@ import pathlib
 import shutil
 import sys
 import tempfile
+from collections.abc import Iterable
 
 from group import Member, Network
 from group_sync import edit, in_sync, no_server, server
@@ -35,10 +36,19 @@ def share_unsorted(alpha: Member) -> None:
     alpha.do("commit")
 
 
+def send_traps_from_own_address(alpha: Member, bravo: Member) -> None:
+    target = ("snmp-agent", "target", "manager")
+    alpha.do("set", *target, "address", "127.0.0.1", "community", "example")
+    for member in (alpha, bravo):
+        alpha.do("set", "--member", member.name, *target, "source-address", member.address)
+    alpha.do("commit", "--watch")
+
+
 def work(alpha: Member, bravo: Member) -> None:
     """A member value, a placement and an order; then each side has commits that the other lacks."""
     in_sync(alpha, bravo)
     share_unsorted(alpha)
+    send_traps_from_own_address(alpha, bravo)
     commit(alpha, server("web", 1, more="<scheduler>wrr</scheduler>") +
            server("old", 2, more=UNSORTED) + server("own", 3))
     commit(alpha, server("local", 6, more=real(bravo.address, 80)))  # the maintenance drains it
@@ -56,16 +66,20 @@ def work(alpha: Member, bravo: Member) -> None:
     bravo.stop()
 
 
+def copy_state(members: Iterable[Member], target: pathlib.Path) -> None:
+    for member in members:
+        # The last two files tie a member to its machine: any other one would be a clone.
+        shutil.copytree(member.state, target / member.name, ignore=shutil.ignore_patterns(
+            "ssh_host*", "host-keys", "events", "group-machine", "group-interface"))
+
+
 def main() -> None:
     target = pathlib.Path(sys.argv[1])
     shutil.rmtree(target, ignore_errors=True)
     with tempfile.TemporaryDirectory() as folder, Network(pathlib.Path(folder)) as network:
         members = network(2)
         work(*members)
-        for member in members:
-            # The last two files tie a member to its machine: any other one would be a clone.
-            shutil.copytree(member.state, target / member.name, ignore=shutil.ignore_patterns(
-                "ssh_host*", "host-keys", "events", "group-machine", "group-interface"))
+        copy_state(members, target)
 
 
 if __name__ == "__main__":

@@ -27,6 +27,8 @@ YANG = "urn:ietf:params:xml:ns:yang:1"
 NOTIFICATIONS = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 MONITORING = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
 METRICS = "urn:noria:yang:noria-metrics"
+HISTORY = "urn:noria:yang:noria-history"
+PREVIEW = "urn:noria:yang:noria-preview"
 NORIA = "1.3.6.1.4.1.32473"
 
 FILES = {
@@ -105,6 +107,8 @@ NORIA_LINES = [
     "drain web 10.0.0.1:80 --reason disk", "resume web 10.0.0.1:80",
     "set virtual-server web scheduler none", "set virtual-server twin address 192.0.2.1:80",
     "commit", "discard",
+    "set virtual-server web scheduler rr", "commit --watch", "set commit-policy watch true",
+    "commit", "set virtual-server web scheduler lc", "commit --no-watch",
 ]
 
 # The agent lists the metrics of IPVS only with its real backend. That one gets an empty network.
@@ -196,7 +200,10 @@ REQUESTS = [
          "<error-option>rollback-on-error</error-option>"),
     "<validate><source><candidate/></source></validate>", "<discard-changes/>",
     edit(servers(server("more", "", "192.0.2.9", 80)), "candidate"), "<commit/>",
+    edit(servers(server("more", "<scheduler>lc</scheduler>")), "candidate"),
+    f'<commit><watch xmlns="{HISTORY}">true</watch></commit>',
     edit(servers(server("more", operation="delete")), "candidate"),
+    f'<preview-commit xmlns="{PREVIEW}"><quick>true</quick></preview-commit>',
     "<commit><confirmed/><confirm-timeout>600</confirm-timeout><persist>a</persist></commit>",
     "<cancel-commit><persist-id>b</persist-id></cancel-commit>",
     "<cancel-commit><persist-id>a</persist-id></cancel-commit>",
@@ -221,6 +228,7 @@ REQUESTS = [
     on_server(order("force-down")), on_server(order("resume")),
     on_instance("<override-priority><priority>90</priority></override-priority>"),
     on_instance("<fail-over><hold-time>60</hold-time></fail-over>"), on_instance("<resume/>"),
+    on_instance("<resume><wait>10</wait></resume>"),
     f'<emit-self-test xmlns="{AGENT}"><message>hello</message></emit-self-test>',
     f'<localize-snmp-password xmlns="{AGENT}"><protocol>sha1</protocol>'
     "<password>long enough</password><engine-id>80:00:00:00:01</engine-id>"
@@ -238,6 +246,8 @@ def leaves(text, values):
         value = re.sub(r"^\w+:(?=[a-z][\w-]*$)", "", (element.text or "").strip())  # any prefix
         if path.endswith("/listen/port"):
             value = ""  # a free one
+        if path == "/effect/text":
+            value = ""  # may be reworded
         found.add(f"{path} = {value}" if values and value and not len(element) else path)
         for child in element:
             take(child, path)

@@ -24,6 +24,8 @@ from vrrp import Node
 THIS_TREE, LAST, OLDER = None, "last", "42a7c5a9"
 # Its digests depend on the version of libyang, and its maintenance drains no real server.
 V0_3_0 = "983b6cf2"
+# Its agent neither guards a planned move nor watches a commit.
+V0_4_0 = "707326ed"
 OWN_SYSTEM = Debian(platform.freedesktop_os_release().get("VERSION_CODENAME"))
 BOTH, RARE = pytest.mark.both_debians, pytest.mark.release
 
@@ -185,8 +187,8 @@ def work_together(new, old, release):
 
 
 @RARE
-@pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM), (V0_3_0, OWN_SYSTEM)],
-                         ids=[LAST, V0_3_0])
+@pytest.mark.parametrize("release, before", [
+    pytest.param(release, OWN_SYSTEM, id=release) for release in (LAST, V0_4_0, V0_3_0)])
 def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair, release):
     new, old = pair
     new.commit(f"set virtual-server web real-server {new.address}:80")
@@ -204,6 +206,7 @@ def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair, rel
 @pytest.mark.parametrize("first", ["standby", "master"])
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id=LAST, marks=BOTH),
+    pytest.param(V0_4_0, DEBIAN_12, DEBIAN_13, id=V0_4_0, marks=[BOTH, RARE]),
     pytest.param(V0_3_0, DEBIAN_12, DEBIAN_13, id=V0_3_0, marks=[BOTH, RARE]),
     pytest.param(OLDER, OWN_SYSTEM, OWN_SYSTEM, id=OLDER, marks=RARE)])
 def test_group_upgrade_loses_no_commit_and_no_request(pair, release, after, first):
@@ -239,6 +242,8 @@ def add_server(member, host):
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id="last_on_12_to_13"),
     pytest.param(LAST, DEBIAN_13, DEBIAN_13, id="last_on_13_to_13"),
+    pytest.param(V0_4_0, DEBIAN_12, DEBIAN_13, id=f"{V0_4_0}_on_12_to_13"),
+    pytest.param(V0_4_0, DEBIAN_13, DEBIAN_13, id=f"{V0_4_0}_on_13_to_13"),
     pytest.param(V0_3_0, DEBIAN_12, DEBIAN_13, id=f"{V0_3_0}_on_12_to_13"),
     pytest.param(V0_3_0, DEBIAN_13, DEBIAN_13, id=f"{V0_3_0}_on_13_to_13"),
     pytest.param(V0_3_0, DEBIAN_13, DEBIAN_12, id=f"{V0_3_0}_on_13_to_12"),

@@ -68,6 +68,9 @@ def check_all(session, release):
         timed = order_of(session, "10.0.2.1", name="timed")
         span = seconds_of(timed["until"]) - seconds_of(timed["since"])
         assert 70 * YEAR - span == pytest.approx(30, abs=5), "its clock was 30 seconds ahead"
+    if release >= "2027-01-03":
+        assert session.get("commit-policy/watch") == ["true"]
+        assert any("The check port" in text for text in session.get("history/revision/comment"))
 
 
 def test_what_a_release_has_stored_is_taken_over(daemon, release):
@@ -90,5 +93,8 @@ def test_past_events_of_a_release_are_told(daemon, release):
         session.next("alarm-notification")
         event = session.next("order-change", kind="drain", address="10.0.0.1")
         assert event.findtext("reason") == REASON
+        if release >= "2027-01-03":
+            session.next("watched-commit", outcome="kept")
+            session.next("watched-commit", outcome="rolled-back")
         if release >= "2026-12-31":
             session.next("status-change", status="warning")

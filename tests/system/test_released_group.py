@@ -56,6 +56,10 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
     if (release / "bravo" / "maintenance").exists():
         assert bravo.status().findtext("duty") == "maintenance"
         assert bravo.status().findtext("maintenance/reason") == "new fan"
+    if release.name >= "2027-01-03":
+        assert bravo.status().findtext("move/kind") == "maintenance"
+        for member in members:
+            assert f"source-address {member.address}" in member.do("config", "snmp-agent")
     if release.name >= "2027-01-02":  # a take-back ends only the drain of the maintenance
         wait_for_reasons(members, {"new disk", "noria group maintenance bravo"})
         bravo.do("group", "take-back", "--force")

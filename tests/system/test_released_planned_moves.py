@@ -1,5 +1,6 @@
-"""Planned moves with the agent, the command and the collection of the last release."""
+"""Planned moves with the agent, the command and the collection of an earlier release."""
 
+import functools
 import subprocess
 
 import pytest
@@ -8,10 +9,13 @@ from cli import environment
 from group_sync import in_sync
 from move_clients import MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import wait_for
-from test_group_upgrade import LAST, OWN_SYSTEM, THIS_TREE, fixture_pair, install  # noqa: F401
+from test_group_upgrade import fixture_pair  # noqa: F401 (a fixture)
+from test_group_upgrade import LAST, OWN_SYSTEM, RARE, THIS_TREE, V0_4_0, install
 from test_readiness import ADDRESS, instance
 
-pytestmark = pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM)], ids=[LAST])
+pytestmark = pytest.mark.parametrize("release, before", [
+    pytest.param(LAST, OWN_SYSTEM, id=LAST),
+    pytest.param(V0_4_0, OWN_SYSTEM, id=V0_4_0, marks=RARE)])
 
 TASK = """
 import socket, sys
@@ -24,20 +28,22 @@ with session.Session(lambda: stream, "node") as node:
 """
 
 
-def by_released_command(member, kind):
-    program = OWN_SYSTEM.released_tree() / "build" / "release" / "bin" / "noria"
+def by_command_of(tree, member, kind):
+    program = tree / "build" / "release" / "bin" / "noria"
     subprocess.run([*member.node.prefix, program, "--socket", member.socket, "group", kind],
                    env=environment(), check=True, timeout=120)
 
 
-def by_released_collection(member, kind):
+def by_collection_of(tree, member, kind):
     subprocess.run(["/usr/bin/python3", "-Bc", TASK, member.socket,
                     "in-service" if kind == TAKE_BACK else kind],
-                   cwd=OWN_SYSTEM.released_tree() / "integrations" / "ansible", check=True,
-                   timeout=120)
+                   cwd=tree / "integrations" / "ansible", check=True, timeout=120)
 
 
-def test_a_maintenance_survives_the_upgrade_and_a_mixed_pair_is_patched(pair):
+def test_a_maintenance_survives_the_upgrade_and_a_mixed_pair_is_patched(pair, release):
+    tree = OWN_SYSTEM.released_tree(release)
+    by_released_command = functools.partial(by_command_of, tree)
+    by_released_collection = functools.partial(by_collection_of, tree)
     new, old = pair
     new.commit(*instance("web", 51, ADDRESS))
     new.comes_to_serve()

@@ -1,4 +1,4 @@
-"""The last release's clients work with this agent, and the manual's steps lead back to it."""
+"""An earlier release's clients work with this agent, and the manual's steps lead back to it."""
 
 import json
 import re
@@ -14,15 +14,19 @@ from group_sync import edit, in_sync
 from netconf import wait_for
 from playbooks import PLAYBOOKS, ansible, calm_settings, fleet_player, host, play_of
 from test_group_orders import agree
-from test_group_upgrade import LAST, OWN_SYSTEM, THIS_TREE, fixture_pair, install  # noqa: F401
+from test_group_upgrade import fixture_pair  # noqa: F401 (a fixture)
+from test_group_upgrade import LAST, OWN_SYSTEM, RARE, THIS_TREE, V0_4_0, install
 from test_readiness import ADDRESS, instance
 
-# A shared setting that the last release does not know.
-NEW_SETTING, NEW_VALUE = "commit-policy watch", "false"
+# Shared settings that a release does not know, with a value for each.
+NEW_SETTINGS = {
+    LAST: {},
+    V0_4_0: {"commit-policy watch": "false"},
+}
 
 
-def released(path):
-    return OWN_SYSTEM.released_tree() / path
+def released(path, release=LAST):
+    return OWN_SYSTEM.released_tree(release) / path
 
 
 def run(member, build, line):
@@ -42,18 +46,21 @@ def steps(section):
             for command in re.findall(r"`(.*?)`", step)]
 
 
-def follow(command, member):
+def follow(command, member, release):
     """Run a command of the manual. The test stands in for APT and systemd."""
     for shown, own in (("/var/lib/noria", member.state), ("/root", member.folder),
-                       ("SETTING", NEW_SETTING), ("restore", "restore --yes")):
+                       ("restore", "restore --yes")):
         command = command.replace(f" {shown}", f" {own}")
     program, *words = command.split()
-    if program == "noria":
+    if command == "noria delete SETTING":
+        for setting in NEW_SETTINGS[release]:
+            run(member, member.build, f"delete {setting}")
+    elif program == "noria":
         run(member, member.build, " ".join(words))
     elif program == "systemctl":
         getattr(member, words[0])()
     elif program == "apt":
-        install(member, LAST, OWN_SYSTEM)
+        install(member, release, OWN_SYSTEM)
         if member.process:
             member.restart()
     else:
@@ -61,9 +68,9 @@ def follow(command, member):
         subprocess.run([program, *words], check=True)
 
 
-def use_command(pair, _):
+def use_command(pair, release, _):
     alpha, bravo = pair
-    build = released("build/release")
+    build = released("build/release", release)
     for line in ("set virtual-server web real-server 127.0.0.2:80 weight 7", "compare", "validate",
                  "commit --confirm 10m", "commit", "history", "drain web 127.0.0.2"):
         run(alpha, build, line)
@@ -78,18 +85,19 @@ def use_command(pair, _):
     run(alpha, build, "group take-back")
 
 
-def released_player(pair, folder):
+def released_player(pair, release, folder):
     user = f'<netconf-server xmlns="{AGENT}">{make_user(folder)}</netconf-server>'
     assert "<ok/>" in edit(pair[0], user + PERMIT_ADMIN)
     hosts = {member.name: {**host(folder, member.address), "ansible_connection": "local"}
              for member in pair}
+    collections = released("integrations/ansible/collections", release)
     return fleet_player(folder, {"directors": hosts}, pair[0].switch.prefix,
                         ANSIBLE_CONFIG=calm_settings(folder),
-                        ANSIBLE_COLLECTIONS_PATH=str(released("integrations/ansible/collections")))
+                        ANSIBLE_COLLECTIONS_PATH=str(collections))
 
 
-def use_collection(pair, folder):
-    play = released_player(pair, folder)
+def use_collection(pair, release, folder):
+    play = released_player(pair, release, folder)
     before, file = pair[1].do("config"), str(folder / "saved.xml")
     change = {"virtual-server": [{"name": "web", "scheduler": "lc"}]}
     drain = {"order": "drain", "address": "127.0.0.2", "wait": False}
@@ -104,42 +112,46 @@ def use_collection(pair, folder):
     agree(pair, {})
 
 
-def use_patch_play(pair, folder):
+def use_patch_play(pair, release, folder):
     """Each member notes who has the address while it is patched."""
     note = f"echo {{{{ inventory_hostname }}}} $(cat </dev/tcp/{ADDRESS}/80) >>{folder}/notes"
     (folder / "patch.yml").write_text(json.dumps(
         [{"ansible.builtin.shell": note, "args": {"executable": "/bin/bash"}}]))
-    released_player(pair, folder)([play_of([], roles=["noria.noria.rolling"], serial=1)],
-                                  rolling_tasks="patch.yml", rolling_hold=0)
+    play = released_player(pair, release, folder)
+    play([play_of([], roles=["noria.noria.rolling"], serial=1)], rolling_tasks="patch.yml",
+         rolling_hold=0)
     assert (folder / "notes").read_text() == "alpha bravo\nbravo alpha\n"
     assert [member.status().findtext("duty") for member in pair] == ["in-service"] * 2
 
 
-@pytest.mark.parametrize("release, before", [(LAST, OWN_SYSTEM)], ids=[LAST])
+@pytest.mark.parametrize("release, before", [
+    pytest.param(LAST, OWN_SYSTEM, id=LAST),
+    pytest.param(V0_4_0, OWN_SYSTEM, id=V0_4_0, marks=RARE)])
 @pytest.mark.parametrize("use, way_back, node", [
     pytest.param(use_command, "Downgrade if the new version does not run", "master", id="command"),
     pytest.param(use_collection, "Downgrade if the new version does not run", "standby",
-                 id="collection", marks=pytest.mark.release),
-    pytest.param(use_patch_play, "Downgrade", "master", id="play", marks=pytest.mark.release)])
-def test_what_worked_with_the_last_release_works_and_a_node_goes_back(pair, tmp_path, use, way_back,
-                                                                      node):
+                 id="collection", marks=RARE),
+    pytest.param(use_patch_play, "Downgrade", "master", id="play", marks=RARE)])
+def test_what_worked_with_a_release_works_and_a_node_goes_back(pair, release, tmp_path, use,
+                                                               way_back, node):
     alpha, bravo = pair
     alpha.commit(*instance("web", 51, ADDRESS))
     alpha.comes_to_serve()
     for member in pair:
-        follow(steps("Upgrade")[0][0], member)
+        follow(steps("Upgrade")[0][0], member, release)
     for member in pair:
         install(member, THIS_TREE, OWN_SYSTEM)
         member.restart()
         in_sync(*pair)
-    alpha.commit(f"set {NEW_SETTING} {NEW_VALUE}", "set virtual-server web description upgraded")
+    alpha.commit(*(f"set {setting} {value}" for setting, value in NEW_SETTINGS[release].items()),
+                 "set virtual-server web description upgraded")
     bravo.wait_until("ready", alpha)
-    use(pair, tmp_path)
+    use(pair, release, tmp_path)
     alpha.comes_to_serve()
 
     old, new = pair if node == "master" else reversed(pair)
     for command, step in steps(way_back):
-        follow(command, new if "another member" in step else old)
+        follow(command, new if "another member" in step else old, release)
     wait_for(old.answers, "the older agent")
     in_sync(*pair)
     assert old.build != new.build and "upgraded" in run(old, old.build, "config")

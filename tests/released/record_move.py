@@ -1,0 +1,44 @@
+"""Record the state folders of a pair while a planned move is under way.
+
+It needs root, corosync and keepalived.
+
+    NORIA_BUILD=build/release PYTHONPATH=tests/system \\
+        /usr/bin/python3 tests/released/record_move.py FOLDER
+"""
+
+import pathlib
+import shutil
+import sys
+import tempfile
+
+from record_group import copy_state
+from test_group_planned_moves import wait_for_leaf
+from test_readiness import ADDRESS, Director, directors, instance
+
+
+def work(alpha: Director, bravo: Director) -> None:
+    """No IPVS counts connections here, so the drain of alpha's real server keeps the move open."""
+    alpha.start_service()
+    bravo.start_service()
+    alpha.commit(*(f"set virtual-server web address {ADDRESS}:80 real-server {one.address}:80"
+                   for one in (alpha, bravo)),
+                 "set virtual-server web health delay-loop 300ms retry 0 check port tcp",
+                 *instance("web", 51, ADDRESS))
+    alpha.comes_to_serve()
+    bravo.wait_until("ready", alpha)
+    alpha.do("call", "begin-maintenance", "reason", "new fan")
+    wait_for_leaf(alpha, "move/draining", "true")
+    alpha.stop()
+    bravo.stop()
+
+
+def main() -> None:
+    target = pathlib.Path(sys.argv[1])
+    shutil.rmtree(target, ignore_errors=True)
+    with tempfile.TemporaryDirectory() as folder, directors(pathlib.Path(folder)) as members:
+        work(*members)
+        copy_state(members, target)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,48 @@
+"""A planned move that a release has stored goes on, and can still be undone."""
+
+import shutil
+
+import pytest
+
+from daemon import SOURCE
+from group import Network
+from netconf import wait_for
+from test_group_planned_moves import is_back, leaf, wait_for_leaf
+from test_readiness import Director
+from vrrp import Node
+
+RELEASES = sorted((SOURCE / "tests" / "released").glob("*.move"))
+
+
+@pytest.fixture(name="pair", params=RELEASES, ids=lambda folder: folder.stem)
+def fixture_pair(request, tmp_path):
+    """Two members with the recorded state folders. Their agents do not run yet."""
+    with Network(tmp_path) as network:
+        network.member_class = Director
+        network.switch.ip("address add 192.0.2.200/24 dev switch0")
+        pair = network.add(), network.add()
+        try:
+            for member in pair:
+                shutil.copytree(request.param / member.name, member.state)
+                member.start_service()
+            yield pair
+        finally:
+            for member in pair:
+                member.stop_service()
+                member.stop()
+                Node(member.number, member).kill_keepalived()
+
+
+def test_a_maintenance_that_a_release_has_begun_is_undone_if_the_successor_fails(pair):
+    alpha, bravo = pair
+    bravo.start().comes_to_serve()
+    bravo.wait_until("ready", alpha.start())
+    wait_for_leaf(bravo, "member[name='alpha']/move/draining", "true")
+    assert [leaf(alpha, f"move/{name}") for name in ("kind", "state", "owner")] == [
+        "maintenance", "moving", "root"]
+    assert leaf(alpha, "maintenance/reason") == "new fan"
+
+    bravo.stop_service()
+    wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
+    assert "the VRRP instance web fails on bravo" in leaf(alpha, "move/reason")
+    assert not list(alpha.state.glob("*.kept")), alpha.log()
