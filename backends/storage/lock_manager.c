@@ -153,6 +153,25 @@ static bool runs_corosync(void)
     return kernel_daemon_runs("/run/corosync.pid", "corosync");
 }
 
+/* dlm_controld tells the kernel this node's address some time after it has written its PID file. */
+static bool dlm_is_ready(void)
+{
+    return storage_runs_dlm() && kernel_own_node();
+}
+
+/*
+ * Until dlm_controld is ready, the kernel refuses lockspaces. 'vgchange --lock-start' succeeds all
+ * the same, and the next LVM command fails "due to failed lock".
+ */
+static bool wait_for_dlm(const struct storage *storage, char text[512])
+{
+    if (wait_until(storage, dlm_is_ready))
+        return true;
+    snprintf(text, 512,
+             "dlm_controld has not joined the cluster. Its messages are in the system's log.");
+    return false;
+}
+
 static bool start_lvmlockd(struct storage *storage, const char *const *service, const char *locks,
                            char text[512])
 {
@@ -210,7 +229,7 @@ bool storage_daemons_start(struct storage *storage, bool with_sanlock, char text
                                         NULL};
     if (with_sanlock)
         return start_sanlock(storage, text);
-    if (storage_runs_dlm() && storage_runs_lvmlockd() && storage_fencing_is_written(storage) &&
+    if (dlm_is_ready() && storage_runs_lvmlockd() && storage_fencing_is_written(storage) &&
         (storage_fencing_is_in_force(storage) || !storage_can_renew_dlm()))
         return true;
     if (!wait_until(storage, runs_corosync)) {
@@ -235,5 +254,5 @@ bool storage_daemons_start(struct storage *storage, bool with_sanlock, char text
     mkdir("/run/lvm", 0700);
     return configure_dlm(storage, text) &&
            start(storage, dlm_service, dlm, storage_runs_dlm, text) &&
-           start_lvmlockd(storage, lvmlockd_service, "dlm", text);
+           wait_for_dlm(storage, text) && start_lvmlockd(storage, lvmlockd_service, "dlm", text);
 }

@@ -22,11 +22,24 @@ SHARED = storage("<lock-manager><fencing>none</fencing></lock-manager>"
                  + group([DISK], COMMON, more=f"<lock-type>dlm</lock-type>{DESTROY}"))
 REMOVAL = volumes('<resource nc:operation="delete"><name>r0</name></resource>')
 
+# dlm_controld pauses after it has named its cluster, and before the kernel accepts lockspaces.
+SLOW_DLM = """#!/bin/sh
+exec strace -DDD -f -o /dev/null -P /dev/misc/dlm-monitor -e inject=openat:delay_enter=5s \\
+    /usr/lib/dlm_controld >/dev/null 2>&1
+"""
+
 
 def may_join(node):
     """Let a guest's agent listen for other members. Returns the guest."""
     node.daemon.config.write_text(listening(10000))
     return node
+
+
+def slow_down_dlm(node):
+    program = "/usr/sbin/dlm_controld"
+    node.run("mv", program, "/usr/lib")
+    node.store(program, SLOW_DLM)
+    node.run("chmod", "+x", program)
 
 
 def has_device(node):
@@ -73,6 +86,8 @@ def remove(first, second):
 
 def share(first, second):
     """The first member makes the volume group, and the last one destroys it."""
+    for guest in (first, second):
+        slow_down_dlm(guest)
     commit(first, two_nodes())
     for node in ("node-1", "node-2"):
         until(lambda one=node: look(first.daemon, "node", one, "member") == "true", node)
