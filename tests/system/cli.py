@@ -14,11 +14,13 @@ import unicodedata
 
 import sanitizer
 from daemon import BUILD, SANITIZER_OPTIONS
+from hangs import describe_waits
 from netconf import wait_for
 
 NORIA = str(BUILD / "bin" / "noria")
 # YANG modules of this build: the user's cache can have others of the same revision.
 CACHE = tempfile.TemporaryDirectory(prefix="noria-cache-")
+PATIENCE = 120  # seconds for a command
 PROGRESS = re.compile(r"\r([A-Z][a-z ]+): \d+ s\x1b\[K")
 ERASED = "\r\x1b[K"
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
@@ -46,11 +48,19 @@ def environment(**more):
 def noria(daemon, *arguments, prefix=(), text=None, **more):
     """Run it in pipes. daemon: a Daemon, or the path of a socket."""
     path = getattr(daemon, "socket", daemon)
-    done = subprocess.run([*prefix, NORIA, "--socket", str(path), *arguments], check=False,
-                          input=text, stdin=None if text else subprocess.DEVNULL,
-                          capture_output=True, text=True, env=environment(**more), timeout=120)
-    sanitizer.note(done.stderr)
-    return Result(done.returncode, done.stdout, done.stderr)
+    with subprocess.Popen([*prefix, NORIA, "--socket", str(path), *arguments], text=True,
+                          stdin=subprocess.PIPE if text else subprocess.DEVNULL,
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                          env=environment(**more)) as process:
+        try:
+            out, err = process.communicate(text, PATIENCE)
+        except subprocess.TimeoutExpired as late:
+            raise AssertionError(f"{late}, and has printed {late.stdout} and {late.stderr}\n"
+                                 + describe_waits()) from None
+        finally:
+            process.kill()
+    sanitizer.note(err)
+    return Result(process.returncode, out, err)
 
 
 def advice_of(text, begin):
@@ -64,7 +74,7 @@ def follow_advice(command, daemon=None):
     """Run what is advised as it is printed, in a shell."""
     own = f'noria() {{ {NORIA} --socket {daemon.socket} "$@"; }}; ' if daemon else ""
     done = subprocess.run(["bash", "-ec", own + command], env=environment(), capture_output=True,
-                          text=True, check=False, timeout=120)
+                          text=True, check=False, timeout=PATIENCE)
     assert done.returncode == 0, f"{command}: {done.stderr}"
 
 

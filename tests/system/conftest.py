@@ -8,6 +8,7 @@ import time
 import pytest
 
 from daemon import Daemon, make_certificate
+from hangs import describe_waits
 
 
 def pytest_addoption(parser, pluginmanager):
@@ -22,6 +23,7 @@ def bounded(item):
     patience = item.config.getoption("--patience")
 
     def hangs(_number, _frame):
+        print(describe_waits())
         pytest.fail(f"it had not ended after {patience} s")
     signal.signal(signal.SIGALRM, hangs)
     signal.alarm(patience)
@@ -32,6 +34,12 @@ def bounded(item):
 pytest_runtest_setup = pytest.hookimpl(hookwrapper=True)(bounded)
 pytest_runtest_call = pytest.hookimpl(hookwrapper=True)(bounded)
 pytest_runtest_teardown = pytest.hookimpl(hookwrapper=True)(bounded)
+
+
+def pytest_exception_interact(call, report):
+    """After a time-out of a socket or a program, the test's daemons are still there."""
+    if call.excinfo.errisinstance((TimeoutError, subprocess.TimeoutExpired)):
+        report.sections.append(("Where the processes wait", describe_waits()))
 
 
 @pytest.fixture(name="daemon_factory")
