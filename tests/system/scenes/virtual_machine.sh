@@ -42,15 +42,29 @@ install_recorder() {
     dd if=/run/recorder of=/dev/drbd1 conv=fsync status=none
 }
 
-# The number of the last record. Fails after a second boot, and if a record is missing.
+# The number of the last record. Fails and says why after a second boot, or if a record is missing.
 last_record() {
     dd if=/dev/drbd1 iflag=direct bs=1M count=1 status=none | od -An -tu2 -w512 -j512 |
-        awk '$1 + 0 { wrong += $1 != NR || NR != last + 1; last = NR } END { print last; exit wrong || !last }'
+        awk 'function fail(text) { print text >"/dev/stderr"; failed = 1 }
+            !($1 + 0) { next }
+            NR == 1 && $1 != 1 { fail("REBOOTED: the machine has booted " $1 " times") }
+            NR > 1 && $1 != NR { fail("CORRUPT: record " NR " holds " $1) }
+            NR != last + 1 { fail("LOST: the records from " last + 1 " to " NR - 1) }
+            { last = NR }
+            END { if (!last) fail("EMPTY: there is no record"); print last; exit failed }'
 }
 
 # Whether the machine writes on this node, which is the only primary.
 records_grow() {
     local before after
-    grep ' 1: cs:Connected ro:Primary/Secondary' /proc/drbd && before=$(last_record) && sleep 3 &&
-        after=$(last_record) && echo "$before $after" && ((after > before))
+    if grep ' 1: cs:Connected ro:Primary/Secondary' /proc/drbd && before=$(last_record) &&
+        sleep 3 && after=$(last_record); then
+        echo "$before $after"
+        ((after > before)) && return
+        echo "STALLED: no record is missing up to $after, but no further one comes"
+    fi
+    grep -A1 ' 1: ' /proc/drbd
+    timeout 20 virsh domstate --reason mail
+    grep 'starting up\|shutting down\|migration\|error' /var/log/libvirt/qemu/mail.log | cut -c-150
+    return 1
 }
