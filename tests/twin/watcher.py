@@ -5,8 +5,10 @@ It is on the inside link, so it also reaches a member that the clients do not re
 
 import asyncio
 import contextlib
+import os
 import socket
 import time
+from pathlib import Path
 
 import snmp_packet
 from status_law import RECOVERY, SILENCE, STATUSES
@@ -29,6 +31,8 @@ class Watcher(Host):
         # The answers of each member: the first and the last time, the status and the summary.
         self.spans = {node.name: [] for node in members}
         self.alarms = []  # the traps that report a fault: the time, the member and the text
+        self.polls = []  # the time of each, and the tasks that wanted a processor of the host
+        self.answers = []  # the time and the member
         self.poller, self.receiver = self.call(self.open(0)), self.call(self.open(162))
         self.loop.call_soon_threadsafe(self.poll)
         self.loop.call_soon_threadsafe(self.loop.add_reader, self.poller, self.take_answer)
@@ -50,6 +54,8 @@ class Watcher(Host):
         return opened
 
     def poll(self):
+        tasks = Path("/proc/loadavg").read_text().split()[3].partition("/")[0]
+        self.polls.append((time.monotonic(), int(tasks) - 1))
         for address in self.names:
             with contextlib.suppress(OSError):
                 self.poller.sendto(POLL, (address, 161))
@@ -61,6 +67,7 @@ class Watcher(Host):
         if tag != snmp_packet.INTEGER:
             return
         now, spans = time.monotonic(), self.spans[self.names[address]]
+        self.answers.append((now, self.names[address]))
         answer = [STATUSES[status[0]], summary.decode()]
         if spans and spans[-1][2:] == answer and now - spans[-1][1] < SILENCE:
             spans[-1][1] = now
@@ -88,6 +95,17 @@ class Watcher(Host):
         while not self.is_well(since) and time.monotonic() < since + RECOVERY + SILENCE:
             time.sleep(PERIOD / 4)
 
+    def describe_load(self, first, last):
+        """What tells a starved host from a wrong status. The clients share this process."""
+        polls = [poll for poll in list(self.polls) if first <= poll[0] <= last]
+        moments = [first, *(moment for moment, _ in polls), last]
+        late = max(0, *(after - before - PERIOD for before, after in zip(moments, moments[1:])))
+        tasks = sum(count for _, count in polls) / max(len(polls), 1)
+        answers = [name for moment, name in list(self.answers) if first <= moment <= last]
+        return (f"{tasks:.1f} tasks wanted {len(os.sched_getaffinity(0))} processors, the rig was "
+                f"up to {late:.1f} s late, and of {len(polls)} polls "
+                + ", ".join(f"{name} answered {answers.count(name)}" for name in self.spans))
+
     def report(self, began, repaired, outages, risks):
         """What status_law.py needs of an event, with the times in seconds from its beginning.
 
@@ -104,5 +122,7 @@ class Watcher(Host):
             "alarms": [[*relative(moment), *rest] for moment, *rest in list(self.alarms)
                        if moment > began],
             "outages": [relative(*one) for one in outages],
+            "load": [[*relative(*one), self.describe_load(*one)]
+                     for one in [(began, time.monotonic()), *outages]],
             "risks": [relative(*one) for one in risks],
             "repaired": relative(repaired)[0]}

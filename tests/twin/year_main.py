@@ -60,6 +60,9 @@ def report(results):
     for (event, recipe), found in breaches.items():
         for breach in found:
             print(f"{recipe}, {event}: {breach}")
+        if found and "status" in (result := results[event, recipe]):
+            for number, (first, last, load) in enumerate(result["status"]["load"]):
+                print(f"    {'outage' if number else 'event'} from {first:g} to {last:g} s: {load}")
     return not any(breaches.values())
 
 
