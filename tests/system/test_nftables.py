@@ -42,6 +42,9 @@ def fixture_network():
 
 @pytest.fixture(name="agent", scope="module")
 def fixture_agent(tmp_path_factory, network):
+    # The agent gives the kernel 20 s for its rules. A starved qemu needs longer for their modules.
+    run("modprobe", "-a", "nft_ct", "nft_limit", "nft_connlimit", "nft_masq", "nft_nat",
+        "nft_chain_nat")
     agent = Daemon(tmp_path_factory.mktemp("agent"), null=True).start()
     yield agent
     agent.stop()
