@@ -32,6 +32,7 @@ while IFS= read -r -d '' -u "$1" line; do
     status=0; eval "$line"; printf '\001%d\002' $((status ? status : $?))
 done
 """
+DELAYS = "journalctl -q | grep -iE 'timed out|not scheduled|token has not|latency' | tail -20"
 ANSWERS = {r"\[y/N\] $": "y", r"(New password.*|Again): $": "correct horse"}
 NO_VALUE = re.compile(r"= No Such |\A.*= No more variables")
 POSTGRESQL = re.compile(r"(?<=postgresql[@/])\d+(?=[-/]main)|(?<=pg_conftool )\d+")
@@ -167,6 +168,7 @@ class Play:
         if self.failures:
             for name, node in self.nodes.items():
                 print(f"The journal of {name}:\n{node.run('journalctl -q -n 40')[1]}")
+                print(f"Its signs of a busy machine:\n{node.run(DELAYS)[1]}")
 
 
 def main(name, installation):
