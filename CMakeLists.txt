@@ -40,6 +40,9 @@ if(NORIA_SANITIZE)
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=undefined
                       -fno-omit-frame-pointer)
   add_link_options(-fsanitize=address,undefined)
+  if(CMAKE_C_COMPILER_ID STREQUAL Clang)
+    add_compile_definitions(__SANITIZE_ADDRESS__=1) # as gcc does
+  endif()
 endif()
 if(NORIA_SANITIZE_THREADS)
   add_compile_options(-fsanitize=thread -fno-omit-frame-pointer)
@@ -135,7 +138,7 @@ include(cli/grammar/grammar.cmake)
 include(agent/metrics/noria-history/history.cmake)
 include(cli/noria.cmake)
 
-# This saves a fifth of the time. The presets debug and sanitize find a file that lacks an #include.
+# This saves a fifth of the time. The presets debug and clang find a file that lacks an #include.
 if(NORIA_PRECOMPILE)
   foreach(library noria noria_client noria_import)
     target_precompile_headers(${library} PRIVATE <stdio.h> <stdlib.h> <string.h> <libyang/libyang.h>)
