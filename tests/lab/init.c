@@ -6,8 +6,9 @@
  * It is a static program, not a script, because a guest takes 10 ms and more to start a program.
  *
  * tools/lab passes LAB_KIND, LAB_NODE, LAB_NODES and LAB_RUN: a folder with what to run in the
- * files argv, env and cwd, and the folders to write through in shares, as strings that each end
- * with a zero byte. The command's status is left in LAB_RUN/status.NODE.
+ * files argv, env and cwd, the folders to write through in shares, and the folder for process
+ * accounting in accounts, as strings that each end with a zero byte. The command's status is left
+ * in LAB_RUN/status.NODE.
  *
  * The commands start when all nodes are there, and a node stays until the last command has ended:
  * what a command leaves running serves the others to the end.
@@ -391,6 +392,14 @@ static void preload(void)
     close(to);
 }
 
+/* The kernel appends to the file, so it also has the records of a node's earlier boots. */
+static void begin_accounting(const char *folder)
+{
+    char *path = text("%s%s.%d", folder, strrchr(run, '/'), node);
+    if (close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644)) || acct(path))
+        die(path);
+}
+
 static void exec_command(char **argv, char **env, const char *folder)
 {
     sigset_t none;
@@ -553,7 +562,7 @@ int main(void)
 
     umask(022);
     char **argv = strings_in("argv"), **env = strings_in("env"), **folder = strings_in("cwd");
-    char **shares = strings_in("shares");
+    char **shares = strings_in("shares"), *accounts = *strings_in("accounts");
     if (guest) {
         open_standard_files();
         if (!qemu)
@@ -562,6 +571,8 @@ int main(void)
     }
     open_run_folder();
     enter_root(shares);
+    if (*accounts)
+        begin_accounting(accounts);
     preload();
     name_node();
     set_up_network();
