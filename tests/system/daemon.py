@@ -10,11 +10,13 @@ import signal
 import socket
 import subprocess
 
+import crashes
 import sanitizer
 from netconf import Session, wait_for
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("NORIA_BUILD", SOURCE / "build" / "debug"))
+SANITIZED = BUILD.name in ("clang", "sanitize", "thread")
 YANG_DIRS = ":".join([str(SOURCE / "yang"), str(SOURCE / "tests" / "yang"),
                       "/usr/share/yang/modules/libyang", "/usr/share/yuma/modules/ietf",
                       "/usr/share/yuma/modules/ietf-derived",
@@ -152,9 +154,11 @@ class Daemon:
         if not self.process:
             return
         self.process.send_signal(signal.SIGTERM)
-        slow = BUILD.name in ("sanitize", "thread") or os.environ.get("LAB_KIND") == "qemu"
+        slow = SANITIZED or os.environ.get("LAB_KIND") == "qemu"
         status = self.process.wait(90 if slow else 30)
         self.process = None
+        if status < 0:  # only kill() announces a signal
+            sanitizer.reports.append(crashes.describe("noriad", -status))
         assert status == 0, f"noriad ended with status {status}:\n{self.log()[-6000:]}"
         misspelt = self.log_file.exists() and re.search("no YANG module has the .*", self.log())
         assert not misspelt, misspelt[0]

@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from daemon import BUILD
+from daemon import SANITIZED
 from netconf import wait_for
 
 
@@ -34,7 +34,7 @@ def assert_without_rights(daemon, pid):
     status = status_of(pid)
     assert int(status["CapEff"], 16) == 0
     assert status["NoNewPrivs"] == "1"
-    if BUILD.name not in ("sanitize", "thread"):
+    if not SANITIZED:
         assert status["Seccomp"] == "2"
     if os.geteuid() == 0 and "own user" not in daemon.log():
         assert "0" not in status["Uid"].split()

@@ -1,6 +1,6 @@
 """
 A plug-in of pytest: what tools/check learns of each test. It also fails a test that has caused a
-sanitizer's report.
+sanitizer's report, or a crash that its marker 'crashes' does not announce.
 
 The lines go to the file that NORIA_RESULTS names. summary.py describes them.
 """
@@ -10,10 +10,22 @@ import time
 
 import pytest
 
+import crashes
 import sanitizer
 
 FAILED = pytest.StashKey()  # whether the body of a test has failed
 OUTCOME = pytest.StashKey()  # the word and the details for the phases of a test so far
+ACCOUNTS = pytest.StashKey()
+
+
+def pytest_addoption(parser):
+    parser.addoption("--account", action="store_true",
+                     help="notice each crash; needs a pid namespace or a guest for this run alone")
+
+
+def pytest_configure(config):
+    config.addinivalue_line("markers", "crashes(program, signal): the test causes this crash")
+    config.stash[ACCOUNTS] = crashes.Accounts() if config.option.account else None
 
 
 def record(queue, word, test, details=""):
@@ -44,21 +56,36 @@ def describe_failure(item, failure):
     return "".join(lines[-1:]) + " ".join(failure.exconly().split())[:300]
 
 
-@pytest.hookimpl(hookwrapper=True)
+def unannounced_crashes(item):
+    accounts = item.config.stash[ACCOUNTS]
+    announced = {marker.args for marker in item.iter_markers("crashes")}
+    return [crashes.describe(*crash) for crash in (accounts.take_crashes() if accounts else [])
+            if crash not in announced]
+
+
+def pytest_collectreport(report):
+    """The tests of a skipped file have no names, so the file stands for them."""
+    if report.skipped:
+        record("system", "skip", report.nodeid, report.longrepr[2])
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)  # to see what pytest makes of an xfail
 def pytest_runtest_makereport(item, call):
-    """A sanitizer's report fails the test in which it came, even if the test noticed nothing."""
+    """A report or a crash fails the test in which it came, even if the test noticed nothing."""
     report = (yield).get_result()
     failure = str(call.excinfo.value) if report.failed and call.excinfo else ""
-    if reports := sanitizer.take_reports(failure):
-        record_item(item, "report")
+    if reports := sanitizer.take_reports(failure) + unannounced_crashes(item):
+        record_item(item, "report", " ".join(reports[0].partition("\n")[0].split())[:300])
         report.outcome = "failed"
         report.longrepr = "\n\n".join([report.longreprtext, *reports])
     if report.failed and call.excinfo:
         record_item(item, "why", describe_failure(item, call.excinfo))
     if report.failed:
         item.stash[OUTCOME] = ["FAIL"]
+    elif hasattr(report, "wasxfail"):
+        item.stash.setdefault(OUTCOME, ["skip", "it is expected to fail"])
     elif report.skipped:
-        item.stash.setdefault(OUTCOME, ["skip", str(call.excinfo.value)])
+        item.stash.setdefault(OUTCOME, ["skip", " ".join(str(call.excinfo.value).split())])
     item.stash[FAILED] = report.when == "call" and report.failed
 
 

@@ -1,15 +1,17 @@
 """
 The summary of tools/check. The exit status is 0 if all tests that were due have passed or skipped.
+With CI=true in the environment, a skip is a failure.
 
     summary.py FOLDER MODE SECONDS
 
 Each line of a file in the folder has a word, the name of a test, and perhaps details, between tabs.
 The words are: due, begin, ok, FAIL, skip (with the reason), why (where and how an attempt has
-failed), report (of a sanitizer), and took (the seconds of wall time). A job has the words started
-and ended. The files have numbers as names, and a later result replaces an earlier one.
+failed), report (of a sanitizer or of a crash), and took (the seconds of wall time). A job has the
+words started and ended. The files have numbers as names. A later result replaces an earlier one.
 """
 
 import collections
+import os
 import pathlib
 import sys
 
@@ -32,20 +34,21 @@ class Results:
         return {name for word in words for name in self.details[word]}
 
     def settled(self):
-        """The tests that do not run again. A sanitizer's report counts, even if it came once."""
+        """The tests that do not run again. A report counts, even if it came once."""
         return self.names("ok", "skip", "report")
 
-    def failures(self, has_all_packages):
+    def failures(self, may_skip):
         """The reason of each failure, by the name of the test."""
         failed = dict.fromkeys(self.names("due") - self.names("ok", "skip"), "it did not run")
         for name in self.names("FAIL") - self.names("ok"):
             failed[name] = self.details["FAIL"][name] or self.details["why"].get(name, "")
         for output in self.names("started") - self.names("ended"):
             failed[self.details["started"][output]] = f"this job broke off; see {output}"
-        failed |= dict.fromkeys(self.names("report"), "a sanitizer has reported a fault")
-        for name, reason in self.details["skip"].items():
-            if has_all_packages and reason.endswith("is not installed"):
-                failed[name] = f"{reason}; add its package to tools/packages"
+        if not may_skip:
+            failed |= {name: f"CI skips nothing: {why}"
+                       for name, why in self.details["skip"].items()}
+        for name, report in self.details["report"].items():
+            failed[name] = report or "a sanitizer has reported a fault"
         return failed
 
 
@@ -70,7 +73,7 @@ def slowest(seconds):
 
 def main(folder, mode, seconds):
     results = Results(folder)
-    failed = results.failures(has_all_packages=mode in ("smoke", "long"))
+    failed = results.failures(may_skip=os.environ.get("CI") != "true")
     skipped = {name: why for name, why in results.details["skip"].items() if name not in failed}
     passed = results.names("ok") - set(failed)
     repeated = {name: results.details["why"].get(name)
@@ -78,7 +81,7 @@ def main(folder, mode, seconds):
     if not (passed or failed or skipped):
         sys.exit("no test's name holds that word")
     show("the slowest system tests", slowest(results.details["took"]))
-    if mode in ("smoke", "long", "all"):
+    if mode in ("smoke", "long", "release", "engines"):
         show("the engines' tests that have passed", engine_tests.table(passed))
     show("skipped, and what this machine lacks", by_file(skipped))
     show("passed only when repeated", with_reasons(repeated))

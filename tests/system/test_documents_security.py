@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from daemon import BUILD, SOURCE
+from daemon import SANITIZED, SOURCE
 from netconf import stays, wait_for
 from processes import status_of
 from test_readiness import ADDRESS, directors, instance
@@ -131,7 +131,7 @@ def test_the_guard_is_confined_and_reads_only_the_ports_of_the_ring(member):
         status, before = status_of(member.child("noria-guard")), tracked.read_text()
         assert int(status["CapPrm"], 16) == 1 << CAP_NET_ADMIN | 1 << CAP_NET_RAW
         assert status["NoNewPrivs"] == "1"
-        assert status["Seccomp"] == "2" or BUILD.name in ("sanitize", "thread")
+        assert status["Seccomp"] == "2" or SANITIZED
         wrong = [(old, RING_PORT), (beacon, RING_PORT - 1), (beacon, RING_PORT + 1)]
         stays(lambda: not any(is_obeyed(*each) for each in wrong), "the instance", 3, 0.5)
         wait_for(lambda: is_obeyed(beacon, RING_PORT), "the guard to step down", pause=0.5)

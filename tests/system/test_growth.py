@@ -9,7 +9,7 @@ import re
 import pytest
 
 import cli
-from daemon import BUILD, Daemon
+from daemon import SANITIZED, Daemon
 from long_lists import FIRST, NAT, SHAPES, cost, reals, set_weight, web
 from netconf import RpcError, real, server, servers
 from vrrp import instance, vrrp
@@ -56,7 +56,7 @@ def measure_sync_groups(folder, _shape, length):
         daemon.stop()
 
 
-@pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="the times are the sanitizer's")
+@pytest.mark.skipif(SANITIZED, reason="the times are the sanitizer's")
 @pytest.mark.parametrize("shape", ["checked real servers", "allowed clients", "virtual servers",
                                    "sync groups"])
 def test_work_grows_linearly(tmp_path, shape):

@@ -1,7 +1,6 @@
 """Notifications: subscriptions, filters, replay, and what a slow subscriber costs the others."""
 
 import datetime
-import os
 import re
 import socket
 import time
@@ -9,6 +8,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
+from daemon import SANITIZED
 from netconf import AGENT, BASE, END, NULL, RpcError, Session, item, items, wait_for
 
 EVENT = "urn:ietf:params:xml:ns:netconf:notification:1.0"
@@ -484,7 +484,7 @@ def test_a_stalled_subscriber_holds_up_nobody(daemon, session, subscriber):
         slowest = max(slowest, time.monotonic() - start)
     assert slowest < 20
     grown = memory(daemon) - before
-    limit = 400 << 20 if "sanitize" in os.environ.get("NORIA_BUILD", "") else 24 << 20
+    limit = 400 << 20 if SANITIZED else 24 << 20
     assert grown < limit, f"{grown >> 20} MB more"
     assert "reads too slowly" in daemon.log()
     # When it reads again it is told what it missed, and then is on time.

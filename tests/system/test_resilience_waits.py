@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 from cli import noria
-from daemon import BUILD, free_port, make_certificate
+from daemon import SANITIZED, free_port, make_certificate
 from director import director, directors
 from health import QUICK, Listener, check, checked, health, status, wait_state
 from netconf import real, server, servers, stays, wait_for
@@ -406,7 +406,7 @@ def test_resilience_a_stop_ends_though_the_core_stands_still(daemon_factory):
         wait_until_well(session)
 
 
-@pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="sanitizers need the memory")
+@pytest.mark.skipif(SANITIZED, reason="sanitizers need the memory")
 def test_resilience_lack_of_memory_is_not_blamed_on_the_client(daemon_factory):
     daemon = daemon_factory(null="all")
     pid = daemon.process.pid

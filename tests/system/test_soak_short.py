@@ -5,13 +5,13 @@ import sys
 
 import pytest
 
-from daemon import BUILD, SOURCE
+from daemon import SANITIZED, SOURCE
 
 MINUTES = "0.4"
 
 
 @pytest.mark.release
-@pytest.mark.skipif(BUILD.name in ("sanitize", "thread"), reason="a sanitizer keeps what is freed")
+@pytest.mark.skipif(SANITIZED, reason="a sanitizer keeps what is freed")
 def test_soak_of_all_kinds_of_clients():
     """The program says what it found in its last lines."""
     done = subprocess.run([sys.executable, SOURCE / "tests" / "soak" / "soak.py", MINUTES],

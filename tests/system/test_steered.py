@@ -1,12 +1,12 @@
 """What verdicts and orders come to in a real kernel."""
 
-import os
 import re
 import threading
 import time
 
 import pytest
 
+from daemon import SANITIZED
 from director import director, directors
 from health import health, status
 from netconf import RpcError, item, items, real, server, servers, wait_for
@@ -16,7 +16,7 @@ from test_steering import judge, verdict
 pytestmark = pytest.mark.kernel
 
 # A sanitizer needs more memory than a guest has for as many as a director serves.
-SERVICES = 500 if "sanitize" in os.environ.get("NORIA_BUILD", "") else 2500
+SERVICES = 500 if SANITIZED else 2500
 SORRY = ("<sorry-server><address>10.0.9.1</address><port>8080</port><weight>4</weight>"
          "</sorry-server>")
 WEB = server("web", real("10.0.0.1", 80, "<weight>3</weight>") + real("10.0.0.2", 80),

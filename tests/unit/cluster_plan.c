@@ -308,8 +308,6 @@ static void what_pacemaker_3_no_longer_obeys_is_refused_there(void **unused)
 
 static void what_the_schema_4_has_dropped_is_explained(void **unused)
 {
-    if (access(NORIA_PACEMAKER_SCHEMAS "/pacemaker-4.0.rng", R_OK))
-        skip();
     begin((struct given){.version = "4.0"}, "");
     assert_commits(WEB("") ENTRY("location", "l",
                                  "<resource>web</resource>" NODE_RULE("r", "<score>1</score>")));
@@ -418,12 +416,16 @@ int main(int argument_count, char **arguments)
         TEST(taking_back_restores_the_values_of_others),
         TEST(settings_of_another_version_are_refused),
         TEST(what_pacemaker_3_no_longer_obeys_is_refused_there),
-        TEST(what_the_schema_4_has_dropped_is_explained),
         TEST(typos_that_pacemaker_would_ignore_are_refused),
         TEST(drift_names_the_setting_and_no_order),
         TEST(times_are_read_as_pacemaker_reads_them),
     };
+    const struct CMUnitTest with_schema_4[] = {TEST(what_the_schema_4_has_dropped_is_explained)};
     if (argument_count > 1)
         return plan_files();
-    return cmocka_run_group_tests(tests, given_schema, forget_schema);
+    int failed = cmocka_run_group_tests(tests, given_schema, forget_schema);
+    /* Debian 13 has this schema, and CI runs the unit tests there, too. */
+    if (!access(NORIA_PACEMAKER_SCHEMAS "/pacemaker-4.0.rng", R_OK))
+        failed += cmocka_run_group_tests(with_schema_4, given_schema, forget_schema);
+    return failed;
 }
