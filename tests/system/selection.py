@@ -3,7 +3,7 @@ A plug-in of pytest: which tests a run takes. Only the markers of a test decide 
 
 With --plan, no test runs. The chosen tests are sorted into a queue for each build and each place,
 and tools/check starts runs that work through these queues (work_queue.py). A queue is named
-BUILD-PLACE, or in the release tier BUILD-PLACE-FILE.
+BUILD-PLACE. In the release tier, each file for the lab has a queue BUILD-PLACE-FILE.
 """
 
 import pathlib
@@ -16,7 +16,9 @@ from engine_tests import engine_of
 MARKERS = (
     "smoke: belongs to the smoke tier; the default tier also runs it under sanitizers",
     "release(part, ...): belongs to the release tier, and needs these parts of tools/packages",
-    "sanitized: also runs under AddressSanitizer and UndefinedBehaviorSanitizer",
+    "solo: with 'release' and 'guests': measures times, so runs beside no other test",
+    "sanitized: CI runs it under ASan and UBSan, and the release tier without them",
+    "confined: like 'sanitized', but CI also runs it without them, to have the seccomp filter",
     "threads: the release tier also runs it under ThreadSanitizer",
     "loopback: needs no namespace, so also runs in an ordinary container",
     "kernel: needs IPVS, DRBD or another module, so runs in the lab",
@@ -25,12 +27,15 @@ MARKERS = (
     "guests: boots guests of its own",
     "both_debians: has a node on Debian 12 and one on Debian 13",
 )
+UNDER_SANITIZERS = ("smoke", "sanitized", "confined")
 
 
 def pytest_addoption(parser):
     parser.addoption("--tier", action="append", choices=["smoke", "default", "release", "all"],
                      help="run this tier; may be repeated. Without it, all tiers run")
     parser.addoption("--word", default="", help="run the tests whose name holds this word")
+    parser.addoption("--engines", action="store_true",
+                     help="run the tests that CI runs on Debian 13 alone")
     parser.addoption("--alone", action="store_true",
                      help="run the tests that share fixtures, and give each test new ones")
     plan = parser.getgroup("plan")
@@ -70,12 +75,16 @@ def is_asked_for(tier, option):
     return not option.tier or "all" in option.tier or tier in option.tier
 
 
-def shares_fixtures(item):
-    return any(found[-1].scope == "module" for found in item._fixtureinfo.name2fixturedefs.values())
+def shared_fixtures(item):
+    """The fixtures that outlast a test, but not those of pytest itself."""
+    used = (found[-1] for found in item._fixtureinfo.name2fixturedefs.values())
+    return {(item.path, fixture.argname) for fixture in used
+            if fixture.scope != "function" and not fixture.func.__module__.startswith("_pytest")}
 
 
 def is_meant(item, option):
-    return option.word in item.nodeid and (not option.alone or shares_fixtures(item))
+    return (option.word in item.nodeid and (not option.alone or shared_fixtures(item))
+            and (not option.engines or can_move(item)))
 
 
 def can_move(item):
@@ -84,23 +93,27 @@ def can_move(item):
 
 
 def runs_of(item, option):
-    """Each build that runs a test, with the tier of that run."""
+    """Each build that runs a test, with the tier of that run. Only gcc's ASan works in a guest."""
     tier, place = tier_of(item), place_of(item)
-    yield option.engines_on if option.engines_on and can_move(item) else option.build, tier
-    if option.word or option.build != "release" or tier == "release":
+    build = option.engines_on if option.engines_on and can_move(item) else option.build
+    if option.word or option.engines or option.build != "release" or tier == "release":
+        yield build, tier
         return
-    if place in ("host", "lab") and (has(item, "smoke") or has(item, "sanitized")):
-        yield "sanitize", "default" if place == "host" else "release"
+    once = tier == "default" and place == "host" and has(item, "sanitized") and not can_move(item)
+    yield build, "release" if once else tier
+    if place in ("host", "lab") and any(has(item, marker) for marker in UNDER_SANITIZERS):
+        yield ("clang", "default") if place == "host" else ("sanitize", "release")
     if place == "host" and has(item, "threads"):
         yield "thread", "release"
 
 
 def queue_of(item, build, option):
     """A test of the release tier may leave its guest unusable, so its file has its own queue."""
-    place = place_of(item)
+    place = "solo" if has(item, "solo") else place_of(item)
     if option.no_namespaces and place == "host" and has(item, "loopback"):
         place = "loopback"
-    return f"{build}-{place}" + (f"-{item.path.stem}" if has(item, "release") else "")
+    apart = has(item, "release") and has(item, "kernel")
+    return f"{build}-{place}" + (f"-{item.path.stem}" if apart else "")
 
 
 def obstacle_of(item, option):
@@ -121,9 +134,15 @@ def packages_of(queue, item):
 
 
 def without_settled(queue, tests, settled):
-    """The release tier's tests in one guest build on each other, so they run again together."""
-    left = [item for item in tests if f"{queue}/{item.nodeid}" not in settled]
-    return tests if left and has(left[0], "release") and has(left[0], "kernel") else left
+    """
+    A test may have failed because of its neighbour, so the tests of its fixtures run again too.
+    The release tier's tests in one guest build on each other, so all of them do.
+    """
+    left = {item for item in tests if f"{queue}/{item.nodeid}" not in settled}
+    if any(has(item, "release") and has(item, "kernel") for item in left):
+        return tests
+    spoiled = {fixture for item in left for fixture in shared_fixtures(item)}
+    return [item for item in tests if item in left or shared_fixtures(item) & spoiled]
 
 
 def sort_into_queues(items, option):

@@ -1,16 +1,18 @@
 """The plug-ins of pytest for tools/check: the tiers, the queues, and what is recorded."""
 
 import os
+import pathlib
 import re
+import signal
 import subprocess
 import sys
 
 import pytest
 
+import crashes
 import engine_tests
 from daemon import SOURCE
-
-pytestmark = pytest.mark.loopback
+from processes import children
 
 TEST = """
 import sanitizer
@@ -50,6 +52,17 @@ def test_engine(): pass
 @mark.kernel
 def test_guest(): pass
 
+@mark.sanitized
+def test_parser(): pass
+
+@mark.confined
+def test_child(): pass
+
+@mark.release
+@mark.guests
+@mark.solo
+def test_twin(): pass
+
 @mark.smoke
 @mark.release("firewalls")
 @mark.kernel
@@ -57,6 +70,34 @@ def test_guest(): pass
 def test_rare(step): pass
 """
 RARE = {"release-lab-test_one": ["test_rare[a]", "test_rare[b]"]}
+# Nobody waits for the program that dies, and the test notices nothing.
+CRASHING = """
+import pytest, shutil, signal, subprocess
+
+@pytest.mark.crashes("noria-ssh", signal.SIGABRT)
+def test_it(tmp_path):
+    program = shutil.copy("/bin/sh", tmp_path / {name!r})
+    subprocess.call([*{place}, "sh", "-c", "ulimit -c 0; $0 -c 'kill -{cause} $$' | cat", program])
+"""
+CRASH = {"FAIL", "report"}
+KILLED = """
+from daemon import Daemon
+
+def test_it(tmp_path):
+    daemon = Daemon(tmp_path, null="all").start()
+    daemon.{}()
+    daemon.stop()
+"""
+NEIGHBOURS = """
+import pytest
+
+@pytest.fixture(scope="module")
+def agent(tmp_path_factory): pass
+
+def test_before(agent): pass
+def test_apart(tmp_path): pass
+def test_failed(agent, tmp_path): pass
+"""
 FAILING_END = """
 import pytest
 
@@ -73,22 +114,31 @@ def pytest_in(folder, *arguments):
     """Run pytest with the plug-ins, and return the recorded lines as lists."""
     results = folder / "results"
     results.write_text("")
-    subprocess.run([sys.executable, "-m", "pytest", "-p", "results", "-p", "work_queue", "-p",
-                    "selection", *arguments], cwd=folder, check=False, capture_output=True,
+    own_pids = ["unshare", "-pf", "--mount-proc"] if "--account" in arguments else []
+    subprocess.run([*own_pids, sys.executable, "-m", "pytest", "-p", "results", "-p", "work_queue",
+                    "-p", "selection", "--basetemp=tmp", *arguments], cwd=folder, check=False,
                    env={**os.environ, "NORIA_RESULTS": str(results),
                         "PYTHONPATH": str(SOURCE / "tests" / "system")})
     return [line.split("\t") for line in results.read_text().splitlines()]
 
 
-def run(folder, tests):
+def run(folder, tests, *options):
     """Run a file of tests, and return the word of each line that tells of a result."""
     (folder / "test_one.py").write_text(tests)
-    return [word for word, *_ in pytest_in(folder, "test_one.py") if word not in ("took", "why")]
+    return [word for word, *_ in pytest_in(folder, "test_one.py", *options)
+            if word not in ("took", "why")]
 
 
-def planned(folder, *options):
-    """The tests of TIERS in each queue."""
-    (folder / "test_one.py").write_text(TIERS)
+def summarised(folder, ci):
+    """The last line of the summary of a folder's results, and whether the run has failed."""
+    done = subprocess.run([sys.executable, SOURCE / "tests/system/summary.py", folder, "long", "1"],
+                          capture_output=True, text=True, check=False, env={"CI": ci})
+    return done.stdout.splitlines()[-1], bool(done.returncode)
+
+
+def planned(folder, *options, tests=TIERS):
+    """The tests in each queue."""
+    (folder / "test_one.py").write_text(tests)
     pytest_in(folder, "--collect-only", "--plan=plan", *options)
     return {file.parent.name: re.findall(r"::(\S+)", file.read_text())
             for file in folder.glob("plan/*/batches")}
@@ -102,6 +152,56 @@ def planned(folder, *options):
 ], ids=["passes", "fails", "a child's report", "a report and a failure"])
 def test_a_report_of_a_sanitizer_fails_a_test_and_is_recorded(tmp_path, log, passes, recorded):
     assert set(run(tmp_path, TEST.format(log=log, passes=passes))) == {"begin", *recorded}
+
+
+@pytest.mark.crashes("noriad", signal.SIGSEGV)  # this run sees the crashes of the inner one
+@pytest.mark.crashes("noria-ssh", signal.SIGSYS)
+@pytest.mark.crashes("noria-ssh", signal.SIGABRT)
+@pytest.mark.parametrize("name, cause, in_guest, recorded", [
+    ("noriad", "SEGV", False, CRASH), ("noria-guard", "ABRT", True, CRASH),
+    ("noria-ssh", "SYS", False, CRASH), ("noria-ssh", "ABRT", False, {"ok"}),
+    ("noria-ssh", "TERM", False, {"ok"}), ("keepalived", "SEGV", False, {"ok"})],
+    ids=["agent", "in a guest", "another signal", "announced", "asked to end", "not ours"])
+def test_a_crash_fails_a_test_and_is_recorded(tmp_path, name, cause, in_guest, recorded):
+    place = [str(SOURCE / "tools/lab"), "-u", "--"] if in_guest else []
+    test = CRASHING.format(name=name, cause=cause, place=place)
+    assert set(run(tmp_path, test, "--account")) == {"begin", *recorded}
+
+
+@pytest.mark.parametrize("call, recorded", [("kill", {"ok"}), ("process.kill", CRASH)])
+def test_an_agent_that_is_killed_behind_the_back_of_a_test_is_a_crash(tmp_path, call, recorded):
+    assert set(run(tmp_path, KILLED.format(call))) == {"begin", *recorded}
+
+
+def test_the_crash_of_any_thread_would_be_noticed(daemon):
+    """The kernel records the name of one thread."""
+    processes = [daemon.process.pid, *children(daemon.process.pid, "noria-snmp")]
+    names = {name.read_text() for pid in processes
+             for name in pathlib.Path(f"/proc/{pid}/task").glob("*/comm")}
+    assert len(names) > 1 and all(map(crashes.OURS.match, names))
+
+
+@pytest.mark.parametrize("test", [
+    "@pytest.mark.skip\ndef test_it(): assert False", "def test_it(): pytest.skip('two\\nlines')",
+    "@pytest.mark.xfail\ndef test_it(): assert False", "@pytest.mark.xfail\ndef test_it(): pass",
+    "pytest.importorskip('absent')\ndef test_it(): pass"],
+    ids=["marker", "call", "xfail", "xfail that passes", "whole file"])
+def test_each_skip_fails_in_ci(tmp_path, test):
+    (tmp_path / "test_two.py").write_text("def test_other(): pass\n")
+    run(tmp_path, f"import pytest\n{test}\n", "test_two.py")
+    (tmp_path / "run").mkdir()
+    (tmp_path / "results").rename(tmp_path / "run" / "0")
+    assert summarised(tmp_path / "run", "") == ("1 passed, 0 failed", False)
+    assert summarised(tmp_path / "run", "true") == ("1 passed, 1 failed", True)
+
+
+def test_a_failed_test_is_repeated_with_the_tests_of_its_fixtures(tmp_path):
+    (tmp_path / "earlier").mkdir()
+    (tmp_path / "earlier" / "0").write_text("".join(
+        f"{word}\trelease-host/test_one.py::test_{name}\n"
+        for word, name in (("ok", "before"), ("ok", "apart"), ("FAIL", "failed"))))
+    assert planned(tmp_path, "--results=earlier", tests=NEIGHBOURS) == {
+        "release-host": ["test_before", "test_failed"]}
 
 
 def test_the_line_and_the_error_of_a_failure_are_recorded(tmp_path):
@@ -121,9 +221,10 @@ def test_a_test_has_not_passed_before_its_fixtures_have_ended(tmp_path, error, o
 
 @pytest.mark.parametrize("option, queues", [
     ("--tier=smoke", {"release-host": ["test_wire", "test_engine"], "release-lab": ["test_guest"]}),
-    ("--tier=default", {"release-host": ["test_new"],
-                        "sanitize-host": ["test_wire", "test_engine"]}),
-    ("--tier=release", {**RARE, "sanitize-lab": ["test_guest"], "thread-host": ["test_engine"]}),
+    ("--tier=default", {"release-host": ["test_new", "test_child"],
+                        "clang-host": ["test_wire", "test_engine", "test_parser", "test_child"]}),
+    ("--tier=release", {**RARE, "sanitize-lab": ["test_guest"], "thread-host": ["test_engine"],
+                        "release-host": ["test_parser"], "release-solo": ["test_twin"]}),
     ("--word=re", {**RARE, "release-host": ["test_wire"]})])
 def test_the_markers_give_each_run_one_tier_and_a_word_finds_any(tmp_path, option, queues):
     assert planned(tmp_path, option) == queues
@@ -137,7 +238,7 @@ def test_a_misspelt_marker_gives_no_plan(tmp_path):
 
 def test_the_plan_names_the_packages_of_the_release_tier(tmp_path):
     planned(tmp_path)
-    assert (tmp_path / "plan.packages").read_text().split() == ["firewalls", "libasan"]
+    assert (tmp_path / "plan.packages").read_text().split() == ["firewalls", "libasan", "nftables"]
 
 
 @pytest.mark.parametrize("no_guests, lab, skipped", [
@@ -154,7 +255,8 @@ def test_a_resumed_plan_has_the_tests_that_are_not_settled(tmp_path):
     (tmp_path / "earlier" / "0").write_text("".join(
         f"{word}\trelease-{place}/test_one.py::test_{name}\n" for word, place, name in (
             ("ok", "host", "new"), ("FAIL", "host", "wire"), ("report", "host", "engine"),
-            ("ok", "lab", "guest"), ("ok", "lab-test_one", "rare[a]"))))
+            ("ok", "lab", "guest"), ("ok", "lab-test_one", "rare[a]"), ("ok", "host", "parser"),
+            ("ok", "host", "child"), ("ok", "solo", "twin"))))
     assert planned(tmp_path, "--word=test", "--results=earlier") == {
         "release-host": ["test_wire"], **RARE}
 
@@ -162,16 +264,12 @@ def test_a_resumed_plan_has_the_tests_that_are_not_settled(tmp_path):
 @pytest.mark.parametrize("lines, passed, failed", [
     (["ok\tb"], 2, 0), ([], 1, 1), (["begin\tb"], 1, 1), (["FAIL\tb"], 1, 1),
     (["FAIL\tb", "ok\tb"], 1, 0), (["report\tb", "ok\tb"], 1, 1),
-    (["skip\tb\tneeds FUSE"], 1, 0), (["skip\tb\tbird is not installed"], 1, 1),
     (["ok\tb", "FAIL\tb"], 1, 1), (["started\toutput\tjob", "ok\tb"], 2, 1),
-], ids=["passes", "never begins", "never ends", "fails", "is repeated", "has a report", "skips",
-        "lacks a package", "fails when repeated", "its job breaks off"])
+], ids=["passes", "never begins", "never ends", "fails", "is repeated", "has a report",
+        "fails when repeated", "its job breaks off"])
 def test_the_summary_accounts_for_each_test_that_was_due(tmp_path, lines, passed, failed):
     (tmp_path / "0").write_text("\n".join(["ok\ta", "due\tb", *lines]))
-    done = subprocess.run([sys.executable, SOURCE / "tests/system/summary.py", tmp_path, "long",
-                           "1"], capture_output=True, text=True, check=False)
-    assert done.stdout.endswith(f"\n{passed} passed, {failed} failed\n")
-    assert done.returncode == failed
+    assert summarised(tmp_path, "true") == (f"{passed} passed, {failed} failed", bool(failed))
 
 
 def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp_path):
@@ -184,6 +282,8 @@ def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp
         "trixie-host": ["test_vrrp_x.py::test_a"],
         "release-host": ["test_snmp_x.py::test_a", "test_vrrp_x.py::test_b"]}
     assert (tmp_path / "plan.both-debians").exists()
+    pytest_in(tmp_path, "--collect-only", "--plan=rest", "--engines")
+    assert (tmp_path / "rest/release-host/batches").read_text() == "test_vrrp_x.py::test_a\n"
 
 
 def test_each_engine_has_tests_for_debian_13():

@@ -19,7 +19,7 @@ echo $$ $! >pids.new && mv pids.new pids
 exec sleep 600
 """
 # A release tier of two tests, which the argument 'stop' kills after the first one.
-TWO_TESTS = """mode=all word= work=$PWD/build/check-all
+TWO_TESTS = """mode=release word= work=$PWD/build/check-release
 source tests/check/jobs
 check first true
 [ "$0" != stop ] || kill -KILL $$
@@ -105,6 +105,14 @@ def test_the_release_tier_resumes_until_it_passes_or_the_tree_changes(tree):
     assert run("stop") == ["first"]
     (tree / "new.c").touch()
     assert run("finish") == ["first", "second", "2 passed"]
+
+
+def test_a_skipped_unit_test_fails_in_ci(tree):
+    script = """mode=smoke word= work=$PWD/build/check-smoke
+                source tests/check/jobs && check unit echo '[  SKIPPED ] needs_root' && summarise"""
+    done = subprocess.run(["bash", "-c", script], cwd=tree, capture_output=True, text=True,
+                          check=False, timeout=60, env={**os.environ, "CI": "true"})
+    assert done.returncode == 1 and "unit::needs_root: CI skips nothing" in done.stdout
 
 
 def test_a_container_gets_a_plan_and_the_reason_of_each_skip(tree):

@@ -16,7 +16,7 @@ from test_twin import fixture_folder  # noqa: F401 (a fixture)
 
 TWIN = SOURCE / "tests" / "twin"
 
-pytestmark = [pytest.mark.release, pytest.mark.both_debians, pytest.mark.guests]
+pytestmark = [pytest.mark.release, pytest.mark.both_debians, pytest.mark.guests, pytest.mark.solo]
 
 
 def upgrade(folder, service):

@@ -9,7 +9,7 @@ from health import QUICK, Listener, check, checked, request_head, status, wait_s
 from netconf import wait_for
 from processes import assert_without_rights, children, hanging, status_of
 
-pytestmark = pytest.mark.sanitized
+pytestmark = pytest.mark.confined
 
 NAME = "noria-checks"
 

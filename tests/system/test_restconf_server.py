@@ -24,7 +24,7 @@ from restconf import DATA, JSON, REAL, VS, WEB, Client, Server, basic, settings
 from schema_nodes import schema_nodes
 from verdict import Verdict, wait_until_well
 
-pytestmark = pytest.mark.sanitized
+pytestmark = pytest.mark.confined
 
 OWN = f"{DATA}/noria-restconf:restconf"
 TOKENS = "/restconf/operations/noria-restconf:create-token"

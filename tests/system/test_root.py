@@ -6,11 +6,11 @@ import subprocess
 
 import pytest
 
-from daemon import BUILD
+from daemon import BUILD, SANITIZED
 from netconf import wait_for
 from processes import children, status_of
 
-pytestmark = pytest.mark.sanitized
+pytestmark = pytest.mark.confined
 
 KEPT = {"CAP_DAC_OVERRIDE": 1, "CAP_DAC_READ_SEARCH": 2, "CAP_NET_ADMIN": 12}
 
@@ -30,7 +30,7 @@ def test_the_agent_has_given_up_rights(daemon):
     assert int(status["CapEff"], 16) & ~sum(1 << bit for bit in KEPT.values()) == 0
     assert status["CapEff"] == status["CapPrm"]
     assert status["NoNewPrivs"] == "1"
-    if BUILD.name not in ("sanitize", "thread"):
+    if not SANITIZED:
         assert status["Seccomp"] == "2"
 
 

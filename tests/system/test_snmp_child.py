@@ -15,7 +15,7 @@ from test_snmp_notify import (COLD_START, SELF_TEST, fixture_receivers,  # noqa:
                               self_test, target)
 from test_snmp_users import agent, user, v3
 
-pytestmark = pytest.mark.sanitized
+pytestmark = pytest.mark.confined
 
 NAME = "noria-snmp"
 BOOTS, TIME = ".1.3.6.1.6.3.10.2.1.2.0", ".1.3.6.1.6.3.10.2.1.3.0"

@@ -10,7 +10,7 @@ from netconf import wait_for
 from processes import assert_without_rights, children, status_of
 from test_ssh import PASSWORD, connect, hash_of
 
-pytestmark = pytest.mark.sanitized
+pytestmark = pytest.mark.confined
 
 
 @pytest.fixture(name="daemon")

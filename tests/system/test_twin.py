@@ -50,6 +50,7 @@ def fixture_folder():
 
 @pytest.mark.guests
 @pytest.mark.release
+@pytest.mark.solo
 def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
     """This is one test, because the pairs mostly wait, and so run side by side."""
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))
@@ -74,6 +75,7 @@ def test_a_pair_serves_its_clients_through_everyday_events(folder, monkeypatch):
 
 @pytest.mark.guests
 @pytest.mark.release
+@pytest.mark.solo
 @pytest.mark.parametrize("event", ["power-return", "cable-return"])
 def test_a_return_behind_slow_switch_ports_costs_no_traffic(folder, monkeypatch, event):
     """A node that takes the address without the table loses all eight waiting connections."""

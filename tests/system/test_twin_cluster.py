@@ -20,6 +20,7 @@ LIMITS = {"service-cannot-start": 90, "service-ends-at-once": 90, "busy-move": 6
 
 @pytest.mark.guests
 @pytest.mark.release("twin_cluster")
+@pytest.mark.solo
 def test_a_cluster_serves_its_client_through_everyday_events(folder, monkeypatch):
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))
     done = subprocess.run([sys.executable, SOURCE / "tests/twin/cluster_main.py", "--rigs", "1",
