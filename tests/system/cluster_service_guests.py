@@ -54,7 +54,7 @@ def nodes(totem, more):
         f"<address>10.99.0.{number}</address></link><link><number>1</number>"
         f"<address>10.98.0.{number}</address></link></node>" for number in (1, 2))
     return (f'<cluster xmlns="{CLUSTER}"><name>shop</name><adopt>true</adopt><totem>'
-            f"<token>5000</token><cipher>none</cipher>{totem}</totem>{both}{more}</cluster>")
+            f"<token>10000</token><cipher>none</cipher>{totem}</totem>{both}{more}</cluster>")
 
 
 class Pacemaker:
@@ -65,7 +65,8 @@ class Pacemaker:
         f'<cluster xmlns="{CLUSTER}"><resource><name>power</name><class>stonith</class>'
         "<type>fence_dummy</type><parameter><name>type</name><value>file</value></parameter>"
         "</resource><resource-default><name>resource-stickiness</name><value>100</value>"
-        "</resource-default>" + group("".join(
+        "</resource-default><operation-default><name>timeout</name><value>120</value>"
+        "</operation-default>" + group("".join(
             f"<operation><name>{action}</name><interval>{interval}</interval>"
             "<timeout>120</timeout></operation>"
             for action, interval in (("start", 0), ("stop", 0), ("monitor", 5)))) + "</cluster>")

@@ -3,6 +3,8 @@
 The guests are tools/lab's, so the test runs on the machine itself.
 """
 
+import signal
+
 import pytest
 
 import rig
@@ -15,6 +17,7 @@ STEPS = {"pacemaker": ["create", "standby", "the death of the server", *END],
 @pytest.mark.release  # it takes minutes, and on a busy machine many
 @pytest.mark.parametrize("engine", STEPS)
 def test_a_service_of_the_cluster_moves_and_is_mended(engine):
-    run = rig.boot("cluster_service_guests.py", engine, memory="768M")
+    signal.alarm(35 * 60)  # in place of the usual limit of a test
+    run = rig.boot("cluster_service_guests.py", engine, memory="768M", seconds=30 * 60)
     assert run.steps == STEPS[engine]
     assert run.status == rig.LOST_POWER
