@@ -336,6 +336,8 @@ static void the_score_follows_the_data(void **state)
         {"primary in maintenance",
          {GOOD, CURRENT_PEER, .primary = true, .maintenance = true},
          SCORE_FULL},
+        {"standby in maintenance", {GOOD, CURRENT_PEER, .maintenance = true}, SCORE_FULL},
+        {"alone in maintenance", {GOOD, APART, .maintenance = true}, SCORE_NONE},
         {"survivor", {GOOD, APART}, SCORE_APART},
         {"diskless primary", {HALF, .primary = true}, SCORE_BORROWS},
         {"link cut", {GOOD, APART, SERVED}, SCORE_NONE},

@@ -112,7 +112,14 @@ enum volume_obstacle policy_obstacle(const struct volume_facts *facts)
 enum volume_score policy_score(const struct volume_facts *facts)
 {
     const enum volume_fitness fitness = policy_fitness(facts);
-    if (fitness == VOLUME_UNFIT || (!facts->primary && policy_obstacle(facts) != OBSTACLE_NONE))
+    /*
+     * A changed score aborts pacemaker's transition, and with it a live migration. So a maintenance
+     * keeps the score: the node's standby forbids a promotion. A node that is alone has no standby.
+     */
+    struct volume_facts in_service = *facts;
+    in_service.maintenance = facts->maintenance && !facts->peers.connected;
+    if (fitness == VOLUME_UNFIT ||
+        (!facts->primary && policy_obstacle(&in_service) != OBSTACLE_NONE))
         return SCORE_NONE;
     if (facts->failing)
         return SCORE_FAILING;
