@@ -37,7 +37,7 @@ static enum standing_takeover find_bar(const struct cluster_state *state,
 {
     const struct cluster_place *place = cluster_place_find(resource, node);
     enum standing_takeover found = TAKEOVER_POSSIBLE;
-    if (place && place->fail_count >= FATAL_FAIL_COUNT)
+    if (place && place->fail_count >= (place->fail_limit ? place->fail_limit : FATAL_FAIL_COUNT))
         return TAKEOVER_FAILED;
     for (size_t i = 0; i < state->ban_count && found != TAKEOVER_OUTDATED; i++)
         if (!strcmp(state->bans[i].node, node) && is_named(resource, state->bans[i].resource))

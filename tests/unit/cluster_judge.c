@@ -40,6 +40,9 @@ static const char *volumes = ""; /* that are configured beside the cluster */
 #define DB(ROLE, NODE) RESOURCE("db", ROLE, "", ON(NODE))
 #define BAN(ID, RESOURCE, NODE, MORE)                                                              \
     "<ban id='" ID "' resource='" RESOURCE "' node='" NODE "' " MORE "/>"
+#define FAILED_ON_B(COUNT, THRESHOLD)                                                              \
+    "<node name='b'><resource_history id='copy' fail-count='" COUNT                                \
+    "' migration-threshold='" THRESHOLD "'/></node>"
 #define CONFIGURED(LIST, NAME) "<" LIST "><name>" NAME "</name><type>y</type></" LIST ">"
 #define CONFIGURED_CLONE(MORE) "<clone><name>all</name>" MORE CONFIGURED("member", "db") "</clone>"
 #define CONFIGURED_NODE(NAME)                                                                      \
@@ -53,6 +56,7 @@ struct scene {
     const char *b;       /* attributes of that node */
     const char *options; /* attributes of cluster_options */
     const char *daemon;  /* the state of pacemakerd */
+    const char *history; /* the content of node_history */
 };
 
 /* The kinds of a state's conditions, without "cluster-". Takes the state. Static. */
@@ -98,9 +102,9 @@ static struct cluster_state *state_of(struct scene scene)
              "<pacemaker-result><pacemakerd state='%s'/><summary><current_dc present='true'/>"
              "<cluster_options %s/></summary><nodes><node name='a' online='true' is_dc='true'/>"
              "<node name='b' %s/></nodes><resources>%s</resources><bans>%s</bans>"
-             "</pacemaker-result>",
+             "<node_history>%s</node_history></pacemaker-result>",
              OR(scene.daemon, "running"), OR(scene.options, ""), OR(scene.b, "online='true'"),
-             OR(scene.resources, ""), OR(scene.bans, ""));
+             OR(scene.resources, ""), OR(scene.bans, ""), OR(scene.history, ""));
     struct cluster_state *state = cluster_state_new();
     struct lyd_node *result = document_parse(schema->ctx, text);
     assert_non_null(result);
@@ -373,6 +377,9 @@ static void only_a_node_that_pacemaker_would_promote_can_take_over(void **unused
         {TAKEOVER_POSSIBLE, {.resources = COPIES, .bans = BAN("cli-ban-all-on-a", "all", "a", "")}},
         {TAKEOVER_BANNED, {.resources = COPIES, .bans = BAN("cli-ban-all-on-b", "all", "b", "")}},
         {TAKEOVER_OUTDATED, {.resources = COPIES, .bans = BAN("drbd-fence-by", "all", "b", "")}},
+        {TAKEOVER_POSSIBLE, {.resources = COPIES, .history = FAILED_ON_B("2", "3")}},
+        {TAKEOVER_FAILED, {.resources = COPIES, .history = FAILED_ON_B("3", "3")}},
+        {TAKEOVER_POSSIBLE, {.resources = COPIES, .history = FAILED_ON_B("3", "0")}},
         {TAKEOVER_RESTING, {.resources = COPIES, .b = "online='true' standby='true'"}},
         {TAKEOVER_JOINING, {.resources = COPIES, .b = "online='true' pending='true'"}},
         {TAKEOVER_UNMANAGED, {.resources = COPIES, .options = "maintenance-mode='true'"}},

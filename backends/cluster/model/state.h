@@ -86,6 +86,7 @@ struct cluster_place {
     const char *node;
     enum cluster_resource_state state;
     uint32_t fail_count;
+    uint32_t fail_limit; /**< The count that keeps the resource off the node. 0 if not reported. */
     const char *last_failure; /**< A YANG date-and-time, or NULL. */
 };
 

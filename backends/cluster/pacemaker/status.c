@@ -199,6 +199,7 @@ static void add_history(const struct lyd_node *history, struct cluster_state *st
             if (!place)
                 continue;
             place->fail_count = count;
+            place->fail_limit = document_number(element, "migration-threshold");
             place->last_failure = time_of(state, document_attribute(element, "last-failure"));
         }
     }
