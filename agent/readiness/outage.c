@@ -46,7 +46,9 @@ int64_t outage_advance(struct outage_clock *clock, const struct outage_facts *fa
         return 0;
     if (sight & SIGHT_DOWN && !clock->down_since)
         clock->down_since = facts->now;
-    const int64_t limit = facts->planned        ? PLANNED_MS
+    /* The move may end before each member has seen the service work. */
+    clock->planned |= facts->planned;
+    const int64_t limit = clock->planned        ? PLANNED_MS
                           : sight & SIGHT_DOUBT ? DOUBT_MS
                                                 : CRITICAL_MS;
     const int64_t warning = clock->doubted_since + facts->election_ms + WARNING_MS;

@@ -30,6 +30,7 @@ struct outage_clock {
     enum outage_stage { OUTAGE_NONE, OUTAGE_WARNING, OUTAGE_CRITICAL } stage;
     int64_t doubted_since, down_since;
     unsigned last_good; /**< SIGHT_SERVED or SIGHT_IDLE, whichever was seen last, or 0. */
+    bool planned;       /**< A planned move was under way during this outage. */
 };
 
 /** What moves a clock. */

@@ -63,6 +63,10 @@ static void an_outage_lasts_until_somebody_serves(void **state)
         {{SIGHT_SERVED, .now = 14000}, OUTAGE_NONE},
         {{SIGHT_DOUBT, .now = 15000}, OUTAGE_NONE},
         {{SIGHT_DOWN, .now = 90000}, OUTAGE_WARNING},
+        {{SIGHT_SERVED, .now = 100000}, OUTAGE_NONE},
+        {{SIGHT_DOWN, .planned = true, .now = 101000}, OUTAGE_NONE},
+        {{SIGHT_DOWN, .now = 113000}, OUTAGE_WARNING},
+        {{SIGHT_DOWN, .now = 161000}, OUTAGE_CRITICAL},
     };
     struct outage_clock clock = {0};
     for (size_t i = 0; i < COUNT(steps); i++) {
