@@ -57,7 +57,10 @@ static void on_changed(struct vrrp_process *process, const char *reason)
 static const char *waits_with_start(void *arg)
 {
     struct vrrp *vrrp = arg;
+    AUTO_FREE char *shutdown = xformat("%s/" VRRP_SHUTDOWN, vrrp->folder);
     vrrp_holds_begin(vrrp);
+    if (!access(shutdown, F_OK))
+        return "the node has booted again";
     if (vrrp_leftovers_serve(vrrp))
         return "a backup has had the time to take over";
     return replica_may_be_stale(vrrp->backend->agent) ? "the node has caught up with its group"
