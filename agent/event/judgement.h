@@ -157,7 +157,7 @@ struct condition_table {
 
 /**
  * One abnormal fact about an object, such as a fault. After adding a condition, the caller may
- * change the fields `severity`, `delay`, `readiness`, `advisory`, `outage` and `cause`.
+ * change the fields `severity`, `delay`, `readiness`, `advisory`, `outage`, `starting` and `cause`.
  */
 struct condition {
     const struct condition_kind *kind;
@@ -174,6 +174,8 @@ struct condition {
      * alarm's severity.
      */
     bool outage;
+    /** The object is started, and has not worked since. A planned move waits for that. */
+    bool starting;
     /**
      * If not 0, a hash of what has failed, the same in all versions. It replaces the kind when two
      * members compare their faults.

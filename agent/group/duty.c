@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agent/group/internal.h"
+#include "agent/node/neighbour_table.h"
 #include "agent/program/generated_file.h"
 
 static void find_path(const struct group *group, uint32_t member, char path[PATH_MAX])
@@ -54,4 +55,21 @@ enum group_duty group_duty_of(struct group *group, const char *member)
             duty = group->peers[i].duty;
     uv_mutex_unlock(&group->lock);
     return duty;
+}
+
+/* The probes (probes.c) keep the kernel asking for the addresses of a member that is away. */
+bool group_may_have_standby(struct group *group)
+{
+    const struct roster *roster = &group->membership.roster;
+    for (const struct roster_member *one = roster->members; one < roster->members + roster->count;
+         one++) {
+        const struct group_peer *peer = group_peer(group, one->id);
+        if (!peer || one->id == group->membership.self || peer->present ||
+            peer->duty == GROUP_IN_MAINTENANCE)
+            continue;
+        for (size_t link = 0; link < roster->links; link++)
+            if (!neighbour_is_unanswered(one->addresses[link]))
+                return true;
+    }
+    return false;
 }

@@ -139,6 +139,12 @@ void group_set_duty(struct group *group, uint32_t member, enum group_duty duty);
  */
 enum group_duty group_duty_of(struct group *group, const char *member);
 
+/**
+ * Whether a member that is away may still be a VRRP backup. It is not in maintenance, and ARP or
+ * neighbour discovery has not failed for all of its addresses in the ring.
+ */
+bool group_may_have_standby(struct group *group);
+
 /** The roles that members report to each other, and that the group's state shows. */
 enum group_role {
     /** The node is master of a VRRP instance. Two masters of one instance raise an alarm. */

@@ -3,10 +3,12 @@
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
+#include <netlink/attr.h>
 #include <netlink/msg.h>
 
 #include "base/array.h"
 #include "base/cleanup.h"
+#include "base/ip_address.h"
 #include "privilege/privilege.h"
 
 /* The kernel prepares each datagram while the previous one is read, so no read has to wait. */
@@ -57,4 +59,28 @@ bool heard_links_have(struct heard_links *links, const char *interface)
         neighbour_table_dump(RTM_GETNEIGH, AF_UNSPEC, take_neighbour, links);
     links->read = true;
     return has_index(links, (int)if_nametoindex(interface));
+}
+
+struct search {
+    struct ip_address address;
+    bool unanswered;
+};
+
+static bool find_unanswered(struct nlmsghdr *message, void *arg)
+{
+    struct search *search = arg;
+    const struct ndmsg *neighbour = nlmsg_data(message);
+    const struct nlattr *target = nlmsg_find_attr(message, sizeof(*neighbour), NDA_DST);
+    search->unanswered =
+        target && neighbour->ndm_state & (NUD_FAILED | NUD_INCOMPLETE) &&
+        ip_equal(ip_of_octets(neighbour->ndm_family, nla_data(target)), search->address);
+    return !search->unanswered;
+}
+
+bool neighbour_is_unanswered(const char *address)
+{
+    struct search search = {0};
+    if (ip_parse(address, &search.address))
+        neighbour_table_dump(RTM_GETNEIGH, search.address.family, find_unanswered, &search);
+    return search.unanswered;
 }

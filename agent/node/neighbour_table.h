@@ -31,4 +31,7 @@ struct heard_links {
  */
 bool heard_links_have(struct heard_links *links, const char *interface);
 
+/** Whether the kernel has asked for a neighbour's link address, and has got no answer. */
+bool neighbour_is_unanswered(const char *address);
+
 #endif

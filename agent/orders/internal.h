@@ -73,9 +73,6 @@ void orders_recall(struct orders *orders, const char *target, struct order *orde
 
 /* Functions of boot.c. */
 
-/** Return a number that identifies the node's present boot, or 0 if it is unknown. */
-uint32_t orders_read_boot(void);
-
 /**
  * Mark a cluster manager's order with the present boot. If it has the mark of another boot, give it
  * type->stopped_kind. New orders, and those that version 0.3.0 has stored, have no mark.

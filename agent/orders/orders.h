@@ -235,4 +235,7 @@ enum outcome order_of_call(struct backend_call *call, unsigned kind, struct orde
  */
 void order_add_state(const struct order *order, const char *kind, struct lyd_node *node);
 
+/** Return a number that identifies the node's present boot, or 0 if it is unknown. Any thread. */
+uint32_t orders_read_boot(void);
+
 #endif

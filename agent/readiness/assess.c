@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
@@ -30,6 +31,7 @@ struct obstacles {
     enum readiness binding; /* the same without the advisory conditions */
     const struct condition *worst, *order;
     const struct condition *outage; /* a critical fault, which need not affect readiness */
+    const struct condition *start;  /* a check that has not passed since the start */
     unsigned faulty;                /* how many objects are not ready */
     /*
      * For a VRRP instance: `down` has the faults that make the instance "not ready". `unready` has
@@ -78,7 +80,7 @@ static void merge_faults(struct service_faults *into, struct service_faults othe
 {
     into->count += other.count;
     into->bits |= other.bits;
-    into->others |= other.others;
+    into->beside |= other.beside;
 }
 
 static void merge(struct obstacles *into, struct obstacles other)
@@ -91,6 +93,7 @@ static void merge(struct obstacles *into, struct obstacles other)
         into->binding = other.binding;
     into->order = into->order ? into->order : other.order;
     into->outage = into->outage ? into->outage : other.outage;
+    into->start = into->start ? into->start : other.start;
     into->faulty += other.faulty;
     into->has_server |= other.has_server;
     merge_faults(&into->down, other.down);
@@ -127,12 +130,15 @@ static void add_condition(struct assessment *assessment, const struct condition 
     struct obstacles own =
         condition->kind->nature == CONDITION_ORDERED
             ? (struct obstacles){.order = condition}
-            : (struct obstacles){.readiness = waits ? READINESS_NOT_YET : condition->readiness,
+            : (struct obstacles){.readiness = waits ? MIN(condition->readiness, READINESS_NOT_YET)
+                                                    : condition->readiness,
                                  .worst = condition};
     own.outage = is_outage(condition, waits) ? condition : NULL;
     own.binding = condition->advisory ? READINESS_READY : own.readiness;
-    own.down.others = own.readiness == READINESS_NOT;
-    own.unready.others = own.readiness != READINESS_READY;
+    own.start = condition->starting ? condition : NULL;
+    const int beside = BESIDE_ANY | (condition->advisory ? 0 : BESIDE_BINDING);
+    own.down.beside = own.readiness == READINESS_NOT ? beside : 0;
+    own.unready.beside = own.readiness != READINESS_READY ? beside : 0;
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
         if (!services || services & SERVICE_BIT(kind))
             merge(of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
@@ -150,7 +156,8 @@ static void add_judgement(struct assessment *assessment, const struct judgement 
     for (size_t i = 0; i < judgement->count; i++) {
         const struct condition *condition = &judgement->conditions[i];
         const bool waits = now < condition_due(condition);
-        if (condition->readiness != READINESS_READY || is_outage(condition, waits))
+        if (condition->readiness != READINESS_READY || condition->starting ||
+            is_outage(condition, waits))
             add_condition(assessment, condition, waits);
     }
 }
@@ -214,8 +221,8 @@ static json_t *write_cause(const struct condition *fault, unsigned faulty, enum 
 
 static void add_faults(json_t *entry, const struct service_faults *faults, bool has_server)
 {
-    json_array_append_new(
-        entry, json_pack("[IIb]", faults->count, faults->bits, faults->others || !has_server));
+    json_array_append_new(entry, json_pack("[IIbi]", faults->count, faults->bits,
+                                           faults->beside || !has_server, (int)faults->beside));
 }
 
 static void add_service(struct assessment *assessment, enum service_kind kind, const char *list,
@@ -244,6 +251,9 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
     if (obstacles.outage)
         json_object_set_new(report_part(assessment->report, REPORT_OUTAGES, kind), name,
                             write_reason(obstacles.outage, 0, list));
+    if (obstacles.start)
+        json_object_set_new(report_part(assessment->report, REPORT_STARTS, kind), name,
+                            json_string(obstacles.start->text));
     assessment->settling |= obstacles.readiness == READINESS_NOT_YET;
 }
 
@@ -477,10 +487,10 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             xcalloc(lookup_list(schema, running, INSTANCES).count, sizeof(struct instance)),
-        .report =
-            json_pack("{so so so so so s{}}", REPORT_FITNESS, report_new_part(), REPORT_BINDING,
-                      report_new_part(), REPORT_ORDERS, report_new_part(), REPORT_OUTAGES,
-                      report_new_part(), REPORT_CAUSES, report_new_part(), REPORT_GATEWAYS),
+        .report = json_pack("{so so so so so so s{}}", REPORT_FITNESS, report_new_part(),
+                            REPORT_BINDING, report_new_part(), REPORT_ORDERS, report_new_part(),
+                            REPORT_OUTAGES, report_new_part(), REPORT_CAUSES, report_new_part(),
+                            REPORT_STARTS, report_new_part(), REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
     if (findings)
         add_findings(&assessment, findings);

@@ -17,9 +17,6 @@
 /** How long the members may need to exchange their reports when an agent restarts. */
 #define MEETING_MS 15000
 
-/** A node that boots may hear nobody for so long, as behind a switch port with spanning tree. */
-#define SLOW_PORT_MS 75000
-
 /** The only target of the order that holds the member's duty. */
 #define DUTY_TARGET "member"
 
@@ -216,6 +213,12 @@ void services_send_heartbeats(struct services *services);
  * @param value The function takes over the reference. NULL removes the key.
  */
 void services_put(struct services *services, json_t *object, const char *key, json_t *value);
+
+/** Whether this node has heard no master of an instance for as long as an election takes. */
+bool services_hear_no_master(const struct services *services, const char *instance);
+
+/** Return the sum of the followers' find_spare_servers(). */
+uint64_t services_find_spare_servers(const struct services *services);
 
 /**
  * Free the failover state (gate.h) of the services that no longer exist, or of all services if

@@ -93,6 +93,7 @@ void services_release(struct services *services)
         json_decref(services->peers[i].report);
     json_decref(services->assessor.result);
     json_decref(services->moves.record);
+    free(services->moves.services);
     json_decref(services->departed);
     json_decref(services->own);
     uv_mutex_destroy(&services->assessor.running);

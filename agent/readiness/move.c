@@ -55,7 +55,11 @@ void move_open(struct services *services)
                                                 .read = read_record};
     struct agent *agent = services->agent;
     services->moves.file = state_file_open(&type, &agent->loop, agent->options.state_dir, services);
+    const json_t *boot = json_object_get(services->moves.record, "boot");
     services->moves.clocks.resumed = true;
+    services->moves.clocks.rebooted = boot && json_integer_value(boot) != orders_read_boot();
+    services->moves.awake_since = milliseconds_now();
+    move_list_services(services);
     move_publish(services);
 }
 
@@ -254,8 +258,10 @@ void move_begin(struct services *services, const struct move_request *request)
     json_object_set_new(record, "kind", json_string(request->kind));
     json_object_set_new(record, "instance", json_string(instance));
     json_object_set_new(record, "forced", json_boolean(move_is_forced(request->call)));
+    json_object_set_new(record, "boot", json_integer(orders_read_boot()));
     move_note_warnings(record, request);
     move_note_services(services, request, former.kind != request->order.kind);
+    move_list_services(services);
     services->moves.clocks = (struct move_clocks){0};
     move_bind_waiter(services, request->call);
     if (repeats)

@@ -8,28 +8,31 @@
 
 #include "agent/orders/orders.h"
 #include "agent/readiness/readiness.h"
+#include "agent/readiness/service_evidence.h"
 #include "base/text.h"
 
-/** How far one service has come in a move. A higher value is worse. */
-enum move_progress {
-    MOVE_ARRIVED,
-    MOVE_DRAINING, /**< Only clients' traffic is left. The wait has no effect on the outcome. */
-    MOVE_SETTLING, /**< The service works as far as is known. It counts as arrived after a time. */
-    MOVE_BUSY,     /**< An engine works on the move, within time limits of its own. */
-    MOVE_AWAITED,  /**< The new node does not serve yet. The move is undone if that lasts. */
-    MOVE_STUCK,    /**< The move is undone unless the fault passes within some seconds. */
-    MOVE_FAILED,
+/** A node may hear nobody for so long after its link has come, as with spanning tree. */
+#define SLOW_PORT_MS 75000
+
+/** What a move asks an engine. */
+struct move_query {
+    const char *name;
+    bool returns;        /**< The service comes back to this node. */
+    int64_t awake_since; /**< This node was stalled, or had no agent, until this time. */
 };
 
-/** What an engine contributes to the moves of one kind of service. */
+/** What an engine contributes to the moves of one kind of service. Each callback may be NULL. */
 struct move_engine {
     /**
-     * Return what the engine itself sees of a service's move, or MOVE_ARRIVED if it sees no
-     * obstacle. VRRP returns MOVE_ARRIVED for an instance that leaves only if it hears a master.
-     * @param returns The service comes back to this node.
-     * @param[out] what Gets a clause that says what is missing.
+     * Answer for the way of a service to its new node, as this node sees it: an election, or the
+     * release of a volume. Whether the service works there is in that node's report.
+     * @param[out] what May get a clause that says what is missing.
      */
-    enum move_progress (*watch)(void *arg, const char *name, bool returns, struct text *what);
+    struct answer (*watch)(void *arg, const struct move_query *query, struct text *what);
+    /** Return how long a service that was started may take to pass its checks. */
+    int64_t (*start_ms)(void *arg, const char *name);
+    /** Whether clients' traffic for a service still comes here. If so, `what` gets a clause. */
+    bool (*drains)(void *arg, const char *name, struct text *what);
     void *arg;
     /* Only VRRP has the following fields. */
     struct orders *orders; /**< The orders on the instances. Borrowed. */
@@ -78,6 +81,12 @@ bool move_is_forced(const struct backend_call *call);
  */
 enum outcome move_check_service(struct agent *agent, enum service_kind kind, const char *name,
                                 struct error *err);
+
+/**
+ * Like move_check_service(), for the fail-over of a VRRP instance that no volume follows. A member
+ * without an agent may take such an instance, unless it is known to be off or in maintenance.
+ */
+enum outcome move_check_fail_over(struct agent *agent, const char *instance, struct error *err);
 
 /** Give a VRRP instance a fail-over, or end it by ORDER_NONE, as a planned move. End the call. */
 void move_instance(struct backend_call *call, const char *instance, const struct order *order);

@@ -43,11 +43,34 @@ static const char *find_doubt(const struct services *services, const struct serv
     return NULL;
 }
 
-static enum outcome refuse_alone(enum service_kind kind, const char *name, struct error *err)
+static enum outcome tag_refusal(struct error *err, bool may_pass)
 {
-    return refuse(err, TAG_OPERATION_FAILED, NULL,
-                  "No other member that is present has %s %s." NOTHING_MOVED, service_nouns[kind],
-                  name);
+    error_set_app_tag(err, may_pass ? "not-ready-yet" : "not-ready");
+    return REFUSED;
+}
+
+/* A member that is away may only be restarting its agent. */
+static enum outcome refuse_alone(const struct services *services, enum service_kind kind,
+                                 const char *name, const char *end, struct error *err)
+{
+    refuse(err, TAG_OPERATION_FAILED, NULL, "No other member that is present has %s %s.%s",
+           service_nouns[kind], name, end);
+    return tag_refusal(err, services->reports.away);
+}
+
+/* Two masters do not hear each other, so clients may reach only this one. */
+static enum outcome check_masters(const struct services *services, const char *name,
+                                  struct error *err)
+{
+    const struct service_state own = report_fitness(services->own, SERVICE_INSTANCE, name);
+    const struct reporter *other = reports_find_taker(&services->reports, SERVICE_INSTANCE, name);
+    if (!own.serves || !other || own.readiness != READINESS_READY)
+        return DONE;
+    refuse(err, TAG_OPERATION_FAILED, NULL,
+           "%s is a second master of the VRRP instance %s, so clients may not reach it: check its "
+           "link and its switch port." NOTHING_MOVED,
+           other->name, name);
+    return tag_refusal(err, true);
 }
 
 enum outcome move_check_service(struct agent *agent, enum service_kind kind, const char *name,
@@ -59,15 +82,27 @@ enum outcome move_check_service(struct agent *agent, enum service_kind kind, con
     const struct service_peers peers = readiness_peers(agent, kind, name);
     if ((peers.away || (peers.present && kind == SERVICE_INSTANCE)) && !peers.ready &&
         !peers.unready && !peers.unknown)
-        return refuse_alone(kind, name, err);
+        return refuse_alone(services, kind, name, NOTHING_MOVED, err);
     for (size_t i = 0; i < services->peer_count; i++) {
         const char *doubt = find_doubt(services, &services->peers[i], kind, name);
-        if (doubt)
-            return refuse(err, TAG_OPERATION_FAILED, NULL,
-                          "%s could get %s %s, but %s: 'noria group' says why." NOTHING_MOVED,
-                          services->peers[i].member.name, service_nouns[kind], name, doubt);
+        if (!doubt)
+            continue;
+        refuse(err, TAG_OPERATION_FAILED, NULL,
+               "%s could get %s %s, but %s: 'noria group' says why." NOTHING_MOVED,
+               services->peers[i].member.name, service_nouns[kind], name, doubt);
+        return tag_refusal(err, false);
     }
+    if (kind == SERVICE_INSTANCE && check_masters(services, name, err) != DONE)
+        return REFUSED;
     return readiness_check_giving(agent, kind, name, err);
+}
+
+enum outcome move_check_fail_over(struct agent *agent, const char *instance, struct error *err)
+{
+    const struct service_peers peers = readiness_peers(agent, SERVICE_INSTANCE, instance);
+    if (!peers.ready && !peers.unready && peers.away && group_may_have_standby(agent->group))
+        return DONE;
+    return move_check_service(agent, SERVICE_INSTANCE, instance, err);
 }
 
 /* Maintenance, hand-over and take-back. */
@@ -93,17 +128,14 @@ static enum outcome check_successor(const struct check *check, enum service_kind
     const struct service_peers peers = readiness_peers(check->agent, kind, name);
     const char *end = check->duty == DUTY_MAINTENANCE ? NOTHING_MOVED : " Nothing was moved.";
     if (!peers.member)
-        return refuse(check->err, TAG_OPERATION_FAILED, NULL,
-                      "No other member that is present has %s %s.%s", service_nouns[kind], name,
-                      end);
+        return refuse_alone(check->agent->services, kind, name, end, check->err);
     refuse(check->err, TAG_OPERATION_FAILED, NULL,
            "No other member could take over. %s is not ready for %s %s: %s%s", peers.member,
            service_nouns[kind], name, peers.reason, end);
     /* A cluster ends a member's standby some seconds after that member's maintenance. */
     const bool may_pass =
         kind >= SERVICE_VOLUME && !readiness_member_in_maintenance(check->agent, peers.member);
-    error_set_app_tag(check->err, may_pass ? "not-ready-yet" : "not-ready");
-    return REFUSED;
+    return tag_refusal(check->err, may_pass);
 }
 
 static enum outcome check_giving(const struct check *check, enum service_kind kind,
@@ -134,11 +166,11 @@ static enum outcome check_giving(const struct check *check, enum service_kind ki
     return DONE;
 }
 
-/* The end of a maintenance makes this member the primary of no volume, so volumes need no check. */
+/* The end of a maintenance moves no volume. A cluster manager judges its nodes by itself. */
 static enum outcome check_taking(const struct check *check, enum service_kind kind,
                                  const char *name)
 {
-    if (kind == SERVICE_VOLUME || !report_state(check->agent->services->own, kind, name).ordered)
+    if (kind >= SERVICE_VOLUME || !report_state(check->agent->services->own, kind, name).ordered)
         return DONE;
     return readiness_check_taking(check->agent, kind, name, false, check->err);
 }

@@ -6,15 +6,16 @@
  *     {"kind": "maintenance", "state": "moving", "owner": "root", "since": NANOSECONDS,
  *      "instance": "web", "reason": "...", "warning": ["..."], "remaining": ["..."],
  *      "draining": false, "forced": false, "confirming": false, "recall": {"web": true},
- *      "arrived": true, "orders": {"": [SINCE, FORMER_ORDER]},
+ *      "arrived": true, "boot": 7, "orders": {"": [SINCE, FORMER_ORDER]},
  *      "services": {"vrrp-instance": {"web": [SERVED, GUARDED, EXCUSED]}}}
  *
  * The fields up to "draining" are the leaves of the container "move" in the YANG model.
- * "arrived" exists once only the drains have remained.
+ * "arrived" exists once only the drains have remained. "boot" is orders_read_boot() at the request.
  * "confirming" is true while the members repeat their checks before the outcome. "recall"
  * exists while an undone move waits for its VRRP instances. "orders" has the orders that the move
  * has changed: the duty under "", and each fail-over under its instance. "services" has a struct
- * moved_service for each service. The readiness report carries all but the last two fields.
+ * moved_service for each service; EXCUSED is -1 for all faults. The readiness report carries all
+ * but the last two fields.
  */
 #ifndef NORIA_READINESS_MOVE_RECORD_H
 #define NORIA_READINESS_MOVE_RECORD_H
@@ -31,6 +32,26 @@ struct services;
 #define MOVE_FAIL_OVER "fail-over"
 #define MOVE_TAKE_BACK "take-back"
 
+/** One service of a move. The pointers are borrowed. */
+struct moved_service {
+    const struct services *services;
+    enum service_kind kind;
+    const char *name;
+    bool served;      /**< This node served before the move. */
+    bool guarded;     /**< A failure of the service may undo the move. */
+    uint64_t excused; /**< The faults from before the move, as in answer.faults. */
+    /** What the service is awaited for at this look and at the last one, and since when. */
+    enum moved_phase {
+        PHASE_NONE,
+        PHASE_CHECKED,
+        PHASE_STOPPED,
+        PHASE_NO_TAKER,
+        PHASE_UNKNOWN
+    } phase,
+        last_phase;
+    int64_t since;
+};
+
 /** All that agent/readiness knows of planned moves. Times are by milliseconds_now(). */
 struct services_moves {
     json_t *record; /**< NULL before the first move. Holds one reference. */
@@ -38,12 +59,19 @@ struct services_moves {
     unsigned storing; /**< Writes under way. No outcome is found or published meanwhile. */
     struct move_engine engines[SERVICE_KINDS];
     struct move_waiter *waiters; /**< The calls with the input "wait". Owned. */
+    /** The record's services. The array is owned, and the names are the record's. */
+    struct moved_service *services;
+    size_t count, room;
+    int64_t awake_since; /**< The agent's start, or the end of its last stall during a move. */
     /** What move_watch.c remembers between two looks. A new request resets it. */
     struct move_clocks {
-        int64_t since[MOVE_FAILED + 1]; /**< Since when some service has had each progress. */
-        json_int_t question;            /**< The question that is to confirm the outcome, or 0. */
-        int64_t asked, undone; /**< When that question was asked, and when the undo began. */
-        bool resumed;          /**< The move has begun before the agent's start. */
+        int64_t looked, waited; /**< When the last look was, and when the present wait began. */
+        json_int_t question;    /**< The question that is to confirm `doubted`, or 0. */
+        enum decision_step doubted;
+        int64_t undone; /**< When the undo began. */
+        bool resumed;   /**< The move has begun before the agent's start. */
+        bool rebooted;  /**< It has also begun before the node's boot. */
+        bool stalled;   /**< The node has stalled during the move. */
     } clocks;
 };
 
@@ -56,11 +84,13 @@ struct move_request {
     const json_t *stranded; /**< See readiness_follower.check_maintenance. May be NULL. */
 };
 
-/** The result of one look at all services of a move. */
+/** The result of one look at all services of a move. End it by move_survey_free(). */
 struct move_survey {
-    /** For each progress, the clause of the first service that has it, or NULL. Borrowed. */
-    const char *first[MOVE_FAILED + 1];
-    json_t *remaining; /**< An array of clauses. The caller owns one reference. */
+    struct service_evidence *evidence; /**< One for each of services_moves.services. */
+    bool busy;         /**< An engine still works on the move, within time limits of its own. */
+    bool drains;       /**< Clients' traffic is left. */
+    json_t *remaining; /**< An array of clauses for the user. */
+    json_t *clauses;   /**< Holds the reasons in `evidence`. */
 };
 
 /* Functions of move.c. */
@@ -105,7 +135,7 @@ void move_set_state(struct services *services, const char *state);
 /** Copy the record into this node's readiness report, unless it is being stored. */
 void move_publish(struct services *services);
 
-/* Functions of move_progress.c. */
+/* Functions of move_services.c. */
 
 /**
  * Add the services as they are now to the record, before the order takes effect.
@@ -114,14 +144,32 @@ void move_publish(struct services *services);
 void move_note_services(struct services *services, const struct move_request *request,
                         bool changes);
 
+/** Fill services_moves.services from the record. Call it whenever the record's services change. */
+void move_list_services(struct services *services);
+
+/** Return the VRRP instance with which a volume or a bound address moves, or NULL. Borrowed. */
+const char *moved_find_leader(const struct moved_service *service);
+
+/** Whether an order keeps a service, or its leader, off this node. */
+bool moved_is_ordered_away(const struct moved_service *service);
+
+/** Return the answer of move_engine.watch, or ANSWER_WORKS if the engine has no such callback. */
+struct answer moved_ask_engine(const struct moved_service *service, bool returns,
+                               struct text *what);
+
+/* Functions of move_progress.c. */
+
 /** Look how far the move has come. */
-struct move_survey move_survey(const struct services *services);
+struct move_survey move_survey(struct services *services, int64_t now);
 
 /**
  * Put the VRRP instances of an undone move that this node can take again into "recall".
- * @return A new array of clauses, with the instances that have not come back.
+ * @return A survey without evidence, which is busy until the instances have come back.
  */
-json_t *move_recall_instances(const struct services *services);
+struct move_survey move_recall_instances(const struct services *services);
+
+/** Free what a survey owns. */
+void move_survey_free(struct move_survey *survey);
 
 /* Functions of move_watch.c. */
 

@@ -68,6 +68,22 @@ static void add_losses(const struct services *services, const struct move_reques
     }
 }
 
+static void add_barred_resource(const struct services *services, json_t *warnings)
+{
+    json_t *entry, *resources = report_part(services->own, REPORT_FITNESS, SERVICE_RESOURCE);
+    const char *name;
+    json_object_foreach(resources, name, entry)
+    {
+        const struct service_state own = report_fitness(services->own, SERVICE_RESOURCE, name);
+        if (own.readiness != READINESS_NOT)
+            continue;
+        AUTO_FREE char *text = xformat("%s cannot run the cluster resource %s yet: %s",
+                                       services->reports.members->name, name, own.reason);
+        add_warning(warnings, text);
+        return;
+    }
+}
+
 static void find_warnings(const struct move_request *request, json_t *warnings)
 {
     const struct services *services = request->call->backend->agent->services;
@@ -79,6 +95,9 @@ static void find_warnings(const struct move_request *request, json_t *warnings)
                     json_array_size(request->stranded) > 1 ? " That also holds for others." : "");
         add_warning(warnings, text);
     }
+    if (!strcmp(request->kind, MOVE_TAKE_BACK) && !request->instance &&
+        !move_is_forced(request->call))
+        add_barred_resource(services, warnings);
     for (size_t i = 0; i < services->reports.count; i++)
         add_losses(services, request, services->reports.members[i].report, warnings);
 }

@@ -1,5 +1,5 @@
 /*
- * Decides when a planned move is done, and when it is undone. All time limits of a move are here.
+ * Looks at a planned move again and again, and finishes or undoes it as service_evidence.c decides.
  */
 #include "agent/readiness/internal.h"
 #include "base/milliseconds.h"
@@ -7,14 +7,8 @@
 /* The pause between two looks while no report changes. */
 #define LOOK_MS 250
 
-/* How long a service may be MOVE_SETTLING or MOVE_AWAITED. */
-#define TAKE_OVER_MS 30000
-
-/* How long a service may be MOVE_STUCK. That leaves time for two more tries of an unmount. */
-#define STUCK_MS 4000
-
-/* The longest wait for fresh results. Checks with the default times find a silent server sooner. */
-#define CONFIRM_MS 15000
+/* A longer pause between two looks means that the node has stalled, as for a snapshot. */
+#define STALL_MS 2000
 
 /* How long a take-back waits for the member. A later fault has nothing to do with the move. */
 #define RETURN_MS 600000
@@ -22,41 +16,21 @@
 /* How long an undone move waits for its VRRP instances to come back. */
 #define RECALL_MS 15000
 
-/* The time in which the engines of a restarted agent report what they still hold. */
+/* The time in which the engines report what they hold, after a restart or a stall. */
 #define RESUME_MS 3000
 
-static bool has_lasted(const struct services *services, enum move_progress progress, int64_t limit)
-{
-    const int64_t since = services->moves.clocks.since[progress];
-    return since && milliseconds_now() - since >= limit;
-}
-
-static void run_clocks(struct move_clocks *clocks, const struct move_survey *survey)
-{
-    for (enum move_progress progress = 0; progress <= MOVE_FAILED; progress++) {
-        if (!survey->first[progress] == !clocks->since[progress])
-            continue;
-        clocks->since[progress] = survey->first[progress] ? milliseconds_now() : 0;
-        clocks->question = 0;
-    }
-    /* One service may wait for another that still stops or starts. */
-    if (survey->first[MOVE_BUSY] && survey->first[MOVE_AWAITED])
-        clocks->since[MOVE_AWAITED] = milliseconds_now();
-}
-
 /*
- * Whether all members have assessed themselves since the last change. A member that has just taken
- * a service over still reports the readiness that it had as a standby.
+ * Whether all members have observed anew since the move came to this step. A member that has just
+ * taken a service over still reports what it knew as a standby. And one member notices a shared
+ * fault before the other does.
  */
-static bool is_confirmed(struct services *services)
+static bool is_confirmed(struct services *services, enum decision_step step)
 {
     struct move_clocks *clocks = &services->moves.clocks;
-    if (!clocks->question) {
+    if (!clocks->question || clocks->doubted != step)
         clocks->question = services_ask(services);
-        clocks->asked = milliseconds_now();
-    }
-    return services_have_answered(services, clocks->question) ||
-           milliseconds_now() - clocks->asked >= CONFIRM_MS;
+    clocks->doubted = step;
+    return services_have_answered(services, clocks->question);
 }
 
 bool move_is_deciding(const struct reports *reports)
@@ -70,46 +44,44 @@ bool move_is_deciding(const struct reports *reports)
     return false;
 }
 
-/* Return the clause that says why the move must be undone, or NULL. */
-static const char *find_failure(const struct services *services, const struct move_survey *survey)
+static struct decision decide(struct services_moves *moves, const struct move_survey *survey,
+                              int64_t now)
 {
-    if (survey->first[MOVE_FAILED])
-        return survey->first[MOVE_FAILED];
-    if (has_lasted(services, MOVE_STUCK, STUCK_MS))
-        return survey->first[MOVE_STUCK];
-    return has_lasted(services, MOVE_AWAITED, TAKE_OVER_MS) ? survey->first[MOVE_AWAITED] : NULL;
+    struct decision decision = service_evidence_decide(survey->evidence, moves->count, now);
+    if (decision.step == DECISION_DONE && survey->busy)
+        decision.step = DECISION_WAIT;
+    if (decision.step != DECISION_WAIT || !moves->clocks.waited)
+        moves->clocks.waited = decision.step == DECISION_WAIT ? now : 0;
+    else if (move_is(moves->record, "kind", MOVE_TAKE_BACK) &&
+             now - moves->clocks.waited >= RETURN_MS)
+        decision.step = DECISION_DONE;
+    return decision;
 }
 
-/* Whether all services have arrived, apart from the traffic that still drains. */
-static bool has_arrived(const struct services *services, const struct move_survey *survey)
+static void watch_services(struct services *services, int64_t now)
 {
-    if (move_is(services->moves.record, "kind", MOVE_TAKE_BACK) &&
-        has_lasted(services, MOVE_BUSY, RETURN_MS))
-        return true;
-    for (enum move_progress progress = MOVE_BUSY; progress <= MOVE_FAILED; progress++)
-        if (survey->first[progress])
-            return false;
-    return !survey->first[MOVE_SETTLING] || has_lasted(services, MOVE_SETTLING, TAKE_OVER_MS);
-}
-
-static void watch_services(struct services *services)
-{
-    json_t *record = services->moves.record;
-    const struct move_survey survey = move_survey(services);
-    run_clocks(&services->moves.clocks, &survey);
-    const char *failure = find_failure(services, &survey);
-    const bool arrived = has_arrived(services, &survey), drains = survey.first[MOVE_DRAINING];
-    json_object_set_new(record, "remaining", survey.remaining);
-    json_object_set_new(record, "draining", json_boolean(arrived && drains));
-    if (arrived && drains && !json_object_get(record, "arrived")) {
+    struct services_moves *moves = &services->moves;
+    json_t *record = moves->record;
+    CLEANUP(move_survey_free) struct move_survey survey = move_survey(services, now);
+    const struct decision decision = decide(moves, &survey, now);
+    const bool drains = decision.step == DECISION_DONE && survey.drains;
+    json_object_set(record, "remaining", survey.remaining);
+    if (decision.step == DECISION_WAIT || (drains && json_object_get(record, "arrived"))) {
+        moves->clocks.question = 0;
+    } else if (decision.step == DECISION_GO_BACK) {
+        /* No check can tell more of a service that runs nowhere. */
+        if (decision.cause->faults == FAULTS_VACANT || is_confirmed(services, decision.step))
+            move_restore_orders(services, decision.cause->reason);
+    } else if (is_confirmed(services, decision.step)) {
+        if (!drains) {
+            move_set_state(services, "done");
+            return;
+        }
         json_object_set_new(record, "arrived", json_true());
         move_store_record(services);
     }
-    /* A take-back ends drains, so this node may report an old fault a little longer than others. */
-    if (failure && (!move_is(record, "kind", MOVE_TAKE_BACK) || is_confirmed(services)))
-        move_restore_orders(services, failure);
-    else if (arrived && !drains && is_confirmed(services))
-        move_set_state(services, "done");
+    json_object_set_new(record, "draining",
+                        json_boolean(drains && json_object_get(record, "arrived")));
 }
 
 /* Without preemption, the new master gives an instance back only if it is told to. */
@@ -123,42 +95,54 @@ static void watch_undoing(struct services *services)
         moves->clocks.undone = milliseconds_now();
         json_object_set_new(moves->record, "recall", json_object());
     }
-    json_t *remaining = move_recall_instances(services);
-    json_object_set_new(moves->record, "remaining", remaining);
-    if (!json_array_size(remaining) || milliseconds_now() - moves->clocks.undone >= RECALL_MS)
+    CLEANUP(move_survey_free) struct move_survey survey = move_recall_instances(services);
+    json_object_set(moves->record, "remaining", survey.remaining);
+    if (!survey.busy || milliseconds_now() - moves->clocks.undone >= RECALL_MS)
         move_set_state(services, "undone");
 }
 
-/* Whether the agent has restarted during the move, and does not know enough to go on yet. */
-static bool is_resuming(const struct services *services)
+/* Whether the agent has restarted or stalled during the move, and does not know enough yet. */
+static bool is_resuming(struct services *services, int64_t now)
 {
-    const int64_t age = milliseconds_now() - services->started;
+    struct services_moves *moves = &services->moves;
     const struct reports *reports = &services->reports;
-    const int64_t meeting =
-        json_object_get(services->moves.record, "arrived") ? SLOW_PORT_MS : MEETING_MS;
+    if (moves->clocks.looked && now - moves->clocks.looked > STALL_MS) {
+        moves->awake_since = now;
+        moves->clocks.stalled = true;
+    }
+    moves->clocks.looked = now;
     bool lacks_report = reports->away;
     for (size_t i = 1; i < reports->count; i++)
         lacks_report |= !reports->members[i].report;
-    return services->moves.clocks.resumed &&
-           (!services->assessor.ended || age < (lacks_report ? meeting : RESUME_MS));
+    const int64_t meeting = moves->clocks.rebooted ? SLOW_PORT_MS : MEETING_MS;
+    return (moves->clocks.resumed || moves->clocks.stalled) &&
+           (!services->assessor.ended ||
+            now - moves->awake_since < (lacks_report ? meeting : RESUME_MS));
 }
 
 void move_watch(struct services *services)
 {
     json_t *record = services->moves.record;
+    const int64_t now = milliseconds_now();
     if (!move_is(record, "state", "moving") || services->agent->ending)
         return;
-    services_wake_at(services, milliseconds_now() + LOOK_MS);
-    if (services->moves.storing || is_resuming(services))
+    services_wake_at(services, now + LOOK_MS);
+    /* The boot has ended the connections that were left, and somebody works on this node. */
+    const bool is_over = services->moves.clocks.rebooted && json_object_get(record, "arrived") &&
+                         !*move_text(record, "reason");
+    if ((is_resuming(services, now) && !is_over) || services->moves.storing)
         return;
     if (*move_text(record, "reason")) {
         watch_undoing(services);
-    } else if (move_has_orders(services)) {
-        watch_services(services);
-    } else {
+    } else if (!move_has_orders(services)) {
         json_object_set_new(record, "reason", json_string("its order has ended"));
         json_object_del(record, "remaining");
         move_set_state(services, "undone");
+    } else if (is_over) {
+        json_object_del(record, "remaining");
+        move_set_state(services, "done");
+    } else {
+        watch_services(services, now);
     }
     json_object_set_new(
         record, "confirming",

@@ -252,7 +252,15 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     return REFUSED;
 }
 
-static bool is_master_silent(const struct services *services, const char *instance)
+uint64_t services_find_spare_servers(const struct services *services)
+{
+    uint64_t spare = 0;
+    for (const struct readiness_follower *one = services->followers; one; one = one->next)
+        spare |= one->find_spare_servers ? one->find_spare_servers(one->arg) : 0;
+    return spare;
+}
+
+bool services_hear_no_master(const struct services *services, const char *instance)
 {
     for (const struct readiness_follower *one = services->followers; one; one = one->next)
         if (one->is_master_silent)
@@ -270,12 +278,14 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
     const struct service_peers peers = readiness_peers(agent, kind, name);
     const struct service_state own = report_fitness(services->own, kind, name);
     /* A member that is away may be master without its agent, but then it advertises. */
-    const bool silent = kind == SERVICE_INSTANCE && is_master_silent(services, name);
+    const bool silent = kind == SERVICE_INSTANCE && services_hear_no_master(services, name);
     served = served || peers.serving || (peers.away && !silent) || peers.unknown;
-    /* A cluster resource may run on a node that does not report it. */
-    served = served || kind == SERVICE_RESOURCE;
     if (own.readiness != READINESS_NOT || own.serves || !served ||
         (!peers.ready_serving && reports_share_fault(&services->reports, kind, name)))
+        return DONE;
+    /* The end of a maintenance also ends the drain of this member's real servers. */
+    if (own.binding == READINESS_NOT &&
+        !report_prospect(services->own, kind, name, true, services_find_spare_servers(services)))
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "%s is not ready for %s %s: %s Nothing was moved; --force overrides this.",

@@ -216,6 +216,11 @@ struct readiness_follower {
     /** Return a static clause that says what keeps a take-back from being done, or NULL. May be
      * NULL. */
     const char *(*find_return_obstacle)(void *arg);
+    /**
+     * Return service_fault_bits() of the virtual servers that are down only because this member's
+     * maintenance drains their real servers. May be NULL.
+     */
+    uint64_t (*find_spare_servers)(void *arg);
     /** Called often while a commit is watched, to add findings by evidence_add(). May be NULL. */
     void (*add_evidence)(void *arg, json_t *findings);
     void *arg;

@@ -177,6 +177,7 @@ static struct service_faults read_faults(const json_t *report, const char *insta
     if (json_unpack(json_array_get(entry, serves ? 2 : 3), "[IIb]", &faults.count, &faults.bits,
                     &faults.others))
         return (struct service_faults){.others = true};
+    faults.beside = json_integer_value(json_array_get(json_array_get(entry, serves ? 2 : 3), 3));
     return faults;
 }
 
@@ -227,12 +228,14 @@ static bool could_take_over(const json_t *report, enum service_kind kind, const 
 bool reports_rely_on_node(const struct reports *reports, enum service_kind kind, const char *name)
 {
     bool is_vacant = kind == SERVICE_INSTANCE;
-    if (report_fitness(reports->members->report, kind, name).serves)
+    const struct service_state own = report_fitness(reports->members->report, kind, name);
+    if (own.serves)
         return true;
     for (size_t i = 1; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         if (state.serves && !state.ordered)
-            return false;
+            return state.binding == READINESS_NOT && own.readiness == READINESS_READY &&
+                   kind != SERVICE_ROUTE && kind != SERVICE_RESOURCE;
         /* A volume or a cluster resource that nobody gives away may be meant to rest. */
         is_vacant |= state.ordered && (kind < SERVICE_VOLUME || state.serves ||
                                        report_is_moving(reports->members[i].report));
@@ -258,6 +261,80 @@ json_int_t reports_down_bits(const struct reports *reports)
         }
     }
     return bits;
+}
+
+static const char *find_text(const json_t *report, const char *part, enum service_kind kind,
+                             const char *name)
+{
+    return json_string_value(json_object_get(report_part(report, part, kind), name));
+}
+
+uint64_t report_faults(const json_t *report, enum service_kind kind, const char *name)
+{
+    if (report_fitness(report, kind, name).readiness != READINESS_NOT)
+        return find_text(report, REPORT_OUTAGES, kind, name) ? FAULTS_WHOLE : 0;
+    const struct service_faults down = read_faults(report, name, true);
+    return kind == SERVICE_INSTANCE && down.count && !down.beside ? (uint64_t)down.bits
+                                                                  : FAULTS_WHOLE;
+}
+
+struct answer report_answer(const json_t *report, enum service_kind kind, const char *name,
+                            uint64_t excused)
+{
+    const struct service_state state = report_fitness(report, kind, name);
+    const uint64_t faults = report_faults(report, kind, name);
+    const bool is_instance = kind == SERVICE_INSTANCE;
+    /* The role of master may start what a virtual server or a tracked script checks. */
+    if (state.readiness == READINESS_NOT && faults & ~excused)
+        return (struct answer){is_instance &&
+                                       (faults != FAULTS_WHOLE || state.binding != READINESS_NOT)
+                                   ? ANSWER_STARTING
+                                   : ANSWER_FAILED,
+                               faults, 0, state.reason};
+    if (state.readiness == READINESS_NOT_YET)
+        return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, ENGINE_DECIDES, state.reason};
+    const struct service_faults unready = read_faults(report, name, false);
+    if (is_instance && unready.count && (unready.beside || (uint64_t)unready.bits & ~excused))
+        return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, ENGINE_DECIDES,
+                               "It has no result of all checks yet."};
+    const char *start = find_text(report, REPORT_STARTS, kind, name);
+    if (start)
+        return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, 0, start};
+    if (!(faults & ~excused))
+        return (struct answer){.state = ANSWER_WORKS};
+    /* A report of 0.5.0 does not tell a slow start from a failure. */
+    const bool may_start = is_instance || !json_object_get(report, REPORT_STARTS);
+    return (struct answer){may_start ? ANSWER_STARTING : ANSWER_FAILED, faults, 0,
+                           find_text(report, REPORT_OUTAGES, kind, name)};
+}
+
+uint64_t report_prospect(const json_t *report, enum service_kind kind, const char *name,
+                         bool shared, uint64_t spare)
+{
+    const struct service_state state = report_fitness(report, kind, name);
+    const struct service_faults down = read_faults(report, name, true);
+    if ((shared ? state.readiness : state.binding) != READINESS_NOT)
+        return 0;
+    if (kind == SERVICE_ROUTE || kind == SERVICE_ADDRESS)
+        return (uint64_t)service_fault_bits(name) & ~spare ? FAULTS_WHOLE : 0;
+    if (kind != SERVICE_INSTANCE || !down.count || down.beside & BESIDE_BINDING)
+        return FAULTS_WHOLE;
+    return (uint64_t)down.bits & ~spare;
+}
+
+const struct reporter *reports_find_taker(const struct reports *reports, enum service_kind kind,
+                                          const char *name)
+{
+    const struct reporter *taker = NULL;
+    enum readiness best = READINESS_UNKNOWN;
+    for (size_t i = 1; i < reports->count; i++) {
+        const struct service_state state = report_state(reports->members[i].report, kind, name);
+        if (state.serves && !state.ordered && state.readiness < best) {
+            taker = &reports->members[i];
+            best = state.readiness;
+        }
+    }
+    return taker;
 }
 
 static bool is_named_before(const struct reports *reports, size_t member, enum service_kind kind,

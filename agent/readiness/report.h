@@ -17,6 +17,7 @@
  * "binding" has a service's readiness without its advisory conditions, where that differs.
  * "causes" has a hash of the kind and the resource of the fault that a service's reason names.
  * "outages" has the services with a critical fault, each with the first such fault.
+ * "starts" has the services that are started, but have not passed their check yet. 0.5.0 lacks it.
  * "sights" has what the engines see of each service (outage.h).
  * "cluster" has the sections for cluster resources, as in {"fitness": {"db": [0]}}. The cluster's
  * backend fills it, since the cluster manager decides who is ready. report_part() hides that.
@@ -38,6 +39,7 @@
 
 #include "agent/group/roster.h"
 #include "agent/readiness/readiness.h"
+#include "agent/readiness/service_evidence.h"
 
 #define REPORT_FITNESS "fitness"
 #define REPORT_BINDING "binding"
@@ -47,6 +49,7 @@
 #define REPORT_OUTAGES "outages"
 #define REPORT_SERVING "serving"
 #define REPORT_SIGHTS "sights"
+#define REPORT_STARTS "starts"
 #define REPORT_CLUSTER "cluster"
 #define REPORT_MOVING "moving"
 #define REPORT_GATEWAYS "gateways"
@@ -63,7 +66,7 @@ enum duty { DUTY_IN_SERVICE, DUTY_HANDED_OVER, DUTY_MAINTENANCE };
 
 /**
  * The faults that keep a member from being ready for a VRRP instance. A readiness report encodes
- * them as the JSON array [count, bits, others].
+ * them as the JSON array [count, bits, others, beside]. 0.5.0 omits the last field.
  */
 struct service_faults {
     json_int_t count; /**< The number of faulty virtual servers. */
@@ -73,6 +76,8 @@ struct service_faults {
      * virtual servers works.
      */
     int others;
+    /** The faults other than virtual servers, as a mask. */
+    enum { BESIDE_ANY = 1, BESIDE_BINDING = 2 } beside;
 };
 
 /** A present member of the device group, with its readiness report. */
@@ -182,6 +187,29 @@ json_int_t report_down_bits(const json_t *report, const char *instance);
  */
 json_int_t reports_down_bits(const struct reports *reports);
 
+/** Return what a member cannot serve of a service, as in answer.faults, or 0. */
+uint64_t report_faults(const json_t *report, enum service_kind kind, const char *name);
+
+/**
+ * Return the answer of a member that serves. A fault that a start would explain is ANSWER_STARTING
+ * with the deadline 0, which the caller sets from the service's settings.
+ * @param excused The faults that do not count.
+ */
+struct answer report_answer(const json_t *report, enum service_kind kind, const char *name,
+                            uint64_t excused);
+
+/**
+ * Return what a member could not serve if it got a service, as in answer.faults.
+ * @param shared Advisory faults count, too. Otherwise they may come from being a standby.
+ * @param spare The virtual servers that would work again, as by service_fault_bits().
+ */
+uint64_t report_prospect(const json_t *report, enum service_kind kind, const char *name,
+                         bool shared, uint64_t spare);
+
+/** Return the other member that serves best, and has no order to leave, or NULL. */
+const struct reporter *reports_find_taker(const struct reports *reports, enum service_kind kind,
+                                          const char *name);
+
 /** Call a function once for each service of a kind that any member has. */
 void reports_each_service(const struct reports *reports, enum service_kind kind,
                           void (*visit)(void *arg, enum service_kind kind, const char *name),
@@ -193,7 +221,7 @@ bool report_is_moving(const json_t *report);
 /**
  * Whether clients depend on this node for a service. That is so if the node serves. It is also so
  * if an operator has ordered another member away, and no third member has taken over yet. A VRRP
- * backup is also needed while no member is master.
+ * backup is also needed while no member is master, and a ready member while the server fails.
  */
 bool reports_rely_on_node(const struct reports *reports, enum service_kind kind, const char *name);
 

@@ -9,7 +9,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
-#include "agent/readiness/readiness.h"
+#include "agent/readiness/report.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "base/clock.h"
@@ -197,6 +197,38 @@ static bool is_ordered_by(const struct order *order, const char *member)
     return order->marks & HOST_MAINTENANCE && !strcmp(order->reason, reason);
 }
 
+/* Whether only this member's maintenance keeps clients from a real server. */
+static bool is_spare(struct steering *steering, const char *server, const struct lyd_node *real)
+{
+    const struct steering_key key = steering_key_of(real, server);
+    struct steering_server known;
+    struct order order;
+    steering_read(steering->agent, &key, &known);
+    orders_read(steering->hosts.orders, key.address, &order);
+    return is_ordered_by(&order, steering->progress.self) &&
+           known.verdict.health != STEERING_DOWN && !leaf_is(real, "enabled", "false");
+}
+
+static uint64_t find_spare_servers(void *arg)
+{
+    const struct member_drain *drain = arg;
+    struct agent *agent = drain->steering->agent;
+    uint64_t spare = 0, elsewhere;
+    if (!json_object_size(drain->hosts))
+        return 0;
+    EACH_ENTRY(agent->schema, agent->running, SERVERS, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        bool has_spare = false;
+        CHILDREN(entry->node, "real-server", real)
+            has_spare |= is_at(real, drain->hosts) && is_spare(drain->steering, name, real);
+        if (!has_spare || !has_real_server_elsewhere(entry->node, drain->hosts))
+            continue;
+        needs_hosts(agent, entry->node, drain->hosts, &elsewhere);
+        spare |= is_enough(entry->node, elsewhere) ? 0 : (uint64_t)service_fault_bits(name);
+    }
+    return spare;
+}
+
 static void begin_drains(const struct member_drain *drain, const struct order *duty)
 {
     struct steering *steering = drain->steering;
@@ -369,6 +401,7 @@ void member_drain_open(struct steering *steering)
                                    .duty = {.changed = on_duty,
                                             .check_maintenance = check_maintenance,
                                             .find_return_obstacle = find_return_obstacle,
+                                            .find_spare_servers = find_spare_servers,
                                             .arg = drain},
                                    .commits = {.ended = on_commit, .arg = drain},
                                    .look = timer_new(&steering->agent->loop, drain)};

@@ -170,6 +170,8 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
                                     .find_return_obstacle = cluster_maintenance_find_obstacle,
                                     .arg = cluster};
     readiness_follow(backend->agent, &cluster->maintenance.follower);
+    move_set_engine(backend->agent, SERVICE_RESOURCE,
+                    &(struct move_engine){.watch = cluster_watch_move, .arg = cluster});
     cluster_maintenance_follow(cluster);
     return DONE;
 }
@@ -187,6 +189,7 @@ static void cluster_stop(struct backend *backend)
     cluster->ending = true;
     cluster->closing += 4; /* The four timers that are closed below. */
     readiness_unfollow(backend->agent, &cluster->maintenance.follower);
+    move_set_engine(backend->agent, SERVICE_RESOURCE, NULL);
     transactions_unfollow(backend->agent->transactions, &cluster->follower);
     cluster_founding_close(cluster);
     cluster_restoring_close(cluster);

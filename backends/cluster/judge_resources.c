@@ -185,12 +185,17 @@ static size_t count_places(const struct cluster_resource *resource,
     return count;
 }
 
+bool cluster_resource_is_changing(const struct cluster_resource *resource)
+{
+    return is_changing(resource->state) || count_places(resource, CLUSTER_RESOURCE_STARTING);
+}
+
 static void note_own_causes(struct subject *subject)
 {
     const struct cluster_resource *resource = subject->resource;
     if (resource->disabled)
         subject->disabled = resource;
-    if (is_changing(resource->state) || count_places(resource, CLUSTER_RESOURCE_STARTING))
+    if (cluster_resource_is_changing(resource))
         subject->changing = resource;
     subject->transition_s = TRANSITION_S;
     CHILDREN(subject->configured, "operation", operation) {

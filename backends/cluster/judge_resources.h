@@ -42,4 +42,7 @@ bool cluster_constraint_is_mandatory(const struct lyd_node *constraint);
  */
 void cluster_judge_resources(const struct cluster_facts *facts, struct judgement *judgement);
 
+/** Whether the cluster manager starts, stops, promotes or migrates a resource on some node. */
+bool cluster_resource_is_changing(const struct cluster_resource *resource);
+
 #endif

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "backends/cluster/cluster.h"
+#include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/area.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
@@ -178,6 +179,20 @@ enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error
     /* A node that boots is offline, too. With this tag, clients try again for a while. */
     error_set_app_tag(err, "not-ready-yet");
     return REFUSED;
+}
+
+/* A resource may wait for any other, and the cluster manager ends each action by its timeout. */
+struct answer cluster_watch_move(void *arg, const struct move_query *query, struct text *what)
+{
+    const struct cluster *cluster = arg;
+    const struct cluster_state *state = cluster_manager_runs(cluster) ? cluster->state : NULL;
+    for (size_t i = 0; state && !query->returns && i < state->resource_count; i++)
+        if (cluster_resource_is_changing(&state->resources[i])) {
+            text_printf(what, "the cluster resource %s is starting or stopping",
+                        state->resources[i].name);
+            return (struct answer){ANSWER_STARTING, FAULTS_VACANT, ENGINE_DECIDES, NULL};
+        }
+    return (struct answer){.state = ANSWER_WORKS};
 }
 
 const char *cluster_maintenance_find_obstacle(void *arg)

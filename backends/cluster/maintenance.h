@@ -8,7 +8,7 @@
 #define NORIA_CLUSTER_MAINTENANCE_H
 
 #include "agent/orders/orders.h"
-#include "agent/readiness/readiness.h"
+#include "agent/readiness/move.h"
 
 struct cluster;
 
@@ -38,6 +38,9 @@ void cluster_maintenance_follow(void *arg);
  * @param arg The struct cluster.
  */
 enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error *err);
+
+/** The callback move_engine.watch for resources. `arg` is the struct cluster. */
+struct answer cluster_watch_move(void *arg, const struct move_query *query, struct text *what);
 
 /** The callback readiness_follower.find_return_obstacle. `arg` is the struct cluster. */
 const char *cluster_maintenance_find_obstacle(void *arg);

@@ -135,6 +135,10 @@ static void judge_results(const struct health_observation *observation, struct j
             "The result of a check is overdue, so it may have failed unnoticed.");
     else if (real->untried || real->health == STEERING_UNCHECKED)
         add(observation, judgement, HEALTH_KIND_WAITING, "It waits for the result of its checks.");
+    else if (real->unproven && real->health == STEERING_UP)
+        add(observation, judgement, HEALTH_KIND_WAITING,
+            "Its check has not passed since this node got the address.")
+            ->advisory = true;
     else if (real->health != STEERING_UP && real->health != STEERING_DOWN)
         add(observation, judgement, HEALTH_KIND_UNKNOWN, "Its checks have an unknown result.");
 }
@@ -186,7 +190,8 @@ void health_judge_volume(const struct health_volume_observation *seen, const cha
         judgement_add(judgement, HEALTH_KIND_NO_ANSWER, path,
                       "The service %s is started, but has not passed its check: %s.", seen->service,
                       seen->failures && seen->error ? seen->error : "there is no result yet");
-    if (!seen->has_passed)
+    condition->starting = !seen->has_passed;
+    if (condition->starting)
         condition->delay = seen->start_period;
 }
 

@@ -39,6 +39,7 @@ struct health_real_observation {
     bool checked; /**< The server has checks. */
     /** `health` is only an initial value: the current checks have not produced a result yet. */
     bool untried;
+    bool unproven;  /**< A check is being retried, and has not passed since its suspension. */
     bool overdue;   /**< The result of one of the server's checks is long overdue. */
     bool flapping;  /**< The server is kept down because it flaps. */
     bool alarmed;   /**< `untried` is set, and an earlier alarm for this server is still active. */

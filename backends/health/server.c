@@ -233,6 +233,7 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     if (passed) {
         uv_mutex_lock(&check->server->service->engine->lock);
         histogram_note(&check->server->service->latencies, (double)result->latency / NANOSECONDS);
+        check->was_paused = false;
         uv_mutex_unlock(&check->server->service->engine->lock);
     }
     bool changed = verdict_note(&verdict, &check->rule, passed);

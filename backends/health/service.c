@@ -229,7 +229,7 @@ bool service_confirm(struct health_service *service, uint64_t since)
         const struct health_server *server = &service->servers[i];
         for (size_t c = 0; c < server->check_count; c++) {
             const bool fresh = probe_refresh(server->checks[c].subscriber.probe, since);
-            if ((!fresh && server->health != STEERING_DOWN) ||
+            if ((!fresh && (server->health != STEERING_DOWN || server->checks[c].was_paused)) ||
                 verdict_is_changing(&server->checks[c].verdict))
                 confirmed = false;
         }

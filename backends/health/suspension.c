@@ -69,8 +69,10 @@ bool service_is_suspended(const struct health_service *service)
 static void forget_streaks(struct health_service *service)
 {
     for (size_t i = 0; i < service->server_count; i++)
-        for (size_t c = 0; c < service->servers[i].check_count; c++)
+        for (size_t c = 0; c < service->servers[i].check_count; c++) {
             service->servers[i].checks[c].verdict.streak = 0;
+            service->servers[i].checks[c].was_paused = true;
+        }
 }
 
 void service_review_addresses(struct health_service *service)

@@ -176,9 +176,11 @@ static void judge_service(const struct health_service *service, uint64_t now,
         observation.real.health = server->health;
         observation.real.checked = server->check_count;
         observation.real.untried = is_untried(server);
-        for (size_t c = 0; c < server->check_count; c++)
-            observation.real.overdue |=
-                now > probe_status(server->checks[c].subscriber.probe)->overdue;
+        for (const struct health_check *check = server->checks;
+             check < server->checks + server->check_count; check++) {
+            observation.real.overdue |= now > probe_status(check->subscriber.probe)->overdue;
+            observation.real.unproven |= check->was_paused && verdict_is_changing(&check->verdict);
+        }
         health_judge(&observation, judgement);
     }
 }

@@ -88,7 +88,8 @@ static enum outcome volume_start(struct backend *backend, const struct snapshot 
     volume->readiness = (struct readiness_follower){.changed = on_readiness, .arg = volume};
     readiness_follow(backend->agent, &volume->readiness);
     move_set_engine(backend->agent, SERVICE_VOLUME,
-                    &(struct move_engine){.watch = volume_watch_move, .arg = volume});
+                    &(struct move_engine){
+                        .watch = volume_watch_move, .start_ms = volume_start_ms, .arg = volume});
     volume_file_recall(volume);
     volume_watch(volume);
     volume_observe(volume, NULL);

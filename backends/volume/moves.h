@@ -7,6 +7,9 @@
 #include "agent/readiness/move.h"
 
 /** The callback move_engine.watch for volumes. `arg` is the struct volume. */
-enum move_progress volume_watch_move(void *arg, const char *name, bool returns, struct text *what);
+struct answer volume_watch_move(void *arg, const struct move_query *query, struct text *what);
+
+/** The callback move_engine.start_ms for volumes. */
+int64_t volume_start_ms(void *arg, const char *name);
 
 #endif

@@ -25,6 +25,7 @@ enum {
     LEARNING,
     LATE,
     STRANGER,
+    CUT_OFF,
     TRACKED_FAILED,
     TRACKED_FAILED_OFF_DUTY,
     FOREIGN,
@@ -85,6 +86,8 @@ static const struct condition_kind kinds[] = {
     [LEARNING] = {"vrrp-learning", "learning", CONDITION_PENDING, .readiness = READINESS_NOT_YET},
     [STRANGER] = {"vrrp-no-member-met", "does not preempt", CONDITION_PENDING,
                   .readiness = READINESS_NOT_YET},
+    [CUT_OFF] = {"vrrp-master-unheard", "hears no master", CONDITION_PENDING,
+                 .readiness = READINESS_NOT_YET},
     [TRACKED_FAILED] = {"noria-vrrp:vrrp-tracked-failed", "tracked failed",
                         .severity = ALARM_WARNING, .alarm = true, .delay = 5,
                         .readiness = READINESS_NOT},
@@ -300,7 +303,13 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
         if (seen->item->hold.stranger && seen->item->state == VRRP_BACKUP)
             judgement_add_for(
                 judgement, STRANGER, seen->node,
-                "It does not preempt, as this node has met no member since its start.");
+                "It does not preempt, as this node has met no member since its start. "
+                "'noria resume --vrrp %s --force' ends that.",
+                seen->item->name);
+        if (seen->item->cut_off)
+            judgement_add_for(judgement, CUT_OFF, seen->node,
+                              "It has not heard the master, so its switch port may not forward.")
+                ->advisory = true;
         if (seen->item->hold.learning && seen->item->state != VRRP_INITIALIZE)
             judgement_add_for(
                 judgement, LEARNING, seen->node, "It is learning the master's connections.%s",

@@ -20,6 +20,7 @@
 #include "backends/vrrp/vrrp.h"
 #include "base/array.h"
 #include "base/ip_address.h"
+#include "base/milliseconds.h"
 #include "privilege/privilege.h"
 
 /*
@@ -44,6 +45,7 @@ struct watched {
     unsigned router_id, version;
     struct ip_address address;
     bool empty; /* The instance advertises no address, so `address` is unused. */
+    bool unicast;
 };
 
 struct watch_list {
@@ -68,7 +70,8 @@ static void add_addresses(struct vrrp *vrrp, struct vrrp_item *item, int family,
         return;
     struct watched one = {.item = item,
                           .router_id = leaf_number(node, "virtual-router-id"),
-                          .version = leaf_is(node, "version", "vrrp-v2") ? 2 : 3};
+                          .version = leaf_is(node, "version", "vrrp-v2") ? 2 : 3,
+                          .unicast = child_node(node, "unicast-peer")};
     one.empty = family == AF_INET && !child_node(node, "virtual-address");
     if (one.empty)
         ARRAY_APPEND(list->all, list->count, list->room, one);
@@ -124,8 +127,10 @@ static bool is_own_advertisement(struct watch_list *list, const struct vrrp_adve
     return false;
 }
 
+/* @param is_near The packet is from the local link. Any other only proves that a master exists. */
 static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
-                               const struct vrrp_advertisement *heard, const char *sender)
+                               const struct vrrp_advertisement *heard, const char *sender,
+                               bool is_near)
 {
     for (size_t i = 0; i < list->count; i++) {
         const struct watched *watched = &list->all[i];
@@ -144,6 +149,10 @@ static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
         const bool master = item->state == VRRP_MASTER && !item->deposed;
         if (master && is_own_advertisement(list, heard, sender))
             return;
+        if (heard->priority && (is_near || watched->unicast))
+            item->proven_at = milliseconds_now();
+        if (!is_near)
+            continue;
         if (heard->priority)
             item->overheard_at = uv_now(vrrp->backend->loop);
         if (!is_watched(item))
@@ -196,9 +205,9 @@ static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, struct watch_list
         const ssize_t size = recvmsg(fd, &message, MSG_DONTWAIT);
         if (size < 0)
             return;
-        if (find_sender(&message, sender) &&
-            vrrp_advertisement_read(packet, (size_t)size, ipv6, &heard))
-            note_advertisement(vrrp, list, &heard, sender);
+        const bool is_near = find_sender(&message, sender);
+        if (*sender && vrrp_advertisement_read(packet, (size_t)size, ipv6, &heard))
+            note_advertisement(vrrp, list, &heard, sender, is_near);
     }
 }
 
@@ -272,6 +281,7 @@ static void on_read(uv_timer_t *timer)
 {
     struct vrrp *vrrp = timer->data;
     vrrp_listener_read(vrrp);
+    vrrp_observe_hearing(vrrp);
     if (vrrp_leftovers_release(vrrp))
         uv_timer_start(timer, on_read, MOVE_READ_MS, READ_MS);
     else if (!vrrp->states.count)
@@ -283,6 +293,11 @@ void vrrp_listener_open(struct vrrp *vrrp)
     vrrp->advertisements[0] = vrrp->advertisements[1] = -1;
     uv_timer_init(vrrp->backend->loop, &vrrp->listener);
     vrrp->listener.data = vrrp;
+}
+
+bool vrrp_listener_has_failed(const struct vrrp *vrrp)
+{
+    return vrrp->advertisements[0] == FAILED_SOCKET || vrrp->advertisements[1] == FAILED_SOCKET;
 }
 
 void vrrp_listener_wake(struct vrrp *vrrp)

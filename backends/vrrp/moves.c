@@ -1,58 +1,149 @@
 /*
  * Tells a planned move what the advertisements show. A VRRP backup sends no packets, so only its
- * first advertisement as master proves that it exists.
+ * first advertisement as master proves that it exists, and that its link forwards.
  */
 #include "backends/vrrp/moves.h"
 
+#include <net/if.h>
+#include <sys/ioctl.h>
 #include <sys/param.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/vrrp/model/configured.h"
-#include "backends/vrrp/vrrp.h"
-#include "base/clock.h"
+#include "base/milliseconds.h"
 
-/* How long the next advertisement of a successor may take, in addition to one interval. */
-#define PATIENCE_MS 3000
+/* How much later than one interval an advertisement may be read, as on a busy node. */
+#define SLACK_MS 3000
+
+/* keepalived gives a notify command no timeout. This is systemd's for the start of a unit. */
+#define NOTIFY_START_MS 90000
 
 /* The priority that keepalived reports for an instance that is held. */
 #define HELD_PRIORITY 1
 
-static enum move_progress watch_successor(const struct vrrp *vrrp, const struct vrrp_item *item,
-                                          const struct lyd_node *node)
+static const struct lyd_node *find_node(const struct vrrp *vrrp, const char *list, const char *name)
 {
-    const uint64_t now = uv_now(vrrp->backend->loop), limit = PATIENCE_MS + vrrp_interval_ms(node);
-    const int64_t left = MAX(item->last_change, item->order.since);
-    if (*item->successor && now - item->heard_at <= limit)
-        return MOVE_ARRIVED;
-    if (now - vrrp->started <= limit || (clock_now() - left) / 1000000 <= (int64_t)limit)
-        return MOVE_AWAITED;
-    return MOVE_FAILED;
+    return lookup_node(vrrp->backend->schema, vrrp->running, list, name);
+}
+
+/* Return after how much silence a backup takes its master for dead (RFC 5798, 6.1). */
+static int64_t find_down_ms(const struct lyd_node *node)
+{
+    const uint64_t interval = vrrp_interval_ms(node);
+    return (int64_t)MAX((leaf_number_or(node, "down-timer-advertisements", 3) + 1) * interval,
+                        interval + SLACK_MS);
+}
+
+/* listener.c reads no packets with an authentication header. */
+static bool can_hear(const struct vrrp *vrrp, const struct lyd_node *node)
+{
+    return !leaf_is(node, "authentication/type", "header") && !vrrp_listener_has_failed(vrrp);
+}
+
+static unsigned count_masters(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    return readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).serving;
+}
+
+static bool has_carrier(const struct lyd_node *node)
+{
+    struct ifreq request = {0};
+    AUTO_CLOSE const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    snprintf(request.ifr_name, sizeof(request.ifr_name), "%s",
+             leaf_value_or(node, "interface", ""));
+    return ioctl(fd, SIOCGIFFLAGS, &request) || request.ifr_flags & IFF_RUNNING;
+}
+
+bool vrrp_hears_no_master(struct vrrp *vrrp, const char *name)
+{
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    const struct lyd_node *node = find_node(vrrp, VRRP_INSTANCE, name);
+    return item && node && item->state == VRRP_FAULT && can_hear(vrrp, node) &&
+           milliseconds_now() - MAX(item->proven_at, (int64_t)vrrp->started) > find_down_ms(node);
+}
+
+bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
+{
+    const struct lyd_node *node = find_node(vrrp, VRRP_INSTANCE, item->name);
+    const int64_t heard_since = milliseconds_now() - find_down_ms(node);
+    /* An instance that has stayed backup for longer has a master that keepalived hears. */
+    const bool is_new = item->state == VRRP_BACKUP && item->changed_at > heard_since;
+    return (is_new || (item->state == VRRP_MASTER && item->hold.isolation.active)) &&
+           item->proven_at <= MAX(heard_since, 0) && can_hear(vrrp, node) &&
+           count_masters(vrrp, item);
+}
+
+/* Silence counts only while this node is awake, and its link works. */
+static struct answer watch_successor(const struct vrrp *vrrp, struct vrrp_item *item,
+                                     const struct lyd_node *node, int64_t awake_since,
+                                     struct text *what)
+{
+    const struct agent *agent = vrrp->backend->agent;
+    const int64_t now = milliseconds_now(), down_ms = find_down_ms(node);
+    if (!has_carrier(node))
+        item->link_lost_at = now;
+    if (!can_hear(vrrp, node) && count_masters(vrrp, item))
+        item->proven_at = now;
+    if (item->link_lost_at > MAX(item->proven_at, now - SLOW_PORT_MS)) {
+        text_printf(what, "%s has lost its link, so no master of %s can be heard",
+                    leaf_value(node, "interface"), item->name);
+        return (struct answer){ANSWER_STARTING, FAULTS_VACANT, item->link_lost_at + SLOW_PORT_MS,
+                               NULL};
+    }
+    if (item->proven_at > item->changed_at && now - item->proven_at < down_ms)
+        return (struct answer){.state = ANSWER_WORKS};
+    /* keepalived begins a backup's timer anew if its priority changes, as when a volume leaves. */
+    const bool may_restart =
+        vrrp_has_volume(agent->schema, agent->running, item->name) ||
+        readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).ready;
+    const int64_t first =
+        item->changed_at + (may_restart ? 2 * (int64_t)vrrp_interval_ms(node) : 0);
+    return (struct answer){ANSWER_STARTING, FAULTS_VACANT, MAX(first, awake_since) + down_ms, NULL};
 }
 
 static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item,
                            const struct lyd_node *node)
 {
     const uint64_t silence = uv_now(vrrp->backend->loop) - MAX(item->heard_at, vrrp->started);
+    const bool preempts = leaf_flag(node, "preempt/enabled");
     if (item->state != VRRP_BACKUP)
         return false;
-    if (silence > PATIENCE_MS + vrrp_interval_ms(node))
-        return !readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).serving;
+    /* If the master's priority cannot be read, only an election shows who wins. */
+    if (silence > (uint64_t)find_down_ms(node))
+        return !count_masters(vrrp, item) ||
+               (preempts && milliseconds_now() - item->changed_at < find_down_ms(node));
     /* The hold of a node that is ready ends soon. */
     const int priority =
         item->priority > HELD_PRIORITY ? item->priority : (int)leaf_number(node, "priority");
-    return leaf_flag(node, "preempt/enabled") && priority > item->heard_priority;
+    return preempts && priority > item->heard_priority;
 }
 
-enum move_progress vrrp_watch_move(void *arg, const char *name, bool returns, struct text *what)
+struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct text *what)
 {
     struct vrrp *vrrp = arg;
-    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
-    const struct lyd_node *node =
-        lookup_node(vrrp->backend->schema, vrrp->running, VRRP_INSTANCE, name);
+    struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, query->name, false);
+    const struct lyd_node *node = find_node(vrrp, VRRP_INSTANCE, query->name);
     if (!item || !node)
-        return MOVE_ARRIVED;
-    if (!returns)
-        return watch_successor(vrrp, item, node);
-    text_printf(what, "the VRRP instance %s has not come back", name);
-    return will_be_master(vrrp, item, node) ? MOVE_SETTLING : MOVE_ARRIVED;
+        return (struct answer){.state = ANSWER_WORKS};
+    if (!query->returns)
+        return watch_successor(vrrp, item, node, query->awake_since, what);
+    text_printf(what, "the VRRP instance %s has not come back", query->name);
+    return (struct answer){.state =
+                               will_be_master(vrrp, item, node) ? ANSWER_UNKNOWN : ANSWER_WORKS};
+}
+
+int64_t vrrp_start_ms(void *arg, const char *name)
+{
+    struct vrrp *vrrp = arg;
+    const struct agent *agent = vrrp->backend->agent;
+    const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
+    bool starts =
+        leaf_value(lookup_container(agent->schema, vrrp->running, VRRP_TOP), "notify-fifo");
+    EACH_IN_SYNC_GROUP(instance, item) {
+        const struct lyd_node *node =
+            find_node(vrrp, item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+        starts |= leaf_value(node, "notify-master") || leaf_value(node, "notify-any") ||
+                  (!item->group && vrrp_has_volume(agent->schema, agent->running, item->name));
+    }
+    return starts ? NOTIFY_START_MS : 0;
 }

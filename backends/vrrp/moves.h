@@ -5,8 +5,22 @@
 #define NORIA_VRRP_MOVES_H
 
 #include "agent/readiness/move.h"
+#include "backends/vrrp/vrrp.h"
 
 /** The callback move_engine.watch for instances. `arg` is the struct vrrp. */
-enum move_progress vrrp_watch_move(void *arg, const char *name, bool returns, struct text *what);
+struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct text *what);
+
+/**
+ * The callback move_engine.start_ms for instances. It is 0 unless the role of master starts
+ * something, by a notify command or a volume.
+ */
+int64_t vrrp_start_ms(void *arg, const char *name);
+
+/** Whether an instance in the fault state has heard no master for as long as an election takes. */
+bool vrrp_hears_no_master(struct vrrp *vrrp, const char *name);
+
+/** Whether another member is master, and this instance has joined the election without hearing it.
+ */
+bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item);
 
 #endif

@@ -15,6 +15,7 @@
 #include "agent/readiness/outage.h"
 #include "backends/vrrp/judge.h"
 #include "backends/vrrp/model/area.h"
+#include "backends/vrrp/moves.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/milliseconds.h"
 
@@ -187,6 +188,22 @@ void vrrp_observe_all(struct vrrp *vrrp)
     for (size_t i = 0; i < vrrp->states.count; i++)
         vrrp->states.items[i].due = true;
     vrrp_observe(vrrp);
+}
+
+void vrrp_observe_hearing(struct vrrp *vrrp)
+{
+    bool changed = false;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        struct vrrp_item *item = &vrrp->states.items[i];
+        if (item->group || item->cut_off == vrrp_is_cut_off(vrrp, item))
+            continue;
+        item->cut_off = !item->cut_off;
+        item->due = changed = true;
+    }
+    if (!changed)
+        return;
+    vrrp_observe(vrrp);
+    readiness_review(vrrp->backend->agent);
 }
 
 void vrrp_observe_open(struct vrrp *vrrp)

@@ -15,10 +15,12 @@
 #include "agent/steering/standing.h"
 #include "agent/transaction/operations.h"
 #include "backends/vrrp/model/area.h"
+#include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/moves.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/clock.h"
+#include "base/milliseconds.h"
 
 #define SECOND INT64_C(1000000000)
 
@@ -165,8 +167,10 @@ static void note_order(struct vrrp *vrrp, struct vrrp_item *item, struct order o
     uv_mutex_lock(&vrrp->states.lock);
     if (order.kind == ORDER_NONE)
         item->order_ended = clock_now();
-    if (order.kind != item->order.kind)
+    if (order.kind != item->order.kind) {
         *item->successor = '\0';
+        item->changed_at = milliseconds_now();
+    }
     item->order = order;
     uv_mutex_unlock(&vrrp->states.lock);
     /* The fault of a fail-over lasts for a moment after its end, and another may have begun. */
@@ -271,7 +275,7 @@ void vrrp_orders_open(struct vrrp *vrrp)
 {
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
     move_set_engine(vrrp->backend->agent, SERVICE_INSTANCE,
-                    &(struct move_engine){vrrp_watch_move, vrrp, vrrp->orders,
+                    &(struct move_engine){vrrp_watch_move, vrrp_start_ms, NULL, vrrp, vrrp->orders,
                                           connection_table_send, holds_data, preempts, moves_with});
 }
 
@@ -349,6 +353,18 @@ static enum outcome check_volumes(struct backend *backend, struct backend_call *
     return DONE;
 }
 
+/* keepalived takes an address without its agent, but only the agent promotes a volume. */
+static enum outcome check_successor(struct backend_call *call, const char *name)
+{
+    struct agent *agent = call->backend->agent;
+    struct vrrp *vrrp = call->backend->data;
+    const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
+    EACH_IN_SYNC_GROUP(instance, item)
+        if (!item->group && vrrp_has_volume(agent->schema, agent->running, item->name))
+            return move_check_service(agent, SERVICE_INSTANCE, name, &call->error);
+    return move_check_fail_over(agent, name, &call->error);
+}
+
 static void fail_over(void *arg)
 {
     struct backend_call *call = arg;
@@ -356,8 +372,7 @@ static void fail_over(void *arg)
     const char *name = leaf_value(lyd_parent(call->request), "name");
     struct order order;
     if (check_volumes(backend, call) != DONE ||
-        (!move_is_forced(call) &&
-         move_check_service(backend->agent, SERVICE_INSTANCE, name, &call->error) != DONE) ||
+        (!move_is_forced(call) && check_successor(call, name) != DONE) ||
         order_of_call(call, VRRP_ORDER_FAIL_OVER, &order) != DONE) {
         call_done(call, REFUSED);
         return;

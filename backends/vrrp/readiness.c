@@ -14,7 +14,9 @@
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
 #include "backends/vrrp/model/sync.h"
+#include "backends/vrrp/moves.h"
 #include "backends/vrrp/vrrp.h"
+#include "base/milliseconds.h"
 
 #define AGAIN_MS 200
 
@@ -169,6 +171,7 @@ void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_s
     const struct schema *schema = vrrp->backend->schema;
     const bool lost_link = !item->group && item->state == VRRP_FAULT && !strcmp(cause, "interface");
     const char *link = lost_link ? vrrp_sync_interface(schema, newest(vrrp), item->name) : NULL;
+    item->changed_at = milliseconds_now();
     if (lost_link)
         item->hold.isolation = (struct vrrp_isolation){
             .active = true, .lost_link = true, .was_master = before == VRRP_MASTER};
@@ -184,13 +187,16 @@ void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_s
 /* Only a state dump shows a failed script of an instance whose priority cannot change. */
 static bool refresh(void *arg, const struct readiness_question *question)
 {
+    vrrp_listener_read(arg);
+    vrrp_observe_hearing(arg);
     return vrrp_account_since(arg, question->since);
 }
 
 static bool is_master_silent(void *arg, const char *instance)
 {
-    const struct vrrp *vrrp = arg;
-    return standing_get(vrrp->backend->agent, STANDING_MASTER_SILENT, instance, 0);
+    struct vrrp *vrrp = arg;
+    return standing_get(vrrp->backend->agent, STANDING_MASTER_SILENT, instance, 0) ||
+           vrrp_hears_no_master(vrrp, instance);
 }
 
 void vrrp_holds_open(struct vrrp *vrrp)

@@ -361,6 +361,9 @@ void vrrp_observe(struct vrrp *vrrp);
 /** Like vrrp_observe(), but evaluate all instances and groups. */
 void vrrp_observe_all(struct vrrp *vrrp);
 
+/** Evaluate the instances that have begun or ceased to be cut off from their master. */
+void vrrp_observe_hearing(struct vrrp *vrrp);
+
 /**
  * Record that a master has heard another master. This raises the split-brain alarm, which lasts
  * until no other master has been heard for a while.
@@ -381,6 +384,9 @@ void vrrp_listener_wake(struct vrrp *vrrp);
 
 /** Read the advertisements that have arrived. */
 void vrrp_listener_read(struct vrrp *vrrp);
+
+/** Whether a socket for advertisements could not be opened. */
+bool vrrp_listener_has_failed(const struct vrrp *vrrp);
 
 /** Stop listening, and start closing the listener's timer. */
 void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle));

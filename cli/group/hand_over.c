@@ -198,7 +198,8 @@ static enum status take_back(struct session *session, const struct duty_request 
     terminal_print(PLAIN, "%s is in service again.\n", request->member);
     print_masters(look.status, request->member);
     if (look.remaining.length)
-        terminal_print(PLAIN, "Not all is back yet. What remains: %s.\n",
+        terminal_print(look.moving ? WARNING : PLAIN, "Not all is back yet. %sWhat remains: %s.\n",
+                       look.moving ? "The take-back is not done yet, and goes on. " : "",
                        text_string(&look.remaining));
     return STATUS_WELL;
 }

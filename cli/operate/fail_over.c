@@ -121,6 +121,20 @@ static bool is_watching(struct session *session)
     return schema && lys_find_path(schema, NULL, "/noria-vrrp:vrrp/instance/fail-over/wait", 0);
 }
 
+/* Print what the agent could not see of a move that is done. */
+static void print_unconfirmed(struct session *session)
+{
+    struct error err = {0};
+    AUTO_TREE struct lyd_node *data = NULL;
+    session_get(session,
+                "<device-group xmlns=\"urn:noria:yang:noria-device-group\"><status><move>"
+                "<remaining/></move></status></device-group>",
+                &data, &err);
+    DATA_FOR(data_find(data, "status/move"), "remaining", what)
+        terminal_print(WARNING, "Not confirmed: %s.\n", data_text(what, ""));
+    error_clear(&err);
+}
+
 static enum status hand_over(struct session *session, const char *name, struct fail_over request)
 {
     const bool waits = !request.force && is_watching(session);
@@ -129,6 +143,8 @@ static enum status hand_over(struct session *session, const char *name, struct f
         call(session, "fail-over", waits ? "<until-resume/>" WAIT : "<until-resume/>", request);
     if (status == STATUS_WELL)
         fail_over_print(session, name);
+    if (status == STATUS_WELL && waits)
+        print_unconfirmed(session);
     if (status == STATUS_WELL && !waits && !request.force)
         terminal_error(
             "this agent is too old to watch the move: check 'noria vrrp' on the other node");

@@ -183,8 +183,7 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     wait_for(lambda: look(first, "node", "node-2", "state") == "offline", "the node to leave")
     refused = first.noria("group", "maintenance", "--timeout", "5s")
     assert refused.status == 1 and "No other member could take over" in refused.err
-    refused = second.noria("group", "take-back")
-    assert refused.status == 1 and "manager does not run" in " ".join(refused.err.split())
+    assert "manager does not run" in second.do("call", "end-maintenance", "dry-run", "true")
     second.stop()
     second.node.start()
     second.start()

@@ -115,8 +115,9 @@ def taker_is_in_conflict(alpha, bravo, move):
 def taker_is_dead(alpha, bravo, move):
     bravo.power_off()
     alpha.wait_for_present()
-    for kind, force in ((MAINTENANCE, False), (HAND_OVER, False), (HAND_OVER, True)):
-        assert "No other member that is present" in move(alpha, kind, force)
+    assert "No other member that is present" in move(alpha, MAINTENANCE)
+    for force in (False, True):  # each client would try again for 15 s
+        assert "No other member that is present" in by_netconf(alpha, HAND_OVER, force, 1)
     assert alpha.answerer() == "alpha"
     assert move(alpha, MAINTENANCE, force=True) is None and not alpha.holds()
 
@@ -201,6 +202,17 @@ def test_a_move_goes_on_without_its_client_and_through_a_restart(pair):
     assert "by root is moving" in told and "by root is undone: the VRRP" in told
 
 
+def test_a_maintenance_waits_for_an_agent_that_restarts(pair):
+    alpha, bravo = pair
+    bravo.stop()
+    alpha.wait_for_present()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        error = pool.submit(by_netconf, alpha, MAINTENANCE)
+        stays(error.running, "the wait", 1, 0.2)
+        bravo.start()
+        assert error.result() is None
+
+
 def test_a_maintenance_that_is_done_is_never_undone(pair):
     alpha, bravo = pair
     assert by_netconf(alpha, MAINTENANCE) is None
@@ -237,7 +249,9 @@ def test_a_fail_over_is_a_planned_move(pair):
     alpha.do(*fail_over)
     wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
     bravo.power_off()
-    alpha.wait_for_present()
+    bravo.cut()
+    alpha.node.ip("neigh flush all")  # as after a minute
+    wait_for(lambda: alpha.noria(*fail_over, "dry-run", "true").status, "the refusal", pause=0.5)
     assert "No other member that is present" in refusal(alpha, *fail_over)
 
 

@@ -151,9 +151,9 @@ def serve_in_group(*nodes, more="", of_volume=""):
     nodes[0].save()
 
 
-def follow_address(node):
+def follow_address(node, interval=100):
     """Without preemption, as in the manual: priorities then move no address."""
-    instance = vrrp.instance(address=ADDRESS, interval=100,
+    instance = vrrp.instance(address=ADDRESS, interval=interval,
                              more="<preempt><enabled>false</enabled></preempt>")
     assert (error := node.set(vrrp.vrrp(instance) + change(FOLLOWS))) == "", error
 
@@ -310,6 +310,7 @@ def half_a_copy_waits_for_a_word(client, alpha, bravo):
     follow_address(alpha)
     move_address_to_first(client, alpha, bravo)
     halve_copy(bravo)
+    assert "its peer is behind" in alpha.complaint("group", "hand-over", "--force")
     assert alpha.order("<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
                        "<force>true</force></fail-over>") == ""
     until(lambda: "no complete copy" in bravo.active().get("volume-wrong-role", ""), "the alarm")
@@ -327,12 +328,37 @@ def link_and_address_fail_together(client, alpha, bravo):
     move_address_to_first(client, alpha, bravo)
     alpha.cut(True)
     client.served_by(1)
+    assert "Nothing was moved" in alpha.ask(f'<begin-maintenance xmlns="{GROUP}"/>')
     assert alpha.order("<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
                        "<force>true</force></fail-over>") == ""
     bravo.reaches({"disk0": "Outdated"}, LONG)
     assert not client.store("10.99.0.2")
     assert alpha.has({"disk0": "UpToDate"})
     alpha.cut(False)
+    client.served_by(2)
+
+
+@scene
+def moves_wait_for_the_service(client, alpha, bravo):
+    """The check passes late, and then never. The new priority of bravo restarts its timer."""
+    answers = f"{BASE}/answers"
+    alpha.run("cp", "/bin/true", answers)
+    bravo.run("cp", "/bin/false", answers)
+    serve_in_group(alpha, bravo, more=service("app", (
+        "<start-timeout>15</start-timeout><check><start-period>1</start-period><delay-loop>1"
+        f"</delay-loop><command><path>{answers}</path></command></check>")))
+    follow_address(alpha, interval=200)
+    move_address_to_first(client, alpha, bravo)
+    until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    assert "has not passed its check" in alpha.complaint("group", "maintenance")
+    assert "is undone" in alpha.execute("noria", "log", "maintenance")[1]
+    client.served_by(1)
+    until(lambda: alpha.group().count("redundant") == 2, "bravo to be ready")
+    assert alpha.ask(f'<begin-maintenance xmlns="{GROUP}"/>') == ""
+    bravo.alarm("service-check-failed", LONG)
+    remains(lambda: "moving" in alpha.do("show", "device-group/status/move"), "the move", 5)
+    bravo.run("cp", "--remove-destination", "/bin/true", answers)
+    alpha.do("group", "maintenance")
     client.served_by(2)
 
 

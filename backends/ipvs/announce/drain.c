@@ -240,7 +240,7 @@ void ipvs_director_drain_follow_duty(struct ipvs_engine *engine)
         set_watch(drains, engine->name, held.kind, false);
 }
 
-static enum move_progress watch_move(void *arg, const char *server, bool returns, struct text *what)
+static bool has_traffic(void *arg, const char *server, struct text *what)
 {
     const struct ipvs_director_drains *drains = arg;
     const struct agent *agent = drains->directors->backend->agent;
@@ -248,11 +248,11 @@ static enum move_progress watch_move(void *arg, const char *server, bool returns
     const char *name = leaf_value_or(node, "director", IPVS_MAIN);
     const struct ipvs_engine *engine = ipvs_directors_find(drains->directors, name);
     const struct watch *watch = find_watch(drains, name);
-    if (returns || !engine || !engine->sock || !watch || watch->progress.silent)
-        return MOVE_ARRIVED;
+    if (!engine || !engine->sock || !watch || watch->progress.silent)
+        return false;
     text_printf(what, "packets of clients for the director %s%s", name,
                 watch->blind ? ", which its kernel counts only with run-estimation" : "");
-    return MOVE_DRAINING;
+    return true;
 }
 
 /* Handling the operators' requests to drain and resume a director. */
@@ -403,7 +403,7 @@ void ipvs_director_drains_begin(struct ipvs_directors *directors)
     directors->director_drains = drains;
     directors->orders = orders_open(&type, agent, drains);
     move_set_engine(agent, SERVICE_ROUTE,
-                    &(struct move_engine){.watch = watch_move, .arg = drains});
+                    &(struct move_engine){.drains = has_traffic, .arg = drains});
 }
 
 void ipvs_director_drains_end(struct ipvs_directors *directors)

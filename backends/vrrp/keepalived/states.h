@@ -119,7 +119,12 @@ struct vrrp_item {
     bool fault_may_pass;
     bool link_failed; /**< The fault is an interface's, so no master may be heard. Core thread. */
     uint64_t overheard_at; /**< Like `heard_at`, but also set in the fault state. Core thread. */
-    unsigned sight;        /**< The last mask of enum sight. Core thread. */
+    /* For moves.c, on the core thread. The times are those of milliseconds_now(), or 0. */
+    int64_t proven_at;    /**< When another master was last heard, also from behind a router. */
+    int64_t changed_at;   /**< When the state or the order last changed. */
+    int64_t link_lost_at; /**< When a move last saw the interface without a carrier. */
+    bool cut_off;         /**< The last result of vrrp_is_cut_off(). */
+    unsigned sight;       /**< The last mask of enum sight. Core thread. */
     bool due;          /**< The item's health must be evaluated again (observe.c). Core thread. */
     bool unsettled;    /**< The item's health is evaluated again each second. Core thread. */
     uint64_t heard_at; /**< When a master was last heard, on the loop's clock. */

@@ -1,0 +1,206 @@
+"""A planned move is done only on evidence, and is undone only if that helps. Real keepalived."""
+
+import contextlib
+import os
+import re
+import signal
+import subprocess
+import time
+
+import pytest
+
+from daemon import SOURCE
+from move_clients import HAND_OVER, MAINTENANCE, TAKE_BACK, by_command, by_netconf
+from netconf import stays, wait_for
+from test_group_planned_moves import is_back, leaf, share_proxies, wait_for_leaf
+from test_readiness import fixture_pair  # noqa: F401 (a fixture)
+from test_readiness import ADDRESS, SERVICE, directors, instance, refusal
+from vrrp import Node
+
+MINOR = [f"set virtual-server minor address {ADDRESS}:81 real-server 192.0.2.201:81",
+         "set virtual-server minor health delay-loop 300ms timeout 1 retry 0 check port tcp"]
+# The agent gets another boot's number.
+REBOOTED = ["unshare", "--mount", "sh", "-c", 'echo 12345678 >"$0/boot" && '
+            'mount --bind "$0/boot" /proc/sys/kernel/random/boot_id && exec "$@"']
+
+
+@pytest.fixture(name="apart")
+def fixture_apart(tmp_path):
+    """A pair whose ring also has a link of its own."""
+    with directors(tmp_path, links=2) as (alpha, bravo):
+        alpha.start_service()
+        bravo.start_service()
+        alpha.commit(*instance("web", 51, ADDRESS))
+        alpha.comes_to_serve()
+        bravo.wait_until("ready", alpha)
+        yield alpha, bravo
+
+
+def begin_drain(alpha, bravo):
+    share_proxies(alpha, bravo)
+    assert "not done yet" in by_netconf(alpha, MAINTENANCE, seconds=1)
+    wait_for_leaf(alpha, "move/draining", "true")
+
+
+def stays_in_maintenance(member, seconds):
+    stays(lambda: leaf(member, "duty") == "maintenance", "the maintenance", seconds, 0.5)
+
+
+def test_a_rolling_patch_stops_at_a_port_that_does_not_forward(apart):
+    alpha, bravo = apart
+    assert by_netconf(alpha, MAINTENANCE) is None
+    alpha.power_off()
+    alpha.cut(0)
+    bravo.wait_for_present(alpha.start())
+    alpha.do("call", "end-maintenance")
+    for _ in range(2):  # before and after alpha has become a second master
+        assert "Nothing was moved" in refusal(bravo, "call", "begin-maintenance")
+        wait_for(alpha.holds, "a second master", pause=0.2)
+    wait_for_leaf(bravo, "service/member[name='alpha']/serves", "true")
+    assert "second master" in refusal(bravo, "call", "begin-maintenance")
+    assert "second master" in by_netconf(alpha, TAKE_BACK, seconds=2)
+    assert alpha.answerer() == "bravo"
+    alpha.mend()
+    wait_for_leaf(alpha, "move/state", "done")
+    assert by_netconf(bravo, MAINTENANCE) is None and alpha.answerer() == "alpha"
+
+
+def test_the_report_of_a_master_that_nobody_hears_is_no_proof(apart):
+    alpha, bravo = apart
+    alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
+                 "set virtual-server web health delay-loop 300ms retry 0 check port tcp")
+    begin_drain(alpha, bravo)
+    bravo.cut(0)
+    wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
+    assert "web is not heard from bravo" in leaf(alpha, "move/reason")
+
+
+@pytest.mark.parametrize("settings", [
+    ["set vrrp instance web version vrrp-v2 advertise-interval 100",
+     "set vrrp instance web authentication type header password secret"],
+    ["set vrrp instance web unicast-ttl 64", "set vrrp instance web unicast-peer 192.0.2.1",
+     "set vrrp instance web unicast-peer 192.0.2.2"],
+    ["set vrrp instance web virtual-mac"]], ids=["header", "behind a router", "virtual MAC"])
+def test_each_kind_of_advertisement_lets_a_move_succeed(pair, settings):
+    alpha, bravo = pair
+    alpha.commit(*settings)
+    wait_for(lambda: [Node(one.number, one).state() for one in pair] == ["master", "backup"], "it")
+    assert by_netconf(alpha, MAINTENANCE) is None and bravo.holds()
+    assert by_netconf(alpha, TAKE_BACK) is None and not bravo.holds()
+
+
+def test_a_service_that_the_master_starts_gets_its_time(pair):
+    """The second move finds the result 'down' that the standby has kept from the first."""
+    alpha, bravo = pair
+    alpha.commit("set virtual-server web health ha-suspend true", *MINOR,
+                 "set vrrp instance web notify-master /usr/bin/true")
+    bravo.stop_service()
+    for _ in range(2):
+        assert "is not ready yet on bravo" in by_netconf(alpha, HAND_OVER, seconds=6)
+        assert leaf(alpha, "move/state") == "moving" and bravo.holds()
+        bravo.start_service()
+        wait_for_leaf(alpha, "move/state", "done")
+        bravo.stop_service()
+        wait_for(lambda: "quorum-lost" in bravo.alarms(), "the failure", pause=0.3)
+        assert by_netconf(alpha, TAKE_BACK, force=True) is None
+        alpha.comes_to_serve()
+
+
+def test_a_fault_that_both_members_share_undoes_nothing(pair):
+    alpha, bravo = pair
+    alpha.switch.ip("address add 192.0.2.201/24 dev switch0")
+    with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc",
+                           SERVICE.replace("80", "81")], stdout=subprocess.PIPE) as minor:
+        try:
+            minor.stdout.readline()
+            alpha.commit(*MINOR)
+            begin_drain(alpha, bravo)
+        finally:
+            minor.kill()
+    wait_for(lambda: "minor" in " ".join(
+        each.text for each in alpha.status().iterfind("move/remaining")), "the fault", pause=0.3)
+    stays_in_maintenance(alpha, 3)
+    bravo.stop_service()
+    wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
+
+
+def test_a_move_goes_back_only_when_the_old_member_would_do_better(pair):
+    alpha, bravo = pair
+    begin_drain(alpha, bravo)
+    alpha.stop_service()
+    bravo.stop_service()
+    bravo.wait_until("not-ready", alpha)
+    stays_in_maintenance(alpha, 3)
+    alpha.start_service()
+    wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
+
+
+@contextlib.contextmanager
+def paused(member):
+    """As for a snapshot, the member hears nothing meanwhile."""
+    ring = member.child("noria-group", "corosync")
+    with member.hanging():
+        os.kill(ring, signal.SIGSTOP)
+        member.cut()
+        yield
+        member.mend()
+        os.kill(ring, signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def unplugged(member):
+    member.switch.ip(f"link set {member.port(0)} down")
+    yield
+    member.switch.ip(f"link set {member.port(0)} up")
+
+
+@pytest.mark.parametrize("absent", [paused, unplugged])
+def test_the_absence_of_the_old_member_is_no_failure_of_the_new_one(pair, absent):
+    alpha, bravo = pair
+    begin_drain(alpha, bravo)
+    with absent(alpha):
+        time.sleep(6)  # the length of the fault
+    alpha.wait_for_present(bravo)
+    stays_in_maintenance(alpha, 5)
+    assert alpha.answerer() == "bravo"
+
+
+def test_a_boot_ends_a_drain_and_the_member_still_takes_back_from_a_dead_peer(pair):
+    alpha, bravo = pair
+    begin_drain(alpha, bravo)
+    alpha.power_off()
+    bravo.stop_service()
+    bravo.power_off()
+    alpha.prefix = [*alpha.prefix, *REBOOTED, str(alpha.folder)]
+    wait_for_leaf(alpha.start(), "move/state", "done")
+    wait_for(lambda: "quorum-lost" in alpha.alarms() or "No real server" in alpha.noria().out,
+             "the drain's effect", pause=0.3)
+    assert leaf(alpha, "duty") == "maintenance"
+    assert by_command(alpha, TAKE_BACK) is None
+    alpha.comes_to_serve()
+
+
+def test_a_fail_over_needs_no_agent_on_the_standby(pair):
+    alpha, bravo = pair
+    bravo.stop()
+    alpha.wait_for_present()
+    assert "Not confirmed: the VRRP instance web" in alpha.do("fail-over")
+    assert alpha.answerer() == "bravo"
+
+
+def test_the_only_ready_member_stays_while_the_master_fails(pair):
+    alpha, bravo = pair
+    alpha.stop_service()
+    assert "alpha is not ready" in by_netconf(bravo, MAINTENANCE)
+
+
+def test_keepalived_stays_down_once_the_node_shuts_down(pair):
+    """The command is that of the shipped unit."""
+    alpha, bravo = pair
+    unit = (SOURCE / "dist" / "noria-shutdown.service").read_text().replace("\\\n", "")
+    stop = re.search(r"^ExecStop=-(.*)", unit, re.M)[1]
+    subprocess.run(stop.replace("$$", "$").replace("/run/noria", str(alpha.run)), shell=True,
+                   check=False, timeout=30)
+    bravo.comes_to_serve()
+    wait_for(lambda: "keepalived starts when the node has booted" in alpha.log(), "the wait")
+    bravo.keeps_serving()
