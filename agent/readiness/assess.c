@@ -32,6 +32,7 @@ struct obstacles {
     const struct condition *worst, *order;
     const struct condition *outage; /* a critical fault, which need not affect readiness */
     const struct condition *start;  /* a check that has not passed since the start */
+    json_int_t failing, starting;   /* see "failing" and "starts" in report.h */
     unsigned faulty;                /* how many objects are not ready */
     /*
      * For a VRRP instance: `down` has the faults that make the instance "not ready". `unready` has
@@ -94,6 +95,8 @@ static void merge(struct obstacles *into, struct obstacles other)
     into->order = into->order ? into->order : other.order;
     into->outage = into->outage ? into->outage : other.outage;
     into->start = into->start ? into->start : other.start;
+    into->failing |= other.failing;
+    into->starting |= other.starting;
     into->faulty += other.faulty;
     into->has_server |= other.has_server;
     merge_faults(&into->down, other.down);
@@ -136,6 +139,9 @@ static void add_condition(struct assessment *assessment, const struct condition 
     own.outage = is_outage(condition, waits) ? condition : NULL;
     own.binding = condition->advisory ? READINESS_READY : own.readiness;
     own.start = condition->starting ? condition : NULL;
+    own.starting = own.start ? service_fault_bits(condition->resource) : 0;
+    if (own.outage && own.readiness == READINESS_READY)
+        own.failing = service_fault_bits(condition->resource);
     const int beside = BESIDE_ANY | (condition->advisory ? 0 : BESIDE_BINDING);
     own.down.beside = own.readiness == READINESS_NOT ? beside : 0;
     own.unready.beside = own.readiness != READINESS_READY ? beside : 0;
@@ -251,9 +257,12 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
     if (obstacles.outage)
         json_object_set_new(report_part(assessment->report, REPORT_OUTAGES, kind), name,
                             write_reason(obstacles.outage, 0, list));
+    if (obstacles.failing)
+        json_object_set_new(report_part(assessment->report, REPORT_FAILING, kind), name,
+                            json_integer(obstacles.failing));
     if (obstacles.start)
         json_object_set_new(report_part(assessment->report, REPORT_STARTS, kind), name,
-                            json_string(obstacles.start->text));
+                            json_pack("[sI]", obstacles.start->text, obstacles.starting));
     assessment->settling |= obstacles.readiness == READINESS_NOT_YET;
 }
 
@@ -487,10 +496,11 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             xcalloc(lookup_list(schema, running, INSTANCES).count, sizeof(struct instance)),
-        .report = json_pack("{so so so so so so s{}}", REPORT_FITNESS, report_new_part(),
+        .report = json_pack("{so so so so so so so s{}}", REPORT_FITNESS, report_new_part(),
                             REPORT_BINDING, report_new_part(), REPORT_ORDERS, report_new_part(),
                             REPORT_OUTAGES, report_new_part(), REPORT_CAUSES, report_new_part(),
-                            REPORT_STARTS, report_new_part(), REPORT_GATEWAYS),
+                            REPORT_FAILING, report_new_part(), REPORT_STARTS, report_new_part(),
+                            REPORT_GATEWAYS),
         .ready = json_pack("[i]", READINESS_READY)};
     if (findings)
         add_findings(&assessment, findings);

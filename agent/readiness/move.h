@@ -44,6 +44,12 @@ struct move_engine {
     bool (*preempts)(void *arg, const char *name);
     /** Whether an instance is `other`, or is in its sync group. */
     bool (*moves_with)(void *arg, const char *name, const char *other);
+    /**
+     * Whether a tracked object has failed here, so that an undo would not help. Under a fail-over,
+     * the report may hide such a failure.
+     * @param is_served Another member is master. Otherwise a lower priority does not count.
+     */
+    bool (*would_fail)(void *arg, const char *name, bool is_served);
 };
 
 /** Add a warning of what a service's move would cost to the JSON object `losses`. Any thread. */

@@ -64,11 +64,11 @@ static enum outcome check_masters(const struct services *services, const char *n
 {
     const struct service_state own = report_fitness(services->own, SERVICE_INSTANCE, name);
     const struct reporter *other = reports_find_taker(&services->reports, SERVICE_INSTANCE, name);
-    if (!own.serves || !other || own.readiness != READINESS_READY)
+    if (!own.serves || !other || !report_is_sound(services->own, name))
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,
-           "%s is a second master of the VRRP instance %s, so clients may not reach it: check its "
-           "link and its switch port." NOTHING_MOVED,
+           "%s is a second master of the VRRP instance %s, so clients may not reach it: check the "
+           "links and the switch ports of both members." NOTHING_MOVED,
            other->name, name);
     return tag_refusal(err, true);
 }

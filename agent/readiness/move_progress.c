@@ -90,18 +90,22 @@ static struct answer ask_engine(struct look *look, const struct moved_service *s
     return answer;
 }
 
+static int64_t find_start_ms(const struct moved_service *service)
+{
+    const struct move_engine *engine = &service->services->moves.engines[service->kind];
+    return engine->start_ms ? engine->start_ms(engine->arg, service->name) : 0;
+}
+
 /* Return the answer of a member that serves. Only a first start gets the time of a start. */
 static struct answer ask_server(struct look *look, struct moved_service *service,
                                 const struct reporter *member)
 {
-    const struct move_engine *engine = &service->services->moves.engines[service->kind];
     struct answer answer =
         report_answer(member->report, service->kind, service->name, service->excused);
     if (answer.state == ANSWER_STARTING && !answer.deadline) {
         const bool starts = !look->arrived || service->kind == SERVICE_VOLUME;
-        const int64_t limit =
-            starts && engine->start_ms ? engine->start_ms(engine->arg, service->name) : 0;
-        answer.deadline = find_deadline(look, service, PHASE_CHECKED, limit);
+        answer.deadline =
+            find_deadline(look, service, PHASE_CHECKED, starts ? find_start_ms(service) : 0);
     }
     const bool waits = answer.state == ANSWER_STARTING && look->now < answer.deadline;
     if (answer.state != ANSWER_WORKS)
@@ -144,8 +148,11 @@ static struct answer judge_vacancy(struct look *look, struct moved_service *serv
         return unknown;
     }
     /* Only its agent knows whether the services of the new node have started. */
-    if (peers.away && kind >= SERVICE_VOLUME && sight & SIGHT_SERVED)
-        return (struct answer){ANSWER_UNKNOWN, FAULTS_VACANT, ENGINE_DECIDES, untold};
+    if (peers.away && kind >= SERVICE_VOLUME && sight & SIGHT_SERVED) {
+        struct answer unknown = await_idle(look, service, ANSWER_UNKNOWN, untold);
+        unknown.deadline += find_start_ms(service);
+        return unknown;
+    }
     if (has_taker || service->excused == FAULTS_WHOLE || (leader && peers.away))
         return await_idle(look, service, ANSWER_STOPPED, vacant);
     return (struct answer){ANSWER_STOPPED, FAULTS_VACANT,
@@ -172,6 +179,9 @@ static struct answer judge_leaving(struct look *look, struct moved_service *serv
     /* A member's own report of its role is no proof: clients may not reach that member. */
     if (service->kind == SERVICE_INSTANCE && engine.state != ANSWER_WORKS) {
         engine.reason = describe(look, service, "is not heard from ", taker->name, engine.reason);
+        /* The operator may know that it is this node which clients cannot reach. */
+        if (json_is_true(json_object_get(services->moves.record, "forced")))
+            engine.state = ANSWER_UNKNOWN;
         return engine;
     }
     CLEANUP(text_free) struct text traffic = {0};
@@ -215,11 +225,16 @@ static struct answer judge_returning(struct look *look, struct moved_service *se
 /* All services. */
 
 /* Return what the member that would serve after an undo could not serve. */
-static uint64_t find_fallback(const struct look *look, const struct moved_service *service)
+static uint64_t find_fallback(const struct look *look, const struct moved_service *service,
+                              bool is_served)
 {
+    const struct move_engine *engine = &service->services->moves.engines[service->kind];
     const struct reports *reports = &service->services->reports;
     const enum service_kind kind = service->kind;
     const bool shared = reports_share_fault(reports, kind, service->name);
+    if (!look->returns && engine->would_fail &&
+        engine->would_fail(engine->arg, service->name, is_served))
+        return FAULTS_WHOLE;
     if (!look->returns)
         return report_fitness(reports->members->report, kind, service->name).serves
                    ? 0
@@ -246,7 +261,7 @@ static struct service_evidence gather(struct look *look, struct moved_service *s
             look->returns ? judge_returning(look, service) : judge_leaving(look, service);
     if (!service_evidence_is_open(&evidence))
         return evidence;
-    evidence.fallback.faults = find_fallback(look, service);
+    evidence.fallback.faults = find_fallback(look, service, evidence.now.faults != FAULTS_VACANT);
     /* Such a service is one virtual server. If that is down for all members, it is not served. */
     if ((service->kind == SERVICE_ROUTE || service->kind == SERVICE_ADDRESS) &&
         evidence.fallback.faults &&

@@ -11,7 +11,7 @@
  *
  * The fields up to "draining" are the leaves of the container "move" in the YANG model.
  * "arrived" exists once only the drains have remained. "boot" is orders_read_boot() at the request.
- * "confirming" is true while the members repeat their checks before the outcome. "recall"
+ * "confirming" is true while the members repeat all checks before the move is done. "recall"
  * exists while an undone move waits for its VRRP instances. "orders" has the orders that the move
  * has changed: the duty under "", and each fail-over under its instance. "services" has a struct
  * moved_service for each service; EXCUSED is -1 for all faults. The readiness report carries all

@@ -42,15 +42,13 @@ struct answer moved_ask_engine(const struct moved_service *service, bool returns
     return engine->watch ? engine->watch(engine->arg, &query, what) : (struct answer){0};
 }
 
-/* Whether the present server has a fault beside its excused virtual servers. */
-static bool fails_already(const struct moved_service *service)
+/* Return the faults that clients have now. A fault of a third member excuses nothing. */
+static uint64_t find_old_faults(const struct moved_service *service)
 {
     const struct reports *reports = &service->services->reports;
-    const struct reporter *server = service->served
-                                        ? reports->members
-                                        : reports_find_taker(reports, service->kind, service->name);
-    return server &&
-           report_faults(server->report, service->kind, service->name) & ~service->excused;
+    const struct reporter *other =
+        service->served ? NULL : reports_find_taker(reports, service->kind, service->name);
+    return report_faults((other ? other : reports->members)->report, service->kind, service->name);
 }
 
 /* Whether clients would be better off if this node took a failed service back. */
@@ -109,7 +107,6 @@ void move_note_services(struct services *services, const struct move_request *re
     json_int_t stranded = 0;
     for (size_t i = 0; i < json_array_size(request->stranded); i++)
         stranded |= service_fault_bits(json_string_value(json_array_get(request->stranded, i)));
-    const json_int_t down = stranded | reports_down_bits(&services->reports);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
         json_t *entry, *own = report_part(services->own, REPORT_FITNESS, kind);
         const char *name;
@@ -119,16 +116,19 @@ void move_note_services(struct services *services, const struct move_request *re
         {
             struct moved_service service = {
                 services, kind, name, report_fitness(services->own, kind, name).serves,
-                .excused = kind == SERVICE_INSTANCE ? (uint64_t)down : 0};
+                .excused = kind == SERVICE_INSTANCE
+                               ? (uint64_t)(stranded | report_down_bits(services->own, name))
+                               : 0};
             if (json_object_get(services_of(services, kind), name) ||
                 (returns && !moved_is_ordered_away(&service)))
                 continue;
             service.guarded = changes && is_guarded(&service, request, stranded);
-            const bool any = !service.guarded || forced || fails_already(&service) ||
+            const uint64_t old = service.excused | find_old_faults(&service);
+            const bool any = !service.guarded || forced || old == FAULTS_WHOLE ||
                              has_only_silent_takers(&service);
-            json_object_set_new(
-                services_of(services, kind), name,
-                json_pack("[bbI]", service.served, service.guarded, any ? (json_int_t)-1 : down));
+            json_object_set_new(services_of(services, kind), name,
+                                json_pack("[bbI]", service.served, service.guarded,
+                                          any ? (json_int_t)-1 : (json_int_t)old));
         }
     }
 }
@@ -146,12 +146,8 @@ void move_list_services(struct services *services)
             json_int_t excused = 0;
             json_unpack(entry, "[bbI]", &served, &guarded, &excused);
             const struct moved_service service = {
-                services,
-                kind,
-                name,
-                served,
-                guarded,
-                .excused = excused < 0 ? FAULTS_WHOLE : kind == SERVICE_INSTANCE ? (uint64_t)excused : 0};
+                services, kind,    name,
+                served,   guarded, .excused = excused < 0 ? FAULTS_WHOLE : (uint64_t)excused};
             ARRAY_APPEND(moves->services, moves->count, moves->room, service);
         }
     }

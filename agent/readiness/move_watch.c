@@ -144,8 +144,10 @@ void move_watch(struct services *services)
     } else {
         watch_services(services, now);
     }
-    json_object_set_new(
-        record, "confirming",
-        json_boolean(services->moves.clocks.question && move_is(record, "state", "moving")));
+    /* Before an undo, the members repeat only the checks of virtual servers that are down. */
+    const struct move_clocks *clocks = &services->moves.clocks;
+    json_object_set_new(record, "confirming",
+                        json_boolean(clocks->question && clocks->doubted == DECISION_DONE &&
+                                     move_is(record, "state", "moving")));
     move_publish(services);
 }

@@ -243,6 +243,12 @@ bool reports_rely_on_node(const struct reports *reports, enum service_kind kind,
     return is_vacant && could_take_over(reports->members->report, kind, name);
 }
 
+bool report_is_sound(const json_t *report, const char *instance)
+{
+    return report_fitness(report, SERVICE_INSTANCE, instance).readiness == READINESS_READY ||
+           !read_faults(report, instance, false).others;
+}
+
 json_int_t report_down_bits(const json_t *report, const char *instance)
 {
     return read_faults(report, instance, true).bits;
@@ -271,10 +277,12 @@ static const char *find_text(const json_t *report, const char *part, enum servic
 
 uint64_t report_faults(const json_t *report, enum service_kind kind, const char *name)
 {
+    const uint64_t failing = (uint64_t)json_integer_value(
+        json_object_get(report_part(report, REPORT_FAILING, kind), name));
     if (report_fitness(report, kind, name).readiness != READINESS_NOT)
-        return find_text(report, REPORT_OUTAGES, kind, name) ? FAULTS_WHOLE : 0;
+        return !failing && find_text(report, REPORT_OUTAGES, kind, name) ? FAULTS_WHOLE : failing;
     const struct service_faults down = read_faults(report, name, true);
-    return kind == SERVICE_INSTANCE && down.count && !down.beside ? (uint64_t)down.bits
+    return kind == SERVICE_INSTANCE && down.count && !down.beside ? (uint64_t)down.bits | failing
                                                                   : FAULTS_WHOLE;
 }
 
@@ -297,14 +305,16 @@ struct answer report_answer(const json_t *report, enum service_kind kind, const 
     if (is_instance && unready.count && (unready.beside || (uint64_t)unready.bits & ~excused))
         return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, ENGINE_DECIDES,
                                "It has no result of all checks yet."};
-    const char *start = find_text(report, REPORT_STARTS, kind, name);
-    if (start)
-        return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, 0, start};
-    if (!(faults & ~excused))
+    const json_t *start = json_object_get(report_part(report, REPORT_STARTS, kind), name);
+    const uint64_t starting = (uint64_t)json_integer_value(json_array_get(start, 1));
+    if (starting & ~excused)
+        return (struct answer){ANSWER_STARTING, faults | starting, 0,
+                               json_string_value(json_array_get(start, 0))};
+    /* A report of 0.5.0 tells neither one failed check from another, nor a start from a failure. */
+    const bool is_vague = !json_object_get(report, REPORT_STARTS);
+    if (!(faults & ~excused) || (is_vague && excused))
         return (struct answer){.state = ANSWER_WORKS};
-    /* A report of 0.5.0 does not tell a slow start from a failure. */
-    const bool may_start = is_instance || !json_object_get(report, REPORT_STARTS);
-    return (struct answer){may_start ? ANSWER_STARTING : ANSWER_FAILED, faults, 0,
+    return (struct answer){is_instance || is_vague ? ANSWER_STARTING : ANSWER_FAILED, faults, 0,
                            find_text(report, REPORT_OUTAGES, kind, name)};
 }
 

@@ -17,11 +17,13 @@
  * "binding" has a service's readiness without its advisory conditions, where that differs.
  * "causes" has a hash of the kind and the resource of the fault that a service's reason names.
  * "outages" has the services with a critical fault, each with the first such fault.
- * "starts" has the services that are started, but have not passed their check yet. 0.5.0 lacks it.
- * "sights" has what the engines see of each service (outage.h).
- * "cluster" has the sections for cluster resources, as in {"fitness": {"db": [0]}}. The cluster's
- * backend fills it, since the cluster manager decides who is ready. report_part() hides that.
- * Its flag "moving" is true while an operator's action waits for resources to move.
+ * "failing" has service_fault_bits() of those critical faults that do not affect readiness, such as
+ * the failed check of one of a volume's services.
+ * "starts" has the services that are started, but have not passed a check yet, each as [text,
+ * bits]. 0.5.0 lacks these two sections. "sights" has what the engines see of each service
+ * (outage.h). "cluster" has the sections for cluster resources, as in {"fitness": {"db": [0]}}. The
+ * cluster's backend fills it, since the cluster manager decides who is ready. report_part() hides
+ * that. Its flag "moving" is true while an operator's action waits for resources to move.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
  * "move" is the member's last planned move (move_record.h).
@@ -44,6 +46,7 @@
 #define REPORT_FITNESS "fitness"
 #define REPORT_BINDING "binding"
 #define REPORT_CAUSES "causes"
+#define REPORT_FAILING "failing"
 #define REPORT_LOSSES "losses"
 #define REPORT_ORDERS "orders"
 #define REPORT_OUTAGES "outages"
@@ -102,7 +105,7 @@ extern const char *const service_keys[], *const service_nouns[];
 /** A hash of a service that is the same on all members and in all versions (FNV-1a). */
 uint64_t service_hash(enum service_kind kind, const char *name);
 
-/** Return the three of 63 bits that stand for a virtual server in service_faults.bits. */
+/** Return the three of 63 bits that stand for a virtual server, or for a faulty object. */
 json_int_t service_fault_bits(const char *server);
 
 /**
@@ -177,6 +180,9 @@ bool reports_share_fault(const struct reports *reports, enum service_kind kind, 
  */
 bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
                                   struct service_state *own, struct service_peers *peers);
+
+/** Whether a member has no obstacle for an instance, apart from some of its virtual servers. */
+bool report_is_sound(const json_t *report, const char *instance);
 
 /** Return service_faults.bits of the virtual servers of an instance that are down on a member. */
 json_int_t report_down_bits(const json_t *report, const char *instance);

@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** The value of answer.faults for a whole service. Fewer of these bits name its virtual servers. */
+/** The value of answer.faults for a whole service. Fewer of these bits name its parts. */
 #define FAULTS_WHOLE ((uint64_t)INT64_MAX)
 
 /** The value of answer.faults for a service that no node runs. That is worse than any fault. */

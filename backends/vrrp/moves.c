@@ -15,6 +15,9 @@
 /* How much later than one interval an advertisement may be read, as on a busy node. */
 #define SLACK_MS 3000
 
+/* How old keepalived's state dump may be while an advertisement is overdue. */
+#define DUMP_AGE_NS 1000000000
+
 /* keepalived gives a notify command no timeout. This is systemd's for the start of a unit. */
 #define NOTIFY_START_MS 90000
 
@@ -74,22 +77,29 @@ bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
 }
 
 /* Silence counts only while this node is awake, and its link works. */
-static struct answer watch_successor(const struct vrrp *vrrp, struct vrrp_item *item,
+static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
                                      const struct lyd_node *node, int64_t awake_since,
                                      struct text *what)
 {
     const struct agent *agent = vrrp->backend->agent;
     const int64_t now = milliseconds_now(), down_ms = find_down_ms(node);
-    if (!has_carrier(node))
+    const bool is_unplugged = !has_carrier(node);
+    if (is_unplugged)
         item->link_lost_at = now;
     if (!can_hear(vrrp, node) && count_masters(vrrp, item))
         item->proven_at = now;
     if (item->link_lost_at > MAX(item->proven_at, now - SLOW_PORT_MS)) {
         text_printf(what, "%s has lost its link, so no master of %s can be heard",
                     leaf_value(node, "interface"), item->name);
+        const int64_t since = MAX(MAX(item->proven_at, item->changed_at), awake_since);
+        if (is_unplugged && now - since >= SLOW_PORT_MS)
+            return (struct answer){ANSWER_UNKNOWN, FAULTS_VACANT, now, NULL};
         return (struct answer){ANSWER_STARTING, FAULTS_VACANT, item->link_lost_at + SLOW_PORT_MS,
                                NULL};
     }
+    /* Only a state dump shows whether a script has failed here, too (vrrp_would_fail()). */
+    if (now - MAX(item->proven_at, item->changed_at) > down_ms - SLACK_MS / 2)
+        vrrp_account_since(vrrp, uv_hrtime() - DUMP_AGE_NS);
     if (item->proven_at > item->changed_at && now - item->proven_at < down_ms)
         return (struct answer){.state = ANSWER_WORKS};
     /* keepalived begins a backup's timer anew if its priority changes, as when a volume leaves. */
@@ -137,8 +147,8 @@ int64_t vrrp_start_ms(void *arg, const char *name)
     struct vrrp *vrrp = arg;
     const struct agent *agent = vrrp->backend->agent;
     const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
-    bool starts =
-        leaf_value(lookup_container(agent->schema, vrrp->running, VRRP_TOP), "notify-fifo");
+    const struct lyd_node *top = lookup_container(agent->schema, vrrp->running, VRRP_TOP);
+    bool starts = leaf_value(top, "notify-fifo") || child_node(top, "further-fifo");
     EACH_IN_SYNC_GROUP(instance, item) {
         const struct lyd_node *node =
             find_node(vrrp, item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
@@ -146,4 +156,13 @@ int64_t vrrp_start_ms(void *arg, const char *name)
                   (!item->group && vrrp_has_volume(agent->schema, agent->running, item->name));
     }
     return starts ? NOTIFY_START_MS : 0;
+}
+
+/* A script with a weight may fail only because the service that it checks runs on the master. */
+bool vrrp_would_fail(void *arg, const char *name, bool is_served)
+{
+    struct vrrp *vrrp = arg;
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    return item && (item->has_tracked_fault ||
+                    (item->has_tracked_failure && is_served && !vrrp_start_ms(vrrp, name)));
 }

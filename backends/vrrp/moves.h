@@ -16,6 +16,9 @@ struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct 
  */
 int64_t vrrp_start_ms(void *arg, const char *name);
 
+/** The callback move_engine.would_fail. */
+bool vrrp_would_fail(void *arg, const char *name, bool is_served);
+
 /** Whether an instance in the fault state has heard no master for as long as an election takes. */
 bool vrrp_hears_no_master(struct vrrp *vrrp, const char *name);
 

@@ -120,6 +120,8 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
             lookup_node(vrrp->backend->schema, vrrp->running, VRRP_GROUP, item->member_of);
         vrrp_tracked_add(vrrp, seen.links, seen.node, &seen.tracked);
         vrrp_tracked_add(vrrp, seen.links, group, &seen.tracked);
+        item->has_tracked_failure = *seen.tracked.failures.text;
+        item->has_tracked_fault = seen.tracked.fault_count;
     }
     if (*item->rival && now - item->rival_heard >= RIVAL_MS) {
         *item->rival = '\0';

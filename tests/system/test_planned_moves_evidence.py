@@ -17,6 +17,8 @@ from test_readiness import fixture_pair  # noqa: F401 (a fixture)
 from test_readiness import ADDRESS, SERVICE, directors, instance, refusal
 from vrrp import Node
 
+WEB = [f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
+       "set virtual-server web health delay-loop 300ms retry 0 check port tcp"]
 MINOR = [f"set virtual-server minor address {ADDRESS}:81 real-server 192.0.2.201:81",
          "set virtual-server minor health delay-loop 300ms timeout 1 retry 0 check port tcp"]
 # The agent gets another boot's number.
@@ -47,11 +49,14 @@ def stays_in_maintenance(member, seconds):
 
 
 def test_a_rolling_patch_stops_at_a_port_that_does_not_forward(apart):
+    """A minor virtual server is down for both members, so that neither is ready."""
     alpha, bravo = apart
+    alpha.commit(*WEB, *MINOR)
+    bravo.wait_until("not-ready")
     assert by_netconf(alpha, MAINTENANCE) is None
     alpha.power_off()
     alpha.cut(0)
-    bravo.wait_for_present(alpha.start())
+    bravo.wait_until("not-ready", alpha.start())
     alpha.do("call", "end-maintenance")
     for _ in range(2):  # before and after alpha has become a second master
         assert "Nothing was moved" in refusal(bravo, "call", "begin-maintenance")
@@ -65,14 +70,13 @@ def test_a_rolling_patch_stops_at_a_port_that_does_not_forward(apart):
     assert by_netconf(bravo, MAINTENANCE) is None and alpha.answerer() == "alpha"
 
 
-def test_the_report_of_a_master_that_nobody_hears_is_no_proof(apart):
-    alpha, bravo = apart
-    alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
-                 "set virtual-server web health delay-loop 300ms retry 0 check port tcp")
-    begin_drain(alpha, bravo)
-    bravo.cut(0)
+def test_the_report_of_a_master_that_nobody_hears_is_no_proof(pair):
+    alpha, _ = pair
+    alpha.switch.ip(f"link set {alpha.port(0)} type bridge_slave mcast_flood off")
+    assert "web is not heard from bravo" in by_netconf(alpha, MAINTENANCE)
     wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
-    assert "web is not heard from bravo" in leaf(alpha, "move/reason")
+    assert by_netconf(alpha, HAND_OVER, force=True) is None
+    assert leaf(alpha, "move/state") == "done" and "not heard" in leaf(alpha, "move/remaining")
 
 
 @pytest.mark.parametrize("settings", [
@@ -124,8 +128,36 @@ def test_a_fault_that_both_members_share_undoes_nothing(pair):
     wait_for(lambda: is_back(alpha), "the undo", pause=0.3)
 
 
-def test_a_move_goes_back_only_when_the_old_member_would_do_better(pair):
+@pytest.mark.parametrize("weight", ["", "weight -20"])
+def test_a_script_that_fails_on_both_members_undoes_nothing(pair, tmp_path, weight):
     alpha, bravo = pair
+    alpha.commit(f"set vrrp script uplink command '/usr/bin/test ! -e {tmp_path}/down' interval 1",
+                 f"set vrrp instance web track-script uplink {weight}")
+    alpha.comes_to_serve()
+    bravo.wait_until("ready", alpha)
+    begin_drain(alpha, bravo)
+    (tmp_path / "down").touch()
+    bravo.wait_until("not-ready", alpha)
+    stays_in_maintenance(alpha, 6)
+
+
+def test_the_fault_of_a_third_member_excuses_nothing(tmp_path):
+    with directors(tmp_path, count=3) as (alpha, bravo, charlie):
+        alpha.start_service()
+        alpha.commit(*WEB, *instance("web", 51, ADDRESS),
+                     "set --member bravo virtual-server web health ha-suspend true")
+        alpha.comes_to_serve()
+        charlie.wait_until("not-ready", alpha)
+        assert by_netconf(charlie, MAINTENANCE) is None
+        bravo.wait_until("ready", alpha)
+        assert "fails on bravo" in by_netconf(alpha, MAINTENANCE)
+
+
+def test_a_move_goes_back_only_when_the_old_member_would_do_better(pair):
+    """The undo does not wait for the many retries of another virtual server."""
+    alpha, bravo = pair
+    alpha.commit(f"set virtual-server patient address {ADDRESS}:82 real-server 127.0.0.1:80",
+                 "set virtual-server patient health delay-loop 1 retry 99 check port tcp")
     begin_drain(alpha, bravo)
     alpha.stop_service()
     bravo.stop_service()
@@ -177,6 +209,18 @@ def test_a_boot_ends_a_drain_and_the_member_still_takes_back_from_a_dead_peer(pa
              "the drain's effect", pause=0.3)
     assert leaf(alpha, "duty") == "maintenance"
     assert by_command(alpha, TAKE_BACK) is None
+    alpha.comes_to_serve()
+
+
+def test_the_last_member_takes_back_despite_an_earlier_fault(pair):
+    alpha, bravo = pair
+    assert by_netconf(alpha, MAINTENANCE) is None
+    alpha.commit("set vrrp script load command /usr/bin/true interval 1",
+                 "set --member alpha vrrp script load command /usr/bin/false",
+                 "set vrrp instance web track-script load weight -20")
+    wait_for(lambda: "script load" in alpha.noria().out, "the failure", pause=0.3)
+    bravo.power_off()
+    wait_for(lambda: by_netconf(alpha, TAKE_BACK) is None, "the take-back", pause=1)
     alpha.comes_to_serve()
 
 

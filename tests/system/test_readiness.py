@@ -84,12 +84,12 @@ def instance(name, vrid, address):
 
 
 @contextlib.contextmanager
-def directors(folder, **options):
-    """Two members, and a client at the switch."""
+def directors(folder, count=2, **options):
+    """The members, and a client at the switch."""
     with Network(folder) as network:
         network.member_class = Director
         network.switch.ip("address add 192.0.2.200/24 dev switch0")
-        members = network(2, **options)
+        members = network(count, **options)
         try:
             in_sync(*members)
             yield members

@@ -100,10 +100,10 @@ static void a_move_is_done_on_evidence_and_goes_back_if_that_helps(void **state)
 }
 
 /* Make a report of the service "s". A section is the JSON of that service's entry, or NULL. */
-static json_t *make_report(enum service_kind kind, const char *const entries[4])
+static json_t *make_report(enum service_kind kind, const char *const entries[5])
 {
     static const char *const parts[] = {REPORT_FITNESS, REPORT_BINDING, REPORT_OUTAGES,
-                                        REPORT_STARTS};
+                                        REPORT_STARTS, REPORT_FAILING};
     json_t *report = json_object();
     for (size_t i = 0; i < COUNT(parts); i++)
         if (entries[i])
@@ -115,6 +115,7 @@ static json_t *make_report(enum service_kind kind, const char *const entries[4])
 
 #define DOWN(BITS, BESIDE) "[2, \"\", [1, " #BITS ", false, " #BESIDE "], [1, " #BITS ", false, 0]]"
 #define TEXT "\"why\""
+#define START(BITS) "[\"why\", " #BITS "]"
 #define NONE "" /* The section exists, but lacks the service. */
 
 static void a_report_tells_a_start_from_a_failure(void **state)
@@ -122,16 +123,24 @@ static void a_report_tells_a_start_from_a_failure(void **state)
     static const struct {
         const char *name;
         enum service_kind kind;
-        const char *entries[4]; /* fitness, binding, outages, starts */
+        const char *entries[5]; /* fitness, binding, outages, starts, failing */
         struct answer answer;   /* MINOR is excused. */
     } cases[] = {
         {"ready", SERVICE_VOLUME, {"[0]"}, WORKS},
-        {"setting up", SERVICE_VOLUME, {"[1]", NULL, TEXT, TEXT}, STARTS(ENGINE_DECIDES)},
-        {"no result yet", SERVICE_VOLUME, {"[0]", NULL, NULL, TEXT}, STARTS(0)},
-        {"past its start-period", SERVICE_VOLUME, {"[0]", NULL, TEXT, TEXT}, STARTS(0)},
-        {"fails after it has passed", SERVICE_VOLUME, {"[0]", NULL, TEXT, NONE}, BROKEN},
-        {"either, from 0.5.0", SERVICE_VOLUME, {"[0]", NULL, TEXT}, STARTS(0)},
-        {"does not start", SERVICE_VOLUME, {"[2]", NULL, TEXT, TEXT}, BROKEN},
+        {"setting up", SERVICE_VOLUME, {"[1]", NULL, TEXT, START(1)}, STARTS(ENGINE_DECIDES)},
+        {"no result yet", SERVICE_VOLUME, {"[0]", NULL, NULL, START(1)}, {ANSWER_STARTING, WEB}},
+        {"past its start-period",
+         SERVICE_VOLUME,
+         {"[0]", NULL, TEXT, START(1), "1"},
+         {ANSWER_STARTING, WEB}},
+        {"fails after it has passed", SERVICE_VOLUME, {"[0]", NULL, TEXT, NONE, "1"}, FAILS(WEB)},
+        {"an excused check", SERVICE_VOLUME, {"[0]", NULL, TEXT, START(4), "4"}, WORKS},
+        {"that, and another start",
+         SERVICE_VOLUME,
+         {"[0]", NULL, TEXT, START(5), "4"},
+         {ANSWER_STARTING, WEB | MINOR}},
+        {"perhaps that check, from 0.5.0", SERVICE_VOLUME, {"[0]", NULL, TEXT}, WORKS},
+        {"does not start", SERVICE_VOLUME, {"[2]", NULL, TEXT, START(1)}, BROKEN},
         {"an excused virtual server", SERVICE_INSTANCE, {DOWN(4, 0), NULL, TEXT}, WORKS},
         {"that, and a lost address", SERVICE_INSTANCE, {DOWN(4, 3), NULL, TEXT}, BROKEN},
         {"that, and a first check",
@@ -148,13 +157,15 @@ static void a_report_tells_a_start_from_a_failure(void **state)
             answer.deadline != cases[i].answer.deadline)
             fail_msg("%s: state %d", cases[i].name, (int)answer.state);
     }
+    json_auto_t *old = make_report(SERVICE_VOLUME, (const char *[5]){"[0]", NULL, TEXT});
+    assert_int_equal(report_answer(old, SERVICE_VOLUME, "s", 0).state, ANSWER_STARTING);
 }
 
 static void a_standby_is_judged_by_the_faults_that_it_would_keep(void **state)
 {
     static const struct {
         const char *name;
-        const char *entries[4];
+        const char *entries[5];
         bool shared;
         uint64_t spare, faults;
     } cases[] = {

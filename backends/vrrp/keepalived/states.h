@@ -124,7 +124,9 @@ struct vrrp_item {
     int64_t changed_at;   /**< When the state or the order last changed. */
     int64_t link_lost_at; /**< When a move last saw the interface without a carrier. */
     bool cut_off;         /**< The last result of vrrp_is_cut_off(). */
-    unsigned sight;       /**< The last mask of enum sight. Core thread. */
+    /** A tracked object had failed at the last evaluation; such an object has no weight. */
+    bool has_tracked_failure, has_tracked_fault;
+    unsigned sight;    /**< The last mask of enum sight. Core thread. */
     bool due;          /**< The item's health must be evaluated again (observe.c). Core thread. */
     bool unsettled;    /**< The item's health is evaluated again each second. Core thread. */
     uint64_t heard_at; /**< When a master was last heard, on the loop's clock. */
