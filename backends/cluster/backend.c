@@ -166,6 +166,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster_undo_open(cluster);
     cluster->maintenance.follower =
         (struct readiness_follower){.changed = on_members,
+                                    .refresh = cluster_refresh,
                                     .check_maintenance = cluster_maintenance_check,
                                     .find_return_obstacle = cluster_maintenance_find_obstacle,
                                     .arg = cluster};

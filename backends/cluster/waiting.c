@@ -63,6 +63,7 @@ static void on_reading(void *arg, enum outcome outcome, bool settled, struct err
 {
     struct cluster_waiting *waiting = arg;
     waiting->asked = false;
+    waiting->read_at = waiting->asked_at;
     waiting->readings++;
 }
 
@@ -73,7 +74,18 @@ static void ask(struct cluster *cluster)
     if (cluster->waiting.asked)
         return;
     cluster->waiting.asked = true;
+    cluster->waiting.asked_at = uv_hrtime();
     cluster->engine->command(cluster->watcher, &command);
+}
+
+bool cluster_refresh(void *arg, const struct readiness_question *question)
+{
+    struct cluster *cluster = arg;
+    if (!question->decides_move || !cluster_manager_runs(cluster) ||
+        cluster->waiting.read_at >= question->since)
+        return true;
+    ask(cluster);
+    return false;
 }
 
 static unsigned next_reading(const struct cluster_waiting *waiting)

@@ -10,6 +10,7 @@
 #include <uv.h>
 
 struct cluster;
+struct readiness_question;
 
 /**
  * A request that waits for a fresh cluster state. The caller embeds it in a struct of its own,
@@ -48,6 +49,8 @@ struct cluster_waiting {
     uv_timer_t due;    /**< The polling timer. The backend closes it. */
     unsigned readings; /**< The number of state queries that the engine has completed. */
     bool asked;        /**< A state query is pending. */
+    /** When the pending query and the last completed one began, by uv_hrtime(). */
+    uint64_t asked_at, read_at;
     /**
      * After a commit has started the resource manager, requests wait for its first reply until this
      * time, on the clock of uv_now().
@@ -63,6 +66,13 @@ void cluster_waiting_open(struct cluster *cluster);
  * request, and otherwise later from the event loop.
  */
 void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter);
+
+/**
+ * The callback readiness_follower.refresh. A planned move is decided on a state that was read after
+ * its question.
+ * @param arg The struct cluster.
+ */
+bool cluster_refresh(void *arg, const struct readiness_question *question);
 
 /**
  * Record that a commit has started the resource manager, so that requests wait for its first reply.
