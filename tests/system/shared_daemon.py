@@ -1,6 +1,6 @@
 """
-Fixtures by which the tests of a file share one daemon. Under ThreadSanitizer, a start takes longer
-than most tests. A test that asks for 'daemon' gets its own.
+Fixtures by which the tests of a file share one daemon. A start costs more than most rows of a
+table. A test that asks for 'daemon' gets its own.
 """
 
 import pytest
@@ -11,7 +11,7 @@ from daemon import Daemon
 @pytest.fixture(name="shared", scope="module")
 def fixture_shared(tmp_path_factory):
     """A daemon for many tests, and the configuration that it has started with."""
-    daemon = Daemon(tmp_path_factory.mktemp("shared"), null=True).start()
+    daemon = Daemon(tmp_path_factory.mktemp("shared"), null="all").start()
     with daemon.session() as session:
         first = session.data("running")
     yield daemon, first

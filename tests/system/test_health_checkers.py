@@ -8,11 +8,7 @@ import pytest
 from health import (HASTY, Datagrams, Listener, check, checked, health, set_check, status, wait_error,
                     wait_state)
 from netconf import RpcError, real, server, servers, stays, wait_for
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 
 # Send and expect

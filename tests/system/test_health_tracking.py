@@ -7,11 +7,7 @@ import pytest
 
 from health import QUICK, Listener, check, checked, health, status, wait_state
 from netconf import RpcError, real, wait_for
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 
 # So seldom that what is seen is not seen by asking.

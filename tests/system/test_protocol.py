@@ -11,6 +11,7 @@ import pytest
 
 from daemon import NACM
 from netconf import AGENT, BASE, NULL, RpcError, item, items, wait_for
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.sanitized
 

@@ -7,16 +7,11 @@ import pytest
 
 from daemon import NACM
 from netconf import AGENT, BASE, SERVERS, RpcError, item, items, real, server, servers
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 YANG = "urn:ietf:params:xml:ns:yang:1"
 MAIL = "urn:noria:yang:noria-mail"
 HEALTH = '<health xmlns="urn:noria:yang:noria-health">{}</health>'
-
-
-@pytest.fixture(name="session")
-def fixture_session(daemon_factory):
-    with daemon_factory(null="all").session() as session:
-        yield session
 
 
 def mail(content):

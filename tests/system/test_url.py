@@ -1,17 +1,17 @@
 """Configurations in files (RFC 6241, 8.8), and what must not be named."""
 
 import os
-import pathlib
 
 import pytest
 
 from netconf import AGENT, BASE, NULL, RpcError, item, items
+from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 
 @pytest.fixture(name="folder")
-def fixture_folder(daemon, session):
+def fixture_folder(tmp_path, session):
     """The url-directory; it is made when something is first written."""
-    folder = pathlib.Path(daemon.folder) / "url"
+    folder = tmp_path / "url"
     session.set(f'<netconf-server xmlns="{AGENT}"><url-directory>{folder}</url-directory>'
                 "</netconf-server>")
     return folder
