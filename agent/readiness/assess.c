@@ -82,6 +82,7 @@ static void merge_faults(struct service_faults *into, struct service_faults othe
     into->count += other.count;
     into->bits |= other.bits;
     into->beside |= other.beside;
+    into->binding |= other.binding;
 }
 
 static void merge(struct obstacles *into, struct obstacles other)
@@ -227,8 +228,9 @@ static json_t *write_cause(const struct condition *fault, unsigned faulty, enum 
 
 static void add_faults(json_t *entry, const struct service_faults *faults, bool has_server)
 {
-    json_array_append_new(entry, json_pack("[IIbi]", faults->count, faults->bits,
-                                           faults->beside || !has_server, (int)faults->beside));
+    json_array_append_new(entry, json_pack("[IIbiI]", faults->count, faults->bits,
+                                           faults->beside || !has_server, (int)faults->beside,
+                                           faults->binding));
 }
 
 static void add_service(struct assessment *assessment, enum service_kind kind, const char *list,
@@ -330,6 +332,8 @@ static void name_faults(struct obstacles *obstacles, const char *name)
     obstacles->unready = (struct service_faults){.count = 1, .bits = service_fault_bits(name)};
     if (obstacles->readiness == READINESS_NOT)
         obstacles->down = obstacles->unready;
+    if (obstacles->binding == READINESS_NOT)
+        obstacles->down.binding = obstacles->down.bits;
 }
 
 /*

@@ -338,11 +338,15 @@ struct move_survey move_recall_instances(const struct services *services)
         const uint64_t down = (uint64_t)report_down_bits(services->own, name);
         if (down && !(down & ~service->excused) && !own.ordered)
             own.readiness = READINESS_READY;
-        if (own.serves || own.readiness == READINESS_NOT)
+        /* A new master that is cut off hears no advertisement, and would keep its volumes. */
+        const bool is_back =
+            own.serves && !reports_find_taker(&services->reports, SERVICE_INSTANCE, name);
+        if (is_back || own.readiness == READINESS_NOT)
             json_object_del(recall, name);
-        if (own.serves || !service->served)
+        if (is_back || !service->served)
             continue;
-        if (own.readiness == READINESS_READY)
+        if (own.readiness == READINESS_READY ||
+            (own.readiness == READINESS_NOT_YET && own.binding == READINESS_READY))
             json_object_set_new(recall, name, json_true());
         await_work(&look, &survey.busy,
                    describe(&look, service, "has not come back", "", own.reason));

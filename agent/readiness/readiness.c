@@ -203,6 +203,8 @@ bool readiness_allows(struct agent *agent, enum service_kind kind, const char *n
         count_earlier_masters(services, name, &facts.peers);
     if (kind == SERVICE_INSTANCE)
         reports_excuse_shared_faults(&services->reports, name, &facts.own, &facts.peers);
+    if (kind == SERVICE_INSTANCE && own.serves && reports_excuse_master(&services->reports, name))
+        facts.own.readiness = READINESS_READY;
     const bool allows = gate_allows(gate, &facts);
     if (gate->doubts && !gate->question)
         gate->question = services_ask(services);

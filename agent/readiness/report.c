@@ -173,11 +173,12 @@ static struct service_faults read_faults(const json_t *report, const char *insta
 {
     json_t *entry =
         json_object_get(report_part(report, REPORT_FITNESS, SERVICE_INSTANCE), instance);
+    json_t *array = json_array_get(entry, serves ? 2 : 3);
     struct service_faults faults;
-    if (json_unpack(json_array_get(entry, serves ? 2 : 3), "[IIb]", &faults.count, &faults.bits,
-                    &faults.others))
+    if (json_unpack(array, "[IIb]", &faults.count, &faults.bits, &faults.others))
         return (struct service_faults){.others = true};
-    faults.beside = json_integer_value(json_array_get(json_array_get(entry, serves ? 2 : 3), 3));
+    faults.beside = json_integer_value(json_array_get(array, 3));
+    faults.binding = json_integer_value(json_array_get(array, 4));
     return faults;
 }
 
@@ -209,6 +210,19 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
     return faults.count && !faults.others;
 }
 
+bool reports_excuse_master(const struct reports *reports, const char *instance)
+{
+    const struct service_faults own = read_faults(reports->members->report, instance, true);
+    bool is_shared = own.bits != own.binding && !(own.beside & BESIDE_BINDING);
+    for (size_t i = 1; i < reports->count; i++) {
+        const json_t *report = reports->members[i].report;
+        const struct service_state state = report_state(report, SERVICE_INSTANCE, instance);
+        if (!state.ordered && state.readiness != READINESS_UNKNOWN)
+            is_shared &= !(own.binding & ~report_down_bits(report, instance));
+    }
+    return is_shared;
+}
+
 bool report_is_moving(const json_t *report)
 {
     const json_t *move = json_object_get(report, REPORT_MOVE);
@@ -235,7 +249,8 @@ bool reports_rely_on_node(const struct reports *reports, enum service_kind kind,
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         if (state.serves && !state.ordered)
             return state.binding == READINESS_NOT && own.readiness == READINESS_READY &&
-                   kind != SERVICE_ROUTE && kind != SERVICE_RESOURCE;
+                   kind != SERVICE_ROUTE && kind != SERVICE_RESOURCE &&
+                   report_duty(reports->members->report) != DUTY_MAINTENANCE;
         /* A volume or a cluster resource that nobody gives away may be meant to rest. */
         is_vacant |= state.ordered && (kind < SERVICE_VOLUME || state.serves ||
                                        report_is_moving(reports->members[i].report));

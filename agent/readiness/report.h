@@ -69,7 +69,7 @@ enum duty { DUTY_IN_SERVICE, DUTY_HANDED_OVER, DUTY_MAINTENANCE };
 
 /**
  * The faults that keep a member from being ready for a VRRP instance. A readiness report encodes
- * them as the JSON array [count, bits, others, beside]. 0.5.0 omits the last field.
+ * them as the JSON array [count, bits, others, beside, binding]. 0.5.0 omits the last two fields.
  */
 struct service_faults {
     json_int_t count; /**< The number of faulty virtual servers. */
@@ -81,6 +81,7 @@ struct service_faults {
     int others;
     /** The faults other than virtual servers, as a mask. */
     enum { BESIDE_ANY = 1, BESIDE_BINDING = 2 } beside;
+    json_int_t binding; /**< `bits` without the servers whose fault is advisory. */
 };
 
 /** A present member of the device group, with its readiness report. */
@@ -180,6 +181,12 @@ bool reports_share_fault(const struct reports *reports, enum service_kind kind, 
  */
 bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
                                   struct service_state *own, struct service_peers *peers);
+
+/**
+ * Whether this node has a virtual server with an advisory fault, and shares its other faults with
+ * each member that could take over. Such a master is no worse than those members.
+ */
+bool reports_excuse_master(const struct reports *reports, const char *instance);
 
 /** Whether a member has no obstacle for an instance, apart from some of its virtual servers. */
 bool report_is_sound(const json_t *report, const char *instance);

@@ -94,10 +94,13 @@ def test_each_kind_of_advertisement_lets_a_move_succeed(pair, settings):
 
 
 def test_a_service_that_the_master_starts_gets_its_time(pair):
-    """The second move finds the result 'down' that the standby has kept from the first."""
+    """
+    The second move finds the result 'down' that the standby has kept from the first. Beside a fault
+    that both members share, a start must not make a master yield.
+    """
     alpha, bravo = pair
     alpha.commit("set virtual-server web health ha-suspend true", *MINOR,
-                 "set vrrp instance web notify-master /usr/bin/true")
+                 "set vrrp instance web notify-master /usr/bin/true track-readiness true")
     bravo.stop_service()
     for _ in range(2):
         assert "is not ready yet on bravo" in by_netconf(alpha, HAND_OVER, seconds=6)
@@ -108,6 +111,8 @@ def test_a_service_that_the_master_starts_gets_its_time(pair):
         wait_for(lambda: "quorum-lost" in bravo.alarms(), "the failure", pause=0.3)
         assert by_netconf(alpha, TAKE_BACK, force=True) is None
         alpha.comes_to_serve()
+    alpha.stop_service()
+    stays(lambda: "gives its addresses away" not in alpha.log(), "the master stays", 7, 0.5)
 
 
 def test_a_fault_that_both_members_share_undoes_nothing(pair):
