@@ -310,7 +310,6 @@ def half_a_copy_waits_for_a_word(client, alpha, bravo):
     follow_address(alpha)
     move_address_to_first(client, alpha, bravo)
     halve_copy(bravo)
-    assert "its peer is behind" in alpha.complaint("group", "hand-over", "--force")
     assert alpha.order("<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
                        "<force>true</force></fail-over>") == ""
     until(lambda: "no complete copy" in bravo.active().get("volume-wrong-role", ""), "the alarm")
@@ -329,6 +328,7 @@ def link_and_address_fail_together(client, alpha, bravo):
     alpha.cut(True)
     client.served_by(1)
     assert "Nothing was moved" in alpha.ask(f'<begin-maintenance xmlns="{GROUP}"/>')
+    assert "its peer is behind" in (why := alpha.complaint("group", "hand-over", "--force")), why
     assert alpha.order("<fail-over><hold-time>600</hold-time><confirm>peer-is-behind</confirm>"
                        "<force>true</force></fail-over>") == ""
     bravo.reaches({"disk0": "Outdated"}, LONG)
