@@ -15,7 +15,7 @@ import socket
 import subprocess
 import time
 from pathlib import Path
-from typing import Any, Sequence
+from typing import Any, Iterator, Sequence
 
 from guest import AGENT_PORT, PORT, SOCKET, TIMED_OUT, accept, relay
 
@@ -194,6 +194,11 @@ class Machine:
                 with contextlib.suppress(OSError):
                     client.shutdown(socket.SHUT_RDWR)
 
+    def pause(self, seconds: int) -> None:
+        """Stop the whole guest, and wait until it goes on. Its clocks do not stop."""
+        os.write(self.power, f"pause {seconds}\n".encode())
+        time.sleep(seconds)
+
     def switch_on(self) -> None:
         os.write(self.power, b"on\n")
         self.on = True
@@ -239,6 +244,20 @@ class Rack:
                        check=True, text=True, input="".join(
                            f"link set dev tap{number} isolated {'on' if whether else 'off'}\n"
                            for number in (1, 2)))
+
+    @contextlib.contextmanager
+    def blocked(self, machine: Machine, network: str) -> Iterator[None]:
+        """Meanwhile a guest's port drops VRRP, and the frames of a network, in both directions."""
+        nft = ["nsenter", "-t", self.find_switch(), "-n", "nft", "-f", "-"]
+        frames = ["ip protocol vrrp", *(f"{field} {network}" for field in (
+            "ip saddr", "ip daddr", "arp saddr ip", "arp daddr ip"))]
+        subprocess.run(nft, check=True, text=True, input="\n".join([
+            "add table bridge drill",
+            "add chain bridge drill port { type filter hook forward priority 0; }",
+            *(f"add rule bridge drill port {side} tap{machine.number} {frame} drop"
+              for side in ("iifname", "oifname") for frame in frames), ""]))
+        yield
+        subprocess.run(nft, check=True, text=True, input="delete table bridge drill\n")
 
     def close(self) -> None:
         self.process.send_signal(signal.SIGTERM)

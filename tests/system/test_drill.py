@@ -110,7 +110,8 @@ def test_a_failed_rollback_excuses_one_engine_while_its_alarm_stands():
 @pytest.mark.release
 @pytest.mark.guests
 def test_a_short_day_passes(tmp_path):
-    done = drill("--seeds", "1", "--steps", "15", "--shrink", "0", "--logs", tmp_path)
+    done = drill("--seeds", "1", "--steps", "15", "--shrink", "0", "--logs", tmp_path,
+                 "--without", "planned-")
     print(done.stdout, done.stderr)
     for file in tmp_path.glob("*/commands"):
         print(file.read_text())
@@ -120,7 +121,7 @@ def test_a_short_day_passes(tmp_path):
 @pytest.mark.guests
 def test_a_short_day_of_directors_passes(tmp_path):
     done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path,
-                 "--without", "traffic-synchronise",
+                 "--without", "traffic-synchronise", "--without", "planned-",
                  "--without", "machine-")  # their deadlines need a machine that is not overloaded
     print(done.stdout, done.stderr, *(file.read_text() for file in tmp_path.glob("*/commands")))
     assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
