@@ -224,6 +224,15 @@ static struct answer judge_returning(struct look *look, struct moved_service *se
 
 /* All services. */
 
+/* Whether an undo would leave a volume on its new primary. A failed check moves no volume. */
+static bool would_stay(const struct moved_service *service)
+{
+    const struct reporter *taker =
+        reports_find_taker(&service->services->reports, service->kind, service->name);
+    return service->kind == SERVICE_VOLUME && !moved_find_leader(service) && taker &&
+           report_fitness(taker->report, service->kind, service->name).readiness != READINESS_NOT;
+}
+
 /* Return what the member that would serve after an undo could not serve. */
 static uint64_t find_fallback(const struct look *look, const struct moved_service *service,
                               bool is_served)
@@ -232,8 +241,9 @@ static uint64_t find_fallback(const struct look *look, const struct moved_servic
     const struct reports *reports = &service->services->reports;
     const enum service_kind kind = service->kind;
     const bool shared = reports_share_fault(reports, kind, service->name);
-    if (!look->returns && engine->would_fail &&
-        engine->would_fail(engine->arg, service->name, is_served))
+    const bool would_fail =
+        engine->would_fail && engine->would_fail(engine->arg, service->name, is_served);
+    if (!look->returns && (would_fail || would_stay(service)))
         return FAULTS_WHOLE;
     if (!look->returns)
         return report_fitness(reports->members->report, kind, service->name).serves

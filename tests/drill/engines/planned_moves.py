@@ -209,11 +209,12 @@ class PlannedMoves(Engine):
             self.expect_server(move.new, (FAIL_OVER + SLACK) * unsure, "false success", text)
         elif state == "undone":
             if time.monotonic() < move.failed_at or move.new.name in servers:
-                raise Failure(SERVED, "needless undo", f"{text}, and {move.new.name} has not failed")
+                raise Failure(SERVED, "needless undo", f"{text}, but {move.new.name} is sound")
             self.expect_server(move.old, FAIL_OVER + SLACK, "useless undo", text)
         elif state == "refused" and move.may_refuse:
             self.expect_server(move.old, FAIL_OVER, "refusal", text)
-        else:
+        elif state != "moving" or self.world.scene in ADDRESSES or move.failed_at == math.inf:
+            # A cluster leaves a service where its own monitor passes, so no undo would help.
             raise Failure(STUCK, f"move {state}", text)
         if move.failed_at == math.inf and self.count_starts(move.new) > starts + 1:
             raise Failure(SERVED, "second start", f"{text}, after a sound start was broken off")
