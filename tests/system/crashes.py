@@ -23,6 +23,8 @@ import tempfile
 OURS = re.compile(r"noria|libuv-worker|MHD-")
 # The agent, systemd and the tests end programs by these signals. daemon.py judges them for noriad.
 REQUESTS = {signal.SIGHUP, signal.SIGINT, signal.SIGTERM, signal.SIGKILL}
+# These only print. Like any command, they end by SIGPIPE when the other side has gone.
+PRINTERS = {"noria", "noria-import", "noria-heartbeat"}
 # The wait status and the name in a record, by the record's version (linux/acct.h).
 LAYOUTS = {2: struct.Struct("32xI17s11x"), 3: struct.Struct("4xI40x16s")}
 RECORD_SIZE = 64
@@ -33,9 +35,8 @@ def crashes_in(records):
     for offset in range(0, len(records), RECORD_SIZE):
         status, name = LAYOUTS[records[offset + 1] & 0x7F].unpack_from(records, offset)
         name, number = name.partition(b"\0")[0].decode(errors="replace"), status & 0x7F
-        # Like any command, noria ends by SIGPIPE when its reader has gone.
         if number and number not in REQUESTS and OURS.match(name) and (
-                (name, number) != ("noria", signal.SIGPIPE)):
+                number != signal.SIGPIPE or name not in PRINTERS):
             yield name, number
 
 

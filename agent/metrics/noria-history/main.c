@@ -379,6 +379,7 @@ int main(int argc, char **argv)
     sigaction(SIGINT, &action, NULL);
     const struct sigaction hang = {.sa_handler = on_hang, .sa_flags = SA_RESTART};
     sigaction(SIGALRM, &hang, NULL);
+    signal(SIGPIPE, SIG_IGN); /* librrd may write to an rrdcached that has ended. */
     umask(077);
     store = store_open(&options);
     if (!store)
