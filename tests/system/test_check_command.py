@@ -122,5 +122,5 @@ def test_a_container_gets_a_plan_and_the_reason_of_each_skip(tree):
     script = """mode=smoke work=$PWD/build/check-smoke no_namespaces=$(tests/lab/namespaces)
                 source tests/check/jobs && plan && summarise"""
     done = subprocess.run([*IN_A_CONTAINER, "bash", "-c", script], cwd=tree, capture_output=True,
-                          text=True, check=False, timeout=60)
+                          text=True, check=False, timeout=60, env={**os.environ, "CI": ""})
     assert "test_one.py: namespaces need CAP_SYS_ADMIN and CAP_NET_ADMIN" in done.stdout

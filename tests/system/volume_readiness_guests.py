@@ -139,6 +139,7 @@ def described(nodes, **options):
 
 def make_primary(alpha, bravo):
     until(lambda: "Inconsistent" in alpha.get("volume/peer/disk-state"), "the peer's disk")
+    until(lambda: not alpha.has({"disk0": "Negotiating"}), "the own disk")
     assert (error := alpha.call(FORCE)) == "", error
     bravo.reaches({"disk0": "UpToDate"}, LONG)
 

@@ -115,7 +115,7 @@ static json_t *make_report(enum service_kind kind, const char *const entries[5])
 
 #define DOWN(BITS, BESIDE) "[2, \"\", [1, " #BITS ", false, " #BESIDE "], [1, " #BITS ", false, 0]]"
 #define TEXT "\"why\""
-#define START(BITS) "[\"why\", " #BITS "]"
+#define START(BITS) ("[\"why\", " #BITS "]")
 #define NONE "" /* The section exists, but lacks the service. */
 
 static void a_report_tells_a_start_from_a_failure(void **state)
