@@ -42,6 +42,8 @@ if(NORIA_SANITIZE)
   add_link_options(-fsanitize=address,undefined)
   if(CMAKE_C_COMPILER_ID STREQUAL Clang)
     add_compile_definitions(__SANITIZE_ADDRESS__=1) # as gcc does
+    # Only clang reports NULL + 0, which each loop over an empty array computes.
+    add_compile_options(-fno-sanitize=pointer-overflow)
   endif()
 endif()
 if(NORIA_SANITIZE_THREADS)
