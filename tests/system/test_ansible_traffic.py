@@ -98,6 +98,7 @@ def fixture_play(ipvs, daemon_factory, tmp_path):
     subprocess.run(["sh", "-c", CLEANUP], check=True)
 
 
+@pytest.mark.release  # In CI, test_ansible.py runs drain.yml, and the next test drains under load.
 def test_drain_yml_waits_for_the_connections(play, ipvs):
     with client(100000) as holder:
         address = ADDRESSES[holder.stdout.readline().strip()]

@@ -119,6 +119,7 @@ def test_a_short_day_passes(tmp_path):
 
 
 @pytest.mark.guests
+@pytest.mark.release
 def test_a_short_day_of_directors_passes(tmp_path):
     done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path,
                  "--without", "traffic-synchronise", "--without", "planned-",
@@ -128,6 +129,7 @@ def test_a_short_day_of_directors_passes(tmp_path):
 
 
 @pytest.mark.guests
+@pytest.mark.release
 def test_a_short_day_of_nftables_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene limits
         limits-allow server=four value=stranded way=plain

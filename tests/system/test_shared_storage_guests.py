@@ -11,8 +11,9 @@ from daemon import SOURCE
 pytestmark = pytest.mark.guests
 
 
+@pytest.mark.release
 def test_storage_that_two_nodes_share():
-    """Over DRBD: they play the demonstration."""
+    """Over DRBD: they play the demonstration. In CI, test_group_storage.py shares a volume."""
     run = rig.boot(SOURCE / "tests" / "demo" / "storage.py", "slow-fencing")
     assert "[1] == Every step did what it says" in run.output
     assert run.status == 0
