@@ -21,8 +21,9 @@ def fixture_daemon(daemon_factory):
 
 
 def root_of(daemon):
-    [process] = children(daemon.process.pid, "noria-root")
-    return process
+    """Another child has that name, too, until it has run its own program."""
+    return wait_for(lambda: len(found := children(daemon.process.pid, "noria-root")) == 1 and found,
+                    "one noria-root")[0]
 
 
 def test_the_agent_has_given_up_rights(daemon):
