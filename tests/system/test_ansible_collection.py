@@ -43,6 +43,7 @@ def install(folder, programs):
     return str(folder / ".ansible" / "collections")
 
 
+@pytest.mark.release
 @pytest.mark.skipif(not shutil.which("ansible-lint"), reason="ansible-lint is not installed")
 def test_ansible_lint_finds_nothing(tmp_path):
     copy = shutil.copytree(PLAYBOOKS, tmp_path / "copy", symlinks=True)

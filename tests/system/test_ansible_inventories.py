@@ -178,6 +178,7 @@ def test_what_clashes(nodes):
     assert nodes[0].do("config") == before
 
 
+@pytest.mark.release
 @both_versions
 def test_a_group_is_built_through_a_bastion(nodes, tmp_path, programs):
     alpha, _, charlie = nodes

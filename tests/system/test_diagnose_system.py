@@ -44,6 +44,7 @@ def list_taken(agent):
             if any(line["result"] == "FAULT" for line in list_lines(agent, name, "DNAT"))]
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("kind", [
     "nft", pytest.param("legacy", marks=[pytest.mark.kernel, pytest.mark.packet_filter])])
 def test_traffic_that_a_published_port_of_docker_takes_is_named(tmp_path, kind):

@@ -166,10 +166,10 @@ SITUATIONS = [patch_both, both_at_once, taker_fails_during_the_drain, taker_dies
 
 
 def choose_marks(situation, client):
-    """CI plays each situation by the command and by NETCONF, and the first three by all."""
+    """CI plays each situation by NETCONF, and the first three by all clients."""
     if client == "netconf":
         return [pytest.mark.sanitized]
-    return [] if client == "command" or situation in SITUATIONS[:3] else [pytest.mark.release]
+    return [] if situation in SITUATIONS[:3] else [pytest.mark.release]
 
 
 @pytest.mark.parametrize("situation, client", [

@@ -126,6 +126,7 @@ sys.stdin.read()
 """
 
 
+@pytest.mark.release
 def test_slips_of_the_method_are_not_blamed_on_the_sync_daemons(gateways):
     alpha, bravo = gateways
     set_forwarding(alpha, 1)
