@@ -233,23 +233,28 @@ static bool would_stay(const struct moved_service *service)
            report_fitness(taker->report, service->kind, service->name).readiness != READINESS_NOT;
 }
 
-/* Return what the member that would serve after an undo could not serve. */
-static uint64_t find_fallback(const struct look *look, const struct moved_service *service,
-                              bool is_served)
+/* Return what this node could not serve if its leaving were undone. */
+static uint64_t find_own_prospect(const struct look *look, const struct moved_service *service,
+                                  bool is_served)
 {
     const struct move_engine *engine = &service->services->moves.engines[service->kind];
     const struct reports *reports = &service->services->reports;
     const enum service_kind kind = service->kind;
-    const bool shared = reports_share_fault(reports, kind, service->name);
-    const bool would_fail =
-        engine->would_fail && engine->would_fail(engine->arg, service->name, is_served);
-    if (!look->returns && (would_fail || would_stay(service)))
+    if ((engine->would_fail && engine->would_fail(engine->arg, service->name, is_served)) ||
+        would_stay(service))
         return FAULTS_WHOLE;
-    if (!look->returns)
-        return report_fitness(reports->members->report, kind, service->name).serves
-                   ? 0
-                   : report_prospect(reports->members->report, kind, service->name, shared,
-                                     look->spare);
+    if (report_fitness(reports->members->report, kind, service->name).serves)
+        return 0;
+    return report_prospect(reports->members->report, kind, service->name,
+                           reports_share_fault(reports, kind, service->name), look->spare);
+}
+
+/* Return what no other member could serve if a take-back were undone. */
+static uint64_t find_peers_prospect(const struct moved_service *service)
+{
+    const struct reports *reports = &service->services->reports;
+    const enum service_kind kind = service->kind;
+    const bool shared = reports_share_fault(reports, kind, service->name);
     uint64_t best = FAULTS_VACANT;
     for (size_t i = 1; i < reports->count; i++) {
         const json_t *report = reports->members[i].report;
@@ -271,7 +276,9 @@ static struct service_evidence gather(struct look *look, struct moved_service *s
             look->returns ? judge_returning(look, service) : judge_leaving(look, service);
     if (!service_evidence_is_open(&evidence))
         return evidence;
-    evidence.fallback.faults = find_fallback(look, service, evidence.now.faults != FAULTS_VACANT);
+    evidence.fallback.faults =
+        look->returns ? find_peers_prospect(service)
+                      : find_own_prospect(look, service, evidence.now.faults != FAULTS_VACANT);
     /* Such a service is one virtual server. If that is down for all members, it is not served. */
     if ((service->kind == SERVICE_ROUTE || service->kind == SERVICE_ADDRESS) &&
         evidence.fallback.faults &&

@@ -1,6 +1,6 @@
 /*
- * Tells a planned move what the advertisements show. A VRRP backup sends no packets, so only its
- * first advertisement as master proves that it exists, and that its link forwards.
+ * Tells a planned move what the advertisements show. A VRRP backup sends no packets. So only the
+ * new master's first advertisement proves that keepalived runs there, and that the port forwards.
  */
 #include "backends/vrrp/moves.h"
 

@@ -275,9 +275,15 @@ void vrrp_orders_open(struct vrrp *vrrp)
 {
     vrrp->orders = orders_open(&type, vrrp->backend->agent, vrrp);
     move_set_engine(vrrp->backend->agent, SERVICE_INSTANCE,
-                    &(struct move_engine){vrrp_watch_move, vrrp_start_ms, NULL, vrrp, vrrp->orders,
-                                          connection_table_send, holds_data, preempts, moves_with,
-                                          vrrp_would_fail});
+                    &(struct move_engine){.watch = vrrp_watch_move,
+                                          .start_ms = vrrp_start_ms,
+                                          .arg = vrrp,
+                                          .orders = vrrp->orders,
+                                          .prepare = connection_table_send,
+                                          .holds_data = holds_data,
+                                          .preempts = preempts,
+                                          .moves_with = moves_with,
+                                          .would_fail = vrrp_would_fail});
 }
 
 void vrrp_order_add(const struct order *order, struct lyd_node *node)

@@ -21,7 +21,7 @@ def fixture_daemon(daemon_factory):
 
 
 def root_of(daemon):
-    """Another child has that name, too, until it has run its own program."""
+    """Just after the agent's start, a second child may briefly be named noria-root."""
     return wait_for(lambda: len(found := children(daemon.process.pid, "noria-root")) == 1 and found,
                     "one noria-root")[0]
 
