@@ -62,6 +62,9 @@ enum standing_role {
  */
 #define STANDING_TAKEOVER "volume-takeover"
 
+/** 1 from when a rollback has deleted the named volume's cluster resource, and otherwise 0. */
+#define STANDING_RETURNED "volume-returned"
+
 /** Whether the cluster manager could make this node primary, and if not, why. */
 enum standing_takeover {
     TAKEOVER_POSSIBLE,

@@ -5,9 +5,12 @@
  * is that all nodes share one cluster configuration, and this node's stored copy may lack changes
  * that were committed through another node's agent.
  */
+#include "agent/datastore/lookup.h"
+#include "agent/steering/standing.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/founding.h"
 #include "backends/cluster/shared_storage.h"
+#include "backends/cluster/volumes.h"
 
 /*
  * Return whether applying a change might start the resource manager on this node. It cannot if only
@@ -78,6 +81,20 @@ static void change(struct cluster *cluster, struct backend_step *step, bool back
         end_change(step, DONE, back);
 }
 
+/* The cluster stops a resource that a rollback deletes. That must not end the volume's service. */
+static void tell_returned(const struct backend_step *step, bool returns)
+{
+    const struct schema *schema = step->backend->schema;
+    const struct change_set *changes = step->changes;
+    EACH_ENTRY(schema, changes->after, CLUSTER_VOLUME, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        standing_set(step->backend->agent, STANDING_RETURNED, name,
+                     returns && !child_node(entry->node, "cluster-manager") &&
+                         cluster_volumes_find_mover(schema, changes->before, name) &&
+                         !cluster_volumes_find_mover(schema, changes->after, name));
+    }
+}
+
 void cluster_apply(struct backend *backend, struct backend_step *step)
 {
     struct cluster *cluster = backend->data;
@@ -122,11 +139,13 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
                               : NULL,
                           changes->set.count);
     cluster_founding_note(step);
+    tell_returned(step, step->rollback);
     change(cluster, step, false);
 }
 
 void cluster_revert(struct backend *backend, struct backend_step *step)
 {
+    tell_returned(step, false);
     if (step->plan)
         change(backend->data, step, true);
     else

@@ -93,11 +93,16 @@ static void resume_sync(struct action *action)
 
 /* Roles. */
 
+/* The error-app-tag of a refusal by which the resource agent learns that it has no say. */
+#define NOT_CLUSTERED "not-clustered"
+
 static void refuse_for_instance(struct action *action)
 {
-    action_refuse(action, TAG_OPERATION_FAILED,
-                  "%s follows the VRRP instance %s: call fail-over there.", action->name,
-                  leaf_value(action->node, "vrrp-instance"));
+    refuse(&action->call->error, TAG_OPERATION_FAILED, NULL,
+           "%s follows the VRRP instance %s: call fail-over there.", action->name,
+           leaf_value(action->node, "vrrp-instance"));
+    error_set_app_tag(&action->call->error, NOT_CLUSTERED);
+    action_end(action, REFUSED);
 }
 
 /*
@@ -156,14 +161,39 @@ static void on_released(void *arg, const char *name, const char *fault)
                 &(struct volume_callback){.done = on_restored, .arg = action});
 }
 
+static void on_deposed(void *arg, const char *name, const char *fault)
+{
+    struct action *action = arg;
+    action_look(action);
+    action->runtime->deposed = !fault;
+    on_released(arg, name, fault);
+}
+
+static void refuse_cluster(struct action *action)
+{
+    refuse(&action->call->error, TAG_OPERATION_FAILED, NULL,
+           "A rollback has taken %s from the cluster, so its primary stays. To demote it, call "
+           "secondary without confirm.",
+           action->name);
+    error_set_app_tag(&action->call->error, NOT_CLUSTERED);
+    action_end(action, REFUSED);
+}
+
+/* A cluster manager always confirms. */
 static void secondary(struct action *action)
 {
+    struct agent *agent = action->volume->backend->agent;
     const bool confirmed = action_input(action, "confirm");
     if (!action_is_up(action))
         return;
+    const bool primary = drbd_is_primary(action->resource);
+    if (!confirmed)
+        standing_set(agent, STANDING_RETURNED, action->name, 0);
     if (leaf_value(action->node, "vrrp-instance"))
         refuse_for_instance(action);
-    else if (volume_is_clustered(action->node) && drbd_is_primary(action->resource) && !confirmed)
+    else if (standing_get(agent, STANDING_RETURNED, action->name, 0))
+        refuse_cluster(action);
+    else if (volume_is_clustered(action->node) && primary && !confirmed)
         action_refuse(action, TAG_OPERATION_FAILED,
                       "pacemaker decides the role of %s, and would take this for a failure. Move "
                       "or stop its resource in the cluster. If it has none, or pacemaker does not "
@@ -171,7 +201,8 @@ static void secondary(struct action *action)
                       action->name);
     else
         volume_move(action->volume, action->name, confirmed ? VOLUME_COMPEL : VOLUME_RELEASE,
-                    &(struct volume_callback){.done = on_released, .arg = action});
+                    &(struct volume_callback){
+                        .done = confirmed && primary ? on_deposed : on_released, .arg = action});
 }
 
 /* The table of actions. */

@@ -188,7 +188,9 @@ struct volume_runtime {
     struct succession_state succession;
     bool releasing;      /**< A demotion is under way. */
     bool release_failed; /**< The last change of role was a demotion, and has failed. */
-    bool guarded;        /**< The agent has turned auto-promote off. */
+    /** A cluster manager has demoted this node, and no node has been primary since. */
+    bool deposed;
+    bool guarded; /**< The agent has turned auto-promote off. */
     /**
      * The value of `turns` when the agent turned auto-promote off. If the resource has been locked
      * for other work since, that work may have reset the option.

@@ -54,9 +54,9 @@ class Failure(Exception):
 class Refusal(Exception):
     """An rpc-error of the agent."""
 
-    def __init__(self, tag: str, message: str) -> None:
+    def __init__(self, tag: str, message: str, app_tag: str = "") -> None:
         super().__init__(message)
-        self.tag = tag
+        self.tag, self.app_tag = tag, app_tag
 
 
 class Session:
@@ -96,7 +96,8 @@ class Session:
         error = reply.find(f"{{{BASE}}}rpc-error")
         if error is not None:
             raise Refusal(error.findtext(f"{{{BASE}}}error-tag", ""),
-                          error.findtext(f"{{{BASE}}}error-message", ""))
+                          error.findtext(f"{{{BASE}}}error-message", ""),
+                          error.findtext(f"{{{BASE}}}error-app-tag", ""))
         return reply
 
     def elements(self, module: str, top: str, entry: str, key: str = "",
@@ -190,9 +191,13 @@ class Servers:
         instance = os.environ.get("OCF_RESOURCE_INSTANCE", "default")
         self.reason = f"{REASON} for {instance[:200]}"
 
+    def read(self, session: Session) -> dict[str, dict[str, str]]:
+        return {leaves["name"]: leaves for leaves in session.entries(
+            self.MODULE, self.TOP, self.ENTRY, content="<name/><enabled/><oper-status/><order/>")
+            if not self.names or leaves["name"] in self.names}
+
     def find(self, session: Session) -> dict[str, dict[str, str]]:
-        found = {leaves["name"]: leaves for leaves in session.entries(
-            self.MODULE, self.TOP, self.ENTRY, content="<name/><enabled/><oper-status/><order/>")}
+        found = self.read(session)
         for name in self.names:
             if name not in found:
                 raise Failure(ARGS, f"Noria has no virtual server {name} on this node")
@@ -207,13 +212,13 @@ class Servers:
                         + "".join(f"<name>{escape(name)}</name>" for name in names)
                         + f"<reason>{escape(self.reason)}</reason></order-virtual-servers>")
 
-    def lacking(self, session: Session, kind: str) -> list[str]:
+    @staticmethod
+    def lacking(servers: dict[str, dict[str, str]], kind: str) -> list[str]:
         """The virtual servers that do not have an order yet."""
-        return [name for name, leaves in self.find(session).items()
-                if leaves.get("order/kind") != kind]
+        return [name for name, leaves in servers.items() if leaves.get("order/kind") != kind]
 
     def start(self, session: Session) -> None:
-        names = self.lacking(session, "serve")
+        names = self.lacking(self.find(session), "serve")
         self.marker.set()
         self.order(session, "serve", names)
         absent = [name for name, leaves in self.find(session).items()
@@ -222,7 +227,8 @@ class Servers:
             raise Failure(GENERIC, f"not served: {', '.join(absent)}")
 
     def stop(self, session: Session) -> None:
-        self.order(session, "stand-by", self.lacking(session, "stand-by"))
+        """A rollback may have deleted a virtual server, and a failed stop fences the node."""
+        self.order(session, "stand-by", self.lacking(self.read(session), "stand-by"))
         self.marker.clear()
 
     @staticmethod
@@ -274,7 +280,7 @@ class Vrrp:
         self.marker.set()
 
     def stop(self, session: Session) -> None:
-        if self.is_ordered(self.find(session)):
+        if any(map(self.is_ordered, session.entries(self.MODULE, self.TOP, self.ENTRY, self.name))):
             session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<resume/>")
         self.marker.clear()
 
@@ -348,14 +354,23 @@ class Volume:
         self.marker.set()
 
     def demote(self) -> None:
-        """Noria first ends a promotion that is under way. A secondary can do without Noria."""
+        """Noria first ends a promotion that is under way. A secondary can do without Noria.
+
+        A rollback may have taken the volume from the cluster, or may be taking it down.
+        """
         def ask(session: Session) -> None:
             try:
                 session.action(self.MODULE, self.TOP, self.ENTRY, self.name,
                                "<secondary><confirm>bypass-cluster</confirm></secondary>")
             except Refusal as refusal:
+                if refusal.app_tag == "not-clustered":
+                    return
                 if refusal.tag in PASSING:
                     raise
+                if refusal.tag == "data-missing":
+                    if self.is_primary_in_kernel():
+                        raise Refusal("in-use", f"{self.name} is still primary") from refusal
+                    return
                 # During an upgrade, an earlier noriad may not know the word.
                 session.action(self.MODULE, self.TOP, self.ENTRY, self.name, "<secondary/>")
         if not attempt(ask, deadline(0.7)) and self.is_primary_in_kernel():

@@ -11,6 +11,7 @@ import uuid
 
 import pytest
 
+from cli import noria
 from cluster import Cluster
 from netconf import SERVERS, wait_for
 from vrrp import instance, vrrp
@@ -115,6 +116,17 @@ def test_the_cluster_agents_do_what_they_say(agents, daemon):
     assert priority(daemon) == []
     assert run(agents, "virtual-server", "monitor", daemon).returncode == 7
     assert ordered(daemon) == STAND_BY
+
+
+def test_the_cluster_agents_stop_what_a_rollback_has_deleted(agents, daemon):
+    """pacemaker fences a node whose stop fails."""
+    resources = {"virtual-server": {"name": "web"}, "vrrp": {"instance": "web"}}
+    for kind, parameters in resources.items():
+        assert run(agents, kind, "start", daemon, **parameters).returncode == 0
+    done = noria(daemon, "configure", text="delete virtual-server web\ndelete vrrp\ncommit\n")
+    assert done.status == 0, done.err
+    for kind, parameters in resources.items():
+        assert run(agents, kind, "stop", daemon, **parameters).returncode == 0
 
 
 def test_the_cluster_agent_takes_over_what_its_earlier_version_has_started(agents, daemon):
