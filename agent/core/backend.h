@@ -41,6 +41,7 @@ struct snmp_notification;
 struct snmp_table;
 struct yang_module;
 struct origin;
+struct watch_part;
 
 /**
  * The error-app-tag with which this node refuses to catch up on a commit of its device group,
@@ -150,6 +151,8 @@ struct backend_call {
      * with the output flag.
      */
     struct lyd_node *reply;
+    /** If not NULL, the agent itself asks for the preview of this configuration. */
+    const struct snapshot *previewed;
     struct error error; /**< Fill this in before call_done(REFUSED or FAILED). */
     void (*done)(struct backend_call *call, enum outcome outcome); /**< Private to the caller. */
 };
@@ -235,6 +238,8 @@ struct backend_ops {
     const struct sharing_rule *sharing;
     /** What the backend adds to the preview of a commit (agent/preview/preview.h). */
     const struct preview_part *preview;
+    /** The backend's settings that a watched commit covers (agent/watch/part.h). */
+    const struct watch_part *watch;
     /** The kinds of faults and other abnormal states that the backend can report (judgement.h). */
     const struct condition_table *conditions;
     /**

@@ -522,6 +522,7 @@ static void skip_item(struct cursor *cursor, struct commit_summary *summary)
     } else if (take_word(cursor, "del")) {
         skip_text(cursor);
         char *key = read_text(cursor);
+        summary->is_empty &= key && (starts_with(key, NOTE "\t") || starts_with(key, ATTACHMENT));
         if (key && !summary->note && starts_with(key, NOTE "\t"))
             summary->note = xstrdup(key + strlen(NOTE "\t"));
         if (key && !summary->attachment && starts_with(key, ATTACHMENT))
@@ -530,6 +531,7 @@ static void skip_item(struct cursor *cursor, struct commit_summary *summary)
         else
             free(key);
     } else if (take_word(cursor, "put")) {
+        summary->is_empty = false;
         read_number(cursor);
         read_number(cursor);
         skip_text(cursor);
@@ -548,7 +550,7 @@ bool commit_record_list(const char *payload, size_t length,
 {
     struct cursor cursor = {.at = payload, .left = length};
     while (cursor.left && !cursor.bad) {
-        struct commit_summary summary = {0};
+        struct commit_summary summary = {.is_empty = true};
         expect(&cursor, "commit");
         summary.revision = read_number(&cursor);
         summary.committed = (int64_t)read_number(&cursor);

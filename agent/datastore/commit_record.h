@@ -60,6 +60,7 @@ struct commit_summary {
      */
     char *note;
     char *attachment; /**< May be NULL. Valid only during the callback. */
+    bool is_empty;    /**< The commit changes no entry. */
 };
 
 /**

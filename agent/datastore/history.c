@@ -18,6 +18,7 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/string_match.h"
 
 #define KEPT_JOURNAL "history."
 #define KEPT_RUNNING "history-running."
@@ -239,6 +240,24 @@ static void read_note(struct revision *revision)
     }
 }
 
+/* Add the end of a watch to its commit. Return false if it has to be a revision of its own. */
+static bool merge_watch(struct revision_list *part, const struct revision *end)
+{
+    if (!starts_with(end->comment, HISTORY_WATCHED))
+        return false;
+    const char *remark = end->comment + strlen(HISTORY_WATCHED);
+    if (!strcmp(remark, HISTORY_ALL_SEEN))
+        return true;
+    if (!part->count)
+        return false;
+    struct revision *last = &part->revisions[part->count - 1];
+    AUTO_FREE char *former = last->note;
+    last->note = xformat("%s\t%s\t%s\t%s%s%s", last->user, last->protocol, last->host,
+                         last->comment, *last->comment ? "; " : "", remark);
+    read_note(last);
+    return true;
+}
+
 /* Add a commit to the current file's list, which keeps only the newest HISTORY_REVISIONS. */
 static void on_summary(void *arg, struct commit_summary *summary)
 {
@@ -246,7 +265,9 @@ static void on_summary(void *arg, struct commit_summary *summary)
     struct revision_list *part = listing->part;
     struct revision revision = {
         summary->revision, summary->committed, summary->note, "", "", "", ""};
-    if (revision.number < listing->oldest || revision.number > listing->newest) {
+    read_note(&revision);
+    if (revision.number < listing->oldest || revision.number > listing->newest ||
+        (summary->is_empty && merge_watch(part, &revision))) {
         free(revision.note);
         return;
     }
@@ -256,7 +277,6 @@ static void on_summary(void *arg, struct commit_summary *summary)
                 (HISTORY_REVISIONS - 1) * sizeof(*part->revisions));
         part->count--;
     }
-    read_note(&revision);
     part->revisions[part->count++] = revision;
 }
 
@@ -558,7 +578,9 @@ bool history_keep_journal(int folder, const char *name)
  */
 static size_t first_needed(const struct parts *parts, uint64_t newest)
 {
-    uint64_t oldest = newest > HISTORY_REVISIONS ? newest - HISTORY_REVISIONS : 0;
+    const uint64_t span =
+        2 * (uint64_t)HISTORY_REVISIONS; /* A watched commit may take two numbers. */
+    const uint64_t oldest = newest > span ? newest - span : 0;
     size_t needed = parts->count, found = 0;
     off_t size = 0;
     for (size_t i = parts->count; i-- > 0;) {

@@ -27,6 +27,13 @@
  */
 #define HISTORY_SIZE (64LL << 20)
 
+/**
+ * An empty commit whose comment begins with HISTORY_WATCHED ends the watch of the commit before it.
+ * The list has one revision for both, with the rest of that comment unless it is HISTORY_ALL_SEEN.
+ */
+#define HISTORY_WATCHED "watched: "
+#define HISTORY_ALL_SEEN "no service has got worse"
+
 /** The names of the journal's files. */
 #define RUNNING_FILE "running"
 #define JOURNAL_PREFIX "journal."

@@ -67,6 +67,15 @@ enum condition_wait {
     WAIT_HIDDEN,
 };
 
+/** How a condition that begins after a watched commit counts (agent/watch). */
+enum condition_watch {
+    WATCHED_BY_EFFECT, /**< It counts if it is critical, or keeps the node from being ready. */
+    WATCHED_WHEN_DUE,  /**< The watch waits for the condition to end, and it counts after its delay.
+                        */
+    WATCHED_AS_START,  /**< Likewise, and no rollback begins meanwhile. */
+    WATCHED_NEVER,     /**< A right change can cause it, too. */
+};
+
 /**
  * Whether a node can take on a service (agent/readiness). The first three values go from best to
  * worst.
@@ -93,6 +102,12 @@ enum service_kind {
     SERVICE_RESOURCE, /**< A resource of pacemaker or Heartbeat. */
     SERVICE_KINDS,
 };
+
+/** Whether one node must stop a service of this kind before another node starts it. */
+static inline bool service_is_stateful(enum service_kind kind)
+{
+    return kind == SERVICE_VOLUME || kind == SERVICE_RESOURCE;
+}
 
 /** The bit for a kind of service in the mask condition_kind.services. */
 #define SERVICE_BIT(KIND) (1U << (KIND))
@@ -141,6 +156,7 @@ struct condition_kind {
      * (cover.h). READINESS_NOT implies this.
      */
     bool local;
+    enum condition_watch watch;
 };
 
 /**

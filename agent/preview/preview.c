@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
+#include "agent/readiness/readiness.h"
 #include "agent/transaction/effective.h"
 #include "agent/transaction/gate.h"
 #include "base/cleanup_tree.h"
@@ -23,7 +24,7 @@ const struct lyd_node *preview_node(struct preview *preview, const struct snapsh
         ARRAY_APPEND(preview->versions, preview->version_count, preview->version_room, own);
         entry = own;
     }
-    return entry && !leaf_is(entry->node, "enabled", "false") ? entry->node : NULL;
+    return entry && readiness_may_serve(preview->ordered, entry->node) ? entry->node : NULL;
 }
 
 const struct lyd_node *preview_setting(const struct lyd_node *node, const char *name)
@@ -165,6 +166,7 @@ void preview_begin(struct preview *preview, struct agent *agent, const struct sn
     const struct backend_ops *ops;
     set_up(preview, agent, after);
     preview->before = before;
+    preview->ordered = readiness_ordered_entries(agent);
     snprintf(preview->members[preview->self].name, GROUP_NAME_SIZE, "%s",
              transactions_view(agent->transactions)->member);
     find_changes(preview);

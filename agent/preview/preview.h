@@ -55,6 +55,7 @@ struct preview {
     size_t address_count, address_room;
     struct ifaddrs *links; /**< The node's addresses, read on first use. */
     json_t *known;         /**< Maps a text to its effect's index, or to null if it is no news. */
+    uint64_t ordered;      /**< See readiness_ordered_entries(). */
     bool recalls;          /**< Effects are those of the old configuration, and so no news. */
 };
 
@@ -92,7 +93,7 @@ void preview_end(struct preview *preview);
 
 /**
  * Return a member's version of a snapshot's entry, which is valid until preview_end(). Return NULL
- * if `entry` is NULL, or is disabled or absent on that member.
+ * if `entry` is NULL or absent on that member, or is disabled and has no order.
  */
 const struct lyd_node *preview_node(struct preview *preview, const struct snapshot *snapshot,
                                     const struct entry *entry, size_t member);

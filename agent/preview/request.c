@@ -147,7 +147,8 @@ static void on_engine_done(struct backend_call *inner, enum outcome outcome)
         lookup_container(inner->backend->schema, request->after, ops->preview->path);
     if (outcome == DONE)
         ops->preview->translate(&request->preview, top, inner->reply);
-    else if (changes_below(&request->preview, ops->preview->path))
+    else if (changes_below(&request->preview, ops->preview->path) &&
+             !(inner->previewed && outcome == REFUSED)) /* The commit gives the precise error. */
         preview_add(&request->preview, EFFECT_OTHER, true, top, "The engine %s has no preview: %s",
                     ops->name, error_message(&inner->error));
     error_clear(&inner->error);
@@ -163,12 +164,13 @@ static void ask_engine(struct preview_request *request, struct backend *backend)
     *inner = (struct backend_call){.backend = backend,
                                    .running = request->call->running,
                                    .origin = request->call->origin,
+                                   .previewed = request->call->previewed,
                                    .done = on_engine_done};
     if (lyd_new_path(NULL, backend->schema->ctx, part->operation, NULL, 0, &request->input) ||
         lyd_dup_single(request->input, NULL, 0, &inner->reply) ||
         (part->flag && lyd_new_path(request->input, NULL, part->flag, "true", 0, NULL))) {
         call_done(inner, fail_memory(&inner->error));
-    } else if (!access_executes(&request->access, request->input)) {
+    } else if (!inner->previewed && !access_executes(&request->access, request->input)) {
         call_done(inner, refuse(&inner->error, TAG_ACCESS_DENIED, NULL, "You may not call %s.",
                                 LYD_NAME(request->input)));
     } else {
@@ -228,7 +230,7 @@ static enum outcome compare(struct preview_request *request, struct error *err)
 {
     struct agent *agent = request->call->backend->agent;
     const struct origin *origin = request->call->origin;
-    AUTO_SNAPSHOT struct snapshot *candidate = candidate_preview(agent, origin->session, NULL);
+    AUTO_SNAPSHOT struct snapshot *candidate = candidate_preview(request->call, NULL);
     request->before = agent_configured(agent);
     if (access_begin_for(agent, origin, &request->access, err) != DONE)
         return FAILED;

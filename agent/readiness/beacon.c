@@ -83,7 +83,7 @@ static void send_beacons(const struct services *services)
         return;
     sending.beacon.cookie = group_datagram_cookie(sending.group);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
-        any |= kind < SERVICE_VOLUME && add_services(&sending, services->own, kind);
+        any |= !service_is_stateful(kind) && add_services(&sending, services->own, kind);
     if (any)
         flush(&sending);
 }

@@ -1,5 +1,6 @@
 #include "agent/readiness/evidence.h"
 
+#include <poll.h>
 #include <string.h>
 
 #include "agent/event/cover.h"
@@ -20,22 +21,64 @@
 
 /* Each member's findings. */
 
-void evidence_add(json_t *findings, enum evidence_weight weight, const char *resource,
-                  const char *cause, const char *text)
+void evidence_add(json_t *findings, const char *cause, struct evidence_finding finding)
 {
-    AUTO_FREE char *object = xformat("%.*s", (int)strcspn(resource, "]") + 1, resource);
-    AUTO_FREE char *key = xformat("%s %s", object, cause);
-    const json_t *known = json_array_get(json_object_get(findings, key), 0);
-    if (!known || json_integer_value(known) < weight)
-        json_object_set_new(findings, key, json_pack("[iss]", (int)weight, object, text));
+    const char *path = finding.object;
+    AUTO_FREE char *object = xformat("%.*s", (int)strcspn(path, "]") + 1, path);
+    AUTO_FREE char *key = xformat("%s %s", path, cause);
+    if (evidence_read_finding(json_object_get(findings, key)).weight < finding.weight)
+        json_object_set_new(
+            findings, key,
+            json_pack("[issi]", (int)finding.weight, object, finding.text, (int)finding.end));
 }
 
-/* A copy of a volume is not ready while it fills a new disk, which harms no client. */
-static bool concerns_clients(const struct condition *condition)
+struct evidence_finding evidence_read_finding(json_t *entry)
 {
-    return condition_is_critical(condition) ||
-           (condition->readiness != READINESS_READY &&
-            !resource_is_within(condition->resource, "/noria-volume:volumes"));
+    struct evidence_finding finding = {.end = json_integer_value(json_array_get(entry, 3))};
+    int weight = EVIDENCE_NONE;
+    if (json_unpack(entry, "[iss]", &weight, &finding.object, &finding.text) || weight < 0)
+        return (struct evidence_finding){EVIDENCE_NONE, "", "", END_UNKNOWN};
+    finding.weight = weight;
+    return finding;
+}
+
+struct served evidence_read_served(json_t *entry)
+{
+    struct served served = {0};
+    int kind = SERVICE_KINDS;
+    json_unpack(entry, "[isiI]", &kind, &served.name, &served.servers, &served.vacancy_ms);
+    served.kind = kind;
+    return served;
+}
+
+static bool concerns_watch(const struct condition *condition)
+{
+    const struct condition_kind *kind = condition->kind;
+    if (kind->nature == CONDITION_ORDERED || resource_is_within(condition->resource, READINESS_TOP))
+        return false;
+    if (kind->watch != WATCHED_BY_EFFECT)
+        return kind->watch != WATCHED_NEVER;
+    return condition_is_critical(condition) || condition->readiness != READINESS_READY;
+}
+
+static struct evidence_finding weigh(const struct condition *condition, int64_t now)
+{
+    const struct condition_kind *kind = condition->kind;
+    const bool waits = now < condition_due(condition) &&
+                       (kind->wait != WAIT_AS_IT_IS || kind->watch == WATCHED_WHEN_DUE);
+    struct evidence_finding finding = {EVIDENCE_PENDING, condition->resource, condition->text,
+                                       END_UNKNOWN};
+    if (kind->nature != CONDITION_FAULT || waits)
+        finding.end = kind->watch == WATCHED_AS_START   ? END_OF_START
+                      : kind->nature == CONDITION_FAULT ? END_BY_ENGINE
+                                                        : END_UNKNOWN;
+    else if (condition->advisory && !condition_is_critical(condition))
+        finding.weight = EVIDENCE_ADVISORY;
+    else if (condition->readiness == READINESS_NOT || condition->outage || condition->starting)
+        finding.weight = EVIDENCE_FAULT;
+    else
+        finding.weight = EVIDENCE_PARTIAL;
+    return finding;
 }
 
 /* The group's own conditions only sum up those of the members, also for new services. */
@@ -43,17 +86,8 @@ static void add_judgement(json_t *findings, const struct judgement *judgement, i
 {
     for (size_t i = 0; judgement->table != &readiness_conditions && i < judgement->count; i++) {
         const struct condition *condition = &judgement->conditions[i];
-        const struct condition_kind *kind = condition->kind;
-        enum evidence_weight weight = EVIDENCE_FAULT;
-        if (kind->nature == CONDITION_ORDERED || !concerns_clients(condition) ||
-            resource_is_within(condition->resource, READINESS_TOP))
-            continue;
-        if (kind->nature != CONDITION_FAULT ||
-            (kind->wait != WAIT_AS_IT_IS && now < condition_due(condition)))
-            weight = EVIDENCE_PENDING;
-        else if (condition->advisory && !condition_is_critical(condition))
-            weight = EVIDENCE_ADVISORY;
-        evidence_add(findings, weight, condition->resource, kind->name, condition->text);
+        if (concerns_watch(condition))
+            evidence_add(findings, condition->kind->name, weigh(condition, now));
     }
 }
 
@@ -86,10 +120,11 @@ bool evidence_is_wanted(const struct agent *agent)
     return wanted;
 }
 
-void evidence_note_harm(const struct services *services)
+void evidence_note_report(struct services *services, const json_t *report)
 {
-    confirmed_note_harm(services->agent->confirmed,
-                        json_string_value(find_watch(&services->reports)));
+    const json_t *watch = json_object_get(report, WATCH);
+    atomic_fetch_add(&services->watch_signs, watch != NULL);
+    confirmed_note_harm(services->agent->confirmed, json_string_value(watch));
 }
 
 void evidence_review(struct services *services)
@@ -121,20 +156,40 @@ struct visit {
 
 static void count_servers(void *arg, enum service_kind kind, const char *name)
 {
+    static const char *const lists[] = {
+        [SERVICE_INSTANCE] = "/noria-vrrp:vrrp/instance",
+        [SERVICE_ROUTE] = "/noria-virtual-server:virtual-servers/virtual-server",
+        [SERVICE_ADDRESS] = "/noria-virtual-server:virtual-servers/virtual-server",
+        [SERVICE_VOLUME] = "/noria-volume:volumes/resource",
+        [SERVICE_RESOURCE] = "/noria-cluster:cluster/status/resource"};
     const struct visit *visit = arg;
     const struct services *services = visit->services;
     unsigned count = report_fitness(services->own, kind, name).serves +
                      reports_count_peers(&services->reports, kind, name).serving;
     /* These engines also see the nodes that are no members. */
-    if (kind >= SERVICE_VOLUME || (kind == SERVICE_INSTANCE && services->reports.count == 1)) {
+    if (service_is_stateful(kind) || (kind == SERVICE_INSTANCE && services->reports.count == 1)) {
         const unsigned sight = outage_merge_sights(&services->reports, kind, name);
         if (sight & SIGHT_IDLE)
             return;
         count = sight & SIGHT_SERVED;
     }
-    json_object_set_new(
-        json_object_get(json_object_get(visit->evidence, "services"), service_keys[kind]), name,
-        json_integer(count));
+    AUTO_FREE char *object = xformat("%s[name='%s']", lists[kind], name);
+    const json_int_t vacancy_ms =
+        service_is_stateful(kind) ? SERVICE_IDLE_MS : outage_critical_ms(services, kind, name);
+    json_object_set_new(json_object_get(visit->evidence, "services"), object,
+                        json_pack("[isiI]", (int)kind, name, (int)count, vacancy_ms));
+}
+
+/* Return a member's value in "members". */
+static json_t *collect_findings(const json_t *report)
+{
+    if (report_duty(report) == DUTY_MAINTENANCE)
+        return json_null();
+    if (!json_is_object(json_object_get(report, REPORT_EVIDENCE)))
+        return json_false();
+    json_auto_t *found = json_copy(json_object_get(report, REPORT_EVIDENCE));
+    json_object_update(found, json_object_get(report, OF_ENGINES));
+    return json_deep_copy(found);
 }
 
 static void sum_up(struct visit *visit)
@@ -147,16 +202,11 @@ static void sum_up(struct visit *visit)
     for (size_t i = 0; i < reports->count; i++) {
         const json_t *report = reports->members[i].report;
         unconfirmed |= i && json_object_get(report, UNCONFIRMED);
-        if (report_duty(report) == DUTY_MAINTENANCE)
-            continue;
-        json_auto_t *found = json_object();
-        json_object_update(found, json_object_get(report, REPORT_EVIDENCE));
-        json_object_update(found, json_object_get(report, OF_ENGINES));
-        json_object_set_new(members, reports->members[i].name, json_deep_copy(found));
+        json_object_set_new(members, reports->members[i].name, collect_findings(report));
     }
     visit->evidence = json_pack(
         "{sb so so sb sb}", "pending", confirmed_is_pending(services->agent->confirmed), "members",
-        members, "services", report_new_part(), "fresh",
+        members, "services", json_object(), "fresh",
         services_have_answered(services, services->watch_question), UNCONFIRMED, unconfirmed);
     for (enum service_kind kind = 0; kind < SERVICE_RESOURCE; kind++)
         reports_each_service(reports, kind, count_servers, visit);
@@ -173,7 +223,8 @@ static void on_visit(void *arg)
     const bool takes = json_is_true(visit->watch);
     if (!takes || !json_object_get(services->own, WATCH))
         services_put(services, services->own, WATCH, visit->watch);
-    evidence_note_harm(services);
+    confirmed_note_harm(services->agent->confirmed,
+                        json_string_value(json_object_get(services->own, WATCH)));
     if (visit->asks)
         services->watch_question = services_ask(services);
     if (takes)
@@ -205,9 +256,34 @@ void evidence_tell_harm(struct agent *agent, const char *harm)
     visit_core(agent, json_string(harm), false);
 }
 
+static void do_nothing(void *arg)
+{
+}
+
+bool evidence_await_turn(struct agent *agent, int64_t deadline)
+{
+    while (milliseconds_now() < deadline) {
+        if (!agent->services || (!agent->services->watches && !evidence_is_wanted(agent)))
+            return true;
+        if (!agent_post(agent, do_nothing, NULL))
+            return false;
+        poll(NULL, 0, LOOK_MS / 2);
+    }
+    return false;
+}
+
+/* A reservation that fails is counted, too: it shows that another watch is in the way. */
 bool evidence_begin(struct agent *agent)
 {
-    return !evidence_is_wanted(agent) && !atomic_exchange(&agent->services->watches, true);
+    const bool began =
+        !evidence_is_wanted(agent) && !atomic_exchange(&agent->services->watches, true);
+    atomic_fetch_add(&agent->services->watch_signs, 1);
+    return began;
+}
+
+unsigned evidence_count_signs(const struct agent *agent)
+{
+    return agent->services ? atomic_load(&agent->services->watch_signs) : 0;
 }
 
 void evidence_end(struct agent *agent)

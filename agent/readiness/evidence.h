@@ -2,22 +2,23 @@
  * The evidence for a watched commit (agent/watch): the faults of all members, and who serves.
  *
  * The member with the commit puts "watch" into its readiness report. Each member then adds its
- * findings to its own report, and keeps no other state. Version 0.4.0 only reports who serves.
+ * findings to its own report, and keeps no other state.
  *
- *     {"members": {"alpha": {KEY: [enum evidence_weight, "OBJECT'S PATH", "text"]}},
- *      "services": {"vrrp-instance": {"web": NUMBER OF SERVING MEMBERS}},
+ *     {"members": {"alpha": {KEY: [enum evidence_weight, "OBJECT'S PATH", "text", enum
+ * evidence_end]}}, "services": {"OBJECT'S PATH": [enum service_kind, "name", SERVERS, VACANCY_MS]},
  *      "fresh": true, "unconfirmed": false, "pending": false}
  *
- * "members" has the present members, except those in maintenance. "fresh" says that all members
- * have answered the last question. "unconfirmed" says that another member still has the commit on
- * trial,
- * and "pending" that this node has a commit on trial.
+ * "members" has the present members. One in maintenance has null, and one that reports no findings
+ * has false, as with version 0.4.0. "fresh" says that all members have answered the last question.
+ * "unconfirmed" says that another member still has the commit on trial, and "pending" that this
+ * node has a commit on trial.
  */
 #ifndef NORIA_READINESS_EVIDENCE_H
 #define NORIA_READINESS_EVIDENCE_H
 
 #include <jansson.h>
-#include <stdbool.h>
+
+#include "agent/event/judgement.h"
 
 struct agent;
 struct findings;
@@ -25,12 +26,39 @@ struct services;
 
 /** What a finding says of its object. The values are part of the group's protocol. */
 enum evidence_weight {
-    EVIDENCE_PENDING,  /**< A result is still to come. */
-    EVIDENCE_AWAITED,  /**< Likewise, and the commit cannot be called good without that result. */
-    EVIDENCE_ADVISORY, /**< A fault that may be intended on some members, but not on all. */
-    EVIDENCE_CHECK,    /**< A changed check fails on a server that has passed the former one. */
-    EVIDENCE_FAULT,    /**< The member cannot serve the object. */
+    EVIDENCE_NONE = -1, /**< There is no such finding. */
+    EVIDENCE_PENDING,   /**< A result is still to come. */
+    EVIDENCE_AWAITED,   /**< The first result of a check is still to come. */
+    EVIDENCE_ADVISORY,  /**< A fault that may be intended on some members, but not on all. */
+    EVIDENCE_PARTIAL,   /**< A fault with which the member may still serve some clients. */
+    EVIDENCE_FAULT,     /**< The member cannot serve the object. */
 };
+
+/** What ends the wait for a result. The values are part of the group's protocol. */
+enum evidence_end {
+    END_UNKNOWN,   /**< Version 0.5.0 reports no other value. */
+    END_BY_ENGINE, /**< A timeout or a delay of the object's own settings. */
+    END_OF_START,  /**< Likewise, for a start or a stop, which a rollback would only repeat. */
+};
+
+/** One fact about an object on one member. The strings are borrowed. */
+struct evidence_finding {
+    enum evidence_weight weight;
+    const char *object, *text;
+    enum evidence_end end;
+};
+
+/** Who serves a service. `name` is borrowed, and NULL if the evidence lacks the service. */
+struct served {
+    enum service_kind kind;
+    const char *name;
+    int servers;
+    json_int_t vacancy_ms; /**< How long nobody may serve while nothing starts. */
+};
+
+/** Read an entry of a member's findings, or of "services". It may be NULL. Pure. Any thread. */
+struct evidence_finding evidence_read_finding(json_t *entry);
+struct served evidence_read_served(json_t *entry);
 
 /* For the thread of a commit. Any thread except the core thread. */
 
@@ -44,23 +72,32 @@ json_t *evidence_take(struct agent *agent, bool asks);
 /** Tell all members why the commit is about to be rolled back. */
 void evidence_tell_harm(struct agent *agent, const char *harm);
 
+/** Wait until no member watches a commit. Return false at the deadline, or if the agent stops. */
+bool evidence_await_turn(struct agent *agent, int64_t deadline);
+
 /** Reserve the evidence for the caller. Return false while another commit is watched. */
 bool evidence_begin(struct agent *agent);
 
 /** End the reservation of evidence_begin(). */
 void evidence_end(struct agent *agent);
 
+/** Count the reservations on this node, and the other members' reports that ask for evidence. */
+unsigned evidence_count_signs(const struct agent *agent);
+
 /** Whether some member watches a commit. Any thread. */
 bool evidence_is_wanted(const struct agent *agent);
 
 /* For the agent's other parts. Core thread, unless stated otherwise. */
 
-/** Keep a member's text of evidence_tell_harm() for the history. Call it with each new report. */
-void evidence_note_harm(const struct services *services);
+/** Take note of another member's new report: of its watch, and of evidence_tell_harm(). */
+void evidence_note_report(struct services *services, const json_t *report);
 
-/** Add a finding, unless one with the same object and `cause` weighs as much. Any thread. */
-void evidence_add(json_t *findings, enum evidence_weight weight, const char *resource,
-                  const char *cause, const char *text);
+/**
+ * Add a finding, unless one with the same path and `cause` weighs as much. An engine's finding
+ * replaces that of the condition with the name `cause`. Any thread.
+ * @param finding Its `object` may be any path in the object.
+ */
+void evidence_add(json_t *findings, const char *cause, struct evidence_finding finding);
 
 /** Return the findings in a node's conditions, as a new object. Any thread. */
 json_t *evidence_of_conditions(const struct findings *findings);

@@ -103,7 +103,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     peer->report = report;
     list_reports(services);
     uv_mutex_unlock(&services->lock);
-    evidence_note_harm(services);
+    evidence_note_report(services, report);
     group_set_duty(services->agent->group, peer->member.id,
                    report_duty(report) == DUTY_MAINTENANCE ? GROUP_IN_MAINTENANCE
                                                            : GROUP_IN_SERVICE);

@@ -96,6 +96,7 @@ struct services {
     struct services_admission admission;
     struct services_moves moves;
     atomic_bool watches;       /**< A commit of this node is watched (evidence.h). Any thread. */
+    atomic_uint watch_signs;   /**< See evidence_count_signs(). Any thread. */
     json_int_t watch_question; /**< The last question for that commit. */
     struct transactions_follower commits;
     struct rename_follower renames;

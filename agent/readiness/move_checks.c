@@ -134,7 +134,7 @@ static enum outcome check_successor(const struct check *check, enum service_kind
            service_nouns[kind], name, peers.reason, end);
     /* A cluster ends a member's standby some seconds after that member's maintenance. */
     const bool may_pass =
-        kind >= SERVICE_VOLUME && !readiness_member_in_maintenance(check->agent, peers.member);
+        service_is_stateful(kind) && !readiness_member_in_maintenance(check->agent, peers.member);
     return tag_refusal(check->err, may_pass);
 }
 
@@ -170,7 +170,7 @@ static enum outcome check_giving(const struct check *check, enum service_kind ki
 static enum outcome check_taking(const struct check *check, enum service_kind kind,
                                  const char *name)
 {
-    if (kind >= SERVICE_VOLUME || !report_state(check->agent->services->own, kind, name).ordered)
+    if (service_is_stateful(kind) || !report_state(check->agent->services->own, kind, name).ordered)
         return DONE;
     return readiness_check_taking(check->agent, kind, name, false, check->err);
 }

@@ -13,9 +13,6 @@
 /* The most clauses of services in "remaining". */
 #define REMAINING_MAX 6
 
-/* How long a service is awaited while no engine works on it, so that no setting gives a time. */
-#define IDLE_MS 30000
-
 /* How long a member that could serve may be missing, as while its agent restarts. */
 #define REJOIN_MS 4000
 
@@ -77,8 +74,8 @@ static struct answer await_idle(const struct look *look, struct moved_service *s
                                 enum answer_state state, const char *reason)
 {
     const enum moved_phase phase = state == ANSWER_STOPPED ? PHASE_STOPPED : PHASE_UNKNOWN;
-    return (struct answer){state, FAULTS_VACANT, find_deadline(look, service, phase, IDLE_MS),
-                           reason};
+    return (struct answer){state, FAULTS_VACANT,
+                           find_deadline(look, service, phase, SERVICE_IDLE_MS), reason};
 }
 
 static struct answer ask_engine(struct look *look, const struct moved_service *service)
@@ -148,7 +145,7 @@ static struct answer judge_vacancy(struct look *look, struct moved_service *serv
         return unknown;
     }
     /* Only its agent knows whether the services of the new node have started. */
-    if (peers.away && kind >= SERVICE_VOLUME && sight & SIGHT_SERVED) {
+    if (peers.away && service_is_stateful(kind) && sight & SIGHT_SERVED) {
         struct answer unknown = await_idle(look, service, ANSWER_UNKNOWN, untold);
         unknown.deadline += find_start_ms(service);
         return unknown;

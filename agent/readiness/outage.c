@@ -151,6 +151,25 @@ static bool is_in_move(const json_t *report)
                clock_now() / 1000000;
 }
 
+/* Return how much longer than usual the election of an instance takes, which may be NULL. */
+static int64_t find_election_ms(const struct lyd_node *instance)
+{
+    const uint64_t election = 10 * leaf_number(instance, "advertise-interval") *
+                              (leaf_number_or(instance, "down-timer-advertisements", 3) + 1);
+    return MAX((int64_t)election - ELECTION_MS, 0);
+}
+
+int64_t outage_critical_ms(const struct services *services, enum service_kind kind,
+                           const char *name)
+{
+    const struct agent *agent = services->agent;
+    const char *instance = kind == SERVICE_INSTANCE ? name : report_gateway(services->own, name);
+    return CRITICAL_MS +
+           (instance
+                ? find_election_ms(lookup_node(agent->schema, agent->running, INSTANCES, instance))
+                : 0);
+}
+
 /* Reviewing all clocks. */
 
 /* A new clock goes on from an alarm of the agent's last run. */
@@ -179,9 +198,9 @@ static void review_service(void *arg, enum service_kind kind, const char *name)
     struct group_master master = {0};
     if (kind == SERVICE_INSTANCE && services->self)
         master = group_find_master(services->agent->group, name);
-    review->facts.sight = kind == SERVICE_INSTANCE ? see_instance(services, name, &master)
-                          : kind < SERVICE_VOLUME  ? see_server(reports, kind, name)
-                                                   : outage_merge_sights(reports, kind, name);
+    review->facts.sight = kind == SERVICE_INSTANCE     ? see_instance(services, name, &master)
+                          : !service_is_stateful(kind) ? see_server(reports, kind, name)
+                                                       : outage_merge_sights(reports, kind, name);
     /* A stopped cluster manager no longer tells which resources an operator has stopped. */
     if (kind == SERVICE_RESOURCE && clock->last_good == SIGHT_IDLE &&
         !(read_sights(reports, kind, name).some & (SIGHT_SERVED | SIGHT_DOWN)))
@@ -217,9 +236,7 @@ void outages_review(struct services *services)
             review_service(&review, kind, json_object_iter_key(at));
     }
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, entry) {
-        const uint64_t election = 10 * leaf_number(entry->node, "advertise-interval") *
-                                  (leaf_number_or(entry->node, "down-timer-advertisements", 3) + 1);
-        review.facts.election_ms = MAX((int64_t)election - ELECTION_MS, 0);
+        review.facts.election_ms = find_election_ms(entry->node);
         /* An instance that each member has disabled only for itself is still meant to run. */
         const char *name = leaf_value(entry->node, "name");
         if (leaf_flag(entry->node, "enabled") ||

@@ -49,6 +49,10 @@ int64_t outage_advance(struct outage_clock *clock, const struct outage_facts *fa
 unsigned outage_merge_sights(const struct reports *reports, enum service_kind kind,
                              const char *name);
 
+/** Return after how long without a server an instance, an address or a route is critical. */
+int64_t outage_critical_ms(const struct services *services, enum service_kind kind,
+                           const char *name);
+
 /** Advance all clocks, and publish their conditions. */
 void outages_review(struct services *services);
 

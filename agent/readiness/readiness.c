@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/readiness/gate.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/outage.h"
@@ -374,4 +375,33 @@ void readiness_unfollow(struct agent *agent, struct readiness_follower *follower
         at = &(*at)->next;
     if (*at)
         *at = follower->next;
+}
+
+void readiness_set_ordered_entries(struct agent *agent, uint64_t bits)
+{
+    if (agent->services)
+        services_put(agent->services, agent->services->own, REPORT_ORDERED,
+                     bits ? json_integer((json_int_t)bits) : NULL);
+}
+
+uint64_t readiness_ordered_entries(const struct agent *agent)
+{
+    struct services *services = agent->services;
+    uint64_t bits = 0;
+    if (!services)
+        return 0;
+    uv_mutex_lock(&services->lock);
+    for (size_t i = 0; i < services->reports.count; i++)
+        bits |= (uint64_t)json_integer_value(
+            json_object_get(services->reports.members[i].report, REPORT_ORDERED));
+    uv_mutex_unlock(&services->lock);
+    return bits;
+}
+
+bool readiness_may_serve(uint64_t ordered, const struct lyd_node *entry)
+{
+    if (!leaf_is(entry, "enabled", "false"))
+        return true;
+    AUTO_FREE char *path = ordered ? allocated(lyd_path(entry, LYD_PATH_STD, NULL, 0)) : NULL;
+    return path && !((uint64_t)service_fault_bits(path) & ~ordered);
 }

@@ -22,6 +22,7 @@
 
 struct agent;
 struct backend_call;
+struct lyd_node;
 struct order;
 struct reports;
 
@@ -169,6 +170,22 @@ bool readiness_member_in_maintenance(struct agent *agent, const char *member);
 
 /** Whether this agent knows the maintenance state of a member. */
 bool readiness_member_has_told(struct agent *agent, const char *member);
+
+/**
+ * Tell the members which entries have an order that decides in place of their leaf "enabled", as
+ * under a cluster manager.
+ * @param bits The union of service_fault_bits() of the entries' paths.
+ */
+void readiness_set_ordered_entries(struct agent *agent, uint64_t bits);
+
+/** Return the union of all members' readiness_set_ordered_entries(). Any thread. */
+uint64_t readiness_ordered_entries(const struct agent *agent);
+
+/**
+ * Whether an entry is enabled, or may be served by an order. Pure. Any thread.
+ * @param ordered The result of readiness_ordered_entries().
+ */
+bool readiness_may_serve(uint64_t ordered, const struct lyd_node *entry);
 
 /** The engine for readiness_set_remaining() whose work is the connections of clients. */
 #define READINESS_REAL_SERVERS "real-servers"

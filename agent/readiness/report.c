@@ -252,7 +252,7 @@ bool reports_rely_on_node(const struct reports *reports, enum service_kind kind,
                    kind != SERVICE_ROUTE && kind != SERVICE_RESOURCE &&
                    report_duty(reports->members->report) != DUTY_MAINTENANCE;
         /* A volume or a cluster resource that nobody gives away may be meant to rest. */
-        is_vacant |= state.ordered && (kind < SERVICE_VOLUME || state.serves ||
+        is_vacant |= state.ordered && (!service_is_stateful(kind) || state.serves ||
                                        report_is_moving(reports->members[i].report));
     }
     return is_vacant && could_take_over(reports->members->report, kind, name);

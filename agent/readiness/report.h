@@ -29,6 +29,7 @@
  * "move" is the member's last planned move (move_record.h).
  * "losses" has the warnings for a move of each service, as of the last question (move_warnings.c).
  * "evidence" has the member's faults while a commit is watched (evidence.h).
+ * "ordered" has the bits of readiness_set_ordered_entries(). 0.5.0 lacks it.
  * "claim" is not 0 while the member waits for its turn to decide a move, or has it (admission.c).
  *
  * Readers skip unknown fields. The functions are pure, and their results are borrowed from the
@@ -48,6 +49,7 @@
 #define REPORT_CAUSES "causes"
 #define REPORT_FAILING "failing"
 #define REPORT_LOSSES "losses"
+#define REPORT_ORDERED "ordered"
 #define REPORT_ORDERS "orders"
 #define REPORT_OUTAGES "outages"
 #define REPORT_SERVING "serving"

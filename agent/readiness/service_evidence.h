@@ -22,6 +22,9 @@
 /** The deadline of a wait that its engine ends, as by the timeout of a start. */
 #define ENGINE_DECIDES INT64_MAX
 
+/** How long a service is awaited while no engine works on it, so that no setting gives a time. */
+#define SERVICE_IDLE_MS 30000
+
 /** The answer to "does this service work here?" {0} says that it does. */
 struct answer {
     enum answer_state {

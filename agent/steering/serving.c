@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/readiness/readiness.h"
+#include "agent/readiness/report.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
 #include "base/array.h"
@@ -195,6 +195,16 @@ static void answer(struct serving *serving, const struct error *err)
     }
 }
 
+static void tell_ordered(const struct serving *serving)
+{
+    uint64_t bits = 0;
+    for (const struct target *one = NULL; (one = hash_table_next(&serving->targets, one));) {
+        AUTO_FREE char *path = xformat(UNIT "[name='%s']", one->name);
+        bits |= (uint64_t)service_fault_bits(path);
+    }
+    readiness_set_ordered_entries(serving->steering->agent, bits);
+}
+
 void serving_enforce(struct steering *steering)
 {
     struct serving *serving = steering->serving;
@@ -225,6 +235,7 @@ void serving_enforce(struct steering *steering)
          * draining before deletion, so drop their state.
          */
         steering_forget_of(steering, entries[i]);
+    tell_ordered(serving);
     answer(serving, &err);
 }
 

@@ -352,6 +352,7 @@ static enum outcome begin(struct transaction_request *request, struct error *err
     else if (terms->confirmed)
         part->role = ROLE_BEGIN;
     request->unconfirmed = terms->confirmed;
+    request->has_remark = terms->has_remark;
     return outcome;
 }
 

@@ -33,6 +33,8 @@ struct commit_terms {
     const char *persist_id;
     /** Whether the agent is to watch the commit (agent/watch). */
     enum { WATCH_BY_SETTING, WATCH_ALWAYS, WATCH_NEVER } watch;
+    bool accepts_loss; /**< The commit overrides the setting commit-policy/refuse-loss. */
+    bool has_remark;   /**< The history must get the comment, even if nothing changes. */
     /** Which step of a watch the agent has made these terms for. */
     enum { TERMS_OF_CLIENT, TERMS_WATCHED_COMMIT, TERMS_WATCHED_EDIT, TERMS_END_WATCH } role;
     /* The following fields apply only in a device group. */

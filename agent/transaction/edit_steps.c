@@ -68,8 +68,8 @@ static enum outcome make_all(const struct schema *schema, const struct snapshot 
     *target = snapshot_ref(base);
     for (steps->made = 0; steps->made < steps->count; steps->made++) {
         const struct edit_step *step = &steps->all[steps->made];
-        const struct change_maker maker = {make_step, step, step->edit,
-                                           step->operation == DEFAULT_REPLACE, NULL};
+        const struct change_maker maker = {
+            make_step, step, step->edit, step->operation == DEFAULT_REPLACE, NULL, .locks = false};
         AUTO_SNAPSHOT struct snapshot *before = *target;
         const enum outcome outcome =
             running_make_target(sequence->agent, &maker, sequence->origin, before, target, err);
@@ -84,7 +84,7 @@ enum outcome datastore_edit_steps(struct agent *agent, const struct origin *orig
                                   struct edit_steps *steps, struct error *err)
 {
     const struct sequence sequence = {agent, origin, steps};
-    const struct change_maker maker = {.make = make_all, .arg = &sequence};
+    const struct change_maker maker = {.make = make_all, .arg = &sequence, .locks = false};
     /* If another session's lock rejects the request, no single edit is to blame. */
     steps->made = steps->count;
     const enum outcome outcome = locks_check(agent->locks, DATASTORE_RUNNING, origin->session, err);

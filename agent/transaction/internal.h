@@ -190,7 +190,8 @@ void transaction_step_ended(struct backend_step *step, enum outcome outcome);
 /** Return whether a transaction has anything to write to the journal. Any thread. */
 static inline bool transaction_writes(const struct transaction *transaction)
 {
-    return transaction->changes.count || transaction->changes.attachment;
+    return transaction->changes.count || transaction->changes.attachment ||
+           transaction->request->has_remark;
 }
 
 /* The following functions are in set_up.c. */

@@ -31,8 +31,9 @@ static enum outcome change_datastore(struct agent *agent, enum datastore datasto
                                      const struct edit_arguments *arguments, bool test_only,
                                      struct error *err)
 {
-    const struct change_maker maker = {make_edited, arguments, arguments->edit,
-                                       arguments->operation == EDIT_REPLACE, arguments->permitted};
+    const struct change_maker maker = {make_edited,          arguments,
+                                       arguments->edit,      arguments->operation == EDIT_REPLACE,
+                                       arguments->permitted, .locks = false};
     const enum outcome outcome =
         locks_check(locks_of(agent, datastore, origin->session), datastore, origin->session, err);
     if (outcome != DONE)

@@ -151,12 +151,17 @@ struct datastore_locks *locks_of(struct agent *agent, enum datastore datastore, 
     return own ? own->locks : agent->locks;
 }
 
-struct snapshot *candidate_preview(struct agent *agent, uint32_t session,
-                                   enum rollback_kind *rollback)
+struct snapshot *candidate_preview(const struct backend_call *call, enum rollback_kind *rollback)
 {
+    struct agent *agent = call->backend->agent;
     CLEANUP(candidate_edits_clear) struct candidate_edits edits = {0};
+    if (call->previewed) {
+        if (rollback)
+            *rollback = call->origin->rollback;
+        return snapshot_ref(call->previewed);
+    }
     struct private_candidates *all = lock_all(agent);
-    const struct private_candidate *own = *place_of(all, session);
+    const struct private_candidate *own = *place_of(all, call->origin->session);
     candidate_get(own ? own->candidate : agent->candidate, &edits);
     uv_mutex_unlock(&all->lock);
     if (rollback)

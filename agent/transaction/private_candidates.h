@@ -12,6 +12,8 @@
 #include "agent/datastore/merge.h"
 #include "agent/transaction/candidate.h"
 
+struct backend_call;
+
 struct private_candidates;
 struct transaction_request;
 
@@ -66,13 +68,12 @@ enum outcome private_candidate_check_size(struct agent *agent, const struct cand
                                           const struct snapshot *edited, struct error *err);
 
 /**
- * Return the running configuration that would result if the session committed its candidate. Any
- * thread, even after the session has ended.
+ * Return the configuration that a call is to preview. That is call->previewed, or the result of a
+ * commit of its session's candidate. Any thread, even after the session has ended.
  * @param[out] rollback Whether the result is a rollback to an old revision. May be NULL.
  * @return A new reference, never NULL.
  */
-struct snapshot *candidate_preview(struct agent *agent, uint32_t session,
-                                   enum rollback_kind *rollback);
+struct snapshot *candidate_preview(const struct backend_call *call, enum rollback_kind *rollback);
 
 /** Usage statistics of the private candidates. */
 struct private_usage {

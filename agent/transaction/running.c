@@ -164,11 +164,12 @@ enum outcome running_change(struct agent *agent, const struct change_maker *make
     struct confirmed_part part = {.confirmed = agent->confirmed,
                                   .terms = terms,
                                   .session = origin->session,
-                                  .nothing_new = nothing_new};
+                                  .nothing_new = nothing_new,
+                                  .locks = maker->locks};
     enum outcome outcome = change_until_fresh(agent, maker, origin, &part, err);
     confirmed_part_clear(&part);
     /* The lock of the candidate keeps out only the changes of other sessions. */
-    if (locks_held_by(agent->locks, DATASTORE_CANDIDATE, origin->session))
+    if (!maker->locks && locks_held_by(agent->locks, DATASTORE_CANDIDATE, origin->session))
         candidate_move_pin(agent->candidate);
     return outcome;
 }
@@ -194,11 +195,9 @@ enum outcome running_check(struct agent *agent, const struct change_maker *maker
 
 enum outcome running_lock(struct agent *agent, const struct origin *origin, struct error *err)
 {
-    struct confirmed_part part = {
-        .confirmed = agent->confirmed, .session = origin->session, .locks = true};
-    struct change_maker maker = {.make = make_same};
+    const struct change_maker maker = {.make = make_same, .locks = true};
     enum outcome outcome = locks_check_free(agent->locks, DATASTORE_RUNNING, err);
-    return outcome == DONE ? change_until_fresh(agent, &maker, origin, &part, err) : outcome;
+    return outcome == DONE ? running_request(agent, &maker, origin, NULL, false, err) : outcome;
 }
 
 enum outcome make_given(const struct schema *schema, const struct snapshot *base, const void *arg,

@@ -20,6 +20,7 @@ struct change_maker {
     bool replaces;
     /** A further edit, which access control does not check, or NULL. */
     struct lyd_node *permitted;
+    bool locks; /**< The request changes nothing, and locks running for its session. */
 };
 
 /**
@@ -68,7 +69,7 @@ running_change_fn running_request;
 void running_set_watcher(struct agent *agent, running_change_fn *watcher);
 
 /**
- * Lock the running datastore. Wait first for other sessions' changes in progress, so that the
+ * Lock the running datastore. Wait first for other sessions' changes and their watch, so that the
  * content does not change once the session holds the lock. Reject the request immediately if the
  * datastore is locked already, or if another session's confirmed commit is pending.
  */

@@ -208,7 +208,7 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
                                                      .protocol = request->protocol,
                                                      .host = request->host,
                                                      .comment = request->comment};
-    if (!transaction->changes.count && !request->gate)
+    if (!transaction->changes.count && !request->gate && !request->has_remark)
         return DONE;
     enum outcome outcome = find_effects(transaction, err);
     if (outcome == DONE && request->rollback < ROLLBACK_REVISION)

@@ -91,6 +91,14 @@ char *transactions_notes(struct transactions *transactions)
     return notes;
 }
 
+void transactions_add_note(struct transactions *transactions, const char *line)
+{
+    uv_mutex_lock(&transactions->newest_lock);
+    AUTO_FREE char *former = transactions->notes;
+    transactions->notes = xformat("%s%s\n", former ? former : "", line);
+    uv_mutex_unlock(&transactions->newest_lock);
+}
+
 void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
                              struct snapshot *effective)
 {
@@ -158,11 +166,12 @@ static void publish(struct transaction *transaction)
 {
     struct agent *agent = transaction->queue->agent;
     const struct transaction_gate *gate = transaction->request->gate;
-    publish_notes(transaction);
-    if (transaction->changes.count)
+    if (transaction->changes.count) {
+        publish_notes(transaction);
         suspect_note_commit(agent->suspect,
                             transaction->request->rollback ? 0 : transaction->after->revision,
                             transaction->applies_since);
+    }
     uv_mutex_lock(&agent->running_lock);
     struct snapshot *before = agent->running, *configured = agent->configured;
     agent->running = snapshot_ref(transaction->effective);

@@ -85,6 +85,7 @@ struct transaction_request {
     uint32_t session;                      /**< NETCONF session-id, or 0. */
     enum rollback_kind rollback;
     bool unconfirmed; /**< The commit needs a confirmation. The hook `begin` sets this. */
+    bool has_remark;  /**< It is stored even without changes. The hook `begin` sets this. */
     bool recovery;    /**< The requester is exempt from access control. */
     bool stored; /**< Set before finished() if the change is in force, whatever the outcome is. */
     struct transaction_gate *gate; /**< Set in a device group (gate.h), and otherwise NULL. */
@@ -124,6 +125,9 @@ struct snapshot *transactions_newest(struct transactions *transactions);
  * @return Lines of text that the caller frees, or NULL if there are no remarks.
  */
 char *transactions_notes(struct transactions *transactions);
+
+/** Add a line to the result of transactions_notes(), until the next change. Any thread. */
+void transactions_add_note(struct transactions *transactions, const char *line);
 
 /**
  * Wait for the exclusive right to build and submit a new snapshot. Without this lock, concurrent

@@ -3,169 +3,268 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "agent/core/backend.h"
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
+#include "agent/readiness/readiness.h"
+#include "agent/transaction/history_state.h"
+#include "agent/transaction/renames.h"
+#include "agent/watch/part.h"
 #include "base/cleanup_tree.h"
 #include "base/path_name.h"
 #include "base/string_match.h"
 #include "base/text.h"
 
-#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-#define CLUSTER_NODES "/noria-cluster:cluster/node"
-
 #define NAMED_MAX 3 /* settings in a message */
 
-/* A little more than a VRRP election with the default interval. */
-#define ELECTION_MS 5000
-
-/* The time in which IPVS notices that new clients get no replies. */
-#define TRAFFIC_MS 14000
-
-/* The watched parts of the configuration. The first row whose path begins a unit's path counts. */
-static const struct part {
-    const char *path;
-    bool is_service; /* A new entry harms no service that runs, and the end of one is meant. */
-    int64_t least_ms;
-} parts[] = {
-    {SERVERS, true, 0},
-    {"/noria-director:", false, 0},
-    {"/noria-vrrp:vrrp/instance", true, ELECTION_MS},
-    {"/noria-vrrp:vrrp/script", true, ELECTION_MS},
-    {"/noria-vrrp:", false, ELECTION_MS},
-    {"/noria-volume:volumes/resource", true, ELECTION_MS},
-    {"/noria-volume:", false, ELECTION_MS},
-    {"/noria-cluster:", false, ELECTION_MS},
-    {"/noria-group-sync:", false, ELECTION_MS},
+/* The state of one search for a scope. */
+struct search {
+    struct watch_scope *scope;
+    uint64_t ordered;
+    struct watch_setting setting;
+    const struct watch_part *part; /* That of setting.entry. */
+    json_t *dependencies;          /* The keys are paths. */
+    bool forbids_trial;
 };
 
-static const struct part *find_part(const struct unit *unit)
+static char *path_of(const struct lyd_node *node)
 {
-    for (size_t i = 0; i < COUNT(parts); i++)
-        if (starts_with(unit->path, parts[i].path))
-            return &parts[i];
+    return allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
+}
+
+static const struct watch_part *find_part(const struct unit *unit)
+{
+    const struct backend_ops *ops;
+    for (size_t i = 0; (ops = backend_known(i)); i++)
+        for (const struct watch_part *part = ops->watch; part && part->path; part++)
+            if (starts_with(unit->path, part->path))
+                return part;
     return NULL;
 }
 
-/* With the weight 0, the last real server may be gone. */
-static bool is_harmless(const struct lyd_node *node)
-{
-    return !strcmp(LYD_NAME(node), "description") ||
-           (!strcmp(LYD_NAME(node), "weight") &&
-            !strcmp(LYD_NAME(lyd_parent(node)), "real-server") &&
-            strcmp(lyd_get_value(node), "0") != 0);
-}
-
-static void add_setting(const struct lyd_node *node, json_t *settings)
-{
-    if (json_array_size(settings) > NAMED_MAX)
-        return;
-    AUTO_FREE char *path = allocated(lyd_path(node, LYD_PATH_STD, NULL, 0));
-    json_array_append_new(settings, json_string(path));
-}
-
-/* Add the topmost changed nodes of a difference of libyang. */
-static void add_differences(struct watch_scope *scope, const struct lyd_node *node,
-                            json_t *settings)
-{
-    for (; node; node = node->next) {
-        if (!strcmp(LYD_NAME(node), "forwarding-method") ||
-            starts_with(LYD_NAME(node), "source-nat"))
-            scope->least_ms = MAX(scope->least_ms, TRAFFIC_MS);
-        const struct lyd_meta *operation = lyd_find_meta(node->meta, NULL, "yang:operation");
-        if (!operation || !strcmp(lyd_get_meta_value(operation), "none"))
-            add_differences(scope, lyd_child(node), settings);
-        else if (!is_harmless(node))
-            add_setting(node, settings);
-    }
-}
-
-static void add_change(struct watch_scope *scope, const struct change *change,
-                       const struct part *part)
-{
-    const struct lyd_node *before = change->before ? change->before->node : NULL;
-    const struct lyd_node *after = change->after ? change->after->node : NULL;
-    AUTO_FREE char *object = allocated(lyd_path(after ? after : before, LYD_PATH_STD, NULL, 0));
-    AUTO_TREE struct lyd_node *difference = NULL;
-    json_auto_t *settings = json_array();
-    if (part->is_service && (!before || !after || leaf_is(before, "enabled", "false"))) {
-        json_object_set_new(scope->fresh, object, json_true());
-        return;
-    }
-    if (before && after && !lyd_diff_tree(before, after, 0, &difference))
-        add_differences(scope, difference, settings);
-    else
-        add_setting(after ? after : before, settings);
-    if (!json_array_size(settings))
-        return;
-    json_object_set(scope->changed, object, settings);
-    scope->only_servers &= part == parts;
-    scope->least_ms = MAX(scope->least_ms, part->least_ms);
-}
-
-bool watch_scope_find(const struct schema *schema, const struct snapshot *before,
-                      const struct snapshot *after, struct watch_scope *scope)
-{
-    CLEANUP(change_set_free) struct change_set changes = {0};
-    change_set_make(before, after, &changes);
-    *scope = (struct watch_scope){json_object(), json_object(), .only_servers = true};
-    /* A cluster cannot be founded on trial. */
-    if (!lookup_list(schema, before, CLUSTER_NODES).count &&
-        lookup_list(schema, after, CLUSTER_NODES).count)
-        return false;
-    for (size_t i = 0; i < changes.count; i++) {
-        const struct part *part = find_part(changes.changes[i].unit);
-        if (part)
-            add_change(scope, &changes.changes[i], part);
-    }
-    return json_object_size(scope->changed);
-}
-
-bool watch_scope_covers(const struct watch_scope *scope, const char *object)
-{
-    if (json_object_get(scope->fresh, object))
-        return false;
-    return !scope->only_servers || !starts_with(object, SERVERS) ||
-           json_object_get(scope->changed, object);
-}
-
 /* Return a setting's path in the words of the command, such as "instance web interface". */
-static void add_words(struct text *text, const char *path)
+static char *put_in_words(const char *path)
 {
     const char *last = strrchr(path, ']');
     AUTO_FREE char *object = last ? xstrndup(path, (size_t)(last + 1 - path)) : NULL;
     AUTO_FREE char *name = object ? path_name(object, true) : NULL;
     AUTO_FREE char *steps = xstrdup(last ? last + 1 : path);
-    const char *separator = name ? " " : "";
-    text_add_string(text, name ? name : "");
+    struct text text = {0};
+    text_add_string(&text, name ? name : "");
     for (char *rest, *step = strtok_r(steps, "/", &rest); step; step = strtok_r(NULL, "/", &rest)) {
         const char *colon = strchr(step, ':');
-        text_printf(text, "%s%s", separator, colon ? colon + 1 : step);
-        separator = " ";
+        text_printf(&text, "%s%s", text.length ? " " : "", colon ? colon + 1 : step);
     }
+    return text_take(&text);
+}
+
+/* @param path A path without secrets, since the history shows it to all users. */
+static void add_blind(struct watch_scope *scope, const char *path)
+{
+    if (json_object_size(scope->blind) > NAMED_MAX)
+        return;
+    AUTO_FREE char *words = put_in_words(path);
+    json_object_set_new(scope->blind, words, json_true());
+}
+
+static void add_setting(struct search *search, const struct lyd_node *node)
+{
+    struct watch_scope *scope = search->scope;
+    search->setting.node = node;
+    if (!strcmp(LYD_NAME(node), "description"))
+        return;
+    const struct watch_need need = search->part->judge(&search->setting);
+    if (need.kind == NEED_NOTHING)
+        return;
+    AUTO_FREE char *object = path_of(search->setting.entry);
+    AUTO_FREE char *path = path_of(node);
+    AUTO_FREE char *dependency = need.dependency;
+    AUTO_FREE char *newcomer = need.newcomer;
+    if (newcomer)
+        json_object_set_new(scope->exempt, newcomer, json_true());
+    if (dependency)
+        json_object_set_new(search->dependencies, dependency, json_true());
+    if (need.kind != NEED_WATCH)
+        add_blind(scope, path);
+    search->forbids_trial |= need.kind == NEED_NO_TRIAL;
+    scope->effect_ms = MAX(scope->effect_ms, need.effect_ms);
+    const bool is_first = !json_object_size(scope->changed);
+    if (is_first || scope->separate != search->part->path)
+        scope->separate = is_first && search->part->is_separate ? search->part->path : NULL;
+    if (!json_object_get(scope->changed, object))
+        json_object_set_new(scope->changed, object, json_array());
+    json_t *settings = json_object_get(scope->changed, object);
+    if (json_array_size(settings) <= NAMED_MAX)
+        json_array_append_new(settings, json_string(path));
+}
+
+/* Add the topmost changed nodes of a difference of libyang. */
+static void add_differences(struct search *search, const struct lyd_node *node)
+{
+    for (; node; node = node->next) {
+        const struct lyd_meta *operation = lyd_find_meta(node->meta, NULL, "yang:operation");
+        if (!operation || !strcmp(lyd_get_meta_value(operation), "none"))
+            add_differences(search, lyd_child(node));
+        else
+            add_setting(search, node);
+    }
+}
+
+static void compare_entries(struct search *search, const struct change *change)
+{
+    const struct lyd_node *before = change->before->node, *after = change->after->node;
+    AUTO_TREE struct lyd_node *difference = NULL;
+    struct lyd_node *copy = NULL;
+    if (change_is_rename(change)) {
+        AUTO_FREE char *old = path_of(before);
+        AUTO_FREE char *new = path_of(after);
+        json_object_set_new(search->scope->renamed, old, json_string(new));
+        if (!lyd_dup_single(before, NULL,
+                            LYD_DUP_RECURSIVE | LYD_DUP_WITH_PARENTS | LYD_DUP_WITH_FLAGS, &copy))
+            lyd_change_term(lyd_child(copy), leaf_value(after, "name"));
+    }
+    if (lyd_diff_tree(copy ? copy : before, after, 0, &difference))
+        add_setting(search, after);
+    else
+        add_differences(search, difference);
+    lyd_free_all(copy);
+}
+
+static enum outcome refuse_enabling(const struct entry *row, void *arg)
+{
+    return leaf_is(row->node, "value", "true") &&
+                   ends_with(leaf_value(row->node, "path"), "]/enabled")
+               ? REFUSED
+               : DONE;
+}
+
+/* Whether some member may serve an entry of a configuration. The entry may be NULL. */
+static bool may_serve(const struct search *search, const struct snapshot *snapshot,
+                      const struct entry *entry)
+{
+    return entry && (readiness_may_serve(search->ordered, entry->node) ||
+                     member_rows_each(search->setting.schema, snapshot, entry, refuse_enabling,
+                                      NULL) != DONE);
+}
+
+/* A member value or a placement changes the entry that its path names. */
+static void add_row(struct search *search, const struct lyd_node *row, const struct entry *entry)
+{
+    struct lyd_node *node = NULL;
+    AUTO_TREE struct lyd_node *tree = NULL;
+    if (lyd_new_path2(NULL, LYD_CTX(row), leaf_value(row, "path"), leaf_value(row, "value"), 0,
+                      LYD_ANYDATA_STRING, 0, &tree, &node))
+        node = NULL;
+    add_setting(search, node ? node : entry->node);
+}
+
+static void add_change(struct search *search, const struct change *change)
+{
+    struct watch_setting *setting = &search->setting;
+    const struct entry *before = change->before, *after = change->after;
+    const struct lyd_node *row =
+        member_row_unit(change->unit) ? (after ? after : before)->node : NULL;
+    if (row) {
+        before = entry_at_path(setting->schema, setting->before, leaf_value(row, "path"));
+        after = entry_at_path(setting->schema, setting->after, leaf_value(row, "path"));
+        if (!before || !after)
+            return;
+    }
+    const struct entry *entry = after ? after : before;
+    search->part = find_part(entry->unit);
+    setting->entry = entry->node;
+    if (!search->part) {
+        if (strcmp(entry->unit->path, COMMIT_POLICY) != 0)
+            add_blind(search->scope, entry->unit->path);
+        return;
+    }
+    const bool begins = search->part->is_service && !may_serve(search, setting->before, before);
+    if (begins || (search->part->is_service && !may_serve(search, setting->after, after))) {
+        AUTO_FREE char *object = path_of(entry->node);
+        json_object_set_new(search->scope->exempt, object, json_true());
+        if (begins || !after)
+            return;
+    }
+    if (row) {
+        add_row(search, row, entry);
+    } else if (before && after) {
+        compare_entries(search, change);
+    } else {
+        add_setting(search, entry->node);
+    }
+}
+
+bool watch_scope_find(const struct schema *schema, const struct snapshot *before,
+                      const struct snapshot *after, uint64_t ordered, struct watch_scope *scope)
+{
+    CLEANUP(change_set_free) struct change_set changes = {0};
+    CLEANUP(change_set_free) struct change_set joined = {0};
+    json_auto_t *dependencies = json_object();
+    struct search search = {scope,
+                            ordered,
+                            {.schema = schema, .before = before, .after = after},
+                            .dependencies = dependencies};
+    *scope = (struct watch_scope){.changed = json_object(),
+                                  .exempt = json_object(),
+                                  .renamed = json_object(),
+                                  .blind = json_object()};
+    change_set_make(before, after, &changes);
+    renames_join(&changes, &joined);
+    for (size_t i = 0; i < joined.count; i++)
+        add_change(&search, &joined.changes[i]);
+    for (void *at = json_object_iter(dependencies); at;
+         at = json_object_iter_next(dependencies, at))
+        json_object_del(scope->exempt, json_object_iter_key(at));
+    if (search.forbids_trial) {
+        json_object_clear(scope->blind);
+        json_object_set_new(scope->blind, "the whole commit, since it starts or fills a cluster",
+                            json_true());
+    }
+    return json_object_size(scope->changed) && !search.forbids_trial;
+}
+
+bool watch_scope_covers(const struct watch_scope *scope, const char *object)
+{
+    if (json_object_get(scope->exempt, object))
+        return false;
+    return !scope->separate || !starts_with(object, scope->separate) ||
+           json_object_get(scope->changed, object);
+}
+
+char *watch_join_keys(json_t *names)
+{
+    struct text text = {0};
+    void *at = json_object_iter(names);
+    for (size_t i = 0; at && i < NAMED_MAX; i++, at = json_object_iter_next(names, at))
+        text_printf(&text, "%s%s", i ? "; " : "", json_object_iter_key(at));
+    if (at)
+        text_add_string(&text, "; and more");
+    return text.data;
 }
 
 char *watch_scope_name_settings(const struct watch_scope *scope, const char *object,
                                 const char **path)
 {
-    json_auto_t *all = json_array();
+    json_auto_t *names = json_object();
     json_t *settings, *own = json_object_get(scope->changed, object);
-    struct text text = {0};
     const char *key;
+    *path = NULL;
     json_object_foreach(scope->changed, key, settings)
     {
-        if (!own || settings == own)
-            json_array_extend(all, settings);
+        for (size_t i = 0; (!own || settings == own) && i < json_array_size(settings); i++) {
+            const char *setting = json_string_value(json_array_get(settings, i));
+            AUTO_FREE char *words = put_in_words(setting);
+            json_object_set_new(names, words, json_true());
+            *path = *path ? *path : setting;
+        }
     }
-    *path = json_string_value(json_array_get(all, 0));
-    for (size_t i = 0; i < MIN(json_array_size(all), NAMED_MAX); i++) {
-        text_add_string(&text, i ? "; " : "");
-        add_words(&text, json_string_value(json_array_get(all, i)));
-    }
-    text_add_string(&text, json_array_size(all) > NAMED_MAX ? "; and more" : "");
-    return text_take(&text);
+    return watch_join_keys(names);
 }
 
 void watch_scope_clear(struct watch_scope *scope)
 {
     json_decref(scope->changed);
-    json_decref(scope->fresh);
+    json_decref(scope->exempt);
+    json_decref(scope->renamed);
+    json_decref(scope->blind);
 }

@@ -8,22 +8,25 @@
 
 #include "agent/datastore/snapshot.h"
 
-/** The scope of one commit. Begin with {0}, and end with watch_scope_clear(). */
+/** The scope of one commit. Begin with {0}, and end with watch_scope_clear(). It owns its JSON. */
 struct watch_scope {
-    /** For each object's path, an array with the paths of its changed settings. Owned. */
+    /** For each object's path, an array with the paths of its changed settings. */
     json_t *changed;
-    /** The keys are the paths of the objects that the commit creates or enables. Owned. */
-    json_t *fresh;
-    bool only_servers; /**< All keys of `changed` are virtual servers. */
-    int64_t least_ms;  /**< How long the engines may need to show an effect. */
+    json_t *exempt;  /**< The keys are the paths of the services that begin or end. */
+    json_t *renamed; /**< For the old path of each renamed object, the new path. */
+    json_t *blind;   /**< The keys name the changed settings that the watch does not cover. */
+    /** If all changed objects are in one list with watch_part.is_separate, its path; or NULL. */
+    const char *separate;
+    int64_t effect_ms; /**< How long the engines may need to show an effect. */
 };
 
 /**
  * Find the scope of the change between two validated snapshots.
- * @return Whether the change could make a running service worse.
+ * @param ordered The result of readiness_ordered_entries().
+ * @return Whether the commit is to be watched.
  */
 bool watch_scope_find(const struct schema *schema, const struct snapshot *before,
-                      const struct snapshot *after, struct watch_scope *scope);
+                      const struct snapshot *after, uint64_t ordered, struct watch_scope *scope);
 
 /** Whether the commit can be the cause of a new fault of an object. */
 bool watch_scope_covers(const struct watch_scope *scope, const char *object);
@@ -35,6 +38,9 @@ bool watch_scope_covers(const struct watch_scope *scope, const char *object);
  */
 char *watch_scope_name_settings(const struct watch_scope *scope, const char *object,
                                 const char **path);
+
+/** Join the first keys of a JSON object. Return a text for the caller to free, or NULL for none. */
+char *watch_join_keys(json_t *names);
 
 /** Free what a scope owns. */
 void watch_scope_clear(struct watch_scope *scope);

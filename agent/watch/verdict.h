@@ -1,31 +1,34 @@
 /*
- * Decides whether a commit has made a service worse, from the evidence before and after it
- * (agent/readiness/evidence.h). Pure functions. Any thread.
+ * Turns the evidence from before and after a commit (agent/readiness/evidence.h) into an answer for
+ * each service, and lets service_evidence_decide() decide. Pure functions. Any thread.
  */
 #ifndef NORIA_WATCH_VERDICT_H
 #define NORIA_WATCH_VERDICT_H
 
+#include "agent/readiness/service_evidence.h"
 #include "agent/watch/scope.h"
 
-/** The longest time after which watch_judge() still says WATCH_OPEN. */
-#define WATCH_LIMIT_MS 90000
+/** The last limit of a watch. What is still open then was not seen, and the commit stays. */
+#define WATCH_LIMIT_MS 600000
 
-/** The result of one look at the evidence. */
-enum watch_verdict { WATCH_GOOD, WATCH_OPEN, WATCH_HARM };
-
-/** The state of one watch. */
+/** The state of one watch. It owns all but `scope`. */
 struct watch_trial {
-    const struct watch_scope *scope; /**< Borrowed. */
-    const json_t *before;            /**< The evidence before the commit. Borrowed. */
-    int64_t age_ms;                  /**< The time since the commit. */
-    /** The age at which two VRRP masters were first seen, or 0 while there is one. */
-    int64_t doubled_at;
-    /** With WATCH_HARM, the path of the harmed object or "", and a sentence. The caller frees both.
-     */
-    char *object, *harm;
+    const struct watch_scope *scope;
+    json_t *before; /**< The evidence before the commit, also under the new names. */
+    json_t *since;  /**< For each open answer, the age of the watch when it first had that state. */
+    /** With DECISION_GO_BACK, the path of the harmed object or "". */
+    char *object;
+    /** With DECISION_GO_BACK, the harm. With DECISION_DONE, what was not seen, or NULL. */
+    char *text;
 };
 
-/** Compare the present evidence with that from before the commit. */
-enum watch_verdict watch_judge(struct watch_trial *trial, const json_t *now);
+/** Begin a watch. It takes over the reference to `before`, and borrows the scope. */
+struct watch_trial watch_trial_begin(const struct watch_scope *scope, json_t *before);
+
+/** Compare the present evidence with that from before the commit, which is `age_ms` old. */
+enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int64_t age_ms);
+
+/** Free what a watch owns. */
+void watch_trial_clear(struct watch_trial *trial);
 
 #endif

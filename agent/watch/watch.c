@@ -4,11 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/history.h"
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/event/builder.h"
 #include "agent/readiness/evidence.h"
+#include "agent/readiness/readiness.h"
 #include "agent/transaction/history_state.h"
+#include "agent/watch/loss.h"
 #include "agent/watch/verdict.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
@@ -16,45 +19,27 @@
 
 #define LOOK_MS 50
 
-/* How long a change waits for the end of another watch. */
-#define TURN_MS 20000
-
 /* How long the members get to answer a question, and to follow a rollback. */
 #define ANSWER_MS 5000
 
 /* The members roll the commit back by themselves if this agent hangs. */
 #define TRIAL_SECONDS (WATCH_LIMIT_MS / 1000 + 30)
 
-/* One watched change. The first four fields are borrowed. */
+/* One attempt at a client's change. It owns only `scope` and `blind`. */
 struct watch {
     struct agent *agent;
-    const struct origin *origin;
+    const struct change_maker *maker;
+    struct origin origin;
     const struct commit_terms *terms; /* NULL for an edit of running. */
+    bool nothing_new;
     struct error *err;
     struct watch_scope scope;
+    char *blind; /* Says which changes the watch does not cover, or NULL. */
+    bool began;  /* The attempt has reserved the evidence. */
+    bool tried;  /* The change has been in force. */
 };
 
-static bool is_asked(const struct watch *watch)
-{
-    const struct agent *agent = watch->agent;
-    if (watch->terms && watch->terms->watch != WATCH_BY_SETTING)
-        return watch->terms->watch == WATCH_ALWAYS;
-    AUTO_SNAPSHOT struct snapshot *running = agent_running(watch->agent);
-    return leaf_flag(lookup_container(agent->schema, running, COMMIT_POLICY), "watch");
-}
-
-/* Find the scope of the change. An invalid change has none: its commit reports the error. */
-static bool is_risky(struct watch *watch, const struct change_maker *maker)
-{
-    struct agent *agent = watch->agent;
-    CLEANUP(error_clear) struct error err = {0};
-    AUTO_SNAPSHOT struct snapshot *base = transactions_newest(agent->transactions);
-    AUTO_SNAPSHOT struct snapshot *target = NULL, *valid = NULL;
-    return running_make_target(agent, maker, watch->origin, base, &target, &err) == DONE &&
-           member_rows_settle(agent->schema, base, &target, &err) == DONE &&
-           transaction_validate(agent->schema, base, target, &valid, &err) == DONE &&
-           watch_scope_find(agent->schema, base, valid, &watch->scope);
-}
+/* The watch itself. */
 
 /* Ask the members, and return the evidence when `field` has a value, or after ANSWER_MS. */
 static json_t *await_evidence(struct agent *agent, const char *field, bool value)
@@ -71,38 +56,58 @@ static json_t *await_evidence(struct agent *agent, const char *field, bool value
 }
 
 /*
- * Look until the verdict is final. It is good only if it stays so while all members answer a
- * question. Return WATCH_OPEN if the agent stops.
+ * Look until the decision is final. A commit is done only if that stays so while all members answer
+ * a question. Return DECISION_WAIT if the agent stops.
  */
-static enum watch_verdict observe(struct agent *agent, struct watch_trial *trial)
+static enum decision_step observe(struct agent *agent, struct watch_trial *trial)
 {
     const int64_t began = milliseconds_now();
     int64_t asked = 0;
-    for (enum watch_verdict verdict = WATCH_OPEN;; poll(NULL, 0, LOOK_MS)) {
+    for (enum decision_step step = DECISION_WAIT;; poll(NULL, 0, LOOK_MS)) {
         const int64_t now = milliseconds_now();
-        const bool asks = verdict == WATCH_GOOD && !asked;
+        const bool asks = step == DECISION_DONE && !asked;
         json_auto_t *evidence = evidence_take(agent, asks);
         if (!evidence)
-            return WATCH_OPEN;
-        trial->age_ms = now - began;
-        verdict = watch_judge(trial, evidence);
-        if (asks || verdict != WATCH_GOOD)
-            asked = verdict == WATCH_GOOD ? now : 0;
-        const bool answered = json_is_true(json_object_get(evidence, "fresh"));
-        if (verdict == WATCH_HARM || (asked && (answered || now - asked >= ANSWER_MS)))
-            return verdict;
+            return DECISION_WAIT;
+        /* Somebody has cancelled the commit, which keep() reports. */
+        if (!json_is_true(json_object_get(evidence, "pending")))
+            return DECISION_DONE;
+        step = watch_judge(trial, evidence, now - began);
+        if (asks || step != DECISION_DONE)
+            asked = step == DECISION_DONE ? now : 0;
+        if (step == DECISION_GO_BACK || (asked && json_is_true(json_object_get(evidence, "fresh"))))
+            return step;
+        if (asked && now - asked >= ANSWER_MS) {
+            trial->text = trial->text ? trial->text : xstrdup("a fresh report of each member");
+            return step;
+        }
     }
 }
 
-static void notify(const struct watch *watch, const char *outcome, const char *reason)
+static void notify(const struct watch *watch, const char *outcome, const char *reason,
+                   const char *unseen)
 {
-    log_notice(AREA_COMMIT, "the watched commit by %s is %s%s%s", watch->origin->user, outcome,
-               reason ? ": " : "", reason ? reason : "");
+    const char *text = reason ? reason : unseen;
+    log_notice(AREA_COMMIT, "the watched commit by %s is %s%s%s", watch->origin.user, outcome,
+               text ? ": " : "", text ? text : "");
     struct lyd_node *notice = notice_new(watch->agent, "noria-history", "watched-commit");
     notice_add(notice, "outcome", outcome);
-    notice_add(notice, "user", watch->origin->user);
+    notice_add(notice, "user", watch->origin.user);
     notice_add(notice, "reason", reason);
+    notice_add(notice, "unseen", unseen);
     event_emit(watch->agent, notice);
+}
+
+/* @param unseen What the watch has waited for in vain, or NULL. */
+static void tell_kept(const struct watch *watch, const char *unseen)
+{
+    const char *blind = watch->blind;
+    AUTO_FREE char *text = unseen ? xformat("%s%s%s", unseen, blind ? "; " : "", blind ? blind : "")
+                           : blind ? xstrdup(blind)
+                                   : NULL;
+    if (text)
+        transactions_add_note(watch->agent->transactions, text);
+    notify(watch, "kept", NULL, text);
 }
 
 static enum outcome roll_back(const struct watch *watch, const struct watch_trial *trial)
@@ -111,18 +116,18 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
     const char *path;
     AUTO_FREE char *settings = watch_scope_name_settings(&watch->scope, trial->object, &path);
     AUTO_FREE char *reason = xformat(
-        "%s%s The commit had changed: %s.%s", trial->harm, ends_with(trial->harm, ".") ? "" : ".",
+        "%s%s The commit had changed: %s.%s", trial->text, ends_with(trial->text, ".") ? "" : ".",
         settings, follows ? " The unconfirmed commit before it is rolled back, too." : "");
     CLEANUP(error_clear) struct error failure = {0};
     evidence_tell_harm(watch->agent, reason);
-    if (datastore_cancel_commit(watch->agent, watch->origin, NULL, true, &failure) != DONE) {
-        notify(watch, "failed", reason);
+    if (datastore_cancel_commit(watch->agent, &watch->origin, NULL, true, &failure) != DONE) {
+        notify(watch, "failed", reason, NULL);
         return fail(watch->err, TAG_ROLLBACK_FAILED, path,
                     "The commit has made a service worse: %s Its rollback has failed: %s", reason,
                     error_message(&failure));
     }
     json_auto_t *last = await_evidence(watch->agent, "unconfirmed", false);
-    notify(watch, "rolled-back", reason);
+    notify(watch, "rolled-back", reason, NULL);
     refuse(watch->err, TAG_OPERATION_FAILED, path,
            "The commit was rolled back, because it made a service worse: %s%s", reason,
            json_is_true(json_object_get(last, "unconfirmed"))
@@ -133,77 +138,152 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
 }
 
 /* A commit that its user wants to confirm stays on trial, and its time begins again. */
-static enum outcome keep(const struct watch *watch)
+static enum outcome keep(const struct watch *watch, const struct watch_trial *trial)
 {
     const struct change_maker same = {.make = make_same};
     struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
-    struct origin origin = *watch->origin;
-    origin.comment = "watched: no service has got worse";
+    struct origin origin = watch->origin;
+    AUTO_FREE char *unseen = trial->text ? xformat("not seen: %s", trial->text) : NULL;
+    AUTO_FREE char *comment = unseen ? xformat(HISTORY_WATCHED "%s", unseen) : NULL;
+    origin.comment = comment ? comment : HISTORY_WATCHED HISTORY_ALL_SEEN;
     terms.role = TERMS_END_WATCH;
+    terms.has_remark = unseen;
     const enum outcome outcome =
         running_change(watch->agent, &same, &origin, &terms, true, watch->err);
-    if (outcome != DONE)
-        datastore_cancel_commit(watch->agent, watch->origin, terms.persist_id, false, NULL);
-    notify(watch, outcome == DONE ? "kept" : "failed",
-           outcome == DONE ? NULL : "It could not be confirmed.");
+    if (outcome == DONE) {
+        tell_kept(watch, unseen);
+        return DONE;
+    }
+    datastore_cancel_commit(watch->agent, &watch->origin, terms.persist_id, false, NULL);
+    notify(watch, "failed", "It could not be confirmed.", NULL);
     return outcome;
 }
 
-static enum outcome try_change(struct watch *watch, const struct change_maker *maker,
-                               bool nothing_new)
+static enum outcome try_change(struct watch *watch)
 {
-    json_auto_t *before = await_evidence(watch->agent, "fresh", true);
-    struct watch_trial trial = {.scope = &watch->scope, .before = before};
+    CLEANUP(watch_trial_clear)
+    struct watch_trial trial =
+        watch_trial_begin(&watch->scope, await_evidence(watch->agent, "fresh", true));
     struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
     terms.role = watch->terms ? TERMS_WATCHED_COMMIT : TERMS_WATCHED_EDIT;
     terms.confirmed = true;
     terms.timeout = TRIAL_SECONDS;
     terms.persist = NULL;
-    enum outcome outcome =
-        running_change(watch->agent, maker, watch->origin, &terms, nothing_new, watch->err);
+    const enum outcome outcome = running_change(watch->agent, watch->maker, &watch->origin, &terms,
+                                                watch->nothing_new, watch->err);
     if (outcome != DONE)
         return outcome;
-    const enum watch_verdict verdict = observe(watch->agent, &trial);
-    if (verdict == WATCH_OPEN)
+    watch->tried = true;
+    const enum decision_step step = observe(watch->agent, &trial);
+    if (step == DECISION_WAIT)
         return fail(watch->err, TAG_RESOURCE_DENIED, NULL,
                     "The agent is stopping, so the commit is rolled back.");
-    outcome = verdict == WATCH_GOOD ? keep(watch) : roll_back(watch, &trial);
-    free(trial.object);
-    free(trial.harm);
+    return step == DECISION_DONE ? keep(watch, &trial) : roll_back(watch, &trial);
+}
+
+/* The policy. */
+
+/* An SNMP manager waits only a second for its reply. */
+static bool can_wait(const struct origin *origin)
+{
+    return !same_string(origin->protocol, "snmp");
+}
+
+/* Return the configuration after the change, or NULL. The commit itself reports any error. */
+static struct snapshot *foresee(const struct watch *watch, const struct snapshot *base)
+{
+    struct agent *agent = watch->agent;
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_SNAPSHOT struct snapshot *target = NULL;
+    struct snapshot *valid = NULL;
+    if (running_make_target(agent, watch->maker, &watch->origin, base, &target, &err) == DONE &&
+        member_rows_settle(agent->schema, base, &target, &err) == DONE)
+        transaction_validate(agent->schema, base, target, &valid, &err);
+    return valid;
+}
+
+/* Refuse a loss, and find the scope, if the policy or the request asks for that. */
+static enum outcome examine(struct watch *watch, bool *is_risky)
+{
+    struct agent *agent = watch->agent;
+    const struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    const struct lyd_node *policy = lookup_container(agent->schema, running, COMMIT_POLICY);
+    const bool guards =
+        leaf_flag(policy, "refuse-loss") && !terms.accepts_loss && !watch->origin.rollback;
+    const bool watches =
+        can_wait(&watch->origin) && (terms.watch == WATCH_BY_SETTING ? leaf_flag(policy, "watch")
+                                                                     : terms.watch == WATCH_ALWAYS);
+    if (watch->maker->locks || (!guards && !watches))
+        return DONE;
+    AUTO_SNAPSHOT struct snapshot *base = transactions_newest(agent->transactions);
+    AUTO_SNAPSHOT struct snapshot *target = foresee(watch, base);
+    *is_risky = target && watches &&
+                watch_scope_find(agent->schema, base, target, readiness_ordered_entries(agent),
+                                 &watch->scope);
+    AUTO_FREE char *names = watch_join_keys(watch->scope.blind);
+    watch->blind = names ? xformat("not watched: %s", names) : NULL;
+    return target && guards
+               ? watch_refuse_loss(agent, &watch->origin, target, watch->terms, watch->err)
+               : DONE;
+}
+
+static enum outcome refuse_turn(struct error *err)
+{
+    return refuse(err, TAG_IN_USE, NULL, "The agent still watches another commit: try again.");
+}
+
+static enum outcome attempt(struct watch *watch)
+{
+    bool is_risky = false;
+    enum outcome outcome = examine(watch, &is_risky);
+    if (outcome != DONE)
+        return outcome;
+    const char *own = watch->origin.comment;
+    AUTO_FREE char *comment =
+        watch->blind ? xformat("%s%s%s", own ? own : "", own ? "; " : "", watch->blind) : NULL;
+    watch->origin.comment = comment ? comment : own;
+    if (is_risky) {
+        watch->began = evidence_begin(watch->agent);
+        if (!watch->began)
+            return refuse_turn(watch->err);
+        outcome = try_change(watch);
+        evidence_end(watch->agent);
+        return outcome;
+    }
+    outcome = running_change(watch->agent, watch->maker, &watch->origin, watch->terms,
+                             watch->nothing_new, watch->err);
+    if (outcome == DONE && watch->blind)
+        tell_kept(watch, NULL);
     return outcome;
 }
 
-/* Wait for the end of another watch, and begin one if `begins`. Return false at the timeout. */
-static bool await_turn(struct agent *agent, bool begins)
+/* Whether a pending commit or a lock has caused a refusal. An engine's refusal has a path. */
+static bool is_in_use(const struct error *err)
 {
-    const int64_t deadline = milliseconds_now() + TURN_MS;
-    while (begins ? !evidence_begin(agent) : evidence_is_wanted(agent)) {
-        if (milliseconds_now() >= deadline)
-            return false;
-        poll(NULL, 0, LOOK_MS);
-    }
-    return true;
+    return (err->tag == TAG_IN_USE || err->tag == TAG_LOCK_DENIED) && !err->path;
 }
 
 enum outcome watch_change(struct agent *agent, const struct change_maker *maker,
                           const struct origin *origin, const struct commit_terms *terms,
                           bool nothing_new, struct error *err)
 {
-    struct watch watch = {.agent = agent, .origin = origin, .terms = terms, .err = err};
-    /* An SNMP manager waits only a second for its reply. */
-    if (same_string(origin->protocol, "snmp"))
-        return running_change(agent, maker, origin, terms, nothing_new, err);
-    const bool is_free = await_turn(agent, false);
-    enum outcome outcome;
-    if (is_free && (!is_asked(&watch) || !is_risky(&watch, maker))) {
-        outcome = running_change(agent, maker, origin, terms, nothing_new, err);
-    } else if (is_free && await_turn(agent, true)) {
-        outcome = try_change(&watch, maker, nothing_new);
-        evidence_end(agent);
-    } else {
-        outcome =
-            refuse(err, TAG_IN_USE, NULL, "The agent still watches another commit: try again.");
+    const int64_t deadline = milliseconds_now() + WATCH_LIMIT_MS;
+    for (;;) {
+        const unsigned signs = evidence_count_signs(agent);
+        if (can_wait(origin) && !evidence_await_turn(agent, deadline))
+            return refuse_turn(err);
+        CLEANUP(error_clear) struct error error = {0};
+        struct watch watch = {agent, maker, *origin, terms, nothing_new, .err = &error};
+        const enum outcome outcome = attempt(&watch);
+        watch_scope_clear(&watch.scope);
+        free(watch.blind);
+        /* Another watch may begin at the same moment, here or on another member. */
+        if (outcome == REFUSED && is_in_use(&error) && can_wait(origin) && !watch.tried &&
+            evidence_count_signs(agent) != signs + watch.began)
+            continue;
+        if (outcome != DONE && err)
+            error_move(err, &error);
+        return outcome;
     }
-    watch_scope_clear(&watch.scope);
-    return outcome;
 }

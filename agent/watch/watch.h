@@ -11,8 +11,8 @@
 #define WATCH_HARMFUL "harmful"
 
 /**
- * Like running_change(), but watch the change if its terms or the setting ask for that. Any change
- * first waits some seconds for the end of another watch. Any thread except the core thread.
+ * Like running_change(), but with the settings of commit-policy, or the terms that override them.
+ * Any change first waits for the end of another watch. Any thread except the core thread.
  * @return REFUSED with the tag WATCH_HARMFUL if the change was rolled back.
  */
 enum outcome watch_change(struct agent *agent, const struct change_maker *maker,

@@ -17,6 +17,7 @@
 #include "backends/cluster/model/area.h"
 #include "backends/cluster/shared_storage.h"
 #include "backends/cluster/volumes.h"
+#include "backends/cluster/watched.h"
 #include "base/string_match.h"
 
 struct cluster_state *cluster_take_state(struct cluster *cluster)
@@ -228,6 +229,7 @@ const struct backend_ops cluster_backend = {
     .follows = follows,
     .operations = cluster_operations,
     .preview = &cluster_effects,
+    .watch = cluster_watched,
     .modules = modules,
     .log_area = AREA_CLUSTER,
     .metrics = cluster_metrics,

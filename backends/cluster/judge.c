@@ -83,7 +83,7 @@ static const struct condition_kind kinds[] = {
     [KIND_RESOURCE_STOPPED] = {"noria-cluster:cluster-resource-stopped", "stopped",
                                ALARM(ALARM_MAJOR), PENDING(PASSING_S)},
     [KIND_RESOURCE_STUCK] = {"noria-cluster:cluster-resource-stuck", "changing", ALARM(ALARM_MAJOR),
-                             PENDING(TRANSITION_S)},
+                             PENDING(TRANSITION_S), .watch = WATCHED_AS_START},
     [KIND_RESOURCE_TWICE] = {"noria-cluster:cluster-resource-runs-twice", "runs twice",
                              ALARM(ALARM_CRITICAL), PENDING(PASSING_S)},
     [KIND_RESOURCE_ORPHANED] = {"noria-cluster:cluster-resource-orphaned", "orphaned",

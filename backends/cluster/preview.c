@@ -206,8 +206,7 @@ static enum outcome compare(struct asked *asked, struct error *err)
 {
     struct agent *agent = asked->call->backend->agent;
     enum rollback_kind rollback;
-    AUTO_SNAPSHOT struct snapshot *candidate =
-        candidate_preview(agent, asked->call->origin->session, &rollback);
+    AUTO_SNAPSHOT struct snapshot *candidate = candidate_preview(asked->call, &rollback);
     struct transaction_request *validation = &asked->validation;
     CLEANUP(change_set_free) struct change_set all = {0};
     asked->restores = rollback != ROLLBACK_NONE;

@@ -307,7 +307,7 @@ void compute_preview(struct backend *backend, struct backend_call *call)
 {
     struct agent *agent = backend->agent;
     struct preview *preview = xmalloc(sizeof(*preview));
-    struct snapshot *candidate = candidate_preview(agent, call->origin->session, NULL);
+    struct snapshot *candidate = candidate_preview(call, NULL);
     *preview =
         (struct preview){.compute = backend->data, .call = call, .running = agent_running(agent)};
     enum outcome outcome = transaction_validate(agent->schema, preview->running, candidate,

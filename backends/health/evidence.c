@@ -1,69 +1,111 @@
 #include "backends/health/evidence.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "agent/readiness/evidence.h"
 #include "agent/transaction/confirmed.h"
 #include "backends/health/service.h"
+#include "backends/health/volume_checks.h"
 
-/* Whether a check has failed, and has never passed. */
-static bool has_only_failed(const struct health_check *check)
+/* One lost answer proves nothing. */
+#define FAILURES_NEEDED 2
+
+/* What the checks have shown of a virtual server so far. */
+struct prospect {
+    uint64_t up, open; /* The weights of the real servers that pass, and that have no result. */
+    uint64_t failures; /* The runs of those checks that have never passed. */
+    const struct health_check *failing; /* One of those checks, or NULL. */
+};
+
+static bool is_known_down(const struct health_server *server)
 {
-    const struct probe_status *status = probe_status(check->subscriber.probe);
-    return status->error && !status->latency && !check->server->service->needed;
+    return server->health == STEERING_DOWN && server->since;
 }
 
-/* Return the best that is known of any real server that takes clients. */
-static enum steering_health find_prospect(const struct health_service *service)
+/* A check that has never passed counts as failed here, although its retries are not used up. */
+static void add_server(const struct health_server *server, struct prospect *prospect)
 {
-    enum steering_health best = STEERING_DOWN;
-    for (size_t i = 0; i < service->server_count && best != STEERING_UP; i++) {
-        const struct health_server *server = &service->servers[i];
-        bool fails = server_is_out(server) || (server->health == STEERING_DOWN && server->since);
-        for (size_t c = 0; c < server->check_count; c++)
-            fails |= has_only_failed(&server->checks[c]);
-        if (!fails)
-            best = server->health == STEERING_UP ? STEERING_UP : STEERING_UNCHECKED;
+    struct verdict_count count = {.total = (unsigned)server->check_count};
+    for (const struct health_check *check = server->checks; check < server->checks + count.total;
+         check++) {
+        const struct probe_status *status = probe_status(check->subscriber.probe);
+        if (!status->runs)
+            probe_refresh(check->subscriber.probe, uv_hrtime());
+        count.up += status->latency != NULL;
+        if (status->latency || !status->error)
+            continue;
+        count.down++;
+        if (!is_known_down(server))
+            prospect->failures += status->failures;
+        if (!prospect->failing || is_known_down(prospect->failing->server))
+            prospect->failing = check;
     }
-    return best;
+    const enum steering_health health =
+        is_known_down(server) ? STEERING_DOWN
+        : count.total ? verdict_of_checks(&count, server->service->needed, STEERING_UNCHECKED)
+                      : STEERING_UP;
+    *(health == STEERING_UNCHECKED ? &prospect->open : &prospect->up) +=
+        verdict_weight_up(health, server->weight, server->order, server->order_weight);
 }
 
-static void add_check(const struct health_check *check, enum steering_health prospect,
-                      json_t *findings)
+static void add_service(const struct health_service *service, json_t *findings)
 {
-    const struct health_server *server = check->server;
-    const struct probe_status *status = probe_status(check->subscriber.probe);
-    if (status->latency) /* The check has passed. */
+    struct prospect prospect = {0};
+    for (size_t i = 0; i < service->server_count; i++)
+        if (!server_is_out(&service->servers[i]))
+            add_server(&service->servers[i], &prospect);
+    const uint64_t needed = service->lost ? 1 : MAX(service->quorum, 1);
+    if (prospect.up >= needed && !service->lost)
         return;
-    if (!status->runs)
-        probe_refresh(check->subscriber.probe, uv_hrtime());
-    const bool fails = has_only_failed(check) && (check->is_on_trial || prospect == STEERING_DOWN);
-    const bool decides = !status->runs && (check->is_on_trial || prospect != STEERING_UP);
-    if (!fails && !decides)
+    AUTO_FREE char *path =
+        xformat("/noria-virtual-server:virtual-servers/virtual-server[name='%s']", service->name);
+    /* A slip can still take the remaining real servers away. */
+    if (service->lost && service->weight_up && service->tried)
+        evidence_add(
+            findings, "quorum-lost",
+            (struct evidence_finding){EVIDENCE_PARTIAL, path, .text = "The quorum is lost."});
+    if (prospect.up >= needed)
         return;
-    AUTO_FREE char *path = xformat(
-        "/noria-virtual-server:virtual-servers/virtual-server[name='%s']", server->service->name);
-    AUTO_FREE char *cause =
-        xformat("The check %s of %s port %" PRIu16, check->name, server->address, server->port);
-    AUTO_FREE char *text = fails ? xformat("%s fails: %s", cause, status->error) : NULL;
-    if (fails)
-        evidence_add(findings, EVIDENCE_CHECK, path, cause, text);
-    else
-        evidence_add(findings, EVIDENCE_AWAITED, path, "checks", "");
+    if (prospect.up + prospect.open >= needed ||
+        (prospect.failures && prospect.failures < FAILURES_NEEDED)) {
+        evidence_add(findings, "checks",
+                     (struct evidence_finding){EVIDENCE_AWAITED, path,
+                                               "Its checks have no result yet.", END_BY_ENGINE});
+    } else if (prospect.failing) {
+        const struct health_check *check = prospect.failing;
+        AUTO_FREE char *cause = xformat("The check %s of %s port %" PRIu16, check->name,
+                                        check->server->address, check->server->port);
+        AUTO_FREE char *text =
+            xformat("%s fails: %s", cause, probe_status(check->subscriber.probe)->error);
+        evidence_add(findings, cause,
+                     (struct evidence_finding){EVIDENCE_PARTIAL, path, .text = text});
+    }
 }
 
 void health_add_evidence(void *arg, json_t *findings)
 {
     const struct health_engine *engine = arg;
     for (const struct health_service *service = NULL;
-         (service = hash_table_next(&engine->services, service));) {
-        const enum steering_health prospect = find_prospect(service);
-        for (size_t i = 0; i < service->server_count && !service->suspended; i++) {
-            const struct health_server *server = &service->servers[i];
-            for (size_t c = 0; c < server->check_count && !server_is_out(server); c++)
-                add_check(&server->checks[c], prospect, findings);
-        }
-    }
+         (service = hash_table_next(&engine->services, service));)
+        if (!service->suspended)
+            add_service(service, findings);
+    volume_checks_add_evidence(engine->volume_checks, findings);
+}
+
+bool health_repeats_first_run(const struct health_check *check)
+{
+    const struct probe_status *status = probe_status(check->subscriber.probe);
+    return status->failures < FAILURES_NEEDED && !status->latency &&
+           evidence_is_wanted(check->server->service->engine->backend->agent);
+}
+
+static bool has_server_up(const struct health_service *service)
+{
+    for (size_t i = 0; i < service->server_count; i++)
+        if (service->servers[i].health == STEERING_UP && !server_is_out(&service->servers[i]))
+            return true;
+    return false;
 }
 
 void health_hold_new_servers(const struct health_service *from, struct health_service *to)
@@ -71,7 +113,7 @@ void health_hold_new_servers(const struct health_service *from, struct health_se
     const struct agent *agent = to->engine->backend->agent;
     /* The commit becomes pending after this step, so a pending one means its rollback. */
     if (!evidence_is_wanted(agent) || confirmed_is_pending(agent->confirmed) ||
-        find_prospect(to) != STEERING_UP || to->quorum > 1)
+        !has_server_up(to) || to->quorum > 1)
         return;
     for (size_t i = 0; i < to->server_count; i++) {
         struct health_server *server = &to->servers[i];

@@ -1,16 +1,21 @@
 /*
- * Tells a watched commit how its changed checks do. A check's first failure counts, so the commit
- * can be rolled back before the retries take the real server away. Core thread.
+ * Tells a watched commit how its changed checks do. It does not wait for their retries, so the
+ * commit can be rolled back before a real server is taken away. Core thread.
  */
 #ifndef NORIA_HEALTH_EVIDENCE_H
 #define NORIA_HEALTH_EVIDENCE_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
+struct health_check;
 struct health_service;
 
 /** The callback readiness_follower.add_evidence. `arg` is the struct health_engine. */
 void health_add_evidence(void *arg, json_t *findings);
+
+/** Whether a failed run is the first of a check in a watched commit, which does not count. */
+bool health_repeats_first_run(const struct health_check *check);
 
 /**
  * In a watched commit, give a new real server no clients before it passes its checks, as with the

@@ -7,6 +7,7 @@
 
 #include "agent/core/agent.h"
 #include "backends/health/announcements.h"
+#include "backends/health/evidence.h"
 #include "backends/health/watch.h"
 #include "base/clock.h"
 
@@ -236,6 +237,8 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         check->was_paused = false;
         uv_mutex_unlock(&check->server->service->engine->lock);
     }
+    if (!passed && health_repeats_first_run(check))
+        return true;
     bool changed = verdict_note(&verdict, &check->rule, passed);
     bool reweighted =
         passed && (result->weight != check->weight || result->adjust != check->adjust);

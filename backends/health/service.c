@@ -59,7 +59,6 @@ static void carry_checks(const struct health_server *from, struct health_server 
             if (from->checks[k].subscriber.probe == check->subscriber.probe)
                 before = &from->checks[k];
         copy_verdict(check, before ? before : &unknown);
-        check->is_on_trial = before ? before->is_on_trial : from->health == STEERING_UP;
         if (!before)
             learn_check(check);
     }

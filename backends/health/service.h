@@ -34,7 +34,6 @@ struct health_check {
     int64_t since;
     bool alpha;        /**< The check counts as failed until it has passed once. */
     bool log_failures; /**< Log each failed run while the check does not yet count as failed. */
-    bool is_on_trial;  /**< The check was added or changed while its server was up. */
     bool was_paused;   /**< The check has not passed since ha-suspend paused it. */
     bool by_way;       /**< The check is addressed to the virtual IP address. */
     int32_t weight;    /**< The weight that the check requests, or CHECK_WEIGHT_NONE. */

@@ -2,12 +2,15 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
+#include "agent/readiness/evidence.h"
 #include "agent/steering/standing.h"
 #include "backends/health/judge.h"
 #include "backends/health/probe.h"
+#include "base/milliseconds.h"
 
 /* The check of one service. */
 struct volume_check {
@@ -16,6 +19,9 @@ struct volume_check {
     char *name, *path; /* The service's name and instance path. Owned. */
     struct health_volume_observation seen;
     bool unable; /* The last run could not be made. The alarm check-degraded says why. */
+    /* When the service was started, or 0 while it is stopped; and when this check began. */
+    int64_t started_at, began_at;
+    int64_t start_timeout_ms;
 };
 
 struct volume_checks {
@@ -72,6 +78,8 @@ static void follow_service(struct volume_check *check)
 {
     const int started = standing_get(check->agent, STANDING_SERVICE, check->path, -1);
     if (started > 0) {
+        check->started_at = check->started_at ? check->started_at : milliseconds_now();
+        check->began_at = check->began_at ? check->began_at : milliseconds_now();
         probe_subscribe(&check->subscriber);
         probe_refresh(check->subscriber.probe, uv_hrtime());
         publish_result(check);
@@ -79,6 +87,7 @@ static void follow_service(struct volume_check *check)
         probe_unsubscribe(&check->subscriber);
         check->unable = check->seen.has_passed = false;
         check->seen.failures = 0;
+        check->started_at = check->began_at = 0;
         publish(check->agent, check->path, NULL);
     }
 }
@@ -113,7 +122,9 @@ void volume_checks_swap(struct health_engine *engine, struct volume_checks **che
     for (size_t i = 0; i < after->count; i++) {
         struct volume_check *check = &after->checks[i];
         const struct volume_check *former = find_check(before, check->path);
+        check->started_at = former ? former->started_at : 0;
         if (former && former->subscriber.probe == check->subscriber.probe) {
+            check->began_at = former->began_at;
             check->seen.has_passed = former->seen.has_passed;
             check->seen.failures = former->seen.failures;
             check->unable = former->unable;
@@ -129,6 +140,21 @@ void volume_checks_swap(struct health_engine *engine, struct volume_checks **che
         stop_checks(before);
     engine->volume_checks = after;
     *checks = before;
+}
+
+/* The start of a unit may end long before its database listens, so the start's timeout counts. */
+void volume_checks_add_evidence(const struct volume_checks *checks, json_t *findings)
+{
+    for (size_t i = 0; checks && i < checks->count; i++) {
+        const struct volume_check *check = &checks->checks[i];
+        const int64_t deadline = MAX(check->started_at + check->start_timeout_ms,
+                                     check->began_at + 1000 * (int64_t)check->seen.start_period);
+        if (!check->started_at || check->seen.has_passed || milliseconds_now() >= deadline)
+            continue;
+        AUTO_FREE char *text = xformat("The service %s has not passed its check yet.", check->name);
+        evidence_add(findings, health_conditions.kinds[HEALTH_KIND_NO_ANSWER].name,
+                     (struct evidence_finding){EVIDENCE_PENDING, check->path, text, END_OF_START});
+    }
 }
 
 /* Building. */
@@ -182,6 +208,7 @@ static enum outcome add_service(struct health_engine *engine, struct volume_chec
         .agent = checks->agent,
         .name = name,
         .path = xstrdup(path),
+        .start_timeout_ms = 1000 * (int64_t)leaf_number(service, "start-timeout"),
         .seen = {.service = name,
                  .retry = leaf_number(node, "retry"),
                  .start_period = leaf_number(node, "start-period")},

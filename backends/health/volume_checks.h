@@ -6,6 +6,8 @@
 #ifndef NORIA_HEALTH_VOLUME_CHECKS_H
 #define NORIA_HEALTH_VOLUME_CHECKS_H
 
+#include <jansson.h>
+
 #include "backends/health/engine.h"
 
 /** The container of the volumes, and their list. A build may lack that module. */
@@ -24,6 +26,10 @@ enum outcome volume_checks_new(struct health_engine *engine, const struct snapsh
  * its result. Does nothing if `*checks` is NULL.
  */
 void volume_checks_swap(struct health_engine *engine, struct volume_checks **checks);
+
+/** Tell a watched commit which services are within the time of their start. `checks` may be NULL.
+ */
+void volume_checks_add_evidence(const struct volume_checks *checks, json_t *findings);
 
 /** Stop and free checks, which may be NULL. Their alarms stay as they are. */
 void volume_checks_free(struct volume_checks *checks);

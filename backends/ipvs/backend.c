@@ -31,6 +31,7 @@
 #include "backends/ipvs/state.h"
 #include "backends/ipvs/sync/exchange.h"
 #include "backends/ipvs/watch.h"
+#include "backends/ipvs/watched.h"
 
 #define DIRECTORS "/noria-director:directors/director"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
@@ -224,6 +225,7 @@ const struct backend_ops ipvs_backend = {
     .operations = ipvs_operations,
     .adopt = ipvs_adopt_own,
     .preview = &ipvs_effects,
+    .watch = ipvs_watched,
     .modules = modules,
     .log_area = AREA_IPVS,
     .metrics = ipvs_metrics,

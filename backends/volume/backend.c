@@ -17,6 +17,7 @@
 #include "backends/volume/mib/tables.h"
 #include "backends/volume/moves.h"
 #include "backends/volume/volume.h"
+#include "backends/volume/watched.h"
 #include "base/timer.h"
 
 #define TICK_MS 1000
@@ -44,7 +45,7 @@ static enum outcome make_folder(struct volume *volume, struct error *err)
 
 static void on_standing(void *arg, const char *kind, const char *name)
 {
-    if (!strcmp(kind, STANDING_INSTANCE))
+    if (!strcmp(kind, STANDING_INSTANCE) || !strcmp(kind, STANDING_RETURNED))
         volume_evaluate(arg, NULL);
     else if (!strcmp(kind, STANDING_TAKEOVER))
         volume_observe(arg, name);
@@ -164,6 +165,7 @@ const struct backend_ops volume_backend = {
     .tables = volume_tables,
     .notifications = volume_notifications,
     .conditions = &volume_conditions,
+    .watch = volume_watched,
     .objects = objects,
     .reports_restored = true,
     .start = volume_start,

@@ -24,6 +24,7 @@
 #include "backends/vrrp/model/sync.h"
 #include "backends/vrrp/own.h"
 #include "backends/vrrp/vrrp.h"
+#include "backends/vrrp/watched.h"
 #include "base/milliseconds.h"
 
 static void on_changed(struct vrrp_process *process, const char *reason)
@@ -246,6 +247,7 @@ const struct backend_ops vrrp_backend = {
     .objects = objects,
     .operations = operations,
     .preview = &vrrp_effects,
+    .watch = vrrp_watched,
     .modules = modules,
     .log_area = AREA_VRRP,
     .metrics = vrrp_metrics,

@@ -29,8 +29,7 @@ static const struct lyd_node *find_node(const struct vrrp *vrrp, const char *lis
     return lookup_node(vrrp->backend->schema, vrrp->running, list, name);
 }
 
-/* Return after how much silence a backup takes its master for dead (RFC 5798, 6.1). */
-static int64_t find_down_ms(const struct lyd_node *node)
+int64_t vrrp_down_ms(const struct lyd_node *node)
 {
     const uint64_t interval = vrrp_interval_ms(node);
     return (int64_t)MAX((leaf_number_or(node, "down-timer-advertisements", 3) + 1) * interval,
@@ -62,13 +61,13 @@ bool vrrp_hears_no_master(struct vrrp *vrrp, const char *name)
     const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
     const struct lyd_node *node = find_node(vrrp, VRRP_INSTANCE, name);
     return item && node && item->state == VRRP_FAULT && can_hear(vrrp, node) &&
-           milliseconds_now() - MAX(item->proven_at, (int64_t)vrrp->started) > find_down_ms(node);
+           milliseconds_now() - MAX(item->proven_at, (int64_t)vrrp->started) > vrrp_down_ms(node);
 }
 
 bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
     const struct lyd_node *node = find_node(vrrp, VRRP_INSTANCE, item->name);
-    const int64_t heard_since = milliseconds_now() - find_down_ms(node);
+    const int64_t heard_since = milliseconds_now() - vrrp_down_ms(node);
     /* An instance that has stayed backup for longer has a master that keepalived hears. */
     const bool is_new = item->state == VRRP_BACKUP && item->changed_at > heard_since;
     return (is_new || (item->state == VRRP_MASTER && item->hold.isolation.active)) &&
@@ -82,7 +81,7 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
                                      struct text *what)
 {
     const struct agent *agent = vrrp->backend->agent;
-    const int64_t now = milliseconds_now(), down_ms = find_down_ms(node);
+    const int64_t now = milliseconds_now(), down_ms = vrrp_down_ms(node);
     const bool is_unplugged = !has_carrier(node);
     if (is_unplugged)
         item->link_lost_at = now;
@@ -119,9 +118,9 @@ static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item
     if (item->state != VRRP_BACKUP)
         return false;
     /* If the master's priority cannot be read, only an election shows who wins. */
-    if (silence > (uint64_t)find_down_ms(node))
+    if (silence > (uint64_t)vrrp_down_ms(node))
         return !count_masters(vrrp, item) ||
-               (preempts && milliseconds_now() - item->changed_at < find_down_ms(node));
+               (preempts && milliseconds_now() - item->changed_at < vrrp_down_ms(node));
     /* The hold of a node that is ready ends soon. */
     const int priority =
         item->priority > HELD_PRIORITY ? item->priority : (int)leaf_number(node, "priority");

@@ -7,6 +7,9 @@
 #include "agent/readiness/move.h"
 #include "backends/vrrp/vrrp.h"
 
+/** Return after how much silence a backup takes its master for dead (RFC 5798, 6.1). Any thread. */
+int64_t vrrp_down_ms(const struct lyd_node *node);
+
 /** The callback move_engine.watch for instances. `arg` is the struct vrrp. */
 struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct text *what);
 

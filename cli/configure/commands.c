@@ -17,6 +17,7 @@ static const char set_help[] =
 static const char commit_help[] =
     "  --watch            roll back by itself if a service gets worse\n"
     "  --no-watch         do not, despite the setting commit-policy watch\n"
+    "  --accept-loss      commit a loss, despite commit-policy refuse-loss\n"
     "  --confirm SECONDS  undo the commit after this time, unless 'noria commit' is\n"
     "                     called again before; or with a unit: 2m, 1h\n"
     "  --comment TEXT     what the change is for\n"

@@ -30,7 +30,7 @@
 struct terms {
     const char *comment;
     unsigned confirm; /* The timeout for the confirmation in seconds, or 0 for a plain commit. */
-    bool cancel, alone, yes;
+    bool cancel, alone, yes, accepts_loss;
     const char *watch; /* "true" or "false", or NULL to follow the setting. */
     const char *without[WITHOUT_MAX];
     size_t without_count;
@@ -38,15 +38,12 @@ struct terms {
 
 static enum status read_terms(int argc, char **argv, struct terms *terms)
 {
-    static const struct option names[] = {{"cancel", no_argument, NULL, 'x'},
-                                          {"alone", no_argument, NULL, 'a'},
-                                          {"without", required_argument, NULL, 'w'},
-                                          {"comment", required_argument, NULL, 'm'},
-                                          {"confirm", required_argument, NULL, 'c'},
-                                          {"yes", no_argument, NULL, 'y'},
-                                          {"watch", no_argument, NULL, 'W'},
-                                          {"no-watch", no_argument, NULL, 'N'},
-                                          {NULL, 0, NULL, 0}};
+    static const struct option names[] = {
+        {"cancel", no_argument, NULL, 'x'},        {"alone", no_argument, NULL, 'a'},
+        {"without", required_argument, NULL, 'w'}, {"comment", required_argument, NULL, 'm'},
+        {"confirm", required_argument, NULL, 'c'}, {"yes", no_argument, NULL, 'y'},
+        {"watch", no_argument, NULL, 'W'},         {"no-watch", no_argument, NULL, 'N'},
+        {"accept-loss", no_argument, NULL, 'L'},   {NULL, 0, NULL, 0}};
     int option;
     optind = 0; /* Reset getopt_long(). */
     while ((option = getopt_long(argc, argv, ":y", names, NULL)) != -1) {
@@ -57,6 +54,8 @@ static enum status read_terms(int argc, char **argv, struct terms *terms)
             terms->yes = true;
         } else if (option == 'W' || option == 'N') {
             terms->watch = option == 'W' ? "true" : "false";
+        } else if (option == 'L') {
+            terms->accepts_loss = true;
         } else if (option == 'a') {
             terms->alone = true;
         } else if (option == 'w') {
@@ -87,7 +86,8 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
                                 const char *token, const char *persist_id, struct error *err)
 {
     const char *persist = terms->confirm ? token : NULL;
-    if (!terms->comment && !terms->watch && !terms->alone && !terms->without_count)
+    if (!terms->comment && !terms->watch && !terms->alone && !terms->without_count &&
+        !terms->accepts_loss)
         return session_send(session,
                             nc_rpc_commit(terms->confirm != 0, terms->confirm, persist, persist_id,
                                           NC_PARAMTYPE_CONST),
@@ -101,6 +101,8 @@ static enum outcome send_commit(struct session *session, const struct terms *ter
     format_element(out, "persist-id", persist_id);
     format_element(out, "comment xmlns=\"urn:noria:yang:noria-history\"", terms->comment);
     format_element(out, "watch xmlns=\"urn:noria:yang:noria-history\"", terms->watch);
+    if (terms->accepts_loss)
+        fputs("<accept-loss xmlns=\"urn:noria:yang:noria-history\">true</accept-loss>", out);
     if (terms->alone)
         fputs("<alone xmlns=\"" GROUP_SYNC_NAMESPACE "\"/>", out);
     for (size_t i = 0; i < terms->without_count; i++)
@@ -283,20 +285,30 @@ static struct lyd_node *read_effects(struct session *session)
     return data;
 }
 
-static bool is_watched(struct session *session, const struct terms *terms)
+/* Show what the commit would interrupt. Return whether to go ahead. A "y" accepts a loss. */
+static bool is_wanted(struct session *session, struct terms *terms)
 {
     AUTO_TREE struct lyd_node *policy = NULL;
-    if (terms->watch)
-        return !strcmp(terms->watch, "true");
+    if (terms->cancel || terms->yes || terms->accepts_loss)
+        return true;
     session_get_config(session, NC_DATASTORE_RUNNING,
                        "<commit-policy xmlns=\"urn:noria:yang:noria-history\"/>", &policy, NULL);
-    return data_is(policy, "watch", "true");
+    const bool refuses = data_is(policy, "refuse-loss", "true");
+    const bool watched =
+        terms->watch ? !strcmp(terms->watch, "true") : data_is(policy, "watch", "true");
+    const enum preview_answer answer = preview_ask(session, watched, refuses);
+    terms->accepts_loss = refuses && answer == PREVIEW_AGREED;
+    return answer != PREVIEW_DECLINED;
 }
 
 static enum status report_failure(struct session *session, struct error *err)
 {
     const bool harmful = same_string(err->app_tag, "harmful");
+    const bool loses = same_string(err->app_tag, "loss");
     const enum status status = misspelt_failed(session, err);
+    if (loses)
+        terminal_error("correct the change, or drop it by 'noria discard'. If you mean it, use "
+                       "'noria commit --accept-loss'");
     if (harmful)
         terminal_error("correct the change, or drop it by 'noria discard'. If you mean it, use "
                        "'noria commit --no-watch'");
@@ -313,7 +325,7 @@ enum status configure_commit(struct session *session, int argc, char **argv)
     enum status status = read_terms(argc, argv, &terms);
     if (status != STATUS_WELL)
         return status;
-    if (!terms.cancel && !terms.yes && !preview_is_accepted(session, is_watched(session, &terms))) {
+    if (!is_wanted(session, &terms)) {
         refuse(
             &err, TAG_OPERATION_FAILED, NULL,
             "Nothing was committed. The candidate keeps the changes; 'noria discard' drops them.");

@@ -185,29 +185,29 @@ static bool warn_of_interfaces(struct session *session)
  * The preview is read again after the user's answer, because the cluster or the candidate may have
  * changed meanwhile.
  */
-bool preview_is_accepted(struct session *session, bool watched)
+enum preview_answer preview_ask(struct session *session, bool watched, bool refuses)
 {
     if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO)) {
-        AUTO_TREE struct lyd_node *effects = watched ? preview_read(session, false) : NULL;
+        AUTO_TREE struct lyd_node *effects =
+            watched && !refuses ? preview_read(session, false) : NULL;
         preview_print(effects, PREVIEW_LOSSES);
-        return true;
+        return PREVIEW_NOT_ASKED;
     }
-    if (!watched && session_is_local(session) && warn_of_interfaces(session) && !is_agreed())
-        return false;
-    if (!watched && !may_have_preview(session))
-        return true;
+    const bool whole = watched || refuses;
+    if (!whole && session_is_local(session) && warn_of_interfaces(session) && !is_agreed())
+        return PREVIEW_DECLINED;
+    if (!whole && !may_have_preview(session))
+        return PREVIEW_NOT_ASKED;
     AUTO_TREE struct lyd_node *preview =
-        watched ? preview_read(session, false) : read_cluster(session);
-    bool accepted = true, holds = false;
-    while (!holds && (watched ? preview_print(preview, PREVIEW_LOSSES) : show(preview))) {
-        accepted = is_agreed();
-        if (!accepted)
-            break;
+        whole ? preview_read(session, false) : read_cluster(session);
+    while (whole ? preview_print(preview, PREVIEW_LOSSES) : show(preview)) {
+        if (!is_agreed())
+            return PREVIEW_DECLINED;
         AUTO_TREE struct lyd_node *shown = preview;
-        preview = watched ? preview_read(session, false) : read_cluster(session);
-        holds = !preview || !lyd_compare_single(shown, preview, LYD_COMPARE_FULL_RECURSION);
-        if (!holds)
-            terminal_print(WARNING, "The preview has changed meanwhile.\n");
+        preview = whole ? preview_read(session, false) : read_cluster(session);
+        if (!preview || !lyd_compare_single(shown, preview, LYD_COMPARE_FULL_RECURSION))
+            return PREVIEW_AGREED;
+        terminal_print(WARNING, "The preview has changed meanwhile.\n");
     }
-    return accepted;
+    return PREVIEW_NOT_ASKED;
 }

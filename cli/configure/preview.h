@@ -23,12 +23,16 @@ struct lyd_node *preview_read(struct session *session, bool quick);
 /** Print effects from preview_read(), which may be NULL. Return whether a loss was printed. */
 bool preview_print(const struct lyd_node *preview, enum preview_choice choice);
 
+/** What the user has said to a preview. */
+enum preview_answer { PREVIEW_NOT_ASKED, PREVIEW_AGREED, PREVIEW_DECLINED };
+
 /**
  * Show what the commit would interrupt, and ask if standard input and output are a terminal.
- * @param watched Ask before any loss, and print the losses without a terminal too. Otherwise ask
- *     only about clusters, volumes, and a VRRP instance whose new interface is missing here.
- * @return Whether to go ahead with the commit.
+ * Without either flag, ask only about clusters, volumes, and a VRRP instance whose new interface is
+ * missing here.
+ * @param watched Ask before any loss, and print the losses without a terminal too.
+ * @param refuses Ask before any loss. Without a terminal, the agent's refusal names the losses.
  */
-bool preview_is_accepted(struct session *session, bool watched);
+enum preview_answer preview_ask(struct session *session, bool watched, bool refuses);
 
 #endif

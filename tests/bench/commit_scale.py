@@ -300,6 +300,18 @@ def together(what, daemon, size):
         client.socket.close()
 
 
+def guarded(what, daemons):
+    """The same commits, each of which is previewed first."""
+    def set_policy(value):
+        for daemon in daemons.values():
+            with daemon.session() as session:
+                session.set('<commit-policy xmlns="urn:noria:yang:noria-history">'
+                            f"<refuse-loss>{value}</refuse-loss></commit-policy>")
+    set_policy("true")
+    compare(f"{what}, refuse-loss ", [Changer(local(daemons[size]), size) for size in daemons])
+    set_policy("false")
+
+
 def measure(what, folder, in_memory):
     """All figures with the state in one folder; the ratio of commits over the local socket."""
     daemons = {}
@@ -320,6 +332,7 @@ def measure(what, folder, in_memory):
                 [Merger(local(daemons[size]), size) for size in daemons], ROUNDS // 2)
         compare(f"{what}, SSH         ",
                 [Changer(over_ssh(daemons[size]), size) for size in daemons], ROUNDS // 2)
+        guarded(what, daemons)
         for size in daemons:
             if in_memory:
                 reads(daemons[size], size)

@@ -14,7 +14,8 @@ from world import HELD, STUCK, Configuration, Failure, Node, need
 
 # A way is named several times to be drawn more often.
 TAKEN_BACK = ("expired", "expired", "cancelled", "rolled-back", "restarted")
-WAYS = ("plain",) * 5 + ("confirmed", "spoiled", "spoiled", "killed-0", "killed-300") + TAKEN_BACK
+WAYS = ("plain",) * 5 + ("confirmed", "spoiled", "spoiled", "killed-0", "killed-300", "watched",
+                         "watched") + TAKEN_BACK
 
 
 @dataclasses.dataclass
@@ -24,6 +25,7 @@ class Change:
     sets: Configuration = dataclasses.field(default_factory=dict)
     deletes: Sequence[str] = ()
     accepted: Optional[bool] = None  # what the documentation promises; None: either answer
+    may_harm: bool = False  # a watch may roll it back
     meanwhile: Callable[[], object] = lambda: None  # runs while a commit waits to be taken back
     when_final: Callable[[], object] = lambda: None  # runs when the commit can no longer be undone
 
@@ -56,6 +58,10 @@ class Commit:
         """Edit and commit, and hold the engines to the answer."""
         node = self.node
         answer = node.configure(*first, *self.change.lines(node), command)
+        if self.change.may_harm and "because it made a service worse" in " ".join(
+                answer.text.split()):
+            self.went_back()
+            return answer
         if self.change.accepted not in (None, answer.ok):
             raise Failure(HELD if answer.ok else STUCK, "answer", f"{node.name} " + (
                 "accepts a commit that it has to refuse" if answer.ok else
@@ -113,8 +119,8 @@ class Commit:
                 raise Failure(HELD, "rollback", f"{self.node.name} has answered a rollback with an "
                               "error, and there is no alarm rollback-failed")
 
-    def plain(self) -> bool:
-        accepted = self.send("commit").ok
+    def plain(self, command: str = "commit") -> bool:
+        accepted = self.send(command).ok
         if accepted:
             self.change.when_final()
         return accepted
@@ -187,6 +193,8 @@ def commit(node: Node, change: Change, way: str = "plain") -> bool:
     attempt = Commit(node, change)
     if way in ("plain", "spoiled"):
         return attempt.plain()
+    if way == "watched":
+        return attempt.plain("commit --watch")
     if way == "rolled-back":
         return attempt.rolled_back()
     if way.startswith(("killed-", "unplugged-")):

@@ -192,7 +192,8 @@ class Day(Members, LocalDay):
         node.member.do("commit")
         write.fate = TAKEN_BACK
 
-    @step(14, node=NODES, what=WRITES, other=NODES, way=WAYS + ("plain",) * 6 + ("alone",) * 4)
+    @step(14, node=NODES, what=WRITES, other=NODES,
+          way=tuple(way for way in WAYS if way != "watched") + ("plain",) * 6 + ("alone",) * 4)
     def commit(self, node: Node, what: str, other: Node, way: str) -> None:
         """The other member gets the member value, fails, is killed, confirms or cancels."""
         killed = way.startswith("killed-")

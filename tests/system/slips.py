@@ -1,7 +1,7 @@
-"""Plays one change with a watched commit under a client, and says what has come of it.
+"""Commits one change by NETCONF under a client, with both settings of commit-policy.
 
-The law: no slip leaves clients unserved for more than five seconds, unless the preview has named
-that loss.
+The law: no slip leaves clients unserved for more than five seconds, unless the manual names its
+cost. A change is a list of commands. Those before '=>' prepare it, and are committed unguarded.
 """
 
 import concurrent.futures
@@ -14,7 +14,10 @@ import cli
 from netconf import RpcError, wait_for
 
 LONGEST_GAP = 5
-NAMED, STOPPED, KEPT = "named by the preview", "refused or rolled back", "kept"
+STOPPED, KEPT = "refused or rolled back", "kept"
+POLICY = "set commit-policy watch true refuse-loss true"
+ACCEPT = '<accept-loss xmlns="urn:noria:yang:noria-history">true</accept-loss>'
+UNGUARDED = "commit --no-watch --accept-loss"
 
 
 class Operator:
@@ -50,46 +53,47 @@ def find_longest_gap(is_served, end):
     return longest
 
 
-def commit_under_client(operator, is_served, by_netconf):
+def commit_under_client(operator, is_served, inputs):
     end = threading.Event()
     with concurrent.futures.ThreadPoolExecutor() as pool:
         gap = pool.submit(find_longest_gap, is_served, end)
         try:
-            status, text = operator.send(
-                '<commit><watch xmlns="urn:noria:yang:noria-history">true</watch></commit>'
-            ) if by_netconf else operator.type("commit --watch")
+            status, text = operator.send(f"<commit>{inputs}</commit>")
             time.sleep(1)
         finally:
             end.set()
     return STOPPED if status else KEPT, gap.result(), text
 
 
-def play(operator, is_served, lines, agrees=False):
-    """Return the outcome, the longest gap in seconds, and the agent's words. Then undo the change.
-
-    The operator stops at a loss that the preview names, unless `agrees`. Changes with an odd
-    number of characters are committed by NETCONF.
-    """
+def play(operator, is_served, lines, inputs=""):
+    """Return the outcome, the longest gap in seconds, and the agent's words. Then undo it all."""
     wait_for(lambda: is_served() and operator.type("group")[0] == 0, "a healthy pair", 120, 0.5)
     revision = max(map(int, re.findall(r"^ *(\d+) ", must(operator, "history"), re.M)))
+    first, _, change = lines.rpartition(" => ")
     try:
-        for line in lines.split("; "):
+        for line in [POLICY, *filter(None, first.split("; ")), UNGUARDED]:
             must(operator, line)
-        _, preview = operator.send('<preview-commit xmlns="urn:noria:yang:noria-preview"/>')
-        if "<loss>true" in preview and not agrees:
-            return NAMED, 0, " ".join(re.findall("<text>(.*?)<", preview))
-        return commit_under_client(operator, is_served, len(lines) % 2)
+        wait_for(is_served, "the prepared service", 60, 0.2)
+        time.sleep(3 * bool(first))  # for the first results of its checks
+        for line in change.split("; "):
+            must(operator, line)
+        outcome, gap, text = commit_under_client(operator, is_served, inputs)
+        if outcome == KEPT:
+            text = "".join(re.findall("<note>(.*?)<", operator.send(
+                '<get><filter><last-rollback xmlns="urn:noria:yang:noria-history"/></filter></get>'
+            )[1]))
+        print(f"{lines}: {outcome}, longest gap {gap:.1f} s: {text}")
+        return outcome, gap, text
     finally:
         must(operator, f"rollback {revision}")
-        must(operator, "commit")
+        must(operator, "commit --no-watch")
 
 
 def check_slip(operator, is_served, lines):
     outcome, gap, text = play(operator, is_served, lines)
-    print(f"{lines}: {outcome}, longest gap {gap:.1f} s: {text}")
-    assert outcome != KEPT and gap <= LONGEST_GAP, (outcome, gap, text)
+    assert outcome == STOPPED and gap <= LONGEST_GAP, (outcome, gap, text)
 
 
 def check_harmless(operator, is_served, lines):
     outcome, gap, text = play(operator, is_served, lines)
-    assert outcome == KEPT and gap <= LONGEST_GAP, (outcome, gap, text)
+    assert outcome == KEPT and gap <= LONGEST_GAP and not text, (outcome, gap, text)

@@ -91,6 +91,28 @@ def test_a_group_patches_the_cib_once(members):
     assert not list((third.node.folder / "etc").iterdir()) and not third.node.pids("pacemaker")
 
 
+@pytest.mark.release
+def test_watched_slips_of_a_cluster(members):
+    """A slow start is awaited. A failed start, and a device that ran before, are rolled back."""
+    first, place = members[0], "set cluster resource slow"
+    first.commit(f"{place} provider pacemaker type Dummy operation start 0 timeout 60",
+                 "set cluster resource power class stonith type fence_dummy")
+    wait_for(lambda: first.node.run("crm_mon", "-1").count("Started") >= 2
+             and first.noria().status == 0, "the resources", 60, pause=0.5)
+    first.commit("set commit-policy refuse-loss true")
+    slow = f"{place} parameter op_sleep value 12 parameter state value /run/slow"
+    assert "will restart slow" in " ".join(first.configure(slow, "commit").err.split())
+    done = first.configure(slow, "commit --watch --accept-loss")
+    assert (done.status, "not seen" in done.out) == (0, False), done
+    assert look(first, "resource", "slow", "state") == "started"
+    for slip in ("set cluster resource power parameter type value fail parameter port value 9",
+                 f"{place} parameter op_sleep value 0 parameter state value /absent/state"):
+        done = first.configure(slip, "commit --watch --accept-loss")
+        assert "was rolled back" in done.err, done
+    first.commit("delete commit-policy")
+    first.commit("delete cluster resource slow", "delete cluster resource power")
+
+
 def test_a_member_of_a_group_that_is_no_node_says_that_it_has_no_preview(members):
     ask = "call preview-changes for-commit true"
     assert "unknown" in members[2].configure("set cluster option batch-limit value 3", ask).out

@@ -2,15 +2,20 @@
 
 import concurrent.futures
 import shlex
+import signal
 import time
 
 import pytest
+import yaml
 
-from group_sync import edit, in_sync
-from netconf import SERVERS, RpcError, wait_for
+from cli import Terminal
+from group_sync import call, edit, in_sync
+from netconf import SERVERS, RpcError, real, server, servers, wait_for
 from test_ansible_config import Node
 from test_readiness import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
 
+from plugins.plugin_utils import configuration
+from plugins.plugin_utils.change import Terms
 from plugins.plugin_utils.session import Failure
 
 HISTORY = "urn:noria:yang:noria-history"
@@ -92,12 +97,86 @@ def test_the_setting_protects_an_unchanged_client(pair):
     assert alpha.log().count("the watched commit") == watches
 
 
+@pytest.mark.sanitized
+def test_a_named_loss_is_refused_until_it_is_accepted(pair):
+    alpha, bravo = pair
+    alpha.commit("set commit-policy refuse-loss true")
+    good = alpha.do("history").splitlines()[-1].split()[0]
+    loss, text = "set virtual-server web port 8080", f"{ADDRESS}:80 will no longer be served"
+    assert text in commit(bravo, loss, watch=None)
+    reply = edit(bravo, f'<virtual-servers xmlns="{SERVERS}"><virtual-server><name>web</name>'
+                 "<port>8080</port></virtual-server></virtual-servers>")
+    assert text in reply and "in the candidate" in reply
+    task = "virtual-server: [{name: web, port: 8080}]"
+    with pytest.raises(Failure, match="accept_loss"):
+        Node(alpha).apply(task)
+    alpha.do(*loss.split())
+    assert "--accept-loss" in refusal(alpha, "commit", "--yes")
+    assert "8080" not in bravo.do("config")
+    terminal = Terminal(alpha, "commit")
+    terminal.wait_for("Commit? [y/N]")
+    terminal.type("y\n")
+    wait_for(lambda: "8080" in bravo.do("config"), "the commit", pause=0.2)
+    terminal.end()
+    alpha.commit(f"rollback {good}")
+    with Node(alpha).session() as session:
+        result = configuration.apply(session, yaml.safe_load(task), "merged", None,
+                                     Terms(accept_loss=True))
+    assert text in " ".join(result["warnings"])
+    alpha.do(*"delete virtual-server web".split())
+    alpha.do("commit", "--accept-loss")
+
+
+def test_a_server_that_an_order_serves_is_guarded_on_each_member(pair):
+    alpha, bravo = pair
+    alpha.commit("set virtual-server web enabled false", "set commit-policy refuse-loss true")
+    alpha.do(*"call virtual-server web serve force true".split())
+    wait_for(lambda: "Loss" in bravo.do("configure", text="delete virtual-server web\nvalidate\n"
+                                        "discard\n"), "the order's report", pause=0.2)
+    assert "rolled back" in commit(bravo, WRONG_PORT)
+
+
+@pytest.mark.sanitized
+def test_watched_commits_take_turns_and_make_one_revision_each(pair):
+    def add_servers(member, first):
+        return [edit(member, servers(server("web", real(f"127.0.0.{first + number}", 80))))
+                for number in range(6)]
+    pair[0].commit("set commit-policy watch true")
+    before = len(pair[1].do("history").splitlines())
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        replies = sum(pool.map(add_servers, pair * 2, (10, 20, 30, 40)), [])
+    assert all("<ok/>" in reply for reply in replies), replies
+    assert len(pair[1].do("history").splitlines()) == before + len(replies)
+
+
+def test_the_history_names_what_the_watch_has_not_covered(pair):
+    alpha, bravo = pair
+    alpha.do(*"set health-engine check-marks first 7000 last 7100".split())
+    assert "not watched: health-engine" in alpha.do("commit", "--watch", "--comment", "tuning")
+    assert "tuning; not watched: health-engine" in bravo.do("history", COLUMNS="400")
+    assert "ended as kept; not watched" in alpha.do("log", "watched", COLUMNS="400")
+
+
+@pytest.mark.release
+def test_the_history_names_a_member_that_has_not_answered(pair):
+    alpha, bravo = pair
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        error = pool.submit(commit, alpha, "set vrrp instance web gratuitous-arp delay 3")
+        wait_for(lambda: is_on_trial(bravo), "the trial")
+        bravo.process.send_signal(signal.SIGSTOP)
+        time.sleep(12)
+        bravo.process.send_signal(signal.SIGCONT)
+    assert error.result() is None
+    assert "not seen: " in alpha.do("history", COLUMNS="400").splitlines()[-1]
+
+
 def test_the_outcome_needs_no_client_and_a_second_user_waits(pair):
     alpha, bravo = pair
     alpha.do(*"set vrrp instance web gratuitous-arp delay 3".split())
     with alpha.session() as session:
         session.request(f'<commit><watch xmlns="{HISTORY}">true</watch></commit>')
         wait_for(lambda: is_on_trial(bravo), "the trial")
+    assert "<ok/>" in call(bravo, "<lock><target><running/></target></lock>")
     bravo.commit("set virtual-server web description second")
     assert "commit by root is kept" in alpha.log() and "delay 3" in bravo.do("config")
 
@@ -164,7 +243,7 @@ def test_a_commit_is_not_good_while_its_only_real_server_is_silent(pair):
     assert "192.0.2.77 port 80 fails" in commit(
         alpha, "delete virtual-server web real-server 127.0.0.1:80",
         "set virtual-server web real-server 192.0.2.77:80",
-        "set virtual-server web health timeout 16 retry 3")
+        "set virtual-server web health timeout 2 retry 3")
 
 
 def test_the_repair_of_a_weighted_script_goes_through(pair):

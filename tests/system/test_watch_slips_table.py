@@ -1,4 +1,4 @@
-"""Ordinary slips and harmless changes on serving pairs, each with a watched commit (slips.py)."""
+"""Ordinary slips and harmless changes on serving pairs, each under both guards (slips.py)."""
 
 import subprocess
 
@@ -18,6 +18,8 @@ INSTANCE = [f"{VRRP} interface eth0 vrid 51 virtual-address {ADDRESS}/24",
 # CI plays the first rows of the proxy's two tables.
 PROXY_SLIPS = {
     "script": f"{SCRIPT} command '/usr/bin/pgrep -x haprxy'",
+    "other-address": f"delete vrrp instance web virtual-address {ADDRESS}; "
+                     f"{VRRP} virtual-address 192.0.2.10/24",
     "interface": f"{VRRP} interface eht0",
     "instance-deleted": "delete vrrp instance web",
     "script-path": f"{SCRIPT} command /usr/bin/pgrpe",
@@ -30,13 +32,16 @@ PROXY_SLIPS = {
     "vrid": f"{VRRP} vrid 15",
     "vrid-of-one-member": "set --member bravo vrrp instance web vrid 15",
     "disabled": f"{VRRP} enabled false",
-    "other-address": f"delete vrrp instance web virtual-address {ADDRESS}; "
-                     f"{VRRP} virtual-address 192.0.2.10/24",
     "own-address": f"{VRRP} virtual-address 192.0.2.1/24",
     "peer-address": f"{VRRP} virtual-address 192.0.2.2/24",
     "foreign-address": f"{VRRP} virtual-address 192.0.2.200/24",
     "prefix": f"{VRRP} virtual-address {ADDRESS}/2",
-    "first-revision": "rollback 1",
+    "rename": f"rename vrrp instance web front; {SCRIPT} command /usr/bin/false",
+    "slow-script": f"{SCRIPT} interval 3 fall 3; {VRRP} track-script proxy weight -60 => "
+                   f"{SCRIPT} command /usr/bin/false",
+    "dead-tracked-server": f"set virtual-server new address {ADDRESS}:81 real-server 127.0.0.1:81; "
+                           "set virtual-server new health retry 3 delay-before-retry 3 check port "
+                           f"tcp; {VRRP} track-virtual-server new",
     "accept-mode": f"{VRRP} accept-mode false",
 }
 PROXY_HARMLESS = {
@@ -67,6 +72,13 @@ DIRECTOR_SLIPS = {
     "real-addresses": "; ".join(f"delete virtual-server web real-server {real}; "
                                 f"{WEB} real-server {real.replace('.2', '.3')}" for real in REALS),
     "gateway": "delete vrrp instance web virtual-address 198.51.100.100",
+    "rename": "rename virtual-server web shop; "
+              "set virtual-server shop health check page http url /helth",
+    "url-without-quorum": f"delete virtual-server web real-server {REALS[0]}; "
+                          f"{WEB} health quorum 2 => {CHECK} http url /helth",
+    "url-of-half-the-quorum": f"{WEB} health quorum 2 retry 3 => {WEB} real-server {REALS[0]} "
+                              "health check own http url /helth",
+    "check-that-hangs": f"{CHECK} timeout 20 http url /health?hang",
 }
 DIRECTOR_HARMLESS = {
     "weight": f"{WEB} real-server {REALS[0]} weight 5",
@@ -80,16 +92,28 @@ DIRECTOR_HARMLESS = {
                                f"{REALS[0]}1; set virtual-server new health check port tcp; "
                                f"{WEB} scheduler lc",
     "rename": "rename virtual-server web shop",
+    "repair-of-the-quorum": f"{WEB} health quorum 3 => {WEB} health quorum 2",
+    "url-without-quorum": f"{WEB} health quorum 3 => {CHECK} http url /health?full",
+    "one-lost-answer": f"{WEB} health retry 3 => {CHECK} http url /health?lose=1",
+    "one-lost-answer-of-the-only-server": f"delete virtual-server web real-server {REALS[0]} => "
+                                          f"{CHECK} http url /health?lose=2",
 }
 
+# The first request with 'lose' in its URL gets an error, and none with 'hang' gets an answer.
 HTTP = """
 import contextlib, socket
 listener = socket.create_server(("", 80))
+seen, hanging = set(), []
 while True:
     with contextlib.suppress(OSError), listener.accept()[0] as client:
         client.settimeout(1)
-        status = 200 if client.recv(999).startswith(b"GET /health") else 404
-        client.sendall(b"HTTP/1.0 %d x\\r\\n\\r\\n" % status)
+        line = client.recv(999).partition(b"\\n")[0]
+        if b"hang" in line:
+            hanging.append(client.dup())
+            continue
+        works = line.startswith(b"GET /health") and (b"lose" not in line or line in seen)
+        seen.add(line)
+        client.sendall(b"HTTP/1.0 %d x\\r\\n\\r\\n" % (200 if works else 503))
 """
 
 
@@ -143,13 +167,21 @@ def test_a_slip_on_a_proxy(proxy, lines):
     slips.check_slip(*proxy, lines)
 
 
-@rows(PROXY_HARMLESS, 2)
+@rows(PROXY_HARMLESS, 1)
 def test_a_harmless_change_on_a_proxy(proxy, lines):
     slips.check_harmless(*proxy, lines)
 
 
 def test_a_loss_that_the_operator_accepts_is_not_rolled_back(proxy):
-    assert slips.play(*proxy, PROXY_SLIPS["vrid"], agrees=True)[0] == slips.KEPT
+    assert slips.play(*proxy, PROXY_SLIPS["vrid"], slips.ACCEPT)[0] == slips.KEPT
+
+
+@pytest.mark.kernel
+@pytest.mark.release
+def test_a_wrong_route_is_named_as_not_watched(balancers):
+    outcome, _, text = slips.play(
+        *balancers, f"{VRRP} virtual-route 192.0.2.200/32 gateway 192.0.2.253")
+    assert outcome == slips.KEPT and "not watched" in text and "virtual-route" in text
 
 
 @pytest.mark.kernel

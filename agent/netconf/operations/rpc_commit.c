@@ -34,6 +34,7 @@ enum outcome rpc_commit(struct rpc *rpc)
                           "operation commit.");
     if (rpc_parameter(rpc, "watch"))
         terms.watch = leaf_flag(rpc->request, "watch") ? WATCH_ALWAYS : WATCH_NEVER;
+    terms.accepts_loss = leaf_flag(rpc->request, "accept-loss");
     rpc->origin.comment = rpc_value(rpc, "comment", NULL);
     return datastore_commit(rpc->agent, &rpc->origin, &terms, &rpc->error);
 }

@@ -28,6 +28,10 @@ RESOURCES = {"cluster resource power class": "stonith",
              "cluster operation-default timeout value": "120",
              "cluster clone data promotable": "true", f"{COPY} provider": "noria",
              f"{COPY} type": "volume", f"{COPY} parameter resource value": "web"}
+MANAGER, FOLLOWS = "volume web cluster-manager", "volume web vrrp-instance"
+ADDRESS = {FOLLOWS: "web", "vrrp instance web interface": "eth0",
+           "vrrp instance web virtual-router-id": "51",
+           "vrrp instance web virtual-address 10.97.0.100": ""}
 
 
 def address_of(node: Node) -> str:
@@ -38,7 +42,7 @@ class Promotable(Engine):
     """One fault at a time, but for the death of a primary that has written alone."""
 
     name = "promotable"
-    backends = ("volume", "cluster")
+    backends = ("volume", "cluster", "vrrp")
     scenes = ("promotable",)
     disks = (Disk("web", 16),)
     evening = ("promotable-mend-link",)
@@ -270,6 +274,29 @@ class Promotable(Engine):
         node.must_call(f"cluster resource data move node {node.name}")
         self.wait("the move", lambda: self.primaries == [node])
         node.must_call("cluster resource data clear")
+
+    @step(1, role=("manual", "vrrp"), slip=("no", "yes"), way=("expired", "rolled-back"))
+    def try_cluster(self, role: str, slip: str, way: str) -> None:
+        """The volume leaves the cluster. A commit gives it back, and is rolled back."""
+        need(self.is_whole and self.world.grouped)
+        node = self.primaries[0]
+        clone = {path: value for path, value in RESOURCES.items() if " clone " in path}
+        commit(node, Change(deletes=["cluster clone data"], accepted=True))
+        self.wait("the stop", lambda: not self.primaries and not any(self.unsettled()))
+        commit(node, Change(ADDRESS if role == "vrrp" else {}, [MANAGER], accepted=True))
+        if role == "manual":
+            node.must_call("volume web primary")
+        self.wait("a writer", lambda: any(map(self.is_writing, self.primaries)))
+        sets = {MANAGER: "pacemaker", **clone}
+        deletes = [FOLLOWS, "vrrp"] if role == "vrrp" else []
+        wrong = {"cluster clone data option target-role value": "Unpromoted"} if slip == "yes" else {}
+        commit(node, Change(sets | wrong, deletes, accepted=True, meanwhile=lambda: self.wait(
+            "the clone", lambda: self.cib.find("copy") is not None and not any(self.unsettled())
+            and len(self.primaries) == (slip == "no"))), way)
+        self.wait("the clone's end", lambda: self.cib.find("copy") is None
+                  and not any(self.unsettled()))
+        self.wait("a writer after the rollback", lambda: any(map(self.is_writing, self.primaries)))
+        commit(node, Change(sets, deletes, accepted=True))
 
     @step(2, node=NODES, way=COMMIT_WAYS)
     def tune(self, node: Node, way: str) -> None:

@@ -19,7 +19,7 @@ HASHING = ("sh", "mh", "dh", "lblc", "lblcr")
 SCHEDULERS = ("rr", "wrr", "lc", "wlc", "sed", "nq", "fo", "ovf", "twos") + HASHING + HASHING[:3]
 STAND_INS = {("dh", "lblcr"), ("lblc", "lblcr")}  # see docs/virtual-servers.md
 WAYS = ("plain",) * 20 + ("confirmed", "cancelled", "expired", "rolled-back", "rolled-back",
-                          "restarted", "killed-0")
+                          "restarted", "killed-0") + ("watched",) * 8
 WHERE = ("master", "master", "master", "backup", "both")
 ROUTING_TABLES = ("110", "120")
 PATIENCE = 10 + SLACK  # seconds for checks to find a fault, for an election, and for ARP
@@ -302,8 +302,9 @@ class Directors(Engine):
     # Steps: the configuration.
 
     def change(self, where: str, way: str, sets: Configuration, *deletes: str) -> None:
-        """Not every kernel has the scheduler twos."""
-        change = Change(sets, deletes, accepted=None if "twos" in sets.values() else True)
+        """Not every kernel has the scheduler twos. Another scheduler harms no client."""
+        change = Change(sets, deletes, accepted=None if "twos" in sets.values() else True,
+                        may_harm=not any(path.endswith("scheduler") for path in sets))
         nodes = [one.node for one in self.choose(where)
                  if change.applied_to(one.configuration) != one.configuration]
         need(nodes)
@@ -359,10 +360,11 @@ class Directors(Engine):
     def track_readiness(self, to: str, where: str, way: str) -> None:
         self.change(where, way, {TRACKING: to})
 
-    @step(1.5, node=NODES, leaf=tuple(WRONG_SETTINGS))
-    def misconfigure(self, node: Node, leaf: str) -> None:
+    @step(1.5, node=NODES, leaf=tuple(WRONG_SETTINGS), way=("plain", "watched"))
+    def misconfigure(self, node: Node, leaf: str, way: str) -> None:
         need(node.configuration.get(f"{INSTANCE} {leaf}") != WRONG_SETTINGS[leaf])
-        commit(node, Change({f"{INSTANCE} {leaf}": WRONG_SETTINGS[leaf]}, accepted=True))
+        commit(node, Change({f"{INSTANCE} {leaf}": WRONG_SETTINGS[leaf]}, accepted=True,
+                            may_harm=True), way)
 
     @step(15, node=NODES)
     def correct(self, node: Node) -> None:

@@ -13,6 +13,12 @@ options:
         all members, and the task fails. It needs Noria 0.5.0.
       - Without this option, the node's setting C(commit-policy/watch) decides.
     type: bool
+  accept_loss:
+    description:
+      - Commit although the agent's preview names a loss of service, and the node has
+        C(commit-policy/refuse-loss). The task warns of each such loss in any case.
+    type: bool
+    default: false
   confirm:
     description:
       - Make a confirmed commit with this time limit in seconds; 0 makes a plain commit.

@@ -41,6 +41,7 @@ class Terms:
     backup: str | None = None
     save: bool = False
     watched: bool | None = None
+    accept_loss: bool = False
 
 
 class Change:
@@ -177,6 +178,7 @@ class Change:
                 second = Change(fresh, self.root, self.subtree, self.make, terms, self.operation)
                 preview = second.run_locked()
                 self.lines = second.lines
+                self.warnings += second.warnings
         if terms.save and not terms.check:
             self.session.copy("running", "startup")
         warnings = self.warnings + hidden
@@ -196,7 +198,14 @@ class Change:
             preview = self.preview()
             if self.terms.backup:
                 files.save(self.session, self.terms.backup)
-            self.commit()
+            self.warnings += [each["text"] for each in self.effects() if each["loss"]]
+            try:
+                self.commit()
+            except Refusal as refusal:
+                if refusal.app_tag != "loss":
+                    raise
+                raise Failure(f"{refusal} A task does that with 'accept_loss: true'.",
+                              changes=self.lines) from None
         return preview
 
     def commit(self) -> None:
@@ -208,6 +217,8 @@ class Change:
             "<comment>", '<comment xmlns="urn:noria:yang:noria-history">')
         if terms.watched is not None:
             inputs += noria("history", "watch", str(terms.watched).lower())
+        if terms.accept_loss and "accept-loss" in self.history():  # 0.5.0 refuses no loss
+            inputs += noria("history", "accept-loss", "true")
         if not terms.confirm:
             self.session.call(f"<commit>{inputs}</commit>")
             return

@@ -144,6 +144,6 @@ class Task(ActionBase):  # type: ignore[misc]
         if options["url"] and not options["confirm"]:
             raise Failure("'url' needs 'confirm'.")
         same = ("comment", "confirm", "watch", "status", "backends_up", "lock_timeout", "backup",
-                "save", "watched")
+                "save", "watched", "accept_loss")
         return Terms(check=self.check, probe=fetch if options["url"] else None,
                      **{name: options[name] for name in same})

@@ -1,0 +1,70 @@
+#include "agent/watch/loss.h"
+
+#include "agent/datastore/lookup.h"
+#include "agent/rpc/rpc.h"
+#include "base/cleanup_tree.h"
+#include "base/text.h"
+
+#define NAMED_MAX 5 /* losses in the message */
+
+/* A call of the rpc preview-commit, for which the commit's thread waits. */
+struct asking {
+    struct backend_call call; /* Must be first, for the cast from a call. */
+    const struct backend_operation *operation;
+    uv_sem_t done;
+};
+
+static void on_answered(struct backend_call *call, enum outcome outcome)
+{
+    uv_sem_post(&((struct asking *)call)->done);
+}
+
+static void ask(void *arg)
+{
+    struct asking *asking = arg;
+    asking->operation->run(asking->call.backend, &asking->call);
+}
+
+static enum outcome judge_reply(const struct lyd_node *reply, bool is_commit, struct error *err)
+{
+    CLEANUP(text_free) struct text losses = {0};
+    size_t count = 0;
+    CHILDREN(reply, "effect", effect)
+        if (leaf_flag(effect, "loss") && count++ < NAMED_MAX)
+            text_printf(&losses, "%s ", leaf_value(effect, "text"));
+    if (!count)
+        return DONE;
+    refuse(err, TAG_OPERATION_FAILED, NULL,
+           "Nothing was changed, because clients may lose a service, and commit-policy "
+           "refuse-loss is set. %s%sIf you mean it, %scommit with accept-loss.",
+           text_string(&losses), count > NAMED_MAX ? "The preview names more losses. " : "",
+           is_commit ? "" : "make the change in the candidate, and ");
+    error_set_app_tag(err, "loss");
+    return REFUSED;
+}
+
+enum outcome watch_refuse_loss(struct agent *agent, const struct origin *origin,
+                               const struct snapshot *target, bool is_commit, struct error *err)
+{
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    AUTO_TREE struct lyd_node *request = NULL;
+    AUTO_TREE struct lyd_node *reply = NULL;
+    if (lyd_new_path(NULL, agent->schema->ctx, "/noria-preview:preview-commit", NULL, 0,
+                     &request) ||
+        lyd_dup_single(request, NULL, 0, &reply))
+        return fail_memory(err);
+    struct asking asking = {.call = {.running = running,
+                                     .origin = origin,
+                                     .request = request,
+                                     .reply = reply,
+                                     .previewed = target,
+                                     .done = on_answered}};
+    asking.operation = rpc_backend_find(agent, request->schema, &asking.call.backend);
+    uv_sem_init(&asking.done, 0);
+    if (agent_post(agent, ask, &asking))
+        uv_sem_wait(&asking.done);
+    uv_sem_destroy(&asking.done);
+    /* The preview fails if the agent stops, or if the change is not valid. So will the commit. */
+    error_clear(&asking.call.error);
+    return judge_reply(reply, is_commit, err);
+}

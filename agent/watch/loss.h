@@ -1,0 +1,18 @@
+/*
+ * Carries out the setting commit-policy/refuse-loss. Any thread except the core thread.
+ */
+#ifndef NORIA_WATCH_LOSS_H
+#define NORIA_WATCH_LOSS_H
+
+#include "agent/core/agent.h"
+#include "agent/core/origin.h"
+
+/**
+ * Wait for the preview of a new configuration, as its user would get it.
+ * @param is_commit The request could have the input accept-loss.
+ * @return REFUSED with the error-app-tag "loss" if the preview names a loss.
+ */
+enum outcome watch_refuse_loss(struct agent *agent, const struct origin *origin,
+                               const struct snapshot *target, bool is_commit, struct error *err);
+
+#endif

@@ -1,0 +1,70 @@
+#include "backends/vrrp/watched.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "agent/datastore/lookup.h"
+#include "backends/vrrp/model/configured.h"
+#include "backends/vrrp/moves.h"
+#include "base/string_match.h"
+
+#define SCRIPTS VRRP_TOP "/script"
+
+/* The time that a result takes from keepalived to the reports of all members. */
+#define REPORT_MS 1000
+
+/* Return the time of an instance's election, or of the longest one for a setting of all. */
+static int64_t find_election_ms(const struct watch_setting *setting)
+{
+    int64_t longest = 0;
+    if (!strcmp(LYD_NAME(setting->entry), "instance"))
+        return vrrp_down_ms(setting->entry);
+    EACH_ENTRY(setting->schema, setting->after, VRRP_INSTANCE, entry)
+        longest = MAX(longest, vrrp_down_ms(entry->node));
+    return longest;
+}
+
+/* keepalived keeps a script's result over a reload, and takes the first result of a new script. */
+static int64_t find_script_ms(const struct watch_setting *setting)
+{
+    static const char *const deciding[] = {"command", "user", "group", "timeout", NULL};
+    const struct lyd_node *node = setting->node, *script = setting->entry;
+    if (!strcmp(LYD_NAME(node), "track-script")) {
+        script = lookup_node(setting->schema, setting->after, SCRIPTS, leaf_value(node, "script"));
+        return 1000 * (int64_t)leaf_number(script, "timeout");
+    }
+    if (strcmp(LYD_NAME(script), "script") != 0 || !string_is_listed(LYD_NAME(node), deciding))
+        return 0;
+    const uint64_t runs = MAX(leaf_number(script, "fall"), leaf_number(script, "rise"));
+    return 1000 *
+           (int64_t)((runs - 1) * leaf_number(script, "interval") + leaf_number(script, "timeout"));
+}
+
+static bool is_routing(const struct lyd_node *node)
+{
+    static const char *const lists[] = {"virtual-route", "virtual-rule", "static-route",
+                                        "static-rule", NULL};
+    while (node && !string_is_listed(LYD_NAME(node), lists))
+        node = lyd_parent(node);
+    return node;
+}
+
+static struct watch_need judge(const struct watch_setting *setting)
+{
+    const struct lyd_node *node = setting->node;
+    const int64_t election = find_election_ms(setting), script = find_script_ms(setting);
+    struct watch_need need = {.kind = is_routing(node) ? NEED_REMARK : NEED_WATCH,
+                              .effect_ms = MAX(election, script) + REPORT_MS};
+    /* The checks of a new virtual server show at once what its tracker would show much later. */
+    if (!strcmp(LYD_NAME(node), "track-virtual-server"))
+        need.dependency = xformat("/noria-virtual-server:virtual-servers/virtual-server[name='%s']",
+                                  leaf_value(node, "virtual-server"));
+    return need;
+}
+
+const struct watch_part vrrp_watched[] = {
+    {VRRP_INSTANCE, .judge = judge, .is_service = true},
+    {SCRIPTS, .judge = judge, .is_service = true},
+    {"/noria-vrrp:", .judge = judge},
+    {0},
+};
