@@ -151,7 +151,7 @@ struct backend_call {
      * with the output flag.
      */
     struct lyd_node *reply;
-    /** If not NULL, the agent itself asks for the preview of this configuration. */
+    /** If not NULL, the agent itself asks for the preview of a change from `running` to this. */
     const struct snapshot *previewed;
     struct error error; /**< Fill this in before call_done(REFUSED or FAILED). */
     void (*done)(struct backend_call *call, enum outcome outcome); /**< Private to the caller. */

@@ -231,7 +231,8 @@ static enum outcome compare(struct preview_request *request, struct error *err)
     struct agent *agent = request->call->backend->agent;
     const struct origin *origin = request->call->origin;
     AUTO_SNAPSHOT struct snapshot *candidate = candidate_preview(request->call, NULL);
-    request->before = agent_configured(agent);
+    request->before =
+        request->call->previewed ? snapshot_ref(request->call->running) : agent_configured(agent);
     if (access_begin_for(agent, origin, &request->access, err) != DONE)
         return FAILED;
     /* The details of a refusal could quote what the user may not read. */

@@ -62,7 +62,7 @@ enum standing_role {
  */
 #define STANDING_TAKEOVER "volume-takeover"
 
-/** 1 from when a rollback has deleted the named volume's cluster resource, and otherwise 0. */
+/** 1 while the cluster stops the named volume's resource, which a rollback has deleted. */
 #define STANDING_RETURNED "volume-returned"
 
 /** Whether the cluster manager could make this node primary, and if not, why. */

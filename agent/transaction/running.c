@@ -129,6 +129,9 @@ static bool take_turn(struct waiter *waiter, const struct change_maker *maker,
     if (waiter->outcome == DONE && !origin->recovery)
         waiter->outcome =
             access_check_way_in(agent->schema, request->base, request->target, waiter->error);
+    if (waiter->outcome == DONE && maker->admit)
+        waiter->outcome =
+            maker->admit(maker->admit_arg, request->base, request->target, waiter->error);
     bool begun = waiter->outcome == DONE && begin_transaction(waiter, origin, part);
     if (!begun)
         transactions_end_turn(agent->transactions);

@@ -20,6 +20,13 @@ struct change_maker {
     bool replaces;
     /** A further edit, which access control does not check, or NULL. */
     struct lyd_node *permitted;
+    /**
+     * May refuse the validated change, while no other client can change `base`. Only a change of
+     * running calls it. May be NULL.
+     */
+    enum outcome (*admit)(const void *arg, const struct snapshot *base,
+                          const struct snapshot *target, struct error *err);
+    const void *admit_arg;
     bool locks; /**< The request changes nothing, and locks running for its session. */
 };
 

@@ -44,16 +44,16 @@ static enum outcome judge_reply(const struct lyd_node *reply, bool is_commit, st
 }
 
 enum outcome watch_refuse_loss(struct agent *agent, const struct origin *origin,
-                               const struct snapshot *target, bool is_commit, struct error *err)
+                               const struct snapshot *base, const struct snapshot *target,
+                               bool is_commit, struct error *err)
 {
-    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     AUTO_TREE struct lyd_node *request = NULL;
     AUTO_TREE struct lyd_node *reply = NULL;
     if (lyd_new_path(NULL, agent->schema->ctx, "/noria-preview:preview-commit", NULL, 0,
                      &request) ||
         lyd_dup_single(request, NULL, 0, &reply))
         return fail_memory(err);
-    struct asking asking = {.call = {.running = running,
+    struct asking asking = {.call = {.running = base,
                                      .origin = origin,
                                      .request = request,
                                      .reply = reply,

@@ -8,11 +8,12 @@
 #include "agent/core/origin.h"
 
 /**
- * Wait for the preview of a new configuration, as its user would get it.
+ * Wait for the preview of a change from `base` to `target`, as its user would get it.
  * @param is_commit The request could have the input accept-loss.
  * @return REFUSED with the error-app-tag "loss" if the preview names a loss.
  */
 enum outcome watch_refuse_loss(struct agent *agent, const struct origin *origin,
-                               const struct snapshot *target, bool is_commit, struct error *err);
+                               const struct snapshot *base, const struct snapshot *target,
+                               bool is_commit, struct error *err);
 
 #endif

@@ -5,6 +5,8 @@
 #ifndef NORIA_WATCH_PART_H
 #define NORIA_WATCH_PART_H
 
+#include <jansson.h>
+
 #include "agent/datastore/snapshot.h"
 
 /** One changed setting. All fields are borrowed. */
@@ -33,6 +35,8 @@ struct watch_need {
 struct watch_part {
     const char *path; /**< NULL ends an array of parts. */
     struct watch_need (*judge)(const struct watch_setting *setting);
+    /** Add the addresses at which clients reach an entry, as keys. May be NULL. */
+    void (*list_places)(const struct lyd_node *entry, json_t *places);
     bool is_service;  /**< A new entry harms no service that runs, and the end of one is meant. */
     bool is_separate; /**< A change of one entry cannot harm another entry of the list. */
 };

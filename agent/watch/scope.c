@@ -24,6 +24,7 @@ struct search {
     struct watch_setting setting;
     const struct watch_part *part; /* That of setting.entry. */
     json_t *dependencies;          /* The keys are paths. */
+    json_t *places; /* The keys are the addresses that the changed entries have served. */
     bool forbids_trial;
 };
 
@@ -147,6 +148,25 @@ static bool may_serve(const struct search *search, const struct snapshot *snapsh
                                       NULL) != DONE);
 }
 
+static void note_places(struct search *search, const struct entry *before)
+{
+    const struct watch_part *part = before ? find_part(before->unit) : NULL;
+    if (part && part->list_places && may_serve(search, search->setting.before, before))
+        part->list_places(before->node, search->places);
+}
+
+/* Whether a new service gets the clients of an old one. */
+static bool is_successor(const struct search *search, const struct entry *after)
+{
+    json_auto_t *places = json_object();
+    if (after && search->part->list_places && json_object_size(search->places))
+        search->part->list_places(after->node, places);
+    for (void *at = json_object_iter(places); at; at = json_object_iter_next(places, at))
+        if (json_object_get(search->places, json_object_iter_key(at)))
+            return true;
+    return false;
+}
+
 /* A member value or a placement changes the entry that its path names. */
 static void add_row(struct search *search, const struct lyd_node *row, const struct entry *entry)
 {
@@ -178,7 +198,8 @@ static void add_change(struct search *search, const struct change *change)
             add_blind(search->scope, entry->unit->path);
         return;
     }
-    const bool begins = search->part->is_service && !may_serve(search, setting->before, before);
+    const bool begins = search->part->is_service && !may_serve(search, setting->before, before) &&
+                        !is_successor(search, after);
     if (begins || (search->part->is_service && !may_serve(search, setting->after, after))) {
         AUTO_FREE char *object = path_of(entry->node);
         json_object_set_new(search->scope->exempt, object, json_true());
@@ -200,16 +221,20 @@ bool watch_scope_find(const struct schema *schema, const struct snapshot *before
     CLEANUP(change_set_free) struct change_set changes = {0};
     CLEANUP(change_set_free) struct change_set joined = {0};
     json_auto_t *dependencies = json_object();
+    json_auto_t *places = json_object();
     struct search search = {scope,
                             ordered,
                             {.schema = schema, .before = before, .after = after},
-                            .dependencies = dependencies};
+                            .dependencies = dependencies,
+                            .places = places};
     *scope = (struct watch_scope){.changed = json_object(),
                                   .exempt = json_object(),
                                   .renamed = json_object(),
                                   .blind = json_object()};
     change_set_make(before, after, &changes);
     renames_join(&changes, &joined);
+    for (size_t i = 0; i < joined.count; i++)
+        note_places(&search, joined.changes[i].before);
     for (size_t i = 0; i < joined.count; i++)
         add_change(&search, &joined.changes[i]);
     for (void *at = json_object_iter(dependencies); at;

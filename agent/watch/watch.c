@@ -28,7 +28,7 @@
 /* One attempt at a client's change. It owns only `scope` and `blind`. */
 struct watch {
     struct agent *agent;
-    const struct change_maker *maker;
+    struct change_maker maker;
     struct origin origin;
     const struct commit_terms *terms; /* NULL for an edit of running. */
     bool nothing_new;
@@ -169,7 +169,7 @@ static enum outcome try_change(struct watch *watch)
     terms.confirmed = true;
     terms.timeout = TRIAL_SECONDS;
     terms.persist = NULL;
-    const enum outcome outcome = running_change(watch->agent, watch->maker, &watch->origin, &terms,
+    const enum outcome outcome = running_change(watch->agent, &watch->maker, &watch->origin, &terms,
                                                 watch->nothing_new, watch->err);
     if (outcome != DONE)
         return outcome;
@@ -196,36 +196,50 @@ static struct snapshot *foresee(const struct watch *watch, const struct snapshot
     CLEANUP(error_clear) struct error err = {0};
     AUTO_SNAPSHOT struct snapshot *target = NULL;
     struct snapshot *valid = NULL;
-    if (running_make_target(agent, watch->maker, &watch->origin, base, &target, &err) == DONE &&
+    if (running_make_target(agent, &watch->maker, &watch->origin, base, &target, &err) == DONE &&
         member_rows_settle(agent->schema, base, &target, &err) == DONE)
         transaction_validate(agent->schema, base, target, &valid, &err);
     return valid;
 }
 
-/* Refuse a loss, and find the scope, if the policy or the request asks for that. */
-static enum outcome examine(struct watch *watch, bool *is_risky)
+static enum outcome refuse_loss(const void *arg, const struct snapshot *base,
+                                const struct snapshot *target, struct error *err)
+{
+    const struct watch *watch = arg;
+    return watch_refuse_loss(watch->agent, &watch->origin, base, target, watch->terms, err);
+}
+
+/* A restore is marked like a rollback with further edits, but it is no commit of a candidate. */
+static bool goes_back(const struct watch *watch)
+{
+    return watch->origin.rollback >= (watch->terms ? ROLLBACK_REVISION : ROLLBACK_EDITED);
+}
+
+/* Apply the policy, and the request's overrides. Return whether the change is to be watched. */
+static bool examine(struct watch *watch)
 {
     struct agent *agent = watch->agent;
     const struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const struct lyd_node *policy = lookup_container(agent->schema, running, COMMIT_POLICY);
-    const bool guards =
-        leaf_flag(policy, "refuse-loss") && !terms.accepts_loss && !watch->origin.rollback;
-    const bool watches =
-        can_wait(&watch->origin) && (terms.watch == WATCH_BY_SETTING ? leaf_flag(policy, "watch")
-                                                                     : terms.watch == WATCH_ALWAYS);
-    if (watch->maker->locks || (!guards && !watches))
-        return DONE;
+    if (watch->maker.locks)
+        return false;
+    if (leaf_flag(policy, "refuse-loss") && !terms.accepts_loss && !goes_back(watch)) {
+        watch->maker.admit = refuse_loss;
+        watch->maker.admit_arg = watch;
+    }
+    if (!can_wait(&watch->origin) ||
+        !(terms.watch == WATCH_BY_SETTING ? leaf_flag(policy, "watch")
+                                          : terms.watch == WATCH_ALWAYS))
+        return false;
     AUTO_SNAPSHOT struct snapshot *base = transactions_newest(agent->transactions);
     AUTO_SNAPSHOT struct snapshot *target = foresee(watch, base);
-    *is_risky = target && watches &&
-                watch_scope_find(agent->schema, base, target, readiness_ordered_entries(agent),
-                                 &watch->scope);
+    const bool is_risky =
+        target && watch_scope_find(agent->schema, base, target, readiness_ordered_entries(agent),
+                                   &watch->scope);
     AUTO_FREE char *names = watch_join_keys(watch->scope.blind);
     watch->blind = names ? xformat("not watched: %s", names) : NULL;
-    return target && guards
-               ? watch_refuse_loss(agent, &watch->origin, target, watch->terms, watch->err)
-               : DONE;
+    return is_risky;
 }
 
 static enum outcome refuse_turn(struct error *err)
@@ -235,10 +249,8 @@ static enum outcome refuse_turn(struct error *err)
 
 static enum outcome attempt(struct watch *watch)
 {
-    bool is_risky = false;
-    enum outcome outcome = examine(watch, &is_risky);
-    if (outcome != DONE)
-        return outcome;
+    const bool is_risky = examine(watch);
+    enum outcome outcome;
     const char *own = watch->origin.comment;
     AUTO_FREE char *comment =
         watch->blind ? xformat("%s%s%s", own ? own : "", own ? "; " : "", watch->blind) : NULL;
@@ -251,7 +263,7 @@ static enum outcome attempt(struct watch *watch)
         evidence_end(watch->agent);
         return outcome;
     }
-    outcome = running_change(watch->agent, watch->maker, &watch->origin, watch->terms,
+    outcome = running_change(watch->agent, &watch->maker, &watch->origin, watch->terms,
                              watch->nothing_new, watch->err);
     if (outcome == DONE && watch->blind)
         tell_kept(watch, NULL);
@@ -274,7 +286,7 @@ enum outcome watch_change(struct agent *agent, const struct change_maker *maker,
         if (can_wait(origin) && !evidence_await_turn(agent, deadline))
             return refuse_turn(err);
         CLEANUP(error_clear) struct error error = {0};
-        struct watch watch = {agent, maker, *origin, terms, nothing_new, .err = &error};
+        struct watch watch = {agent, *maker, *origin, terms, nothing_new, .err = &error};
         const enum outcome outcome = attempt(&watch);
         watch_scope_clear(&watch.scope);
         free(watch.blind);

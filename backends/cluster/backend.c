@@ -168,6 +168,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     cluster->maintenance.follower =
         (struct readiness_follower){.changed = on_members,
                                     .refresh = cluster_refresh,
+                                    .add_evidence = cluster_add_evidence,
                                     .check_maintenance = cluster_maintenance_check,
                                     .find_return_obstacle = cluster_maintenance_find_obstacle,
                                     .arg = cluster};

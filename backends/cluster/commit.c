@@ -140,6 +140,7 @@ void cluster_apply(struct backend *backend, struct backend_step *step)
                           changes->set.count);
     cluster_founding_note(step);
     tell_returned(step, step->rollback);
+    cluster->waiting.commit = step->unconfirmed ? COMMIT_UNSETTLED : COMMIT_SETTLED;
     change(cluster, step, false);
 }
 

@@ -128,9 +128,15 @@ enum standing_takeover cluster_takeover_find(const struct cluster_facts *facts,
 
 void cluster_takeover_publish(struct agent *agent, const struct cluster_facts *facts)
 {
-    EACH_ENTRY(facts->schema, facts->configuration, CLUSTER_VOLUME, entry)
-        standing_set(agent, STANDING_TAKEOVER, leaf_value(entry->node, "name"),
+    const bool has_stopped = facts->state && !facts->committing &&
+                             judge_resources(facts, NULL, "") == TAKEOVER_NO_RESOURCE;
+    EACH_ENTRY(facts->schema, facts->configuration, CLUSTER_VOLUME, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        standing_set(agent, STANDING_TAKEOVER, name,
                      (int)cluster_takeover_find(facts, entry->node));
+        if (has_stopped)
+            standing_set(agent, STANDING_RETURNED, name, 0);
+    }
 }
 
 /* The readiness for the cluster's resources. */

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/readiness/evidence.h"
+#include "agent/transaction/confirmed.h"
 #include "backends/cluster/cluster.h"
 #include "base/process.h"
 
@@ -86,6 +88,31 @@ bool cluster_refresh(void *arg, const struct readiness_question *question)
         return true;
     ask(cluster);
     return false;
+}
+
+static void on_settled(void *arg, enum outcome outcome, bool settled, struct error *err)
+{
+    struct cluster_waiting *waiting = arg;
+    if (waiting->commit == COMMIT_AWAITED)
+        waiting->commit = settled || outcome != DONE ? COMMIT_SETTLED : COMMIT_UNSETTLED;
+}
+
+void cluster_add_evidence(void *arg, json_t *findings)
+{
+    struct cluster *cluster = arg;
+    struct cluster_waiting *waiting = &cluster->waiting;
+    const struct cluster_command command = {
+        .verb = CLUSTER_SETTLE, .wait = LIMIT_MS / 1000, .done = on_settled, .arg = waiting};
+    if (waiting->commit == COMMIT_SETTLED || !cluster_manager_runs(cluster) ||
+        !confirmed_is_pending(cluster->backend->agent->confirmed))
+        return;
+    evidence_add(findings, "unsettled",
+                 (struct evidence_finding){EVIDENCE_PENDING, CLUSTER_TOP,
+                                           "It has not carried the commit out yet.", END_UNKNOWN});
+    if (waiting->commit == COMMIT_AWAITED)
+        return;
+    waiting->commit = COMMIT_AWAITED;
+    cluster->engine->command(cluster->watcher, &command);
 }
 
 static unsigned next_reading(const struct cluster_waiting *waiting)

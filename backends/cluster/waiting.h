@@ -5,6 +5,7 @@
 #ifndef NORIA_CLUSTER_WAITING_H
 #define NORIA_CLUSTER_WAITING_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
@@ -56,6 +57,8 @@ struct cluster_waiting {
      * time, on the clock of uv_now().
      */
     uint64_t starting;
+    /** Whether the cluster has carried out the last commit, as far as a watch has asked. */
+    enum { COMMIT_SETTLED, COMMIT_UNSETTLED, COMMIT_AWAITED } commit;
 };
 
 /** Initialise the timer for waiting requests. */
@@ -73,6 +76,13 @@ void cluster_wait(struct cluster *cluster, struct cluster_waiter *waiter);
  * @param arg The struct cluster.
  */
 bool cluster_refresh(void *arg, const struct readiness_question *question);
+
+/**
+ * The callback readiness_follower.add_evidence. A commit's actions may wait for a slow operation,
+ * so a cluster that shows no change has not shown that the commit is harmless.
+ * @param arg The struct cluster.
+ */
+void cluster_add_evidence(void *arg, json_t *findings);
 
 /**
  * Record that a commit has started the resource manager, so that requests wait for its first reply.

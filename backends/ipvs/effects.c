@@ -87,6 +87,17 @@ static uint64_t sum_weights(const struct lyd_node *server)
     return sum;
 }
 
+static bool is_tracked(const struct preview *preview, const char *server)
+{
+    static const char *const lists[] = {"/noria-vrrp:vrrp/instance", "/noria-vrrp:vrrp/sync-group"};
+    for (size_t i = 0; i < COUNT(lists); i++)
+        EACH_ENTRY(preview->agent->schema, preview->after, lists[i], entry)
+            CHILDREN(entry->node, "track-virtual-server", tracker)
+                if (leaf_is(tracker, "virtual-server", server) && leaf_is(tracker, "weight", "0"))
+                    return true;
+    return false;
+}
+
 static void check_weights(struct preview *preview, const struct lyd_node *old,
                           const struct lyd_node *new)
 {
@@ -98,7 +109,9 @@ static void check_weights(struct preview *preview, const struct lyd_node *old,
                     leaf_value(new, "name"));
     else if (before && before >= leaf_number(old, "health/quorum") &&
              after < leaf_number(new, "health/quorum") && !leaf_is(new, "health/enabled", "false"))
-        preview_add(preview, EFFECT_OTHER, needs_quorum, preview_setting(new, "health"),
+        preview_add(preview, EFFECT_OTHER,
+                    needs_quorum || is_tracked(preview, leaf_value(new, "name")),
+                    preview_setting(new, "health"),
                     "Virtual server %s: the weights of all real servers will be below the quorum.",
                     leaf_value(new, "name"));
 }

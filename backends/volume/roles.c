@@ -245,9 +245,7 @@ static enum standing_role next_role(const struct volume *volume,
 {
     if (runtime->succession.leaves)
         return STANDING_BACKUP;
-    /* A rollback has taken the volume from a cluster that had left it without a primary. */
-    if (runtime->deposed && !leaf_value(node, "vrrp-instance") &&
-        standing_get(volume->backend->agent, STANDING_RETURNED, runtime->name, 0))
+    if (runtime->reclaims && !leaf_value(node, "vrrp-instance") && !volume_is_clustered(node))
         return STANDING_MASTER;
     return runtime->succession.takes ? STANDING_MASTER : volume_wanted_role(volume, node);
 }
@@ -315,6 +313,9 @@ static enum need find_need(struct volume *volume, struct volume_runtime *runtime
         return NEEDS_NOTHING;
     const struct volume_facts facts = volume_gather(volume, runtime, node);
     runtime->deposed &= !facts.primary && !facts.peers.primary;
+    runtime->reclaims = runtime->deposed &&
+                        (runtime->reclaims ||
+                         standing_get(volume->backend->agent, STANDING_RETURNED, runtime->name, 0));
     if (runtime->to_outdate)
         return NEEDS_OUTDATING;
     if (needs_reconnecting(runtime, &facts))

@@ -190,7 +190,8 @@ struct volume_runtime {
     bool release_failed; /**< The last change of role was a demotion, and has failed. */
     /** A cluster manager has demoted this node, and no node has been primary since. */
     bool deposed;
-    bool guarded; /**< The agent has turned auto-promote off. */
+    bool reclaims; /**< A rollback has then taken the volume from the cluster manager. */
+    bool guarded;  /**< The agent has turned auto-promote off. */
     /**
      * The value of `turns` when the agent turned auto-promote off. If the resource has been locked
      * for other work since, that work may have reset the option.

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/node/vrrp_addresses.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/moves.h"
 #include "base/string_match.h"
@@ -62,8 +63,14 @@ static struct watch_need judge(const struct watch_setting *setting)
     return need;
 }
 
+static void list_places(const struct lyd_node *instance, json_t *places)
+{
+    EACH_VRRP_ADDRESS(instance, address)
+        json_object_set_new(places, leaf_value(address, "address"), json_true());
+}
+
 const struct watch_part vrrp_watched[] = {
-    {VRRP_INSTANCE, .judge = judge, .is_service = true},
+    {VRRP_INSTANCE, .judge = judge, .list_places = list_places, .is_service = true},
     {SCRIPTS, .judge = judge, .is_service = true},
     {"/noria-vrrp:", .judge = judge},
     {0},

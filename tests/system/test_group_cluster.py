@@ -105,10 +105,11 @@ def test_watched_slips_of_a_cluster(members):
     done = first.configure(slow, "commit --watch --accept-loss")
     assert (done.status, "not seen" in done.out) == (0, False), done
     assert look(first, "resource", "slow", "state") == "started"
-    for slip in ("set cluster resource power parameter type value fail parameter port value 9",
+    for slip in ("set cluster resource power parameter power_timeout value x",
                  f"{place} parameter op_sleep value 0 parameter state value /absent/state"):
         done = first.configure(slip, "commit --watch --accept-loss")
-        assert "was rolled back" in done.err, done
+        assert "was rolled back" in done.err, (slip, done, first.node.run("crm_mon", "-1rf"))
+    wait_for(lambda: look(first, "resource", "slow", "state") == "started", "the way back", 90, 1)
     first.commit("delete commit-policy")
     first.commit("delete cluster resource slow", "delete cluster resource power")
 

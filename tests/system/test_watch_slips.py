@@ -118,6 +118,7 @@ def test_a_named_loss_is_refused_until_it_is_accepted(pair):
     terminal.type("y\n")
     wait_for(lambda: "8080" in bravo.do("config"), "the commit", pause=0.2)
     terminal.end()
+    assert "no longer be served" in commit(alpha, f"rollback {good}", "delete vrrp", watch=None)
     alpha.commit(f"rollback {good}")
     with Node(alpha).session() as session:
         result = configuration.apply(session, yaml.safe_load(task), "merged", None,
@@ -125,6 +126,18 @@ def test_a_named_loss_is_refused_until_it_is_accepted(pair):
     assert text in " ".join(result["warnings"])
     alpha.do(*"delete virtual-server web".split())
     alpha.do("commit", "--accept-loss")
+
+
+def test_two_edits_at_once_cannot_make_a_loss_together(pair):
+    hosts = ("127.0.0.1", "127.0.0.2")
+    pair[0].commit("set commit-policy refuse-loss true")
+    for second in pair * 2:
+        assert "<ok/>" in edit(pair[0], servers(server("web", "".join(
+            real(host, 80, "<weight>1</weight>") for host in hosts))))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            replies = list(pool.map(edit, (pair[0], second), (
+                servers(server("web", real(host, 80, "<weight>0</weight>"))) for host in hosts)))
+        assert sum("no real server will take" in reply for reply in replies) == 1, replies
 
 
 def test_a_server_that_an_order_serves_is_guarded_on_each_member(pair):

@@ -78,6 +78,9 @@ DIRECTOR_SLIPS = {
                           f"{WEB} health quorum 2 => {CHECK} http url /helth",
     "url-of-half-the-quorum": f"{WEB} health quorum 2 retry 3 => {WEB} real-server {REALS[0]} "
                               "health check own http url /helth",
+    "weight-below-the-quorum": f"{WEB} real-server {REALS[0]} weight 9; {WEB} health quorum 5; "
+                               f"{VRRP} track-virtual-server web => "
+                               f"{WEB} real-server {REALS[0]} weight 1",
     "check-that-hangs": f"{CHECK} timeout 20 http url /health?hang",
 }
 DIRECTOR_HARMLESS = {

@@ -14,9 +14,7 @@ SLIPS = ["set volume r0 volume 0 file-system mount-options noatim",
          f"set volume r0 service app check port {pair.PORT + 1} tcp",
          "set vrrp instance web vrid 15",
          "set vrrp script db command /usr/bin/false; set vrrp instance web track-script db",
-         "set volume r0 enabled false",
-         "set volume r0 connection-alarm-delay 5 => "
-         "set volume r0 node node-1 port 7799; set volume r0 node node-2 address 10.97.0.2"]
+         "set volume r0 enabled false"]
 HARMLESS = ["set volume r0 connection-alarm-delay 60",
             "set volume r0 net-options max-buffers 4000",
             "set vrrp instance web virtual-address 10.99.0.101/24"]
@@ -31,6 +29,8 @@ def slips_on_a_volume(client, alpha, bravo):
     pair.serve_in_group(alpha, bravo, more=service("app"))
     pair.follow_address(alpha)
     pair.move_address_to_first(client, alpha, bravo)
+    slow_starts(client, alpha, bravo)
+    addresses_without_a_way(client, alpha, bravo)
     failures = []
     for check, table in ((slips.check_slip, SLIPS), (slips.check_harmless, HARMLESS)):
         for lines in table:
@@ -41,15 +41,29 @@ def slips_on_a_volume(client, alpha, bravo):
     assert not failures, failures
     outcome = slips.play(bravo, client.store, "set vrrp instance web vrid 15", slips.ACCEPT)
     assert outcome[0] == slips.KEPT, outcome
-    slow_starts(client, alpha, bravo)
+
+
+def addresses_without_a_way(client, alpha, bravo):
+    def place(network):
+        return "; ".join(f"set volume r0 node node-{number} address {network}.{number}"
+                         for number in (1, 2))
+
+    def store_and_cut():
+        if "10.99.0.1" in alpha.do("config", "volume"):
+            alpha.cut(True)
+        return client.store()
+    outcome, _, text = slips.play(bravo, store_and_cut, "set volume r0 connection-alarm-delay 5; "
+                                  f"{place('10.99.0')} => {place('10.98.0')}")
+    alpha.cut(False)
+    assert outcome == slips.STOPPED and "is not connected" in text, (outcome, text)
 
 
 def slow_starts(client, *nodes):
     """The service answers 15 s after its start, which is later than the start-period."""
     answers = f"{BASE}/answers"
     start = "set volume r0 service app start-command " + shlex.quote(
-        f'/bin/sh -c "rm {answers}; {BASE}/service app start; '
-        f'(sleep 15; cp /bin/true {answers}) >/dev/null 2>&1 &"')
+        f'/bin/sh -c "rm {answers} && {BASE}/service app start && '
+        f'{{ (sleep 15 && cp /bin/true {answers}) >/dev/null 2>&1 & }}"')
     for timeout, expected in ((60, slips.KEPT), (5, slips.STOPPED)):
         for node in nodes:
             node.run("cp", "--remove-destination", "/bin/true", answers)

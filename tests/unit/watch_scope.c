@@ -55,6 +55,14 @@ static const struct {
     {"a description", SERVER("web", "<description>shop</description>")},
     {"a weight", SERVER("web", REAL("<weight>5</weight>"))},
     {"the weight 0", SERVER("web", REAL("<weight>0</weight>")), true},
+    {"a weight that a quorum needs", SERVER("web", REAL("<weight>5</weight>")), true,
+     .first =
+         SERVER("web", "<health xmlns='urn:noria:yang:noria-health'><quorum>2</quorum></health>")},
+    {"an instance that takes an address over",
+     VRRP("<instance" GONE "><name>web</name></instance><instance><name>front</name><interface>eth0"
+          "</interface><virtual-router-id>6</virtual-router-id><virtual-address><address>192.0.2.80"
+          "</address></virtual-address></instance>"),
+     true, 5000, .covered = "/noria-vrrp:vrrp/instance[name='front']"},
     {"a check", SERVER("web", SLIP), true, .covered = PATH("web"), .exempt = PATH("other")},
     {"a method", SERVER("web", "<forwarding-method>dr</forwarding-method>"), true, 14000},
     {"a new service", NEW},

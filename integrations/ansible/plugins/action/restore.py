@@ -16,6 +16,7 @@ class ActionModule(Task):
 
     def perform(self, options: Options) -> Options:
         path, terms = pathlib.Path(options["src"]), self.terms(options)
+        terms.accept_loss = True  # commit-policy refuses no restore
         try:
             text = path.read_bytes().decode()
         except (OSError, UnicodeError) as error:
