@@ -149,9 +149,6 @@ class Member(Daemon):
         """Lose all that this node sends to one other node."""
         self.node.ip(f"neigh replace {other.address} lladdr 02:00:00:00:00:99 dev eth0")
 
-    def undeafen(self, other):
-        self.node.ip(f"neigh del {other.address} dev eth0")
-
     @contextlib.contextmanager
     def hanging(self):
         """The agent is stopped meanwhile; its corosync goes on."""

@@ -11,7 +11,6 @@ CONTROL = 16  # GENL_ID_CTRL
 REQUEST, DUMP = 1, 0x300
 ERROR, DONE = 2, 3
 GET_FAMILY = 3
-SOL_NETLINK = 270
 COMMANDS = ["unspec", "new-service", "set-service", "del-service", "get-service", "new-dest",
             "set-dest", "del-dest", "get-dest", "new-daemon", "del-daemon", "get-daemon",
             "set-config", "get-config", "set-info", "get-info", "zero", "flush"]

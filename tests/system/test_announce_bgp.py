@@ -34,6 +34,7 @@ def fixture_site(tmp_path_factory):
             shell(one.node, "ipvsadm -C")
 
 
+@pytest.mark.release
 def test_announce_lets_connections_outlive_a_hand_over(site):
     alpha, bravo = site.directors
     connections = site.connect(40)

@@ -48,6 +48,7 @@ def test_a_virtual_server_is_made_once(fleet):
         session.rpc("<lock><target><candidate/></target></lock>")  # Ansible has unlocked it
 
 
+@pytest.mark.release
 def test_a_change_replaces_what_was(fleet):
     """The diff has the changed lines alone, and so no secret."""
     checked = {**WEB, "persistence": {"timeout": 60}, "description": "shop",
@@ -191,6 +192,7 @@ def test_what_was_kept_is_restored(fleet):
         assert session.data("running") == before
 
 
+@pytest.mark.release
 def test_an_order_is_given_and_taken_back(fleet):
     with fleet.daemon.session() as session:
         session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.10", 80)))

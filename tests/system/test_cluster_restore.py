@@ -4,6 +4,8 @@ import concurrent.futures
 import contextlib
 import shutil
 
+import pytest
+
 from cli import noria
 from cluster import Cluster, look
 from group_engines import MachineMember, group_on
@@ -55,6 +57,7 @@ def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, d
             agent.stop()
 
 
+@pytest.mark.release
 def test_restores_build_the_cluster_of_a_device_group(tmp_path):
     addresses = ["10.98.0.1", "10.98.0.2"]
     with (Cluster(tmp_path / "old", 2, start=False) as cluster,

@@ -84,6 +84,7 @@ def fixture_alone(tmp_path, daemon_factory):
         yield cluster.nodes[0], agent
 
 
+@pytest.mark.release
 def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
     """Through a start, commits, orders and moves."""
     cluster = Cluster(tmp_path, 2, start=False)

@@ -159,6 +159,7 @@ def runs_daemon(node, role):
 BEGINS_AS_MASTER = "set vrrp instance web initial-state master\n"
 
 
+@pytest.mark.release
 def test_failover_advice_fits_the_instance(nodes):
     first, second = make_pair(nodes, REAL)
     commit(first, DAEMONS, BEGINS_AS_MASTER, "set vrrp instance web priority 255\n")
@@ -277,6 +278,7 @@ def move_there_and_back(first, second, ask):
         assert ask("count") == ask("count") == 8
 
 
+@pytest.mark.release
 def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask):
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):

@@ -259,6 +259,7 @@ def ldirectord(rows, _folder):
             "sh", "-c", 'ldirectord -d "$0" start']
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("program, make_rows", [
     (keepalived, keepalived_rows), (ldirectord, ldirectord_rows),
     pytest.param(ldirectord, ldirectord_login_rows, marks=pytest.mark.release("ldirectord_sql"))])

@@ -69,6 +69,7 @@ def fixture_url(session):
     return f"http://wall:{TOKEN}@127.0.0.1:{port}/"
 
 
+@pytest.mark.release
 def test_metrics_page_fits_and_can_be_read(browser, url):
     browser.console()
     for width in (390, 1280, 2560):

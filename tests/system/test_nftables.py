@@ -118,6 +118,7 @@ def test_source_nat_brings_replies_back(session, network, family, protocol):
     counts(session, "web", oper_status="active", translated_connections=1, denied_packets=None)
 
 
+@pytest.mark.release
 def test_a_new_name_keeps_the_rules_and_their_connections(agent, session, network, kept):
     session.set(servers(virtual("web", nat=True, clients=[V4.stranded], most=50)))
     assert network.connect(V4.stranded, V4.virtual, keep=kept) == V4.director
@@ -372,6 +373,7 @@ def test_what_others_change_is_repaired(agent, session, network, commands, words
     assert network.connect(V4.client, V4.virtual) is None
 
 
+@pytest.mark.release
 def test_drift_is_only_reported_if_the_director_says_so(agent, session, network):
     def mode(name):
         return directors(director("main", content=f"<reconciliation><mode>{name}</mode>"
@@ -436,6 +438,7 @@ def walk_rules(agent):
                           capture_output=True, text=True, check=True).stdout.split()
 
 
+@pytest.mark.release
 def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
     session.set(servers(virtual("web", **EVERYTHING)))
     assert network.connect(V4.client, V4.virtual) is None
@@ -686,6 +689,7 @@ def test_data_connections_of_a_persistent_port_21_get_its_settings(session, netw
     assert network.connect(V4.client, V4.virtual, 8080) == V4.client
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("family, request_line, reply", [
     (V4, b"PASV", b"227 Entering Passive Mode (192,0,2,11,8,0)"),
     (V6, b"EPSV", b"229 Entering Extended Passive Mode (|||2048|)")], ids=["ipv4", "ipv6"])

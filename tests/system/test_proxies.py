@@ -189,8 +189,9 @@ def read_own_routes(member):
             int(run(*member.node.prefix, "sysctl", "-n", "net.ipv4.conf.all.accept_local")))
 
 
+@pytest.mark.release
 @pytest.mark.kernel
-@pytest.mark.parametrize("family", ["ipv4", pytest.param("ipv6", marks=pytest.mark.release)])
+@pytest.mark.parametrize("family", ["ipv4", "ipv6"])
 def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, family):
     with directors(tmp_path, null=False) as (alpha, bravo):
         for member in (alpha, bravo):

@@ -475,3 +475,14 @@ def test_take_back_is_not_refused_when_no_master_is_left(pair):
     wait_for(lambda: "vrrp-successor-lost" in alpha.alarms(), "the alarm", pause=1)
     alpha.noria("group", "take-back")
     wait_for(alpha.holds, "the address", pause=0.2)
+
+
+@pytest.mark.release
+def test_a_tracked_virtual_server_moves_the_address_with_its_quorum(pair):
+    alpha, bravo = pair
+    alpha.commit("set vrrp instance web track-virtual-server web weight -100")
+    alpha.stop_service()
+    bravo.comes_to_serve()
+    assert "(quorum-lost: the quorum of the virtual server web is lost)" in alpha.log()
+    alpha.start_service()
+    alpha.comes_to_serve()

@@ -84,6 +84,7 @@ def test_readiness_refuses_a_take_back_without_forwarding(gateways):
     assert alpha.answerer() == "real"
 
 
+@pytest.mark.release
 def test_readiness_says_which_connections_a_move_would_lose(gateways):
     alpha, bravo = gateways
     set_forwarding(alpha, 1)

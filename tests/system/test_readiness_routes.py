@@ -65,6 +65,7 @@ def not_forwarding(member):
     member.do("configure", text=f"delete {own}\ncommit\n")
 
 
+@pytest.mark.release
 def test_readiness_lets_a_director_return_without_a_reset(site, directors):
     alpha, bravo = directors
     set_reachable(bravo, False)
