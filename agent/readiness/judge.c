@@ -66,10 +66,11 @@ static void add_for_service(struct survey *survey, int fault, enum service_kind 
                       member->name, name, report_gateway(member->report, name));
         return;
     }
+    const struct service_state state = report_state(member->report, kind, name);
+    const char *reason = state.readiness == READINESS_UNKNOWN ? "It is disabled." : state.reason;
     judgement_add(survey->judgement, fault, path, "%s %s %s. On %s: %s", phrases[fault],
                   service_nouns[kind], name, member->name,
-                  fault == OUTAGE ? find_outage(member, kind, name)
-                                  : report_state(member->report, kind, name).reason);
+                  fault == OUTAGE ? find_outage(member, kind, name) : reason);
 }
 
 /*
@@ -111,8 +112,8 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
 {
     struct survey *survey = arg;
     struct service_state best = {.readiness = READINESS_UNKNOWN};
-    const struct reporter *member = NULL, *failing = NULL;
-    bool served = false;
+    const struct reporter *member = NULL, *failing = NULL, *disabled = NULL;
+    bool served = false, is_ordered = false;
     if (kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE)
         survey_gateway(survey, kind, name);
     if (survey_outage(survey, kind, name))
@@ -124,6 +125,9 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
             return;
         if (state.serves && state.readiness == READINESS_NOT && !state.ordered)
             failing = reporter;
+        if (kind == SERVICE_INSTANCE && state.readiness == READINESS_UNKNOWN)
+            disabled = reporter;
+        is_ordered |= state.ordered;
         if (!served && state.serves && state.readiness < READINESS_NOT) {
             served = true;
         } else if (!state.ordered && state.readiness < best.readiness) {
@@ -134,6 +138,8 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
     if (served && member && best.readiness != READINESS_READY)
         add_for_service(survey, best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE, kind,
                         name, member);
+    else if (served && !member && disabled && !is_ordered && !survey->reports->away)
+        add_for_service(survey, NO_STANDBY, kind, name, disabled);
     else if (failing && best.readiness == READINESS_READY)
         add_for_service(survey, FAILING, kind, name, failing);
 }

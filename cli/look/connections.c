@@ -109,5 +109,5 @@ enum status look_connections(struct session *session, int argc, char **argv)
         return command_failed(&err), STATUS_UNKNOWN;
     if (!look_json(reply))
         show_table(reply);
-    return STATUS_WELL;
+    return data_find(reply, "incomplete") ? STATUS_WARNING : STATUS_WELL;
 }

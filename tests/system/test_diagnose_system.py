@@ -94,9 +94,10 @@ def test_traffic_of_a_large_table_is_listed_for_a_limited_time(tmp_path):
                    + [make_entry(0, address, address)])
         agent.start()
         began = time.monotonic()
-        listed = noria(agent, "connections", "other").out
+        listed = noria(agent, "connections", "other")
         lines = diagnosis(agent, "four")
         assert time.monotonic() - began < 30
-        assert "incomplete" in listed and "No connections" not in listed
+        assert "incomplete" in listed.out and "No connections" not in listed.out
+        assert listed.status == 1
         assert {line["looked-at"] for line in lines if line["result"] == "note"} >= {
             "hash table", "handshakes"}

@@ -119,6 +119,14 @@ def refusal(member, *words):
     return " ".join(done.err.split())
 
 
+@pytest.mark.release
+def test_readiness_names_a_standby_whose_instance_is_disabled(pair):
+    alpha, _ = pair
+    alpha.commit("set --member bravo vrrp instance web enabled false")
+    text = wait_for(lambda: alpha.alarms().get("group-no-standby"), "the alarm", pause=1)
+    assert "On bravo: It is disabled." in text
+
+
 def test_readiness_guards_each_planned_move(pair):
     alpha, bravo = pair
     assert "web vrrp-instance redundant alpha alpha, bravo" in " ".join(alpha.do("group").split())
