@@ -45,6 +45,7 @@ struct draining {
     char *virtual_server; /* owned */
     struct steering_row row;
     bool moves_clients;   /* UDP flows and persistent clients are moved, and not waited for */
+    bool unties;          /* it needs expire_quiescent_template for that */
     bool movable;         /* it has such clients */
     uint64_t connections; /* in all services of its virtual server */
     uint64_t open;        /* the connections that a removal would cut */
@@ -286,13 +287,12 @@ static void add_services(struct ipvs_drains *drains, size_t first, const struct 
 
 /*
  * Steady UDP senders and persistent clients never leave by themselves. A maintenance has no
- * deadline that would move them, and a server that is down would refuse them until its deadline.
+ * deadline that would move them. A server that is down loses them by its removal.
  */
-static bool moves_clients(const struct ipvs_drains *drains, const struct steering_row *row)
+static bool is_in_maintenance(const struct ipvs_drains *drains, const struct steering_row *row)
 {
-    return row->server.verdict.health == STEERING_DOWN ||
-           (!row->server.order.ties &&
-            steering_host_in_maintenance(drains->directors->backend->agent, row->address));
+    return !row->server.order.ties &&
+           steering_host_in_maintenance(drains->directors->backend->agent, row->address);
 }
 
 /* Add the real servers of a virtual server that drain. @return Whether there may be any. */
@@ -310,10 +310,12 @@ static bool add_name(struct ipvs_drains *drains, const char *name)
         any = true;
         if (!entry)
             break; /* during a rename, the other name has the connections */
+        const bool unties = is_in_maintenance(drains, &rows[i]);
         ARRAY_APPEND(drains->draining, drains->draining_count, drains->draining_room,
                      {.virtual_server = xstrdup(name),
                       .row = rows[i],
-                      .moves_clients = moves_clients(drains, &rows[i])});
+                      .moves_clients = unties || rows[i].server.verdict.health == STEERING_DOWN,
+                      .unties = unties});
     }
     free(rows);
     if (entry && any)
@@ -331,7 +333,7 @@ static bool needs_untying(const struct ipvs_drains *drains, const struct ipvs_en
             continue;
         if (counted->ties)
             return false;
-        needed |= drains->draining[counted->draining].moves_clients;
+        needed |= drains->draining[counted->draining].unties;
     }
     return needed;
 }
@@ -352,7 +354,10 @@ static void on_time(uv_timer_t *timer)
     json_decref(TAKE(drains->addresses));
     for (size_t i = 0; i < drains->directors->count; i++) {
         struct ipvs_engine *engine = drains->directors->engines[i];
+        const bool untied = atomic_load(&engine->unties);
         ipvs_preset_untie(engine, needs_untying(drains, engine));
+        if (untied && !atomic_load(&engine->unties)) /* A failed server may not stay any more. */
+            ipvs_steered_soon(drains->directors->steered, (const char *const *)drains->names, kept);
     }
     if (!kept)
         uv_timer_stop(timer);

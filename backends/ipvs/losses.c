@@ -5,6 +5,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/group/fixed_addresses.h"
 #include "agent/node/vrrp_addresses.h"
 #include "agent/readiness/move.h"
 #include "agent/steering/standing.h"
@@ -81,6 +82,8 @@ struct survey {
     struct ipvs_settings settings;
     struct ipvs_prefixes nat_servers;
     bool listens[UINT16_MAX + 1];
+    json_t *own_addresses;
+    bool unties;   /* A maintenance would turn expire_quiescent_template on. */
     json_t *found; /* For move_set_losses(). */
 };
 
@@ -194,6 +197,53 @@ static void each_service(struct survey *survey,
     }
 }
 
+static bool is_own(const struct survey *survey, const struct ipvs_destination *real)
+{
+    char text[INET6_ADDRSTRLEN];
+    return json_object_get(survey->own_addresses,
+                           ip_text(ip_of_octets(real->id.family, real->id.address), text));
+}
+
+static void look_for_untying(struct survey *survey, const struct lyd_node *server,
+                             const struct ipvs_service_id *id)
+{
+    const struct ipvs_service *service = find_service(survey, id);
+    for (size_t i = 0; service && i < service->count; i++)
+        survey->unties |=
+            service->flags & IP_VS_SVC_F_PERSISTENT && is_own(survey, &service->destinations[i]);
+}
+
+/* A backup gives other nodes the weight 0 by itself, in a service with a local real server. */
+static void look_for_sessions(struct survey *survey, const struct lyd_node *server,
+                              const struct ipvs_service_id *id)
+{
+    const struct ipvs_service *service = find_service(survey, id);
+    const char *name = leaf_value(server, "name");
+    for (size_t i = 0; service && i < service->count; i++) {
+        const struct ipvs_destination *real = &service->destinations[i];
+        const struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
+        if (real->weight || !real->persistent || is_own(survey, real) ||
+            (holder && holder->standby && leaf_flag(server, "local-real-server")))
+            continue;
+        AUTO_FREE char *text =
+            xformat("The maintenance may end the sessions of %s on its real servers with weight 0. "
+                    "The director's parameter 'expire-quiescent-template false' keeps them.",
+                    name);
+        /* Only a maintenance takes services of this kind. */
+        move_add_loss(survey->found, SERVICE_ADDRESS, name, text);
+    }
+}
+
+static void look_at_persistence(struct survey *survey)
+{
+    const struct director_setup setup =
+        connection_sync_setup(survey->engine->backend->schema, survey->running, IPVS_MAIN);
+    if (!survey->engine->unties && !connection_sync_parameter(&setup, IPVS_UNTIE_PARAMETER))
+        each_service(survey, look_for_untying);
+    if (survey->unties)
+        each_service(survey, look_for_sessions);
+}
+
 static bool has_service(const struct survey *survey, struct ip_address address, uint16_t port)
 {
     struct ipvs_service_id id = {.family = address.family, .protocol = IPPROTO_TCP, .port = port};
@@ -248,6 +298,7 @@ static void run_survey(uv_work_t *work)
         error = ipvs_list_tcp_sockets(SOCKETS_MS, look_at_connection, survey);
         each_service(survey, count_entries);
         each_service(survey, look_at_service);
+        look_at_persistence(survey);
         ipvs_prefixes_sort(&survey->nat_servers);
         /* A node without conntrack has no such list, and a part of a long one is a fair sample. */
         ipvs_list_tcp_translations(TRANSLATIONS_MS, look_at_connection, survey);
@@ -268,6 +319,7 @@ static void end_survey(uv_work_t *work, int status)
     ipvs_reading_unref(survey->reading);
     ipvs_engine_unref(survey->engine);
     snapshot_unref(survey->running);
+    json_decref(survey->own_addresses);
     free(survey->holders);
 }
 
@@ -280,6 +332,7 @@ static struct survey *new_survey(const struct ipvs_directors *directors)
     survey->engine = ipvs_engine_ref(directors->engines[0]);
     survey->has_ipvs = survey->engine->sock;
     survey->found = json_object();
+    survey->own_addresses = group_fixed_addresses(survey->running);
     EACH_ENTRY(agent->schema, survey->running, INSTANCES, instance) {
         struct holder holder = {.kind = SERVICE_INSTANCE,
                                 .name = leaf_value(instance->node, "name")};

@@ -178,8 +178,9 @@ def unties():
     return pathlib.Path("/proc/sys/net/ipv4/vs/expire_quiescent_template").read_text() == "1\n"
 
 
-@pytest.mark.parametrize("sticky", [pytest.param(False, marks=pytest.mark.release), True])
+@pytest.mark.parametrize("sticky", [False, True])
 def test_traffic_of_a_draining_server_outlasts_its_failed_check(daemon, ipvs, tmp_path, sticky):
+    """Sticky clients would go on to connect to it, so it has to leave the table for them."""
     failed = tmp_path / "failed"
     failed.write_text("0\n")
     checked = health(check("file", f"<file><path>{failed}</path></file>"))
@@ -187,16 +188,15 @@ def test_traffic_of_a_draining_server_outlasts_its_failed_check(daemon, ipvs, tm
         session.set(servers(server("web", health(QUICK) + sticky * "<persistence/>")))
     with Connection() as held:
         other = TWO if held.peer == ONE else ONE
+        left = {other: 1} if sticky else {held.peer: 0, other: 1}
         with daemon.session() as session:
             act(session, "drain", held.peer)
             session.set(servers(server("web", real(held.peer, 80, checked))))
             failed.write_text("1\n")
-            stays(lambda: at(ipvs) == {held.peer: 0, other: 1}, "weight 0", 2, 0.2)
-        wait_for(lambda: unties() == sticky, "the parameter")
-        assert held.talks() and peers(2) == {other}
-        daemon.kill()
-    daemon.start()
-    wait_for(lambda: at(ipvs) == {other: 1} and not unties(), "the end of the drain")
+            wait_for(lambda: at(ipvs) == left, "the table")
+            stays(lambda: at(ipvs) == left and not unties(), "the table", 2, 0.2)
+        assert peers(2) == {other} and (sticky or held.talks())
+    wait_for(lambda: at(ipvs) == {other: 1}, "the end of the drain")
 
 
 def test_a_drain_is_cancelled(daemon, ipvs):

@@ -101,6 +101,20 @@ def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxi
 
 
 @pytest.mark.release
+def test_traffic_of_other_sticky_clients_is_named_before_a_maintenance(proxies):
+    alpha, _, _, stack = proxies
+    alpha.commit("set virtual-server web persistence timeout 600",
+                 f"set virtual-server log address {ADDRESS}:514 protocol udp forwarding-method dr "
+                 "real-server 192.0.2.77:514", "set virtual-server log persistence timeout 600")
+    stack.enter_context(start_python(alpha.switch, "import socket; socket.socket(type=socket."
+                                     f"SOCK_DGRAM).sendto(b'?', ('{ADDRESS}', 514))")).wait()
+    assert "sessions" not in alpha.do("call", "begin-maintenance", "dry-run", "true")
+    alpha.commit("set virtual-server log real-server 192.0.2.77:514 weight 0")
+    assert "end the sessions of log" in alpha.do("call", "begin-maintenance", "dry-run", "true")
+    assert "sessions" not in alpha.do("fail-over")
+
+
+@pytest.mark.release
 def test_traffic_of_sticky_clients_stays_on_its_new_server_after_a_take_back(proxies):
     alpha, bravo, _, stack = proxies
     alpha.commit("set virtual-server web persistence timeout 600")

@@ -63,13 +63,18 @@ static bool keeps_connections(struct agent *agent, const struct steering_key *ke
     return server.order.kind == STEERING_ORDER_DRAIN || server.verdict.inhibit;
 }
 
-/* Whether a real server drains connections that its removal would cut. UDP has none. */
-static bool drains_connections(struct agent *agent, const struct steering_key *key,
-                               const struct ipvs_service_id *service)
+/*
+ * Whether a real server drains connections that its removal would cut, and gets no new ones. UDP
+ * has none. Persistent clients would go on to open new ones, unless the kernel unties them.
+ */
+static bool drains_connections(const struct ipvs_engine *engine, const struct steering_key *key,
+                               const struct ipvs_service *service)
 {
     struct steering_server server;
-    steering_read(agent, key, &server);
-    return steering_drains(&server.order) && (service->mark || service->protocol != IPPROTO_UDP);
+    steering_read(engine->backend->agent, key, &server);
+    return steering_drains(&server.order) &&
+           (service->id.mark || service->id.protocol != IPPROTO_UDP) &&
+           (!(service->flags & IP_VS_SVC_F_PERSISTENT) || atomic_load(&engine->unties));
 }
 
 /*
@@ -103,7 +108,7 @@ static void steer_destinations(const struct ipvs_engine *engine, const char *nam
         struct steering_key key = key_of(name, &service->destinations[i]);
         struct steering_sum sum = steering_sum_of(agent, &key);
         if (!sum.present ||
-            (sum.inhibited && !quiesces && !drains_connections(agent, &key, &service->id)) ||
+            (sum.inhibited && !quiesces && !drains_connections(engine, &key, service)) ||
             (lost && !keeps_connections(agent, &key)))
             continue;
         if (lost)
