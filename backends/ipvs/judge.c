@@ -325,7 +325,14 @@ static void judge_silence(const struct ipvs_observation *observation, const char
                           struct judgement *judgement)
 {
     const struct ipvs_silent *nat = observation->silence.nat, *direct = observation->silence.direct;
-    if (nat && nat->count)
+    if (nat && nat->count && nat->replies)
+        judgement_add(judgement, REPLIES_MISSING, resource,
+                      "Real servers reply, but no client completes its handshake, with %zu: "
+                      "%s" PHRASE_SILENT_END " See that this director's routes lead to the clients "
+                      "('ip route get CLIENT'), and that no firewall drops the replies.",
+                      nat->count, nat->text)
+            ->severity = nat->outage ? ALARM_CRITICAL : ALARM_MAJOR;
+    else if (nat && nat->count)
         judgement_add(
             judgement, REPLIES_MISSING, resource,
             "Clients' packets go to real servers, and no reply comes back through this "

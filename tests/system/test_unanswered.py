@@ -84,6 +84,33 @@ def test_slips_of_a_real_server_differ_from_a_scan(session, clients):
         reset(end)
 
 
+def test_traffic_that_a_route_of_the_director_loses_differs_from_a_flood(session, clients):
+    def kinds_with_a_client():
+        clients.knock(V4.client, V4.second).close()
+        return Verdict(session).kinds()
+
+    def is_well_with_a_flood():
+        for _ in range(5):
+            clients.knock(V4.other, V4.second).close()
+        return not kinds_beside(kept, session, clients)
+
+    session.set(OFTEN + servers(virtual("web", V4.second)))
+    kept = wait_for(lambda: clients.open(V4.second), "a served client")
+    with contextlib.ExitStack() as routes:
+        ip("link add astray up arp off type veth peer name nowhere\nlink set nowhere up")
+        routes.callback(ip, "link delete astray")
+        ip(f"route add {V4.other} dev astray")
+        stays(is_well_with_a_flood, "no alarm", 6, pause=0.2)
+        ip(f"route add {V4.client} dev astray")
+        wait_for(lambda: kinds_with_a_client() == ["replies-missing", "no-replies"], "the alarm",
+                 seconds=20, pause=0.1)
+        assert "routes lead to the clients" in str(Verdict(session).find("replies-missing"))
+    wait_for(lambda: clients.fare(V4.second) == "ok" and not Verdict(session).kinds(), "its end",
+             pause=0.5)
+    for end in kept:
+        reset(end)
+
+
 @pytest.mark.packet_filter
 def test_a_mark_needs_replies_only_for_connections(session, clients):
     def is_well_with_a_datagram():

@@ -30,7 +30,7 @@
 #define BUSY_MS 500  /* until it is tried again while another director is compared */
 #define SLICE 32     /* services of one turn of the loop: some milliseconds */
 
-/* While no real server of a service replies, the table is read this often, to see the end soon. */
+/* The table is read this often while a service's real servers do not reply, or may not. */
 #define OUTAGE_MS 8000
 
 /* After a change of a forwarding method, the table is read so many times, with this pause. */
@@ -326,7 +326,9 @@ static void arm_next(struct ipvs_drift *drift)
 {
     const uint64_t rest = drift->interval - MIN(drift->waited, drift->interval);
     const uint64_t pause = drift->trials ? TRIAL_MS : OUTAGE_MS;
-    const bool early = (drift->trials || drift->engine->outages.count) && rest > pause;
+    const bool early =
+        (drift->trials || drift->engine->outages.count || drift->silence.has_doubts) &&
+        rest > pause;
     drift->silence.early = early;
     drift->waited = early ? drift->waited + pause : 0;
     arm(drift, drift->due ? BUSY_MS : early ? pause : rest);

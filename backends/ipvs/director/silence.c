@@ -39,13 +39,13 @@
 /* The maximum number of real servers to look up in the kernel's connection list. */
 #define DOUBTS_MOST 256
 
-/* What is known of the new handshakes with a real server of dr or tun. */
+/* What is known of the new handshakes with a real server. */
 struct newcomers {
     bool doubtful;          /* This check has to look them up in the connection list. */
     bool read, read_before; /* This check has done so, and the last one. */
     bool unproven;          /* No handshake was seen to end since the forwarding method changed. */
     uint64_t unfinished;    /* How many have begun since one last ended. */
-    bool stuck;             /* The result: new clients wait in vain. */
+    bool stuck, was_stuck;  /* The result, now and at the last check: new clients wait in vain. */
 };
 
 /*
@@ -116,8 +116,8 @@ uint64_t ipvs_silence_heard(const struct ipvs_service *service)
 static struct newcomers expect_newcomers(const struct ipvs_hearing *last,
                                          const struct ipvs_hearing *now, bool new_method)
 {
-    if (new_method)
-        return (struct newcomers){.doubtful = true, .unproven = true};
+    if (new_method) /* With nat, the counters show at once whether the server replies. */
+        return (struct newcomers){.doubtful = !now->nat, .unproven = !now->nat};
     const struct newcomers *known = &last->newcomers;
     const bool piling = now->active >= ENOUGH_DIRECT &&
                         now->active > last->active + (now->connections - last->connections) / 2;
@@ -126,14 +126,16 @@ static struct newcomers expect_newcomers(const struct ipvs_hearing *last,
     return (struct newcomers){.doubtful = known->unproven || piling || waiting,
                               .read_before = known->read,
                               .unproven = known->unproven,
+                              .was_stuck = known->stuck,
                               .unfinished = known->read ? known->unfinished : 0};
 }
 
 /*
  * Judge the new handshakes by the connection list. A port scan also leaves half-open connections.
- * So they count only if their clients repeat the SYN, or if the forwarding method has never worked.
+ * So they count only if the forwarding method has never worked, or with a further sign of harm.
  */
-static void judge_newcomers(struct newcomers *newcomers, const struct ipvs_handshakes *listed)
+static void judge_newcomers(struct newcomers *newcomers, const struct ipvs_handshakes *listed,
+                            bool has_sign)
 {
     newcomers->read = true;
     if (!newcomers->read_before)
@@ -146,8 +148,7 @@ static void judge_newcomers(struct newcomers *newcomers, const struct ipvs_hands
     const bool lasting = newcomers->unfinished != 0;
     newcomers->unfinished += listed->begun;
     newcomers->stuck = lasting && newcomers->unfinished >= ENOUGH_DIRECT &&
-                       listed->half_open >= ENOUGH_DIRECT &&
-                       (newcomers->unproven || listed->repeated >= ENOUGH);
+                       listed->half_open >= ENOUGH_DIRECT && (newcomers->unproven || has_sign);
 }
 
 /*
@@ -188,8 +189,7 @@ static struct ipvs_hearing hear(const struct ipvs_silence *before,
     memcpy(now.deadlines, last->deadlines, sizeof now.deadlines);
     now.renewed = last->renewed;
     const bool new_method = last == &beginning ? before->new_method : now.method != last->method;
-    if (!now.nat)
-        now.newcomers = expect_newcomers(last, &now, new_method);
+    now.newcomers = expect_newcomers(last, &now, new_method);
     return now;
 }
 
@@ -255,8 +255,17 @@ static void settle_doubts(const char *path, const struct ipvs_table *held,
             hearing->newcomers.unproven = false;
             continue;
         }
-        judge_newcomers(&hearing->newcomers, &hearing->listed);
-        if (others_rest(hearing, milliseconds_now() / 1000))
+        /*
+         * With dr and tun, the sign is a repeated SYN. With nat, the server's own repeated reply
+         * looks the same, so the sign is that no older connection is served either.
+         */
+        const bool rests = others_rest(hearing, milliseconds_now() / 1000);
+        judge_newcomers(&hearing->newcomers, &hearing->listed,
+                        hearing->nat ? rests || hearing->newcomers.was_stuck
+                                     : hearing->listed.repeated >= ENOUGH);
+        next->has_doubts |= hearing->listed.half_open >= ENOUGH_DIRECT &&
+                            (!hearing->newcomers.read_before || hearing->newcomers.unfinished);
+        if (rests)
             hearing->only_syns = hearing->like_syns && hearing->listed.half_open >= ENOUGH_DIRECT;
         else
             /* Other connections are active, so ignore the earlier SYNs until a new one arrives. */
@@ -303,6 +312,7 @@ static void sum_up(const struct ipvs_service *service, struct ipvs_silence *next
         if (!destination->weight || !hearing || !is_silent(hearing))
             continue;
         add(hearing, hearing->nat ? &next->nat : &next->direct);
+        next->nat.replies |= hearing->nat && !is_unanswered(hearing);
         repeated |= !is_unanswered(hearing);
     }
     if (!serving || next->nat.count + next->direct.count != nat + direct + serving)

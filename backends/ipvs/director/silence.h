@@ -4,8 +4,9 @@
  * still pass, since they come from the director itself. Each drift check of the table (drift.h)
  * runs this detection.
  *
- * Older connections can keep the counters rising while no new client is served. With dr and tun,
- * the new handshakes are therefore also followed in the kernel's connection list.
+ * Older connections can keep the counters rising while no new client is served. So can replies of
+ * nat that the director loses. The new handshakes are therefore also followed in the kernel's
+ * connection list.
  */
 #ifndef NORIA_IPVS_SILENCE_H
 #define NORIA_IPVS_SILENCE_H
@@ -46,6 +47,7 @@ struct ipvs_silence {
     struct ipvs_hearing *hearings;
     size_t hearing_count;
     struct ipvs_sightings seen; /**< The connections of the doubtful servers. Owned. */
+    bool has_doubts;            /**< Handshakes pile up, and the next calls will judge them. */
     bool new_method;            /**< Input: a commit has just changed a forwarding method. */
     bool early; /**< Input: the next call comes before its time, so an idle server does not age. */
 };

@@ -50,6 +50,7 @@ struct ipvs_drift_observation {
 struct ipvs_silent {
     size_t count;
     bool outage;     /**< In at least one service, all real servers that take clients are silent. */
+    bool replies;    /**< With nat, some of them reply, but the replies reach no client. */
     char text[1024]; /**< Names the first few silent servers. */
 };
 
