@@ -150,9 +150,12 @@ int privilege_open_ping(bool is_v6);
  */
 int privilege_open_probes(bool is_v6);
 
+/** The most UDP ports of an IPVS sync daemon. */
+#define PRIVILEGE_SYNC_PORTS 64
+
 /**
- * Open a non-blocking packet socket on an interface. It receives only the UDP packets that
- * this node sends to a multicast group at `port`, from another port.
+ * Open a non-blocking packet socket on an interface. It receives only the UDP packets that this
+ * node sends to a multicast group at the PRIVILEGE_SYNC_PORTS from `port` on, and not from `port`.
  */
 int privilege_open_sync_tap(unsigned interface, uint16_t port);
 

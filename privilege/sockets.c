@@ -155,7 +155,9 @@ int operation_open_sync_tap(int interface, uint16_t port)
 
         REQUIRE(IPPROTO_UDP),
         BPF_STMT(BPF_LD | BPF_H | BPF_IND, offsetof(struct udphdr, dest)),
-        REQUIRE(port),
+        BPF_STMT(BPF_ALU | BPF_SUB, port),
+        BPF_STMT(BPF_ALU | BPF_DIV, PRIVILEGE_SYNC_PORTS),
+        REQUIRE(0),
         BPF_STMT(BPF_LD | BPF_H | BPF_IND, offsetof(struct udphdr, source)),
         BPF_JUMP(BPF_JMP | BPF_JEQ, port, 0, 1),
         BPF_STMT(BPF_RET, 0),

@@ -21,13 +21,18 @@ struct agent;
  */
 #define STANDING_PREEMPTS "vrrp-preempts"
 
-/** What has come of this node's last request for the master's table. */
+/** A kind of standing, under the name "main": the enum connection_table_progress, each second. */
+#define STANDING_TABLE "connection-table"
+
+/** What this node has of the master's table. */
 enum connection_table_progress {
     CONNECTION_TABLE_UNUSED,     /**< This node exchanges no tables. */
     CONNECTION_TABLE_UNANSWERED, /**< For example, the master has an earlier version. */
     CONNECTION_TABLE_COMING,
     CONNECTION_TABLE_PARTIAL, /**< The master could send only a part. The node goes on asking. */
     CONNECTION_TABLE_RECEIVED,
+    CONNECTION_TABLE_SILENT, /**< Nothing comes any more. The master's agent may be stopped. */
+    CONNECTION_TABLE_BEHIND, /**< Connections are missing, and no copy has brought them in time. */
 };
 
 /** The part that exchanges the table. It carries out the functions below. */
@@ -54,7 +59,7 @@ void connection_table_send(struct agent *agent, void (*done)(void *arg), void *a
 /** Ask the master for its table. The request is repeated until it is answered. */
 void connection_table_ask(struct agent *agent);
 
-/** Return what has come of the last request. */
+/** Return what this node has of the master's table. */
 enum connection_table_progress connection_table_get_progress(const struct agent *agent);
 
 /** Return whether another director has just asked for the table, as only a VRRP backup does. */

@@ -18,6 +18,7 @@
 #include "agent/core/sharing.h"
 #include "agent/readiness/move.h"
 #include "agent/replica/peers.h"
+#include "agent/steering/connection_table.h"
 #include "backends/vrrp/effects.h"
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/files.h"
@@ -95,6 +96,8 @@ static void on_standing(void *arg, const char *kind, const char *name)
         vrrp_orders_write(arg);
     if (!strcmp(kind, STANDING_GIVES_WAY))
         vrrp_orders_follow_volumes(arg, name);
+    if (!strcmp(kind, STANDING_TABLE))
+        vrrp_holds_review(arg);
 }
 
 /* Start and stop. */

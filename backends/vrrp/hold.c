@@ -78,10 +78,31 @@ void vrrp_hold_begin_learning(struct vrrp_item *item)
     item->hold.master_priority = 0;
 }
 
+/* Return whether the table cannot be kept up at present. */
+static bool is_interrupted(const struct vrrp_hold_facts *facts)
+{
+    return facts->table == CONNECTION_TABLE_BEHIND || facts->table == CONNECTION_TABLE_SILENT;
+}
+
+/* Such a master gives its addresses only to a ready member. That helps more than a whole table. */
+static bool has_failed_master(const struct service_peers *peers)
+{
+    return peers->not_ready && peers->serving > peers->ready_serving + peers->settling;
+}
+
+/* Silence proves that only if the master's agent is known to run. */
+static bool is_behind(const struct vrrp_hold_facts *facts)
+{
+    return is_interrupted(facts) && !has_failed_master(&facts->peers) &&
+           (facts->table == CONNECTION_TABLE_BEHIND ||
+            (facts->peers.serving && facts->peers.present && !facts->peers.unknown));
+}
+
 /* The exchange of the table has its own limit for a master that answers. */
 static uint64_t get_learning_limit(const struct vrrp_hold_facts *facts)
 {
-    return facts->table == CONNECTION_TABLE_COMING || facts->table == CONNECTION_TABLE_PARTIAL
+    return facts->table == CONNECTION_TABLE_COMING || facts->table == CONNECTION_TABLE_PARTIAL ||
+                   is_behind(facts)
                ? UINT64_MAX
                : facts->learning_ms;
 }
@@ -95,7 +116,8 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
 {
     const struct vrrp_hold *hold = &item->hold;
     const uint64_t passed = facts->now - hold->learning_since;
-    if (facts->table == CONNECTION_TABLE_RECEIVED)
+    if (facts->table == CONNECTION_TABLE_RECEIVED ||
+        (is_interrupted(facts) && has_failed_master(&facts->peers)))
         return true;
     if (!hold->master_priority)
         return passed >= LISTENING_INTERVALS * facts->interval_ms;
@@ -103,9 +125,22 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
     return passed >= get_learning_limit(facts) || item->heard_priority < hold->master_priority;
 }
 
+/* Learn again when the table falls behind. A preemption that has begun is not held up. */
+static void resume_learning(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
+{
+    struct vrrp_hold *hold = &item->hold;
+    const bool was_behind = hold->is_behind;
+    const bool preempts = item->state == VRRP_BACKUP && !hold->held && facts->preempts &&
+                          item->heard_priority < facts->priority;
+    hold->is_behind = is_behind(facts) && is_listening(item) && !preempts;
+    if (hold->is_behind && !was_behind && !hold->learning)
+        vrrp_hold_begin_learning(item);
+}
+
 static void update_learning(struct vrrp_item *item, const struct vrrp_hold_facts *facts)
 {
     struct vrrp_hold *hold = &item->hold;
+    resume_learning(item, facts);
     if (!facts->learning_ms || item->state == VRRP_MASTER)
         hold->learning = false;
     if (!hold->learning || (!is_listening(item) && !hold->learning_since))

@@ -293,6 +293,16 @@ static void judge_rival(const struct vrrp_observation *seen, struct judgement *j
             item->rival_heard < item->rival_brief_until ? ALARM_MAJOR : ALARM_CRITICAL;
 }
 
+static const char *explain_learning(const struct vrrp_hold *hold)
+{
+    if (hold->has_part)
+        return " The master could send only a part of its table, so a move may reset idle "
+               "connections.";
+    return hold->is_behind ? " The sync daemons' datagrams get lost on the way to this node, so a "
+                             "move may reset connections."
+                           : "";
+}
+
 static void judge_item(const struct vrrp_observation *seen, struct judgement *judgement)
 {
     judgement_saw(judgement, seen->node);
@@ -311,11 +321,9 @@ static void judge_item(const struct vrrp_observation *seen, struct judgement *ju
                               "It has not heard the master, so its switch port may not forward.")
                 ->advisory = true;
         if (seen->item->hold.learning && seen->item->state != VRRP_INITIALIZE)
-            judgement_add_for(
-                judgement, LEARNING, seen->node, "It is learning the master's connections.%s",
-                seen->item->hold.has_part ? " The master could send only a part of its table, so a "
-                                            "move may reset idle connections."
-                                          : "");
+            judgement_add_for(judgement, LEARNING, seen->node,
+                              "It is learning the master's connections.%s",
+                              explain_learning(&seen->item->hold));
         hold_unknown(seen, judgement);
     }
     EACH_VRRP_ADDRESS(seen->node, address)

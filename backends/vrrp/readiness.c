@@ -38,6 +38,9 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
     struct agent *agent = vrrp->backend->agent;
     const struct lyd_node *node =
         lookup_node(agent->schema, vrrp->running, VRRP_INSTANCE, item->name);
+    const enum connection_table_progress table = connection_table_get_progress(agent);
+    const bool is_interrupted =
+        table == CONNECTION_TABLE_BEHIND || table == CONNECTION_TABLE_SILENT;
     struct vrrp_hold_facts facts = {
         .allowed = true,
         .priority = (int)leaf_number(node, "priority"),
@@ -45,11 +48,10 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
         .tracks = leaf_flag(node, "track-readiness"),
         .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
         .interval_ms = vrrp_interval_ms(node),
-        .learning_ms = item->hold.learning || isolation->active
+        .learning_ms = item->hold.learning || isolation->active || is_interrupted
                            ? vrrp_sync_learning_ms(agent->schema, newest(vrrp))
                            : 0,
-        .table = item->hold.learning_since ? connection_table_get_progress(agent)
-                                           : CONNECTION_TABLE_UNANSWERED,
+        .table = item->hold.learning_since || is_interrupted ? table : CONNECTION_TABLE_UNANSWERED,
         .has_standby = connection_table_has_standby(agent),
         .has_volume = isolation->active && vrrp_has_volume(agent->schema, newest(vrrp), item->name),
         .link_works = isolation->since && !isolation->link_since &&
@@ -82,7 +84,7 @@ static bool update(struct vrrp *vrrp, struct vrrp_item *item, struct heard_links
     if (item->hold.learning_since && item->hold.learning_since != before.learning_since)
         connection_table_ask(vrrp->backend->agent);
     item->due |= before.learning != item->hold.learning || before.stranger != item->hold.stranger ||
-                 before.has_part != item->hold.has_part;
+                 before.has_part != item->hold.has_part || before.is_behind != item->hold.is_behind;
     if (item->hold.barred && !before.barred && facts.readiness == READINESS_NOT &&
         item->order.kind != VRRP_ORDER_FAIL_OVER)
         tell_hold(vrrp, item);
@@ -140,7 +142,8 @@ void vrrp_holds_write(struct vrrp *vrrp)
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
         if (!item->group && !item->disabled &&
-            (in_group || item->hold.held || item->hold.learning || item->hold.isolation.active))
+            (in_group || item->hold.held || item->hold.learning || item->hold.isolation.active ||
+             exchanges_tables(vrrp)))
             unsettled |= update(vrrp, item, &links);
         if (!item->group && in_group)
             vrrp_reclaim_clients(vrrp, item);
@@ -151,6 +154,11 @@ void vrrp_holds_write(struct vrrp *vrrp)
     vrrp_orders_write(vrrp);
     if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->holds))
         uv_timer_start(&vrrp->holds, on_again, AGAIN_MS, 0);
+}
+
+void vrrp_holds_review(struct vrrp *vrrp)
+{
+    uv_timer_start(&vrrp->holds, on_again, 0, 0);
 }
 
 void vrrp_holds_begin(struct vrrp *vrrp)
@@ -181,7 +189,7 @@ void vrrp_hold_note_state(struct vrrp *vrrp, struct vrrp_item *item, enum vrrp_s
     readiness_review(vrrp->backend->agent);
     if (lost_link || item->hold.learning || item->hold.held || item->hold.inherited ||
         exchanges_tables(vrrp))
-        uv_timer_start(&vrrp->holds, on_again, 0, 0);
+        vrrp_holds_review(vrrp);
 }
 
 /* Only a state dump shows a failed script of an instance whose priority cannot change. */

@@ -405,6 +405,9 @@ void vrrp_holds_open(struct vrrp *vrrp);
  */
 void vrrp_holds_write(struct vrrp *vrrp);
 
+/** Have that done in the next pass of the event loop, and the result reported. */
+void vrrp_holds_review(struct vrrp *vrrp);
+
 /** Give all instances the holds with which keepalived is to start. */
 void vrrp_holds_begin(struct vrrp *vrrp);
 

@@ -393,6 +393,43 @@ static int pass_seconds(struct vrrp_item *item, struct vrrp_hold_facts *facts,
     return !item->hold.held ? 150 : item->hold.outranks ? 2 : 1;
 }
 
+static void a_ready_standby_learns_again_while_its_table_is_behind(void **state)
+{
+    const struct service_peers good = {.present = 1, .serving = 1, .ready_serving = 1};
+    const struct service_peers failed = {.present = 1, .serving = 1, .not_ready = 1};
+    const struct {
+        enum connection_table_progress table;
+        struct service_peers peers;
+        int heard;
+        bool learns;
+    } cases[] = {
+        {CONNECTION_TABLE_COMING, good, 200, false}, /* a short loss */
+        {CONNECTION_TABLE_BEHIND, good, 200, true},
+        {CONNECTION_TABLE_BEHIND, {0}, 200, true},
+        {CONNECTION_TABLE_SILENT, good, 200, true},
+        {CONNECTION_TABLE_SILENT, {0}, 200, false}, /* the master's agent may be stopped */
+        {CONNECTION_TABLE_SILENT, {.away = 1}, 200, false},
+        {CONNECTION_TABLE_BEHIND, failed, 200, false},
+        {CONNECTION_TABLE_BEHIND, good, 100, false}, /* it is about to preempt */
+        {CONNECTION_TABLE_BEHIND, good, 0, false},   /* it is alone */
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct vrrp_item item = {.heard_priority = cases[i].heard};
+        struct vrrp_hold_facts facts = {true,
+                                        .peers = cases[i].peers,
+                                        .priority = 150,
+                                        .preempts = true,
+                                        .interval_ms = 1000,
+                                        .learning_ms = 12000,
+                                        .table = cases[i].table};
+        assert_int_equal(pass_seconds(&item, &facts, VRRP_BACKUP, 100), 150);
+        assert_int_equal(item.hold.learning, cases[i].learns);
+        facts.peers = failed;
+        pass_seconds(&item, &facts, VRRP_BACKUP, 1);
+        assert_false(item.hold.learning);
+    }
+}
+
 static const struct vrrp_hold_facts lone_member = {.allowed = true,
                                                    .priority = 150,
                                                    .preempts = true,
@@ -451,6 +488,7 @@ int main(void)
         cmocka_unit_test(a_service_that_fails_its_clients_is_critical_on_each_member),
         cmocka_unit_test(a_fault_is_lowered_only_while_another_member_serves_well),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
+        cmocka_unit_test(a_ready_standby_learns_again_while_its_table_is_behind),
         cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
         cmocka_unit_test(a_node_behind_a_slow_port_leaves_the_traffic_to_its_peer),
         cmocka_unit_test(a_lone_master_with_traffic_outranks_a_node_that_returns),

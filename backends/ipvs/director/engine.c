@@ -369,5 +369,7 @@ int ipvs_engine_run(struct ipvs_engine *engine, struct ipvs_operations *operatio
                   : operation->result == IPVS_LOST ? "no answer"
                                                    : strerrorname_np(operation->result));
     }
+    if (engine->operated)
+        engine->operated(engine->operated_arg, operations);
     return error;
 }

@@ -90,6 +90,9 @@ struct ipvs_engine {
     _Atomic int64_t peer_until;
     /** The node is about to become VRRP master, or has just done so. It runs both sync daemons. */
     bool overlaps;
+    /** Is called after ipvs_engine_run(), with the results. May be NULL. */
+    void (*operated)(void *arg, const struct ipvs_operations *operations);
+    void *operated_arg;
     uv_mutex_t lock; /**< Guards the fields below. */
     struct ipvs_status status;
     struct ipvs_drift_counts drift_counts;

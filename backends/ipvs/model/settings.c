@@ -8,6 +8,12 @@
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/model/desired.h"
 
+/*
+ * The kernel's master daemon assumes an MTU of 1,500, and the agent cannot record fragments. This
+ * payload fits each link that carries IPv6, and so the usual tunnels.
+ */
+#define UNFRAGMENTED_LENGTH 1232
+
 const struct ipvs_parameter ipvs_parameters[IPVS_PARAMETERS] = {
     {.name = "am-droprate", .standard = "10"},
     {.name = "amemthresh", .standard = "1024"},
@@ -102,6 +108,8 @@ static void imply_daemons(const struct lyd_node *keeper, struct ipvs_daemon daem
     for (enum ipvs_role role = 0; role < IPVS_ROLES; role++)
         if (!daemons[role].on)
             daemons[role] = model;
+    if (!daemons[IPVS_MASTER].max_length)
+        daemons[IPVS_MASTER].max_length = UNFRAGMENTED_LENGTH;
 }
 
 void ipvs_settings_desired(const struct director_setup *setup, struct ipvs_settings *settings)

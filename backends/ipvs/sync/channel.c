@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <uv.h>
 
@@ -51,46 +52,74 @@ int sync_channel_send(const struct sync_channel *channel, const void *datagram, 
     return sent < 0 ? errno : 0;
 }
 
-void sync_send_note(const struct sync_channel *channel, enum sync_note_kind kind, uint32_t token)
+void sync_send_whole_note(const struct sync_channel *channel, struct sync_note note)
 {
-    const struct sync_note_datagram note = sync_write_note(
-        channel->sync_id, (struct sync_note){.kind = kind, .token = token, .from = channel->agent});
-    sync_channel_send(channel, &note, sizeof note);
+    note.from = channel->agent;
+    const struct sync_note_datagram datagram = sync_write_note(channel->sync_id, note);
+    sync_channel_send(channel, &datagram, sizeof datagram);
 }
 
-bool sync_channel_has_carrier(const struct sync_channel *channel, const char *interface)
+void sync_send_note(const struct sync_channel *channel, enum sync_note_kind kind, uint32_t token)
+{
+    sync_send_whole_note(channel, (struct sync_note){.kind = kind, .token = token});
+}
+
+unsigned sync_channel_find_mtu(const struct sync_channel *channel, const char *interface)
 {
     struct ifreq link = {0};
     snprintf(link.ifr_name, sizeof link.ifr_name, "%s", interface);
-    return !ioctl(channel->fd, SIOCGIFFLAGS, &link) && (link.ifr_flags & IFF_RUNNING);
+    if (ioctl(channel->fd, SIOCGIFFLAGS, &link) || !(link.ifr_flags & IFF_RUNNING) ||
+        ioctl(channel->fd, SIOCGIFMTU, &link))
+        return 0;
+    return (unsigned)link.ifr_mtu;
 }
 
-/* The backup daemon's socket is the other one with the channel's port. Return whether it exists. */
-static bool read_daemon_socket(const struct sync_channel *channel, bool *busy, uint64_t *drops)
+/* Write the group's address as /proc/net/udp does: each word in the machine's byte order. */
+static void print_group(const struct sync_channel *channel, char text[static 33])
 {
     const bool is_v6 = channel->group.any.sa_family == AF_INET6;
-    AUTO_FCLOSE FILE *sockets = fopen(is_v6 ? "/proc/net/udp6" : "/proc/net/udp", "re");
-    char line[256], port[8], queued[16], inode[24], dropped[24];
-    struct stat own;
-    if (!sockets || fstat(channel->fd, &own))
-        return false;
-    while (fgets(line, sizeof line, sockets))
-        if (sscanf(line, "%*s %*[^:]:%7s %*s %*s %*[^:]:%15s %*s %*s %*s %*s %23s %*s %*s %23s",
-                   port, queued, inode, dropped) == 4 &&
-            strtoul(port, NULL, 16) == socket_address_port(&channel->group) &&
-            strtoull(inode, NULL, 10) != own.st_ino) {
-            *busy = strtoul(queued, NULL, 16) > 0;
-            *drops = strtoull(dropped, NULL, 10);
-            return true;
-        }
-    return false;
+    const uint32_t *words =
+        is_v6 ? channel->group.v6.sin6_addr.s6_addr32 : &channel->group.v4.sin_addr.s_addr;
+    for (size_t i = 0; i < (is_v6 ? 4 : 1); i++)
+        snprintf(text + 8 * i, 9, "%08X", words[i]);
 }
 
-bool sync_channel_await_daemon(const struct sync_channel *channel, uint64_t *drops)
+struct sync_sockets sync_channel_find_sockets(const struct sync_channel *channel)
+{
+    const bool is_v6 = channel->group.any.sa_family == AF_INET6;
+    AUTO_FCLOSE FILE *list = fopen(is_v6 ? "/proc/net/udp6" : "/proc/net/udp", "re");
+    char line[256], group[33], address[33], port[8], queued[16], inode[24], dropped[24];
+    struct sync_sockets found = {0};
+    struct stat own;
+    if (!list || fstat(channel->fd, &own))
+        return found;
+    print_group(channel, group);
+    while (fgets(line, sizeof line, list)) {
+        if (sscanf(line, "%*s %32[^:]:%7s %*s %*s %*[^:]:%15s %*s %*s %*s %*s %23s %*s %*s %23s",
+                   address, port, queued, inode, dropped) != 5 ||
+            strcmp(address, group) != 0)
+            continue;
+        const unsigned long index = strtoul(port, NULL, 16) - socket_address_port(&channel->group);
+        if (index >= PRIVILEGE_SYNC_PORTS)
+            continue;
+        found.drops += strtoull(dropped, NULL, 10);
+        found.ports = MAX(found.ports, (unsigned)index + 1);
+        if (!index && strtoull(inode, NULL, 10) != own.st_ino) {
+            found.daemon = strtoull(inode, NULL, 10);
+            found.busy = strtoul(queued, NULL, 16) > 0;
+            found.daemon_drops = strtoull(dropped, NULL, 10);
+        }
+    }
+    return found;
+}
+
+struct sync_sockets sync_channel_await_daemon(const struct sync_channel *channel)
 {
     const int64_t deadline = milliseconds_now() + DAEMON_MS;
-    for (bool busy; read_daemon_socket(channel, &busy, drops); uv_sleep(1))
-        if (!busy || milliseconds_now() >= deadline)
-            return true;
-    return false;
+    struct sync_sockets found = sync_channel_find_sockets(channel);
+    while (found.busy && milliseconds_now() < deadline) {
+        uv_sleep(1);
+        found = sync_channel_find_sockets(channel);
+    }
+    return found;
 }

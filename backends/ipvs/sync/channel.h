@@ -33,14 +33,25 @@ int sync_channel_send(const struct sync_channel *channel, const void *datagram, 
 /** Send a note, which may get lost. */
 void sync_send_note(const struct sync_channel *channel, enum sync_note_kind kind, uint32_t token);
 
-/** Return whether an interface has a carrier. */
-bool sync_channel_has_carrier(const struct sync_channel *channel, const char *interface);
+/** The same for a note with more fields. The function fills `from` in. */
+void sync_send_whole_note(const struct sync_channel *channel, struct sync_note note);
 
-/**
- * Wait briefly until the node's backup daemon has read its socket.
- * @param[out] drops The datagrams that this socket has dropped so far.
- * @return false if no backup daemon runs.
- */
-bool sync_channel_await_daemon(const struct sync_channel *channel, uint64_t *drops);
+/** Return the MTU of an interface, or 0 if it has no carrier. */
+unsigned sync_channel_find_mtu(const struct sync_channel *channel, const char *interface);
+
+/** The node's sockets in a channel's group: those of the backup daemon, and the agent's own. */
+struct sync_sockets {
+    uint64_t daemon;       /**< The inode of the daemon's first socket, or 0 if none runs. */
+    bool busy;             /**< That socket has unread datagrams. */
+    uint64_t daemon_drops; /**< The datagrams that it has dropped so far. */
+    uint64_t drops;        /**< The same for all sockets. */
+    unsigned ports;        /**< The number of ports, from the channel's own on. */
+};
+
+/** Ask the kernel for the sockets. After a failure, all fields are 0. */
+struct sync_sockets sync_channel_find_sockets(const struct sync_channel *channel);
+
+/** The same, after a brief wait until the backup daemon has read its first socket. */
+struct sync_sockets sync_channel_await_daemon(const struct sync_channel *channel);
 
 #endif

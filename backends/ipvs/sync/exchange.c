@@ -3,8 +3,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
-#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/steering/connection_table.h"
@@ -14,24 +12,20 @@
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/kernel/rtnetlink.h"
+#include "backends/ipvs/sync/coverage.h"
+#include "backends/ipvs/sync/removals.h"
+#include "backends/ipvs/sync/request.h"
 #include "backends/ipvs/sync/sender.h"
 #include "backends/ipvs/sync/survey.h"
 #include "base/milliseconds.h"
-#include "base/string_match.h"
 #include "base/timer.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
 #define TICK_MS 1000
-#define SILENCE_MS 5000 /* A note counts for so long. */
 #define OVERLAP_MS 1000 /* A new master receives its predecessor's last changes for so long. */
 #define MOVE_MS 15000   /* A standby expects an announced move for so long. */
-
-/*
- * A standby asks again after this pause if it has got only a part of the table. It also asks once
- * after the whole table, since real servers may have come into its own table meanwhile.
- */
-#define NEXT_COPY_MS 15000
+#define LOOK_MS 10000   /* between two readings of the kernel's settings */
 
 /* A master of 0.4.0 sends the kernel's list. If that takes longer, it may have skipped many lines.
  */
@@ -51,20 +45,18 @@ struct sync_exchange {
     struct sync_recorder *recorder; /* NULL while the channel is closed */
     uv_poll_t *poll;                /* for its notes */
     struct sync_survey survey;
-    uint32_t timeout; /* the seconds after which an idle connection expires */
+    struct sync_removals removals;
+    bool has_dropped;  /* a removal has cost this node connections, which a master may still have */
+    uint32_t coverage; /* from sync_find_coverage() */
+    int64_t looked_at; /* when that was computed */
     int open_error;
 
     size_t instances, masters; /* the instances concerned, and those that are master here */
     int64_t hears_until;       /* until then, another agent counts as heard */
     int64_t standby_until;     /* until then, another agent counts as asking */
 
-    uint32_t token;        /* of this node's request */
-    int64_t ask_at;        /* when the request is due, or 0 if there is none */
-    int64_t sending_until; /* until then, the master counts as working on the request */
-    int64_t asked_at;      /* when this node began to ask */
-    uint32_t epoch;        /* of the records, since the last copy */
-    bool partial;          /* a part of the table has come */
-    bool received;         /* the whole table has come */
+    struct sync_request request;
+    uint32_t epoch; /* of the records, since the last copy or loss */
 };
 
 static struct director_setup read_setup(const struct sync_exchange *exchange)
@@ -77,28 +69,84 @@ static bool can_send(const struct sync_exchange *exchange)
     return exchange->masters && exchange->poll;
 }
 
+static bool is_standby(const struct sync_exchange *exchange)
+{
+    return exchange->masters < exchange->instances;
+}
+
+/* Read what the kernel's daemon reports. Another program may have changed its settings. */
+static void look_at_kernel(struct sync_exchange *exchange)
+{
+    struct sync_recorder *recorder = exchange->recorder;
+    CLEANUP(ipvs_settings_clear) struct ipvs_settings held = {0};
+    const unsigned mtu = sync_channel_find_mtu(&recorder->channel, exchange->daemon.interface);
+    const bool known =
+        exchange->engine->sock && !ipvs_tuning_read(exchange->engine->sock, NULL, &held);
+    const uint32_t coverage = known ? sync_find_coverage(&held, mtu) : 0;
+    if (recorder->sends && known && !held.daemons[IPVS_MASTER].on)
+        sync_tap_note_loss(&recorder->tap);
+    else if (exchange->coverage && !coverage && recorder->sends)
+        sync_records_note_gap(recorder->records);
+    recorder->period = exchange->coverage = coverage;
+    exchange->looked_at = milliseconds_now();
+}
+
+/* This node's request. */
+
+static enum connection_table_progress get_progress(const void *self)
+{
+    const struct sync_exchange *exchange = self;
+    return exchange->poll ? sync_request_get_progress(&exchange->request, milliseconds_now())
+                          : CONNECTION_TABLE_UNUSED;
+}
+
+/* Take what the recorder has noticed, and tell VRRP of the result. */
+static void review_request(struct sync_exchange *exchange)
+{
+    struct sync_request *request = &exchange->request;
+    struct sync_recorder *recorder = exchange->recorder;
+    const int64_t now = milliseconds_now();
+    if (recorder && is_standby(exchange)) {
+        const bool had_lost = request->lost_at;
+        sync_request_hear(request, recorder->heard_at, now);
+        if (atomic_exchange(&recorder->has_lost, false))
+            sync_request_note_loss(request, now);
+        if (request->lost_at && !had_lost)
+            log_info(AREA_IPVS, "connections of the master may have been missed; asking again");
+        if (request->lost_at && !request->is_sent)
+            exchange->epoch = sync_records_begin_epoch(recorder->records);
+        sync_request_age(request, exchange->coverage, now);
+    } else if (recorder) {
+        recorder->has_lost = false;
+        sync_request_end(request);
+    }
+    standing_set(exchange->agent, STANDING_TABLE, IPVS_MAIN, (int)get_progress(exchange));
+}
+
 /* Notes. */
 
-static void send_status(const struct sync_exchange *exchange)
+static void send_status(struct sync_exchange *exchange)
 {
     const int64_t now = milliseconds_now();
-    const bool asks =
-        exchange->ask_at && now >= exchange->ask_at && exchange->masters < exchange->instances;
-    const enum sync_note_kind kind = asks ? SYNC_ASK : SYNC_PRESENT;
-    if (exchange->poll)
-        sync_send_note(&exchange->recorder->channel,
-                       now < exchange->hears_until ? kind : SYNC_ALONE, exchange->token);
+    if (!exchange->poll)
+        return;
+    const uint32_t sent = sync_tap_count(&exchange->recorder->tap);
+    struct sync_note note = {.kind = SYNC_ALONE,
+                             .token = exchange->request.token,
+                             .count = exchange->recorder->sends ? sent : 0};
+    if (now < exchange->hears_until)
+        note.kind = is_standby(exchange) && sync_request_send(&exchange->request, now)
+                        ? SYNC_ASK
+                        : SYNC_PRESENT;
+    sync_send_whole_note(&exchange->recorder->channel, note);
 }
 
 static void ask_for_table(void *self)
 {
     struct sync_exchange *exchange = self;
-    if (exchange->received || !exchange->ask_at)
-        exchange->token = (uint32_t)uv_hrtime() ^ (uint32_t)getpid();
-    if (exchange->recorder)
+    sync_request_begin(&exchange->request, milliseconds_now());
+    if (exchange->recorder && !exchange->request.is_sent)
         exchange->epoch = sync_records_begin_epoch(exchange->recorder->records);
-    exchange->received = exchange->partial = false;
-    exchange->ask_at = exchange->asked_at = milliseconds_now();
     send_status(exchange);
 }
 
@@ -106,16 +154,22 @@ static void end_copy(struct sync_exchange *exchange, const struct sync_note *not
 {
     struct sync_records *records = exchange->recorder->records;
     const int64_t now = milliseconds_now();
-    const bool may_skip = !note->from && now - exchange->ask_at > QUICK_COPY_MS;
+    const bool may_skip = !note->from && now - exchange->request.due > QUICK_COPY_MS;
     const bool whole =
         note->kind == SYNC_SENT && !(may_skip && sync_records_have_finds(records, exchange->epoch));
     if (whole && !exchange->masters)
         sync_records_close_gaps(records, exchange->epoch);
-    exchange->ask_at = exchange->received ? 0 : now + NEXT_COPY_MS;
-    exchange->received |= whole;
-    exchange->partial = !whole;
-    exchange->token++;
+    sync_request_end_copy(&exchange->request, whole, now);
     exchange->epoch = sync_records_begin_epoch(records);
+}
+
+static void answer_request(struct sync_exchange *exchange, const struct sync_note *note)
+{
+    if (milliseconds_now() - exchange->looked_at >= TICK_MS)
+        look_at_kernel(exchange);
+    sync_tap_count(&exchange->recorder->tap);
+    sync_survey_start(&exchange->survey, exchange->recorder->records);
+    sync_sender_answer_request(exchange->sender, note);
 }
 
 static void on_overlap_end(uv_timer_t *timer);
@@ -141,11 +195,13 @@ static void on_note(uv_poll_t *poll, int status, int events)
     struct sync_note note;
     if (read(exchange->recorder->notes[0], &note, sizeof note) != sizeof note)
         return;
-    const uint32_t kind = note.kind, token = note.token;
+    const uint32_t kind = note.kind;
+    const bool answers = note.token == exchange->request.token;
+    review_request(exchange);
     sync_sender_set_listener(exchange->sender, note.from);
-    exchange->hears_until = now + SILENCE_MS;
+    exchange->hears_until = now + SYNC_SILENCE_MS;
     if (kind != SYNC_ALONE)
-        exchange->engine->peer_until = now + SILENCE_MS;
+        exchange->engine->peer_until = now + SYNC_SILENCE_MS;
     if (kind == SYNC_ASK)
         exchange->standby_until = now + TICK_MS;
     if (was_alone) /* The link may have been down. */
@@ -154,13 +210,12 @@ static void on_note(uv_poll_t *poll, int status, int events)
         send_status(exchange);
 
     if (kind == SYNC_ASK && can_send(exchange) && !exchange->engine->overlaps) {
-        sync_survey_start(&exchange->survey, exchange->recorder->records);
-        sync_sender_answer_request(exchange->sender, &note);
+        answer_request(exchange, &note);
     } else if (kind == SYNC_PREEMPTS && can_send(exchange)) {
         sync_sender_expect_preemption(exchange->sender);
-    } else if (kind == SYNC_SENDING && token == exchange->token) {
-        exchange->sending_until = now + SILENCE_MS;
-    } else if ((kind == SYNC_SENT || kind == SYNC_SENT_PART) && token == exchange->token) {
+    } else if (kind == SYNC_SENDING && answers) {
+        exchange->request.is_answered = true;
+    } else if ((kind == SYNC_SENT || kind == SYNC_SENT_PART) && answers) {
         end_copy(exchange, &note);
     } else if (kind == SYNC_MOVES) {
         expect_addresses(exchange);
@@ -179,11 +234,14 @@ static void close_channel(struct sync_exchange *exchange)
     if (exchange->poll) {
         uv_close((uv_handle_t *)TAKE(exchange->poll), free_handle);
         sync_survey_stop(&exchange->survey);
+        sync_removals_apply(&exchange->removals, exchange->recorder->records);
         sync_recorder_end(TAKE(exchange->recorder));
     }
     exchange->hears_until = 0;
     exchange->engine->peer_until = 0;
-    exchange->received = false;
+    exchange->request = (struct sync_request){.token = (uint32_t)uv_hrtime()};
+    exchange->looked_at = 0;
+    exchange->coverage = 0;
 }
 
 static int open_channel(struct sync_exchange *exchange)
@@ -243,30 +301,34 @@ static void count_roles(struct sync_exchange *exchange, const char *followed)
     }
 }
 
-/* Return whether the recorder hears of each connection, and again while its packets pass. */
-static bool reports_all(const struct director_setup *setup, const struct ipvs_daemon *daemon)
-{
-    const char *refresh = connection_sync_parameter(setup, "sync-refresh-period");
-    const char *ports = connection_sync_parameter(setup, "sync-ports");
-    const bool may_fragment = daemon->family == AF_INET6 && daemon->max_length;
-    return refresh && !same_string(refresh, "0") && (!ports || same_string(ports, "1")) &&
-           same_string(connection_sync_parameter(setup, "sync-period"), "0") &&
-           !same_string(connection_sync_parameter(setup, "sync-persist-mode"), "true") &&
-           !may_fragment;
-}
-
 static void tell_recorder(const struct sync_exchange *exchange)
 {
-    const struct director_setup setup = read_setup(exchange);
-    if (!exchange->recorder)
+    const bool follows = read_setup(exchange).followed;
+    struct sync_recorder *recorder = exchange->recorder;
+    if (!recorder)
         return;
     /* A direct cable has no carrier while the peer is off, so nothing passes the tap. */
-    if (exchange->masters &&
-        !sync_channel_has_carrier(&exchange->recorder->channel, exchange->daemon.interface))
-        sync_records_note_gap(exchange->recorder->records);
-    exchange->recorder->receives =
-        !setup.followed || !exchange->masters || exchange->engine->overlaps;
-    exchange->recorder->period = reports_all(&setup, &exchange->daemon) ? exchange->timeout : 0;
+    if (exchange->masters && !sync_channel_find_mtu(&recorder->channel, exchange->daemon.interface))
+        sync_records_note_gap(recorder->records);
+    recorder->receives = !follows || !exchange->masters || exchange->engine->overlaps;
+    recorder->sends = exchange->masters;
+}
+
+static void drop_removed(struct sync_exchange *exchange)
+{
+    exchange->has_dropped |= sync_removals_apply(&exchange->removals, exchange->recorder->records);
+}
+
+/* A real server may have failed on this node alone. Then the master has kept its connections. */
+static void on_operations(void *arg, const struct ipvs_operations *operations)
+{
+    struct sync_exchange *exchange = arg;
+    if (!exchange->recorder || !exchange->engine->reschedules ||
+        !sync_removals_note(&exchange->removals, operations))
+        return;
+    drop_removed(exchange);
+    if (exchange->has_dropped && is_standby(exchange))
+        sync_request_repeat(&exchange->request, milliseconds_now());
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -283,19 +345,16 @@ static void on_tick(uv_timer_t *timer)
         uv_timer_stop(timer);
         return;
     }
-    exchange->timeout =
-        MAX(settings.timeouts[IPVS_TIMEOUT_TCP], ipvs_standard_timeouts[IPVS_TIMEOUT_TCP]);
-    /* In that time, each connection that the copies have lacked has been reported or has expired.
-     */
     const int64_t now = milliseconds_now();
-    if (now < exchange->hears_until &&
-        now - exchange->asked_at > INT64_C(1000) * exchange->timeout &&
-        exchange->masters < exchange->instances)
-        exchange->received = true;
     if (now >= exchange->hears_until)
         sync_sender_set_listener(exchange->sender, 0);
     count_roles(exchange, setup.followed);
     tell_recorder(exchange);
+    if (exchange->recorder && (!exchange->looked_at || now - exchange->looked_at >= LOOK_MS))
+        look_at_kernel(exchange);
+    if (exchange->recorder && now >= exchange->removals.due)
+        drop_removed(exchange);
+    review_request(exchange);
     send_status(exchange);
 }
 
@@ -327,8 +386,7 @@ static void follow_roles(struct sync_exchange *exchange)
             sync_sender_prepare_move(exchange->sender, NULL, NULL);
         sync_sender_finish_move(exchange->sender);
         /* The other master may have served while this node heard nothing. */
-        exchange->received = exchange->partial = false;
-        exchange->asked_at = milliseconds_now();
+        sync_request_forget(&exchange->request, milliseconds_now());
     }
     tell_recorder(exchange);
 }
@@ -382,19 +440,6 @@ static bool send_table(void *self, void (*done)(void *arg), void *arg)
     return true;
 }
 
-static enum connection_table_progress get_progress(const void *self)
-{
-    const struct sync_exchange *exchange = self;
-    if (!exchange->poll)
-        return CONNECTION_TABLE_UNUSED;
-    if (exchange->received)
-        return CONNECTION_TABLE_RECEIVED;
-    if (exchange->partial && milliseconds_now() < exchange->hears_until)
-        return CONNECTION_TABLE_PARTIAL;
-    return milliseconds_now() < exchange->sending_until ? CONNECTION_TABLE_COMING
-                                                        : CONNECTION_TABLE_UNANSWERED;
-}
-
 static bool has_standby(const void *self)
 {
     const struct sync_exchange *exchange = self;
@@ -409,12 +454,15 @@ struct sync_exchange *sync_exchange_begin(struct ipvs_directors *directors)
         .agent = agent,
         .engine = directors->engines[0],
         .service = {send_table, ask_for_table, get_progress, has_standby, exchange},
+        .request.token = (uint32_t)uv_hrtime(),
         .roles = {.changed = on_standing, .arg = exchange},
         .commits = {.ended = on_commit, .arg = exchange},
         .tick = timer_new(&agent->loop, exchange),
         .overlap = timer_new(&agent->loop, exchange),
         .preemption = timer_new(&agent->loop, exchange),
         .sender = sync_sender_begin(agent, directors->engines[0]->cache)};
+    exchange->engine->operated = on_operations;
+    exchange->engine->operated_arg = exchange;
     connection_table_set_sender(agent, &exchange->service);
     standing_follow(agent, &exchange->roles);
     transactions_follow(agent->transactions, &exchange->commits);
@@ -424,6 +472,7 @@ struct sync_exchange *sync_exchange_begin(struct ipvs_directors *directors)
 
 void sync_exchange_end(struct sync_exchange *exchange)
 {
+    exchange->engine->operated = NULL;
     connection_table_set_sender(exchange->agent, NULL);
     standing_unfollow(exchange->agent, &exchange->roles);
     transactions_unfollow(exchange->agent->transactions, &exchange->commits);

@@ -2,94 +2,109 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/if_packet.h>
-#include <linux/sock_diag.h>
-#include <netinet/ip.h>
-#include <netinet/ip6.h>
-#include <netinet/udp.h>
 #include <poll.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "agent/program/kept_socket.h"
 #include "backends/ipvs/kernel/area.h"
-#include "base/array.h"
+#include "backends/ipvs/sync/tally.h"
 #include "base/cleanup.h"
 #include "base/milliseconds.h"
-#include "privilege/privilege.h"
 
 #define SWEEP_MS 20000
-#define READS_IN_A_ROW 256
+#define CHECK_MS 1000 /* between two looks at the backup daemon, while datagrams come */
+
+/* After a packet, the tap wakes the thread no sooner than this. Its buffer lasts much longer. */
+#define REST_MS 100
+
+/* So many inboxes of one socket are read before the other sockets have their turn. */
+#define FILLS_IN_A_ROW 64
+
+/* The places in the list for poll(). The channel is the first of the ports. */
+enum { STOP, TAP, PORTS };
 
 /* What only the thread uses. */
 struct work {
     struct sync_recorder *recorder;
-    uint16_t daemon_port, next_id; /* of the master daemon's packets */
-    uint32_t channel_drops;
+    struct pollfd fds[PORTS + PRIVILEGE_SYNC_PORTS]; /* It owns the ports after the first. */
+    unsigned ports;
+    int64_t now;                 /* of this wake-up */
+    struct sync_sockets sockets; /* at the last look */
+    struct sync_tally tally;
+    uint32_t checked;      /* tally.received at the last look */
     uint64_t daemon_drops; /* at the end of the last batch */
     unsigned batch;        /* the datagrams that other agents have sent since then */
-    uint8_t packet[UINT16_MAX];
+    struct sync_inbox inbox;
 };
 
-static void record_datagram(const struct sync_recorder *recorder, const uint8_t *datagram,
-                            size_t size, enum sync_source source)
+static void note_loss(struct sync_recorder *recorder)
 {
-    struct sync_entry entries[UINT8_MAX];
-    size_t count;
-    if (!sync_read_datagram(datagram, size, entries, &count))
-        sync_records_note_gap(recorder->records);
-    for (size_t i = 0; i < count; i++)
-        sync_records_put(recorder->records, &entries[i], source);
+    sync_records_note_gap(recorder->records);
+    recorder->has_lost = true;
 }
 
-/* Both versions of the format have the sync ID in the same place. */
-static bool has_own_id(const struct sync_recorder *recorder, const uint8_t *datagram, size_t size)
+/* The backup daemon. */
+
+static void close_further_ports(struct work *work)
 {
-    return size >= sizeof(struct sync_header) &&
-           datagram[offsetof(struct sync_header, sync_id)] == recorder->channel.sync_id;
+    while (work->ports > 1)
+        close(work->fds[PORTS + --work->ports].fd);
 }
 
-/*
- * The tap misses what the node's firewall or the interface's queue drops. The daemon's socket is
- * connected, so its IPv4 packets have consecutive IDs.
- */
-static void check_sequence(struct work *work, size_t ip_size)
+/* Listen on each port of the daemon. The kernel has fixed their number at the daemon's start. */
+static void open_further_ports(struct work *work)
 {
-    struct iphdr ip;
-    struct udphdr udp;
-    memcpy(&ip, work->packet, sizeof ip);
-    memcpy(&udp, work->packet + ip_size, sizeof udp);
-    if (ip.version == 4 && udp.source == work->daemon_port && ntohs(ip.id) != work->next_id)
-        sync_records_note_gap(work->recorder->records);
-    work->daemon_port = udp.source;
-    work->next_id = ntohs(ip.id) + 1;
-}
-
-/* Return whether a packet has come. */
-static bool read_tap(struct work *work)
-{
-    const uint8_t *packet = work->packet;
-    const ssize_t size = recv(work->recorder->tap, work->packet, sizeof work->packet, MSG_DONTWAIT);
-    const size_t ip = *packet >> 4 == 6 ? sizeof(struct ip6_hdr) : (size_t)(*packet & 0xf) * 4;
-    const size_t start = ip + sizeof(struct udphdr);
-    if (size > (ssize_t)start && has_own_id(work->recorder, packet + start, (size_t)size - start)) {
-        check_sequence(work, ip);
-        record_datagram(work->recorder, packet + start, (size_t)size - start, SYNC_FROM_DAEMON);
+    struct sync_recorder *recorder = work->recorder;
+    close_further_ports(work);
+    work->sockets = sync_channel_find_sockets(&recorder->channel);
+    for (; work->ports < work->sockets.ports; work->ports++) {
+        struct ipvs_daemon daemon = recorder->tap.daemon;
+        struct sync_channel further;
+        daemon.port += work->ports;
+        if (!sync_channel_open(&further, &daemon, recorder->interface))
+            privilege_enlarge_buffer(further.fd);
+        work->fds[PORTS + work->ports] = (struct pollfd){further.fd, POLLIN, 0};
     }
-    return size >= 0;
+}
+
+/* The datagrams since the last look are lost if the daemon is absent or new, or a socket was full.
+ */
+static void check_daemon(struct work *work)
+{
+    const struct sync_sockets before = work->sockets;
+    work->sockets = sync_channel_find_sockets(&work->recorder->channel);
+    const bool is_new = work->sockets.daemon != before.daemon;
+    if (is_new)
+        open_further_ports(work);
+    if (work->checked != work->tally.received &&
+        (!work->sockets.daemon ||
+         (before.daemon && (is_new || work->sockets.drops != before.drops))))
+        note_loss(work->recorder);
+    work->checked = work->tally.received;
+}
+
+static void forget_daemon(struct work *work)
+{
+    close_further_ports(work);
+    work->sockets = (struct sync_sockets){0};
+    work->tally = (struct sync_tally){0};
+    work->checked = 0;
 }
 
 /* A batch counts if all its datagrams have come, and the backup daemon has read them. */
 static void confirm_batch(struct work *work, const struct sync_note *note)
 {
     const struct sync_channel *channel = &work->recorder->channel;
-    const uint64_t drops = work->daemon_drops;
-    const bool taken = sync_channel_await_daemon(channel, &work->daemon_drops) &&
-                       work->daemon_drops == drops && work->batch == note->count;
+    const struct sync_sockets sockets = sync_channel_await_daemon(channel);
+    const bool taken =
+        sockets.daemon && sockets.daemon_drops == work->daemon_drops && work->batch == note->count;
+    work->daemon_drops = sockets.daemon_drops;
     sync_send_note(channel, taken ? SYNC_TAKEN : SYNC_MISSED, note->token);
 }
+
+/* Reading. */
 
 static void take_note(struct work *work, const struct sync_note *note)
 {
@@ -100,94 +115,109 @@ static void take_note(struct work *work, const struct sync_note *note)
         work->batch = 0;
         return;
     }
+    if (note->kind <= SYNC_ASK && note->count &&
+        sync_tally_compare(&work->tally, note->from, note->count))
+        note_loss(work->recorder);
     const bool is_receipt = note->kind == SYNC_TAKEN || note->kind == SYNC_MISSED;
     if (write(is_receipt ? recorder->receipts[1] : recorder->notes[1], note, sizeof *note) < 0)
         log_debug(AREA_IPVS, "a note of another director is dropped");
 }
 
-/* Return whether a datagram has come. */
-static bool read_channel(struct work *work)
+static void take_datagram(struct work *work, size_t index)
 {
-    const struct sync_recorder *recorder = work->recorder;
-    union socket_address from = {0};
+    struct sync_recorder *recorder = work->recorder;
+    const uint8_t *datagram = work->inbox.datagrams[index];
+    const size_t size = work->inbox.headers[index].msg_len;
     struct sync_note note;
-    const ssize_t size = recvfrom(recorder->channel.fd, work->packet, sizeof work->packet, 0,
-                                  &from.any, &(socklen_t){sizeof from});
-    if (size < 0 || !has_own_id(recorder, work->packet, (size_t)size))
-        return size >= 0;
     /* Agents send from the group's port, and daemons from any other. */
-    const bool from_agent =
-        socket_address_port(&from) == socket_address_port(&recorder->channel.group);
-    if (sync_read_note(work->packet, (size_t)size, &note)) {
+    const bool from_agent = socket_address_port(&work->inbox.senders[index]) ==
+                            socket_address_port(&recorder->channel.group);
+    recorder->heard_at = work->now;
+    if (sync_read_note(datagram, size, &note)) {
         take_note(work, &note);
-    } else if (recorder->receives) {
-        record_datagram(recorder, work->packet, (size_t)size,
-                        from_agent ? SYNC_FROM_TABLE : SYNC_FROM_DAEMON);
-        work->batch += from_agent;
+        return;
     }
-    return true;
+    work->tally.received += !from_agent;
+    work->batch += from_agent && recorder->receives;
+    if (recorder->receives)
+        sync_records_put_datagram(recorder->records, datagram, size,
+                                  from_agent ? SYNC_FROM_TABLE : SYNC_FROM_DAEMON);
 }
 
-static void check_drops(struct work *work)
+static void read_port(struct work *work, unsigned port)
 {
-    const struct sync_recorder *recorder = work->recorder;
-    uint32_t memory[SK_MEMINFO_VARS] = {0};
-    struct tpacket_stats tapped = {0}; /* since the last reading */
-    getsockopt(recorder->channel.fd, SOL_SOCKET, SO_MEMINFO, memory, &(socklen_t){sizeof memory});
-    getsockopt(recorder->tap, SOL_PACKET, PACKET_STATISTICS, &tapped, &(socklen_t){sizeof tapped});
-    if (tapped.tp_drops || memory[SK_MEMINFO_DROPS] != work->channel_drops)
-        sync_records_note_gap(recorder->records);
-    work->channel_drops = memory[SK_MEMINFO_DROPS];
+    const struct sync_inbox *inbox = &work->inbox;
+    size_t count = SYNC_INBOX_ROOM;
+    for (int fills = 0; count == SYNC_INBOX_ROOM && fills < FILLS_IN_A_ROW; fills++) {
+        count = sync_inbox_fill(&work->inbox, work->fds[PORTS + port].fd);
+        for (size_t i = 0; i < count; i++)
+            if (sync_has_id(inbox->datagrams[i], inbox->headers[i].msg_len,
+                            work->recorder->channel.sync_id))
+                take_datagram(work, i);
+    }
+}
+
+/* Each wake-up reads the tap, so a transfer's receipts keep the records up to the moment. */
+static void read_tap(struct work *work)
+{
+    struct sync_tap *tap = &work->recorder->tap;
+    size_t count = SYNC_INBOX_ROOM, total = 0;
+    for (int fills = 0; count == SYNC_INBOX_ROOM && fills < FILLS_IN_A_ROW; fills++)
+        total += count = sync_tap_read(tap, &work->inbox);
+    work->fds[TAP].fd = total && count < SYNC_INBOX_ROOM ? -1 : tap->fd;
+}
+
+/* Wait for the next wake-up. Return false if the thread is to end. */
+static bool await_work(struct work *work)
+{
+    const bool rests = work->fds[TAP].fd != work->recorder->tap.fd;
+    const bool checks = work->checked != work->tally.received;
+    poll(work->fds, PORTS + work->ports, rests ? REST_MS : checks ? CHECK_MS : SWEEP_MS);
+    work->now = milliseconds_now();
+    return !work->fds[STOP].revents;
 }
 
 static void run_recorder(void *arg)
 {
     struct sync_recorder *recorder = arg;
     AUTO_FREE struct work *work = xcalloc(1, sizeof *work);
-    struct pollfd fds[] = {
-        {recorder->stop, POLLIN, 0}, {recorder->tap, POLLIN, 0}, {recorder->channel.fd, POLLIN, 0}};
     work->recorder = recorder;
-    if (sync_channel_await_daemon(&recorder->channel, &work->daemon_drops))
-        sync_records_note_gap(recorder->records); /* Nobody has recorded for the backup daemon. */
-    for (int64_t swept = milliseconds_now(); !fds[0].revents; poll(fds, COUNT(fds), SWEEP_MS)) {
-        for (int i = 0; fds[1].revents && i < READS_IN_A_ROW; i++)
-            if (!read_tap(work))
-                break;
-        for (int i = 0; fds[2].revents && i < READS_IN_A_ROW; i++)
-            if (!read_channel(work))
-                break;
-        check_drops(work);
-        if (milliseconds_now() - swept >= SWEEP_MS) {
+    work->fds[STOP] = (struct pollfd){recorder->stop, POLLIN, 0};
+    work->fds[TAP] = (struct pollfd){recorder->tap.fd, POLLIN, 0};
+    work->fds[PORTS] = (struct pollfd){recorder->channel.fd, POLLIN, 0};
+    work->ports = 1;
+    const struct sync_sockets sockets = sync_channel_find_sockets(&recorder->channel);
+    work->daemon_drops = sockets.daemon_drops;
+    if (sockets.daemon) /* Nobody has recorded for the backup daemon. */
+        sync_records_note_gap(recorder->records);
+    for (int64_t swept = milliseconds_now(), looked = 0; await_work(work);) {
+        if (work->fds[TAP].fd < 0 || work->fds[TAP].revents)
+            read_tap(work);
+        if (!recorder->sends)
+            sync_tap_expect_restart(&recorder->tap);
+        /* The notes come last, since their counts include the datagrams of all ports. */
+        for (unsigned port = work->ports; port--;)
+            if (work->fds[PORTS + port].revents)
+                read_port(work, port);
+        if (!recorder->receives) {
+            forget_daemon(work);
+        } else if (work->now - looked >= CHECK_MS &&
+                   (work->checked != work->tally.received || !work->sockets.daemon)) {
+            check_daemon(work);
+            looked = work->now;
+        }
+        if (work->now - swept >= SWEEP_MS) {
             sync_records_sweep(recorder->records, 0);
-            sync_records_age_gaps(recorder->records, recorder->tap >= 0 ? recorder->period : 0);
-            swept = milliseconds_now();
+            sync_records_age_gaps(recorder->records, recorder->tap.fd >= 0 ? recorder->period : 0);
+            swept = work->now;
         }
     }
-}
-
-/* The tap of the last agent has queued all that the master daemon has sent since. */
-static void open_tap(struct sync_recorder *recorder, uint16_t port, unsigned interface)
-{
-    AUTO_FREE char *name = xformat("sync-tap-%u-%u", interface, port);
-    recorder->tap = kept_socket_take(name);
-    if (recorder->tap >= 0)
-        return;
-    sync_records_note_gap(recorder->records);
-    recorder->tap = privilege_open_sync_tap(interface, port);
-    if (recorder->tap < 0) {
-        log_warning(
-            AREA_IPVS,
-            "the sync daemon cannot be recorded, so a large connection table is slow to send: %s",
-            strerrordesc_np(errno));
-        return;
-    }
-    privilege_enlarge_buffer(recorder->tap);
-    kept_socket_give(name, recorder->tap);
+    close_further_ports(work);
 }
 
 static void free_recorder(struct sync_recorder *recorder)
 {
-    const int fds[] = {recorder->channel.fd, recorder->tap,      recorder->stop,
+    const int fds[] = {recorder->channel.fd, recorder->tap.fd,   recorder->stop,
                        recorder->notes[0],   recorder->notes[1], recorder->receipts[0],
                        recorder->receipts[1]};
     for (size_t i = 0; i < COUNT(fds); i++)
@@ -212,7 +242,7 @@ static int start_recorder(struct sync_recorder *recorder, const struct ipvs_daem
     recorder->records = sync_records_open(run_dir);
     if (!recorder->records)
         return errno;
-    open_tap(recorder, daemon->port, interface);
+    sync_tap_open(&recorder->tap, daemon, interface, recorder->records);
     return -uv_thread_create(&recorder->thread, run_recorder, recorder);
 }
 
@@ -220,8 +250,8 @@ struct sync_recorder *sync_recorder_begin(const struct ipvs_daemon *daemon, unsi
                                           const char *run_dir)
 {
     struct sync_recorder *recorder = xcalloc(1, sizeof *recorder);
-    *recorder =
-        (struct sync_recorder){.notes = {-1, -1}, .receipts = {-1, -1}, .tap = -1, .stop = -1};
+    *recorder = (struct sync_recorder){
+        .notes = {-1, -1}, .receipts = {-1, -1}, .tap.fd = -1, .interface = interface, .stop = -1};
     const int error = start_recorder(recorder, daemon, interface, run_dir);
     if (!error)
         return recorder;

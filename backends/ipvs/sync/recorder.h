@@ -1,6 +1,7 @@
 /*
  * The recorder's thread reads all that the sync daemons send and receive, and keeps the records up
- * to date. It confirms the batches of another agent's transfer, and passes the other notes on.
+ * to date. It confirms the batches of another agent's transfer, and passes the other notes on. It
+ * also notices when the backup daemon has missed datagrams.
  *
  * The functions belong to the core thread.
  */
@@ -11,7 +12,7 @@
 #include <uv.h>
 
 #include "backends/ipvs/sync/channel.h"
-#include "backends/ipvs/sync/records.h"
+#include "backends/ipvs/sync/tap.h"
 
 /** A recorder owns its descriptors, its records and its thread. */
 struct sync_recorder {
@@ -19,10 +20,14 @@ struct sync_recorder {
     struct sync_records *records;
     /** Non-blocking pipes of struct sync_note: for the exchange, and for the running transfer. */
     int notes[2], receipts[2];
-    atomic_bool receives;    /**< The node's backup daemon runs. The exchange sets this. */
+    atomic_bool receives;    /**< The node's backup daemon is to run. The exchange sets this. */
+    atomic_bool sends;       /**< The same for the master daemon. */
     _Atomic uint32_t period; /**< For sync_records_age_gaps(). The exchange sets this. */
-    int tap;                 /**< The packet socket for the node's own master daemon, or -1. */
-    int stop;                /**< An eventfd that ends the thread. */
+    atomic_bool has_lost;    /**< The backup daemon has missed datagrams. The exchange resets it. */
+    _Atomic int64_t heard_at; /**< When a datagram or note last came, by milliseconds_now(). */
+    struct sync_tap tap;
+    unsigned interface;
+    int stop; /**< An eventfd that ends the thread. */
     uv_thread_t thread;
 };
 

@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "backends/ipvs/kernel/area.h"
 #include "base/alloc.h"
 #include "base/cleanup.h"
 #include "base/hash_table.h"
@@ -21,6 +22,7 @@
 #define FORMAT 0x4e6f4301 /* Change it with the structures. */
 #define MOST_RECORDS 4000000
 #define LEAST_GROWTH 512
+#define WARNING_SECONDS 3600 /* between two warnings of a lack of room */
 
 /* A daemon reports a packet late, and leaves out the packets of the next seconds. */
 #define GRACE_SECONDS 10
@@ -49,8 +51,10 @@ struct sync_records {
     int fd;
     struct stored *stored; /* mapped for MOST_RECORDS */
     size_t room, count;    /* the records in the file, and those in use */
-    bool full;             /* the file has failed to grow since the last sweep */
-    uint32_t *buckets;     /* room + 1 links like `next` */
+    bool crowded; /* the file has failed to grow since the last sweep, and has no closed ones */
+    uint32_t next_crowded, next_overflow; /* when either lack of room may be logged again */
+    bool pinned;
+    uint32_t *buckets; /* room + 1 links like `next` */
     uint32_t first_free;
     uint64_t seed; /* Clients choose the keys. */
 };
@@ -106,6 +110,23 @@ static bool grow_file(struct sync_records *records)
     return true;
 }
 
+static bool drop_records(struct sync_records *records,
+                         bool (*is_gone)(const struct sync_entry *entry, const void *arg),
+                         const void *arg)
+{
+    bool found = false;
+    for (size_t i = 0; i < records->room; i++) {
+        struct record *record = &records->stored->records[i];
+        if (record->expires && is_gone(&record->entry, arg)) {
+            record->expires = 0;
+            found = true;
+        }
+    }
+    if (found)
+        link_records(records);
+    return found;
+}
+
 static void note_gap(struct stored *stored)
 {
     stored->gap = stored->epoch;
@@ -152,25 +173,59 @@ void sync_records_close(struct sync_records *records)
     free(records);
 }
 
-/* Return the record of a connection, or a new one without an expiry, or NULL if there is no room.
- */
-static struct record *get_record(struct sync_records *records, const struct sync_entry *entry)
+/* Return the link to a connection's record. It is 0 if there is none. */
+static uint32_t *find_link(const struct sync_records *records, const struct sync_entry *entry)
 {
     struct record *all = records->stored->records;
-    for (uint32_t link = *find_bucket(records, entry); link; link = all[link - 1].next)
-        if (!memcmp(&all[link - 1].entry, entry, SYNC_KEY_SIZE))
-            return &all[link - 1];
-    if (!records->first_free && !records->full)
-        records->full = !grow_file(records);
-    if (!records->first_free)
-        return NULL;
-    const uint32_t link = records->first_free;
-    uint32_t *bucket = find_bucket(records, entry);
-    records->first_free = all[link - 1].next;
-    all[link - 1] = (struct record){.next = *bucket};
-    *bucket = link;
-    records->count++;
-    return &all[link - 1];
+    uint32_t *link = find_bucket(records, entry);
+    while (*link && memcmp(&all[*link - 1].entry, entry, SYNC_KEY_SIZE) != 0)
+        link = &all[*link - 1].next;
+    return link;
+}
+
+/* Move a record from the head of one list to that of another. */
+static struct record *move_link(const struct sync_records *records, uint32_t *from, uint32_t *to)
+{
+    const uint32_t link = *from;
+    struct record *record = &records->stored->records[link - 1];
+    *from = record->next;
+    record->next = *to;
+    *to = link;
+    return record;
+}
+
+static bool is_closing(const struct sync_entry *entry, const void *arg)
+{
+    return sync_is_closing(entry);
+}
+
+static bool may_warn(uint32_t *next, uint32_t now)
+{
+    if (now < *next)
+        return false;
+    *next = now + WARNING_SECONDS;
+    return true;
+}
+
+static void make_room(struct sync_records *records, uint32_t now)
+{
+    if (records->first_free || records->crowded || grow_file(records))
+        return;
+    records->crowded = true;
+    if (may_warn(&records->next_crowded, now))
+        log_warning(AREA_IPVS,
+                    "the record of connections cannot grow beyond %zu entries, so it leaves closed "
+                    "connections out; it takes at most half of the run directory's free space",
+                    records->room);
+    drop_records(records, is_closing, NULL);
+}
+
+static void note_overflow(struct sync_records *records, uint32_t now)
+{
+    if (may_warn(&records->next_overflow, now))
+        log_warning(AREA_IPVS, "the record of connections has no room for open connections, so no "
+                               "new standby becomes ready; give the run directory more space");
+    note_gap(records->stored);
 }
 
 static bool has_same_server(const struct sync_entry *a, const struct sync_entry *b)
@@ -186,9 +241,8 @@ static bool is_outdated(const struct sync_entry *entry, const struct sync_entry 
 }
 
 static bool update_record(struct record *record, const struct sync_entry *entry,
-                          enum sync_source source, uint32_t epoch)
+                          enum sync_source source, uint32_t epoch, uint32_t now)
 {
-    const uint32_t now = seconds_now();
     const bool is_new = !is_alive(record, now);
     const struct sync_entry before = record->entry;
     if (!is_new && is_outdated(entry, &before))
@@ -205,16 +259,70 @@ static bool update_record(struct record *record, const struct sync_entry *entry,
     return is_new || entry->state != before.state || !has_same_server(entry, &before);
 }
 
+static bool put_entry(struct sync_records *records, const struct sync_entry *entry,
+                      enum sync_source source, uint32_t now)
+{
+    uint32_t *link = find_link(records, entry);
+    if (!*link) {
+        make_room(records, now);
+        if (records->crowded && sync_is_closing(entry))
+            return true;
+        if (!records->first_free) {
+            note_overflow(records, now);
+            return true;
+        }
+        link = find_bucket(records, entry);
+        move_link(records, &records->first_free, link);
+        records->count++;
+    }
+    struct record *record = &records->stored->records[*link - 1];
+    const bool changed = update_record(record, entry, source, records->stored->epoch, now);
+    if (records->crowded && sync_is_closing(&record->entry)) {
+        move_link(records, link, &records->first_free)->expires = 0;
+        records->count--;
+    }
+    return changed;
+}
+
 bool sync_records_put(struct sync_records *records, const struct sync_entry *entry,
                       enum sync_source source)
 {
     pthread_mutex_lock(&records->lock);
-    struct record *record = get_record(records, entry);
-    const bool changed = !record || update_record(record, entry, source, records->stored->epoch);
-    if (!record)
-        note_gap(records->stored);
+    const bool changed = put_entry(records, entry, source, seconds_now());
     pthread_mutex_unlock(&records->lock);
     return changed;
+}
+
+void sync_records_put_datagram(struct sync_records *records, const uint8_t *datagram, size_t size,
+                               enum sync_source source)
+{
+    struct sync_entry entries[UINT8_MAX];
+    size_t count;
+    const bool whole = sync_read_datagram(datagram, size, entries, &count);
+    const uint32_t now = seconds_now();
+    pthread_mutex_lock(&records->lock);
+    if (!whole)
+        note_gap(records->stored);
+    for (size_t i = 0; i < count; i++)
+        put_entry(records, &entries[i], source, now);
+    pthread_mutex_unlock(&records->lock);
+}
+
+bool sync_records_drop(struct sync_records *records,
+                       bool (*is_gone)(const struct sync_entry *entry, const void *arg),
+                       const void *arg)
+{
+    pthread_mutex_lock(&records->lock);
+    const bool found = drop_records(records, is_gone, arg);
+    pthread_mutex_unlock(&records->lock);
+    return found;
+}
+
+void sync_records_pin(struct sync_records *records, bool pinned)
+{
+    pthread_mutex_lock(&records->lock);
+    records->pinned = pinned;
+    pthread_mutex_unlock(&records->lock);
 }
 
 size_t sync_records_read(struct sync_records *records, size_t *cursor, struct sync_entry *entries,
@@ -250,22 +358,40 @@ uint32_t sync_records_begin_epoch(struct sync_records *records)
     return epoch;
 }
 
+/* Move the last records into the first free places, and cut the file behind them. */
+static void shrink_file(struct sync_records *records, size_t count)
+{
+    struct record *all = records->stored->records;
+    for (size_t last = count, place = 0; last < records->room; last++) {
+        if (!all[last].expires)
+            continue;
+        while (all[place].expires)
+            place++;
+        all[place] = all[last];
+        all[last].expires = 0;
+    }
+    if (!ftruncate(records->fd, (off_t)get_file_size(count)))
+        records->room = count;
+}
+
 void sync_records_sweep(struct sync_records *records, uint32_t epoch)
 {
     const uint32_t now = seconds_now();
-    size_t needed = 0;
+    size_t count = 0;
     pthread_mutex_lock(&records->lock);
     for (size_t i = 0; i < records->room; i++) {
         struct record *record = &records->stored->records[i];
         if (is_alive(record, now) && record->put >= epoch)
-            needed = i + 1;
+            count++;
         else
             record->expires = 0;
     }
-    if (needed < records->room / 2 && !ftruncate(records->fd, (off_t)get_file_size(needed)))
-        records->room = needed;
-    records->full = false;
-    link_records(records);
+    const bool shrinks = count < records->room / 2 && !records->pinned;
+    if (shrinks)
+        shrink_file(records, count);
+    if (shrinks || count != records->count)
+        link_records(records);
+    records->crowded = false;
     pthread_mutex_unlock(&records->lock);
 }
 

@@ -31,15 +31,28 @@ struct sync_records *sync_records_open(const char *directory);
 void sync_records_close(struct sync_records *records);
 
 /**
- * Record an entry. If there is no room, the records get a gap.
+ * Record an entry. If room is short, closed connections give way to the others. If there is still
+ * none, the records get a gap. Both are logged.
  * @return Whether the connection is new, or has another state or real server.
  */
 bool sync_records_put(struct sync_records *records, const struct sync_entry *entry,
                       enum sync_source source);
 
+/** Record the entries of a datagram. If it cannot be read whole, the records get a gap. */
+void sync_records_put_datagram(struct sync_records *records, const uint8_t *datagram, size_t size,
+                               enum sync_source source);
+
+/** Drop the records for which a function returns true. Return whether there were any. */
+bool sync_records_drop(struct sync_records *records,
+                       bool (*is_gone)(const struct sync_entry *entry, const void *arg),
+                       const void *arg);
+
+/** Keep each record in its place, or end that. One thread at a time. */
+void sync_records_pin(struct sync_records *records, bool pinned);
+
 /**
- * Copy up to `room` entries, with their remaining time-outs. No record changes its place, so a
- * series of calls returns each connection that exists all the time.
+ * Copy up to `room` entries, with their remaining time-outs. While the records are pinned, a series
+ * of calls returns each connection that exists all the time.
  * @param[in,out] cursor 0 for the first call.
  * @return The number of entries, which is 0 at the end.
  */
@@ -52,7 +65,10 @@ size_t sync_records_count(struct sync_records *records);
 /** Begin an epoch, and return it. */
 uint32_t sync_records_begin_epoch(struct sync_records *records);
 
-/** Free the expired records, and those that have not been put since an epoch, which may be 0. */
+/**
+ * Free the expired records, and those that have not been put since an epoch, which may be 0. If
+ * they have filled half of the file, it shrinks.
+ */
 void sync_records_sweep(struct sync_records *records, uint32_t epoch);
 
 /**

@@ -25,6 +25,9 @@
 #define LEAST_DEBT_MS 1000
 #define DEBT_LIMIT_MS 300000
 
+/* A standby that has just started need not wait for the debt of its slow predecessor. */
+#define NEWCOMER_LIMIT_MS (4 * DEBT_LIMIT_MS)
+
 struct waiter {
     void (*done)(void *arg);
     void *arg;
@@ -35,6 +38,7 @@ struct sync_sender {
     struct ipvs_cache *cache;
     const struct sync_recorder *recorder; /* or NULL */
     uint32_t listener;
+    uint32_t served;                /* the agent whose request was last accepted */
     struct sync_transfer *transfer; /* or NULL */
     bool due;                       /* another transfer is wanted */
     /* The requests that these two transfers answer, if their kind is SYNC_ASK. */
@@ -76,9 +80,9 @@ static int64_t find_debt_end(const struct sync_sender *sender)
            DEBT_FACTOR * (milliseconds_now() - sender->began);
 }
 
-static bool needs_rest(const struct sync_sender *sender)
+static bool needs_rest(const struct sync_sender *sender, int limit_ms)
 {
-    return find_debt_end(sender) - milliseconds_now() > DEBT_LIMIT_MS;
+    return find_debt_end(sender) - milliseconds_now() > limit_ms;
 }
 
 static void start_transfer(struct sync_sender *sender)
@@ -176,9 +180,11 @@ void sync_sender_send_table(struct sync_sender *sender)
 void sync_sender_answer_request(struct sync_sender *sender, const struct sync_note *request)
 {
     const bool runs = sender->current.kind == SYNC_ASK && sender->current.token == request->token;
-    if (runs || sender->next.kind == SYNC_ASK || needs_rest(sender)) {
+    const int limit_ms = request->from == sender->served ? DEBT_LIMIT_MS : NEWCOMER_LIMIT_MS;
+    if (runs || sender->next.kind == SYNC_ASK || needs_rest(sender, limit_ms)) {
         sync_send_note(&sender->recorder->channel, SYNC_SENDING, request->token);
     } else {
+        sender->served = request->from;
         sender->next = *request;
         sync_sender_send_table(sender);
     }
@@ -200,7 +206,7 @@ void sync_sender_prepare_move(struct sync_sender *sender, void (*done)(void *arg
 
 void sync_sender_expect_preemption(struct sync_sender *sender)
 {
-    if (!needs_rest(sender))
+    if (!needs_rest(sender, DEBT_LIMIT_MS))
         sync_sender_prepare_move(sender, NULL, NULL);
 }
 

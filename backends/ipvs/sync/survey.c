@@ -9,7 +9,6 @@
 
 #define LIMIT_MS 600000
 #define NICENESS 10
-#define REPORT_MS 3500 /* A daemon reports a new connection within this time. */
 #define STEP_MS 20
 
 static bool is_wanted(const struct sync_survey *survey)
@@ -41,7 +40,7 @@ static void run_survey(void *arg)
         const uint32_t epoch = sync_records_begin_epoch(survey->records);
         if (!record_list(survey))
             break;
-        for (int waited = 0; waited < REPORT_MS && is_wanted(survey); waited += STEP_MS)
+        for (int waited = 0; waited < SYNC_REPORT_MS && is_wanted(survey); waited += STEP_MS)
             uv_sleep(STEP_MS);
         if (!sync_records_have_finds(survey->records, epoch))
             sync_records_close_gaps(survey->records, epoch);

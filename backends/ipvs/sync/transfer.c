@@ -202,7 +202,9 @@ static int send_rounds(struct work *work)
     work->list = list;
     compare_small_table(work);
     const bool whole = sync_records_are_whole(work->recorder->records);
+    sync_records_pin(work->recorder->records, true);
     int error = send_records(work);
+    sync_records_pin(work->recorder->records, false);
     if (error)
         return error;
     int64_t began = milliseconds_now();

@@ -86,6 +86,18 @@ bool sync_is_opening(const struct sync_entry *entry)
     return false;
 }
 
+bool sync_is_closing(const struct sync_entry *entry)
+{
+    return entry->flags & IP_VS_CONN_F_INACTIVE && entry->protocol != IPPROTO_UDP &&
+           !sync_is_opening(entry);
+}
+
+bool sync_has_id(const uint8_t *datagram, size_t size, uint8_t sync_id)
+{
+    return size >= sizeof(struct sync_header) &&
+           datagram[offsetof(struct sync_header, sync_id)] == sync_id;
+}
+
 static bool is_valid_template(const struct sync_entry *entry)
 {
     return entry->virtual.port != TEMPLATE_INVALID_PORT ||

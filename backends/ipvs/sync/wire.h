@@ -19,6 +19,9 @@
  */
 #define SYNC_LIST_BUFFER 65536
 
+/** A master daemon reports a new connection within so many milliseconds. */
+#define SYNC_REPORT_MS 3500
+
 /** The beginning of each datagram. */
 struct sync_header {
     uint8_t reserved, sync_id;
@@ -68,6 +71,7 @@ struct sync_note {
     uint32_t kind; /**< An enum sync_note_kind, or an unknown number. */
     uint32_t token;
     uint32_t from, to; /**< The numbers that agents have given themselves, or 0. */
+    /** In a master's first three kinds, its daemon's datagrams so far (tally.h). 0 is unknown. */
     uint32_t count;
 };
 
@@ -91,6 +95,12 @@ bool sync_read_note(const uint8_t *datagram, size_t size, struct sync_note *note
  */
 bool sync_read_datagram(const uint8_t *datagram, size_t size, struct sync_entry entries[UINT8_MAX],
                         size_t *count);
+
+/** Return whether a datagram of either version of the format has this sync ID. */
+bool sync_has_id(const uint8_t *datagram, size_t size, uint8_t sync_id);
+
+/** Return whether an entry is a connection of TCP or SCTP that one side has closed. */
+bool sync_is_closing(const struct sync_entry *entry);
 
 /** Return whether an entry's handshake is not complete. */
 bool sync_is_opening(const struct sync_entry *entry);

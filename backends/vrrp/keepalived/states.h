@@ -47,6 +47,7 @@ struct vrrp_hold {
     bool inherited;
     bool learning; /**< The master may have IPVS connections that this node has not received yet. */
     bool has_part; /**< The master could send only a part of them. */
+    bool is_behind; /**< The master's datagrams are lost, and no copy has made up for that. */
     /** When the instance began to receive the master's connections, or 0 if it has not begun. */
     uint64_t learning_since;
     /** The highest priority advertised by a master since `learning_since`, or 0. */

@@ -1,0 +1,116 @@
+#include "backends/ipvs/sync/request.h"
+
+#include <sys/param.h>
+
+#include "backends/ipvs/model/settings.h"
+
+/*
+ * A standby asks again after this pause if it has got only a part of the table. It also asks once
+ * after the whole table, since real servers may have come into its own table meanwhile.
+ */
+#define NEXT_COPY_MS 15000
+
+/* The least pause between a whole copy and the request after a loss. */
+#define REPAIR_PAUSE_MS 5000
+
+/* A loss or a silence that is over within this time does not change the status. */
+#define GRACE_MS 10000
+
+static void ask_by(struct sync_request *request, int64_t time)
+{
+    request->due = request->due ? MIN(request->due, time) : time;
+}
+
+void sync_request_forget(struct sync_request *request, int64_t now)
+{
+    request->has_whole = request->has_part = false;
+    request->lacked_at = now;
+}
+
+void sync_request_begin(struct sync_request *request, int64_t now)
+{
+    if (request->has_whole) {
+        request->token++;
+        request->is_sent = request->is_answered = request->has_lost_again = false;
+    }
+    sync_request_forget(request, now);
+    request->due = now;
+}
+
+void sync_request_repeat(struct sync_request *request, int64_t now)
+{
+    ask_by(request, now + NEXT_COPY_MS);
+}
+
+void sync_request_end(struct sync_request *request)
+{
+    request->token += request->is_sent;
+    request->heard_at = request->lost_at = 0;
+    request->is_sent = request->is_answered = request->has_lost_again = false;
+}
+
+bool sync_request_send(struct sync_request *request, int64_t now)
+{
+    request->is_sent = request->due && now >= request->due;
+    return request->is_sent;
+}
+
+void sync_request_note_loss(struct sync_request *request, int64_t now)
+{
+    request->has_whole = false;
+    request->has_lost_again |= request->is_sent;
+    request->lacked_at = now;
+    if (!request->lost_at)
+        request->lost_at = now;
+    if (!request->has_part)
+        ask_by(request, request->whole_at ? MAX(now, request->whole_at + REPAIR_PAUSE_MS) : now);
+}
+
+void sync_request_hear(struct sync_request *request, int64_t heard_at, int64_t now)
+{
+    if (request->heard_at && heard_at - request->heard_at > SYNC_SILENCE_MS)
+        sync_request_note_loss(request, now);
+    request->heard_at = heard_at;
+}
+
+void sync_request_end_copy(struct sync_request *request, bool whole, int64_t now)
+{
+    const bool has_lost_again = request->has_lost_again;
+    request->token++;
+    request->due = request->has_whole ? 0 : now + NEXT_COPY_MS;
+    request->is_sent = request->has_lost_again = false;
+    request->has_whole |= whole;
+    request->is_answered = request->has_part = !request->has_whole;
+    if (!whole)
+        return;
+    request->whole_at = now;
+    request->lost_at = 0;
+    if (has_lost_again)
+        sync_request_note_loss(request, now);
+}
+
+void sync_request_age(struct sync_request *request, uint32_t coverage, int64_t now)
+{
+    const uint32_t seconds = coverage ? coverage : ipvs_standard_timeouts[IPVS_TIMEOUT_TCP];
+    if (!request->heard_at || now - request->heard_at > SYNC_SILENCE_MS ||
+        now - request->lacked_at <= INT64_C(1000) * seconds)
+        return;
+    request->has_whole = true;
+    request->has_part = request->is_answered = false;
+    request->lost_at = 0;
+}
+
+enum connection_table_progress sync_request_get_progress(const struct sync_request *request,
+                                                         int64_t now)
+{
+    const bool lacks = request->lost_at || (request->is_answered && !request->has_whole);
+    if (request->heard_at && now - request->heard_at > GRACE_MS)
+        return lacks ? CONNECTION_TABLE_BEHIND : CONNECTION_TABLE_SILENT;
+    if (request->lost_at && now - request->lost_at > GRACE_MS)
+        return CONNECTION_TABLE_BEHIND;
+    if (request->has_whole)
+        return CONNECTION_TABLE_RECEIVED;
+    if (request->has_part)
+        return CONNECTION_TABLE_PARTIAL;
+    return lacks ? CONNECTION_TABLE_COMING : CONNECTION_TABLE_UNANSWERED;
+}
