@@ -39,6 +39,7 @@ def read_counters(node):
     return run(*inside(node), "ipvsadm", "-Ln", "--persistent-conn").splitlines()[1:]
 
 
+@pytest.mark.sanitized
 def test_failover_table_reaches_a_standby_with_every_kind_of_entry(nodes):
     first, second = nodes(1, null=False), nodes(2, null=False)
     commit(first, INSTANCE, KINDS, "set vrrp instance web priority 150\n")
