@@ -194,12 +194,12 @@ static enum decision_step decide(const struct look *look)
     const struct decision decision =
         service_evidence_decide(look->services, look->count, look->age_ms);
     const bool waits = decision.step == DECISION_WAIT || look->age_ms < trial->scope->effect_ms;
-    for (size_t i = 0; decision.step == DECISION_GO_BACK; i++) {
+    for (size_t i = 0; decision.step == DECISION_GO_BACK && i < look->count; i++) {
         if (decision.cause != &look->services[i].now)
             continue;
         trial->object =
             xstrdup(json_string_value(json_array_get(json_array_get(look->labels, i), 0)));
-        trial->text = xstrdup(decision.cause->reason);
+        trial->text = xstrdup(look->services[i].now.reason);
         return DECISION_GO_BACK;
     }
     if (waits && look->age_ms < WATCH_LIMIT_MS)

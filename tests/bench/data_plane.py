@@ -124,7 +124,7 @@ def time_recorder(recorder: subprocess.Popen[str], daemon: socket.socket) -> flo
 def measure_alone() -> None:
     for name in ("sink", "plain", "tapped"):
         add_node(name)
-        run("ip", "netns", "exec", name, "sysctl", "-qw", f"net.ipv4.ip_forward={+(name != 'sink')}",
+        run("ip", "netns", "exec", name, "sysctl", "-qw", "net.ipv4.ip_forward=1",
             "net.ipv4.conf.all.rp_filter=0", "net.ipv4.conf.eth0.rp_filter=0")
         run("ip", "-n", name, "neighbour", "add", VIRTUAL, "lladdr", "02:00:00:00:00:21", "dev",
             "eth0")
@@ -139,8 +139,8 @@ def measure_alone() -> None:
                         for name in ("sink", "plain", "tapped")}, rounds=ROUNDS)
     plain, tap = ([a - b for a, b in zip(took[more], took[less])]
                   for more, less in (("plain", "sink"), ("tapped", "plain")))
-    print(f"Linux {os.uname().release}: a routed packet takes {spread(plain, 'us')}, and the packet "
-          f"socket adds {spread(tap, 'us')}")
+    print(f"Linux {os.uname().release}: a routed packet takes {spread(plain, 'us')}, and the "
+          f"packet socket adds {spread(tap, 'us')}")
     print(f"the recorder takes {spread(entries, 'us')} for each entry; a connection has two",
           flush=True)
 
@@ -178,7 +178,8 @@ def run_keepalived(name: str, link: str) -> Iterator[None]:
     lines = ["global_defs {", f"lvs_sync_daemon {link} inst web id 51", "}", "vrrp_instance web {",
              "interface eth0", "virtual_router_id 51", "virtual_ipaddress {", f"{VIRTUAL}/24", "}",
              "}", f"virtual_server {VIRTUAL} 80 {{", "lb_algo mh", "mh-port", "mh-fallback",
-             "lb_kind DR", "protocol TCP", *(f"real_server {real} 80 {{\n}}" for real in REALS), "}"]
+             "lb_kind DR", "protocol TCP",
+             *(f"real_server {real} 80 {{\n}}" for real in REALS), "}"]
     with tempfile.TemporaryDirectory() as folder:
         config = pathlib.Path(folder, "keepalived.conf")
         config.write_text("\n".join(lines) + "\n", encoding="ascii")

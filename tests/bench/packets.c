@@ -33,8 +33,8 @@ struct packet {
 };
 
 /* The director sees only these packets with direct routing. The third has the request. */
-static const uint8_t life[] = {TH_SYN, TH_ACK,          TH_ACK | TH_PUSH, TH_ACK,
-                               TH_ACK, TH_ACK | TH_FIN, TH_ACK};
+static const uint8_t life[] = {TH_SYN,          TH_ACK, TH_ACK | TH_PUSH, TH_ACK, TH_ACK,
+                               TH_ACK | TH_FIN, TH_ACK};
 
 static size_t make_packet(struct packet *packet, uint32_t client, uint8_t flags)
 {
@@ -55,7 +55,7 @@ static size_t make_packet(struct packet *packet, uint32_t client, uint8_t flags)
     memcpy(words, &packet->ip, sizeof words);
     for (size_t i = 0; i < sizeof words / 2; i++)
         sum += words[i];
-    packet->ip.check = (uint16_t) ~(sum % 0xffff);
+    packet->ip.check = (uint16_t)~(sum % 0xffff);
     return size;
 }
 

@@ -46,7 +46,7 @@ static const char base_xml[] = SERVER("web", WEB) VRRP(
 static const struct {
     const char *name, *edit;
     bool watched;
-    int64_t effect_ms;
+    int effect_ms;
     const char *first;            /* An edit of the configuration before the commit, or NULL. */
     const char *covered, *exempt; /* Objects, or NULL. */
     const char *blind;

@@ -289,7 +289,8 @@ class Promotable(Engine):
         self.wait("a writer", lambda: any(map(self.is_writing, self.primaries)))
         sets = {MANAGER: "pacemaker", **clone}
         deletes = [FOLLOWS, "vrrp"] if role == "vrrp" else []
-        wrong = {"cluster clone data option target-role value": "Unpromoted"} if slip == "yes" else {}
+        option = "cluster clone data option target-role value"
+        wrong = {option: "Unpromoted"} if slip == "yes" else {}
         commit(node, Change(sets | wrong, deletes, accepted=True, meanwhile=lambda: self.wait(
             "the clone", lambda: self.cib.find("copy") is not None and not any(self.unsettled())
             and len(self.primaries) == (slip == "no"))), way)
