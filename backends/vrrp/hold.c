@@ -122,7 +122,9 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
     if (!hold->master_priority)
         return passed >= LISTENING_INTERVALS * facts->interval_ms;
     /* A master that lowers its priority wants another node to take over. */
-    return passed >= get_learning_limit(facts) || item->heard_priority < hold->master_priority;
+    return passed >= get_learning_limit(facts) ||
+           (item->heard_priority < hold->master_priority &&
+            (!hold->is_behind || (facts->preempts && item->heard_priority < facts->priority)));
 }
 
 /* Learn again when the table falls behind. A preemption that has begun is not held up. */

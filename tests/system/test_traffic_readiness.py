@@ -151,6 +151,7 @@ def removal_on_the_standby_alone(pair):
     assert noria(pair.standby.daemon, *order, "force-down").status == 0
     wait_for(lambda: not count_flows(pair.standby.name, IDLE_PORT), "no entries")
     assert noria(pair.standby.daemon, *order, "resume").status == 0
+    wait_for(pair.has_all, "the repair", seconds=8, pause=0.5)
 
 
 @pytest.mark.parametrize("situation", [
@@ -167,20 +168,20 @@ def test_traffic_readiness_keeps_the_waiting_clients(nodes, waiting, situation):
 
 @pytest.mark.release
 def test_traffic_readiness_ends_with_the_sync_link_but_keeps_no_failed_master(tmp_path):
-    with directors(tmp_path, null=False, links=2) as (alpha, bravo):
-        alpha.start_service()
-        bravo.start_service()
+    """The two standbys go on hearing each other."""
+    with directors(tmp_path, 3, null=False, links=2) as (alpha, bravo, charlie):
+        for member in (alpha, bravo, charlie):
+            member.start_service()
         alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
                      "set virtual-server web health delay-loop 300ms retry 0 check port tcp",
                      *instance("web", 51, ADDRESS),
                      "set vrrp instance web keep-connections eth1 track-readiness true")
         wait_for(alpha.holds, "the master", pause=0.5)
-        bravo.wait_until("ready", alpha)
         for _ in range(2):
-            bravo.mend()
-            bravo.wait_until("ready", alpha)
-            bravo.cut(1)
-            bravo.wait_until("not-yet", alpha)
+            for change, readiness in ((alpha.mend, "ready"), (lambda: alpha.cut(1), "not-yet")):
+                change()
+                bravo.wait_until(readiness, alpha)
+                charlie.wait_until(readiness, alpha)
         assert "datagrams get lost" in refusal(alpha, "group", "maintenance", "--timeout", "1s")
         alpha.stop_service()
-        wait_for(bravo.holds, "the take-over", seconds=30, pause=0.5)
+        wait_for(lambda: bravo.holds() or charlie.holds(), "the take-over", seconds=30, pause=0.5)

@@ -423,6 +423,8 @@ static void a_ready_standby_learns_again_while_its_table_is_behind(void **state)
                                         .learning_ms = 12000,
                                         .table = cases[i].table};
         assert_int_equal(pass_seconds(&item, &facts, VRRP_BACKUP, 100), 150);
+        item.heard_priority -= item.heard_priority / 10; /* That moves nothing. */
+        pass_seconds(&item, &facts, VRRP_BACKUP, 5);
         assert_int_equal(item.hold.learning, cases[i].learns);
         facts.peers = failed;
         pass_seconds(&item, &facts, VRRP_BACKUP, 1);

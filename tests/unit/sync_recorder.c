@@ -103,10 +103,11 @@ static void the_tap_records_and_counts_each_port(void **state)
         sync_records_sweep(recorder->records, 0);
     }
     assert_int_equal(sync_tap_count(&recorder->tap) - before, 100);
-    AWAIT(sync_records_count(recorder->records) == 100 * PER_DATAGRAM);
+    AWAIT(sync_records_count(recorder->records) == (size_t)100 * PER_DATAGRAM);
     sync_records_close_gaps(recorder->records, sync_records_begin_epoch(recorder->records));
     /* A restarted daemon sends from another port. */
-    connect(masters[0], &(struct sockaddr){AF_UNSPEC}, sizeof(struct sockaddr));
+    assert_int_equal(connect(masters[0], &(struct sockaddr){AF_UNSPEC}, sizeof(struct sockaddr)),
+                     0);
     setsockopt(masters[0], SOL_SOCKET, SO_BINDTODEVICE, "lo", 3);
     assert_int_equal(connect(masters[0], &backups[0].group.any, sizeof backups[0].group.v4), 0);
     send_connections(0);
@@ -128,6 +129,8 @@ static void a_lost_batch_is_not_confirmed(void **state)
 static void a_count_shows_a_loss_on_any_port(void **state)
 {
     recorder->receives = true;
+    tell_count(SYNC_NO_MASTER);
+    assert_int_equal(recorder->heard_at, 0); /* Standbys do not confirm each other. */
     for (int i = 0; i < 3; i++) /* The first look at the daemon follows the first note. */
         tell_count(1);
     for (uint32_t sent = 2; sent < 10; sent++) {

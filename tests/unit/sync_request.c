@@ -15,9 +15,10 @@
 #include <cmocka.h>
 
 /*
- * Each letter of `events` is a second: '.' has a note, '_' has none, 'L' shows a loss, 'A' begins a
- * request, 'S' says that the master is sending, 'W' ends a whole copy, and 'P' a part. `progress`
- * has the first letter of each result, in lower case while no request is due.
+ * Each letter of `events` is a second: '.' has a note, '_' has none, 'd' has only a datagram of the
+ * daemon, 'L' shows a loss, 'A' begins a request, 'S' says that the master is sending, 'W' ends a
+ * whole copy, and 'P' a part. `progress` has the first letter of each result, in lower case while
+ * no request is due.
  */
 static void each_sign_of_a_loss_renews_the_request(void **state)
 {
@@ -31,7 +32,9 @@ static void each_sign_of_a_loss_renews_the_request(void **state)
         {"A.SSW...............W..", "UUCCrrrrrrrrrrrrrrrRrrr"}, /* one more copy, and no third */
         {"AS___________.W", "UCCCCCCCCCCCBCc"},                 /* silence confirms nothing */
         {"AP___________.", "UpppppppppppbC"},
-        {"AW___________.W", "UrrrrrrrrrrrsCr"}, /* the link has returned */
+        {"AW___________.W", "UrrrrrrrrrrrsCr"},               /* the link has returned */
+        {"d______d______d______d", "uuuuuuusssssssssssssss"}, /* the master has no agent */
+        {"AW______d.W", "UrrrrrrrsCr"},
         {"AW____.", "Urrrrrr"},
         {"AW......L.W", "UrrrrrrrCCr"},
         {"AW.L...W", "UrrcccCr"}, /* a pause between two copies */
@@ -45,13 +48,11 @@ static void each_sign_of_a_loss_renews_the_request(void **state)
         for (size_t second = 0; cases[i].events[second]; second++) {
             const char event = cases[i].events[second];
             const int64_t now = 1000 * (1 + (int64_t)second);
+            const bool was_alone = !second || strchr("_d", cases[i].events[second - 1]);
             if (event != '_')
-                sync_request_hear(&request, now, now);
-            if (event == 'A' ||
-                (event == '.' && second && cases[i].events[second - 1] == '_' && request.lost_at))
+                sync_request_hear(&request, now, event != 'd', event == 'L', now);
+            if (event == 'A' || (event == '.' && was_alone && request.lost_at))
                 sync_request_begin(&request, now);
-            if (event == 'L')
-                sync_request_note_loss(&request, now);
             if (event == 'W' || event == 'P')
                 sync_request_end_copy(&request, event == 'W', now);
             request.is_answered |= event == 'S';
@@ -65,8 +66,7 @@ static void each_sign_of_a_loss_renews_the_request(void **state)
 static void missed_connections_age_only_while_the_master_is_heard(void **state)
 {
     struct sync_request request = {0};
-    sync_request_hear(&request, 1000, 1000);
-    sync_request_note_loss(&request, 1000);
+    sync_request_hear(&request, 1000, true, true, 1000);
     sync_request_age(&request, 900, 2000000);
     assert_int_equal(sync_request_get_progress(&request, 2000000), CONNECTION_TABLE_BEHIND);
     request.heard_at = 2000000;

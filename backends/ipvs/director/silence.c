@@ -45,7 +45,8 @@ struct newcomers {
     bool read, read_before; /* This check has done so, and the last one. */
     bool unproven;          /* No handshake was seen to end since the forwarding method changed. */
     uint64_t unfinished;    /* How many have begun since one last ended. */
-    bool stuck, was_stuck;  /* The result, now and at the last check: new clients wait in vain. */
+    bool stuck;             /* The result: new clients wait in vain. */
+    bool rested, was_sure;  /* No client of nat is served; that and `stuck` at the last check. */
 };
 
 /*
@@ -126,7 +127,7 @@ static struct newcomers expect_newcomers(const struct ipvs_hearing *last,
     return (struct newcomers){.doubtful = known->unproven || piling || waiting,
                               .read_before = known->read,
                               .unproven = known->unproven,
-                              .was_stuck = known->stuck,
+                              .was_sure = known->stuck && known->rested,
                               .unfinished = known->read ? known->unfinished : 0};
 }
 
@@ -231,6 +232,23 @@ static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
            now - hearing->renewed > IPVS_EXPIRY_ROUNDING + IPVS_EXPIRY_ROUNDING;
 }
 
+/*
+ * Judge a real server's listed handshakes, and return whether the next check may settle a doubt.
+ * With dr and tun, the sign of harm is a repeated SYN. With nat, the server's own repeated reply
+ * looks the same. There the sign is that no real server serves a client. A single check does not
+ * refute that, since the retransmission of an old connection also looks like service.
+ */
+static bool judge_doubt(struct ipvs_hearing *hearing, bool serves_nat)
+{
+    struct newcomers *newcomers = &hearing->newcomers;
+    newcomers->rested = !serves_nat;
+    judge_newcomers(newcomers, &hearing->listed,
+                    hearing->nat ? newcomers->rested || newcomers->was_sure
+                                 : hearing->listed.repeated >= ENOUGH);
+    return hearing->listed.half_open >= ENOUGH_DIRECT &&
+           (!newcomers->read_before || newcomers->unfinished);
+}
+
 /* Consult the connection list for the destinations whose counters are ambiguous. */
 static void settle_doubts(const char *path, const struct ipvs_table *held,
                           const struct ipvs_silence *before, struct ipvs_silence *next)
@@ -248,6 +266,7 @@ static void settle_doubts(const char *path, const struct ipvs_table *held,
         return;
     const bool whole = ipvs_handshakes_count(list, held, doubts, count, &before->seen, &next->seen);
     fclose(list);
+    bool serves_nat = false;
     for (size_t i = 0; i < count; i++) {
         struct ipvs_hearing *hearing = (struct ipvs_hearing *)doubts[i];
         if (!whole) {
@@ -255,22 +274,16 @@ static void settle_doubts(const char *path, const struct ipvs_table *held,
             hearing->newcomers.unproven = false;
             continue;
         }
-        /*
-         * With dr and tun, the sign is a repeated SYN. With nat, the server's own repeated reply
-         * looks the same, so the sign is that no older connection is served either.
-         */
         const bool rests = others_rest(hearing, milliseconds_now() / 1000);
-        judge_newcomers(&hearing->newcomers, &hearing->listed,
-                        hearing->nat ? rests || hearing->newcomers.was_stuck
-                                     : hearing->listed.repeated >= ENOUGH);
-        next->has_doubts |= hearing->listed.half_open >= ENOUGH_DIRECT &&
-                            (!hearing->newcomers.read_before || hearing->newcomers.unfinished);
+        serves_nat |= hearing->nat && (!rests || hearing->listed.completed);
         if (rests)
             hearing->only_syns = hearing->like_syns && hearing->listed.half_open >= ENOUGH_DIRECT;
         else
             /* Other connections are active, so ignore the earlier SYNs until a new one arrives. */
             hearing->like_syns = false;
     }
+    for (size_t i = 0; whole && i < count; i++)
+        next->has_doubts |= judge_doubt((struct ipvs_hearing *)doubts[i], serves_nat);
 }
 
 /*

@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/steering/connection_table.h"
@@ -46,7 +48,7 @@ struct sync_exchange {
     uv_poll_t *poll;                /* for its notes */
     struct sync_survey survey;
     struct sync_removals removals;
-    bool has_dropped;  /* a removal has cost this node connections, which a master may still have */
+    size_t dropped;    /* removed destinations whose connections a master may still have */
     uint32_t coverage; /* from sync_find_coverage() */
     int64_t looked_at; /* when that was computed */
     int open_error;
@@ -108,15 +110,16 @@ static void review_request(struct sync_exchange *exchange)
     const int64_t now = milliseconds_now();
     if (recorder && is_standby(exchange)) {
         const bool had_lost = request->lost_at;
-        sync_request_hear(request, recorder->heard_at, now);
-        if (atomic_exchange(&recorder->has_lost, false))
-            sync_request_note_loss(request, now);
+        sync_request_hear(request, recorder->heard_at, now < exchange->hears_until,
+                          atomic_exchange(&recorder->has_lost, false), now);
         if (request->lost_at && !had_lost)
             log_info(AREA_IPVS, "connections of the master may have been missed; asking again");
         if (request->lost_at && !request->is_sent)
             exchange->epoch = sync_records_begin_epoch(recorder->records);
         sync_request_age(request, exchange->coverage, now);
     } else if (recorder) {
+        /* A silence after a move counts from now. */
+        recorder->heard_at = now < exchange->hears_until ? now : 0;
         recorder->has_lost = false;
         sync_request_end(request);
     }
@@ -128,12 +131,12 @@ static void review_request(struct sync_exchange *exchange)
 static void send_status(struct sync_exchange *exchange)
 {
     const int64_t now = milliseconds_now();
-    if (!exchange->poll)
+    if (!exchange->recorder)
         return;
     const uint32_t sent = sync_tap_count(&exchange->recorder->tap);
     struct sync_note note = {.kind = SYNC_ALONE,
                              .token = exchange->request.token,
-                             .count = exchange->recorder->sends ? sent : 0};
+                             .count = exchange->recorder->sends ? sent : SYNC_NO_MASTER};
     if (now < exchange->hears_until)
         note.kind = is_standby(exchange) && sync_request_send(&exchange->request, now)
                         ? SYNC_ASK
@@ -197,9 +200,9 @@ static void on_note(uv_poll_t *poll, int status, int events)
         return;
     const uint32_t kind = note.kind;
     const bool answers = note.token == exchange->request.token;
-    review_request(exchange);
     sync_sender_set_listener(exchange->sender, note.from);
     exchange->hears_until = now + SYNC_SILENCE_MS;
+    review_request(exchange);
     if (kind != SYNC_ALONE)
         exchange->engine->peer_until = now + SYNC_SILENCE_MS;
     if (kind == SYNC_ASK)
@@ -316,19 +319,22 @@ static void tell_recorder(const struct sync_exchange *exchange)
 
 static void drop_removed(struct sync_exchange *exchange)
 {
-    exchange->has_dropped |= sync_removals_apply(&exchange->removals, exchange->recorder->records);
+    exchange->dropped += sync_removals_apply(&exchange->removals, exchange->recorder->records);
 }
 
 /* A real server may have failed on this node alone. Then the master has kept its connections. */
 static void on_operations(void *arg, const struct ipvs_operations *operations)
 {
     struct sync_exchange *exchange = arg;
-    if (!exchange->recorder || !exchange->engine->reschedules ||
-        !sync_removals_note(&exchange->removals, operations))
+    if (!exchange->recorder || !exchange->engine->reschedules)
+        return;
+    const size_t added = sync_removals_note(&exchange->removals, operations);
+    if (!added)
         return;
     drop_removed(exchange);
-    if (exchange->has_dropped && is_standby(exchange))
-        sync_request_repeat(&exchange->request, milliseconds_now());
+    if (exchange->dropped)
+        exchange->recorder->has_lost = true;
+    exchange->dropped -= MIN(added, exchange->dropped);
 }
 
 static void on_tick(uv_timer_t *timer)

@@ -115,7 +115,7 @@ static void take_note(struct work *work, const struct sync_note *note)
         work->batch = 0;
         return;
     }
-    if (note->kind <= SYNC_ASK && note->count &&
+    if (note->kind <= SYNC_ASK && note->count && note->count != SYNC_NO_MASTER &&
         sync_tally_compare(&work->tally, note->from, note->count))
         note_loss(work->recorder);
     const bool is_receipt = note->kind == SYNC_TAKEN || note->kind == SYNC_MISSED;
@@ -132,8 +132,10 @@ static void take_datagram(struct work *work, size_t index)
     /* Agents send from the group's port, and daemons from any other. */
     const bool from_agent = socket_address_port(&work->inbox.senders[index]) ==
                             socket_address_port(&recorder->channel.group);
-    recorder->heard_at = work->now;
-    if (sync_read_note(datagram, size, &note)) {
+    const bool is_note = sync_read_note(datagram, size, &note);
+    if (!is_note || note.count != SYNC_NO_MASTER)
+        recorder->heard_at = work->now;
+    if (is_note) {
         take_note(work, &note);
         return;
     }

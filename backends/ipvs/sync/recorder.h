@@ -24,7 +24,7 @@ struct sync_recorder {
     atomic_bool sends;       /**< The same for the master daemon. */
     _Atomic uint32_t period; /**< For sync_records_age_gaps(). The exchange sets this. */
     atomic_bool has_lost;    /**< The backup daemon has missed datagrams. The exchange resets it. */
-    _Atomic int64_t heard_at; /**< When a datagram or note last came, by milliseconds_now(). */
+    _Atomic int64_t heard_at; /**< When a master was last heard, by milliseconds_now(). */
     struct sync_tap tap;
     unsigned interface;
     int stop; /**< An eventfd that ends the thread. */

@@ -19,12 +19,12 @@ static void add_removal(struct sync_removals *removals, const struct ipvs_servic
     removals->due = milliseconds_now() + SYNC_REPORT_MS;
 }
 
-bool sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations)
+size_t sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations)
 {
-    bool has_added = false;
+    size_t added = 0;
     for (size_t i = 0; i < operations->count; i++) {
         const struct ipvs_operation *operation = &operations->list[i];
-        has_added |= operation->verb == IPVS_ADD && operation->destination;
+        added += operation->verb == IPVS_ADD && operation->destination;
         if (operation->result || operation->verb != IPVS_DELETE)
             continue;
         if (operation->old_destination)
@@ -33,7 +33,7 @@ bool sync_removals_note(struct sync_removals *removals, const struct ipvs_operat
             for (size_t k = 0; k < operation->old_service->count; k++)
                 add_removal(removals, operation->id, &operation->old_service->destinations[k]);
     }
-    return has_added;
+    return added;
 }
 
 static int compare_address(const void *address, const void *element)
@@ -71,14 +71,17 @@ static bool is_removed(const struct sync_entry *entry, const void *arg)
     return false;
 }
 
-bool sync_removals_apply(struct sync_removals *removals, struct sync_records *records)
+size_t sync_removals_apply(struct sync_removals *removals, struct sync_records *records)
 {
-    bool found = false;
-    if (removals->count && records) {
-        qsort(removals->list, removals->count, sizeof *removals->list, compare_removals);
-        found = sync_records_drop(records, is_removed, removals);
-    }
+    if (!removals->count)
+        return 0;
+    qsort(removals->list, removals->count, sizeof *removals->list, compare_removals);
+    const size_t count = sync_records_drop(records, is_removed, removals) ? removals->count : 0;
+    /* The records of a service for all ports look like those of its neighbour for one port. */
+    for (size_t i = 0; i < count; i++)
+        if (!removals->list[i].service.mark && !removals->list[i].service.port)
+            sync_records_note_gap(records);
     free(removals->list);
     *removals = (struct sync_removals){0};
-    return found;
+    return count;
 }

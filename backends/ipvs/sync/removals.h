@@ -18,15 +18,14 @@ struct sync_removals {
 
 /**
  * Note the destinations that some finished operations have removed.
- * @return Whether they have also added one. Then call sync_removals_apply() at once.
+ * @return How many they have added. If any, call sync_removals_apply() at once.
  */
-bool sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations);
+size_t sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations);
 
 /**
  * Drop the records of the noted destinations, and empty the list.
- * @param records May be NULL.
- * @return Whether there were such records.
+ * @return The number of those destinations, or 0 if none had a record.
  */
-bool sync_removals_apply(struct sync_removals *removals, struct sync_records *records);
+size_t sync_removals_apply(struct sync_removals *removals, struct sync_records *records);
 
 #endif

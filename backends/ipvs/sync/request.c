@@ -16,11 +16,6 @@
 /* A loss or a silence that is over within this time does not change the status. */
 #define GRACE_MS 10000
 
-static void ask_by(struct sync_request *request, int64_t time)
-{
-    request->due = request->due ? MIN(request->due, time) : time;
-}
-
 void sync_request_forget(struct sync_request *request, int64_t now)
 {
     request->has_whole = request->has_part = false;
@@ -37,15 +32,11 @@ void sync_request_begin(struct sync_request *request, int64_t now)
     request->due = now;
 }
 
-void sync_request_repeat(struct sync_request *request, int64_t now)
-{
-    ask_by(request, now + NEXT_COPY_MS);
-}
-
 void sync_request_end(struct sync_request *request)
 {
     request->token += request->is_sent;
     request->heard_at = request->lost_at = 0;
+    request->has_sign = false;
     request->is_sent = request->is_answered = request->has_lost_again = false;
 }
 
@@ -55,22 +46,28 @@ bool sync_request_send(struct sync_request *request, int64_t now)
     return request->is_sent;
 }
 
-void sync_request_note_loss(struct sync_request *request, int64_t now)
+static void note_loss(struct sync_request *request, int64_t now)
 {
+    const int64_t due = request->whole_at ? MAX(now, request->whole_at + REPAIR_PAUSE_MS) : now;
     request->has_whole = false;
     request->has_lost_again |= request->is_sent;
     request->lacked_at = now;
     if (!request->lost_at)
         request->lost_at = now;
-    if (!request->has_part)
-        ask_by(request, request->whole_at ? MAX(now, request->whole_at + REPAIR_PAUSE_MS) : now);
+    if (!request->due || (due < request->due && !request->has_part))
+        request->due = due;
 }
 
-void sync_request_hear(struct sync_request *request, int64_t heard_at, int64_t now)
+void sync_request_hear(struct sync_request *request, int64_t heard_at, bool hears_agent,
+                       bool has_lost, int64_t now)
 {
-    if (request->heard_at && heard_at - request->heard_at > SYNC_SILENCE_MS)
-        sync_request_note_loss(request, now);
+    request->has_sign |=
+        has_lost || (request->heard_at && heard_at - request->heard_at > SYNC_SILENCE_MS);
     request->heard_at = heard_at;
+    if (request->has_sign && hears_agent) {
+        request->has_sign = false;
+        note_loss(request, now);
+    }
 }
 
 void sync_request_end_copy(struct sync_request *request, bool whole, int64_t now)
@@ -86,13 +83,13 @@ void sync_request_end_copy(struct sync_request *request, bool whole, int64_t now
     request->whole_at = now;
     request->lost_at = 0;
     if (has_lost_again)
-        sync_request_note_loss(request, now);
+        note_loss(request, now);
 }
 
 void sync_request_age(struct sync_request *request, uint32_t coverage, int64_t now)
 {
     const uint32_t seconds = coverage ? coverage : ipvs_standard_timeouts[IPVS_TIMEOUT_TCP];
-    if (!request->heard_at || now - request->heard_at > SYNC_SILENCE_MS ||
+    if (!request->lacked_at || !request->heard_at || now - request->heard_at > SYNC_SILENCE_MS ||
         now - request->lacked_at <= INT64_C(1000) * seconds)
         return;
     request->has_whole = true;
@@ -104,7 +101,7 @@ enum connection_table_progress sync_request_get_progress(const struct sync_reque
                                                          int64_t now)
 {
     const bool lacks = request->lost_at || (request->is_answered && !request->has_whole);
-    if (request->heard_at && now - request->heard_at > GRACE_MS)
+    if (request->has_sign || (request->heard_at && now - request->heard_at > GRACE_MS))
         return lacks ? CONNECTION_TABLE_BEHIND : CONNECTION_TABLE_SILENT;
     if (request->lost_at && now - request->lost_at > GRACE_MS)
         return CONNECTION_TABLE_BEHIND;

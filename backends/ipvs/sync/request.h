@@ -17,20 +17,18 @@ struct sync_request {
     uint32_t token;
     int64_t due;         /**< When it is to be sent, or 0. */
     int64_t whole_at;    /**< When the last whole copy ended, or 0. */
-    int64_t heard_at;    /**< When anything last came from another director, or 0. */
+    int64_t heard_at;    /**< When a master or its daemon was last heard, or 0. */
     int64_t lacked_at;   /**< When the node last may have missed a connection. */
     int64_t lost_at;     /**< Since when a loss has waited for a whole copy, or 0. */
     bool is_sent;        /**< The copy for this token may have begun. */
     bool is_answered;    /**< A master has answered since the last whole copy. The owner sets it. */
     bool has_lost_again; /**< The copy for this token may be older than a loss. */
+    bool has_sign;       /**< A sign of a loss waits for an agent. */
     bool has_part, has_whole;
 };
 
 /** Ask now. A copy that has begun goes on. */
 void sync_request_begin(struct sync_request *request, int64_t now);
-
-/** Ask once more after a pause, without doubting the last copy. */
-void sync_request_repeat(struct sync_request *request, int64_t now);
 
 /** Stop trusting the last copy, without asking: the next master sends its table by itself. */
 void sync_request_forget(struct sync_request *request, int64_t now);
@@ -41,12 +39,14 @@ void sync_request_end(struct sync_request *request);
 /** Return whether the request is due. If so, it counts as sent. */
 bool sync_request_send(struct sync_request *request, int64_t now);
 
-/** Note when something last came from another director. The end of a silence is a sign of a loss.
+/**
+ * Take what the recorder has noticed. The end of a silence is a sign of a loss, too.
+ * @param heard_at When a master or its daemon was last heard.
+ * @param hears_agent Whether notes come. Otherwise a sign waits, since nobody could repair the
+ * loss.
  */
-void sync_request_hear(struct sync_request *request, int64_t heard_at, int64_t now);
-
-/** Note that datagrams have been lost. */
-void sync_request_note_loss(struct sync_request *request, int64_t now);
+void sync_request_hear(struct sync_request *request, int64_t heard_at, bool hears_agent,
+                       bool has_lost, int64_t now);
 
 /** Take the master's last answer to the request. */
 void sync_request_end_copy(struct sync_request *request, bool whole, int64_t now);

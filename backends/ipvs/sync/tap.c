@@ -92,5 +92,5 @@ uint32_t sync_tap_count(struct sync_tap *tap)
     getsockopt(tap->fd, SOL_PACKET, PACKET_STATISTICS, &tapped, &(socklen_t){sizeof tapped});
     if (tapped.tp_drops)
         sync_records_note_gap(tap->records);
-    return tap->sent += tapped.tp_packets;
+    return atomic_fetch_add(&tap->sent, tapped.tp_packets) + tapped.tp_packets;
 }

@@ -66,12 +66,18 @@ enum sync_note_kind {
     SYNC_MISSED,    /**< The batch with that token has to be sent again. */
 };
 
+/** The count in the note of a node that is no master. */
+#define SYNC_NO_MASTER UINT32_MAX
+
 /** A note. Release 0.4.0 has only the first two fields, and the first six kinds. */
 struct sync_note {
     uint32_t kind; /**< An enum sync_note_kind, or an unknown number. */
     uint32_t token;
     uint32_t from, to; /**< The numbers that agents have given themselves, or 0. */
-    /** In a master's first three kinds, its daemon's datagrams so far (tally.h). 0 is unknown. */
+    /**
+     * In the first three kinds, the datagrams that the master daemon has sent (tally.h), or
+     * SYNC_NO_MASTER. Release 0.5.0 has 0 there.
+     */
     uint32_t count;
 };
 
