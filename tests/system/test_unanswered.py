@@ -92,10 +92,12 @@ def test_traffic_that_a_route_of_the_director_loses_differs_from_a_flood(session
     def is_well_with_a_flood():
         for _ in range(5):
             clients.knock(V4.other, V4.second).close()
-        return not kinds_beside(kept, session, clients)
+        assert not kinds_beside(kept, session, clients)
+        return True
 
     session.set(OFTEN + servers(virtual("web", V4.second)))
     kept = wait_for(lambda: clients.open(V4.second), "a served client")
+    wait_for(lambda: not kinds_beside(kept, session, clients), "the start")
     with contextlib.ExitStack() as routes:
         ip("link add astray up arp off type veth peer name nowhere\nlink set nowhere up")
         routes.callback(ip, "link delete astray")

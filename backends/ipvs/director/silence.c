@@ -45,8 +45,8 @@ struct newcomers {
     bool read, read_before; /* This check has done so, and the last one. */
     bool unproven;          /* No handshake was seen to end since the forwarding method changed. */
     uint64_t unfinished;    /* How many have begun since one last ended. */
-    bool stuck;             /* The result: new clients wait in vain. */
-    bool rested, was_sure;  /* No client of nat is served; that and `stuck` at the last check. */
+    bool stuck, was_stuck;  /* The result: new clients wait in vain. */
+    bool rests, rested;     /* No client of nat is served at this check, and at the last one. */
 };
 
 /*
@@ -127,7 +127,8 @@ static struct newcomers expect_newcomers(const struct ipvs_hearing *last,
     return (struct newcomers){.doubtful = known->unproven || piling || waiting,
                               .read_before = known->read,
                               .unproven = known->unproven,
-                              .was_sure = known->stuck && known->rested,
+                              .was_stuck = known->stuck,
+                              .rested = known->rests,
                               .unfinished = known->read ? known->unfinished : 0};
 }
 
@@ -235,15 +236,15 @@ static bool others_rest(struct ipvs_hearing *hearing, int64_t now)
 /*
  * Judge a real server's listed handshakes, and return whether the next check may settle a doubt.
  * With dr and tun, the sign of harm is a repeated SYN. With nat, the server's own repeated reply
- * looks the same. There the sign is that no real server serves a client. A single check does not
- * refute that, since the retransmission of an old connection also looks like service.
+ * looks the same. There the sign is that no real server serves a client. One check neither proves
+ * nor refutes that: a client may pause, and a retransmission looks like service.
  */
 static bool judge_doubt(struct ipvs_hearing *hearing, bool serves_nat)
 {
     struct newcomers *newcomers = &hearing->newcomers;
-    newcomers->rested = !serves_nat;
+    newcomers->rests = !serves_nat;
     judge_newcomers(newcomers, &hearing->listed,
-                    hearing->nat ? newcomers->rested || newcomers->was_sure
+                    hearing->nat ? newcomers->rested && (newcomers->rests || newcomers->was_stuck)
                                  : hearing->listed.repeated >= ENOUGH);
     return hearing->listed.half_open >= ENOUGH_DIRECT &&
            (!newcomers->read_before || newcomers->unfinished);
