@@ -429,6 +429,9 @@ static void a_ready_standby_learns_again_while_its_table_is_behind(void **state)
         facts.peers = failed;
         pass_seconds(&item, &facts, VRRP_BACKUP, 1);
         assert_false(item.hold.learning);
+        facts.peers = cases[i].peers;
+        pass_seconds(&item, &facts, VRRP_BACKUP, 5);
+        assert_int_equal(item.hold.learning, cases[i].learns);
     }
 }
 
