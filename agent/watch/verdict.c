@@ -11,6 +11,9 @@
 /* The reports of two members both name a master for a moment while the role moves. */
 #define REPORT_LAG_MS 1000
 
+/* An instance that keepalived restarts passes through the fault state for some milliseconds. */
+#define RESTART_MS 300
+
 /* One look at the evidence. */
 struct look {
     struct watch_trial *trial;
@@ -94,6 +97,12 @@ static bool is_new(const struct look *look, struct evidence_finding finding,
            (finding.weight == EVIDENCE_AWAITED && json_object_get(scope->changed, finding.object));
 }
 
+static bool may_restart(const struct look *look, struct evidence_finding finding)
+{
+    return finding.weight == EVIDENCE_FAULT &&
+           find_served(look->now, finding.object).kind == SERVICE_INSTANCE;
+}
+
 static void add_member(struct look *look, const char *member, json_t *before, json_t *now)
 {
     json_auto_t *old_weights = weigh_objects(before);
@@ -116,9 +125,12 @@ static void add_member(struct look *look, const char *member, json_t *before, js
         const bool has_failed =
             json_integer_value(json_object_get(weights, finding.object)) == EVIDENCE_FAULT && !old;
         /* The repair of a weighted script passes through the fault state. */
-        if (finding.weight > EVIDENCE_AWAITED)
+        if (finding.weight > EVIDENCE_AWAITED && old == EVIDENCE_ADVISORY)
+            add_answer(look, finding.object, ANSWER_STOPPED, look->trial->scope->effect_ms, reason);
+        else if (finding.weight > EVIDENCE_AWAITED)
             add_answer(look, finding.object, ANSWER_STOPPED,
-                       old == EVIDENCE_ADVISORY ? look->trial->scope->effect_ms : 0, reason);
+                       may_restart(look, finding) ? find_since(look, place) + RESTART_MS : 0,
+                       reason);
         else if (finding.end == END_OF_START && !has_failed)
             add_answer(look, finding.object, ANSWER_STARTING, ENGINE_DECIDES, reason);
         else

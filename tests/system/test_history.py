@@ -143,6 +143,8 @@ def test_history_outlives_folds_and_is_bounded(daemon):
         listed = history(session)
         assert len(listed) == LIMIT
         assert value_of(call(session, "get-revision", listed[0]["number"])) == "small 1"
+        for value in range(LIMIT):  # a watched revision may take two numbers
+            commit(session, f"later {value}")
         for value in range(6):
             commit(session, str(value) + " " * (FOLDS // 2))
         wait_for(lambda: not list(daemon.state.glob("history.00000000000000000000")),

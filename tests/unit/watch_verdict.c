@@ -44,8 +44,9 @@ static const struct {
     struct world later;
 } cases[] = {
     {"nothing happens", DECISION_DONE, EFFECT_S},
-    {"a new fault", DECISION_GO_BACK, 0, "on alpha: down", {{FAULT(WEB, "down")}}},
-    {"a new fault of the standby", DECISION_GO_BACK, 0, "on bravo", {.bravo = FAULT(WEB, "down")}},
+    {"a new fault", DECISION_GO_BACK, 1, "on alpha: down", {{FAULT(WEB, "down")}}},
+    {"a new fault of the standby", DECISION_GO_BACK, 1, "on bravo", {.bravo = FAULT(WEB, "down")}},
+    {"a restart", DECISION_DONE, EFFECT_S, NULL, {.bravo = FAULT(WEB, "down")}, .turn_s = 1},
     {"a fault of a new service", DECISION_DONE, EFFECT_S, NULL, {{FAULT(NEW, "down")}}},
     {"two masters", DECISION_GO_BACK, 1, "two masters", {.more_masters = 1}},
     {"two masters for a moment", DECISION_DONE, EFFECT_S, NULL, {.more_masters = 1}, .turn_s = 1},
