@@ -447,3 +447,14 @@ def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tm
         schema = paths[f"/data/{name}"]["get"]["responses"]["200"]["content"][JSON]["schema"]
         jsonschema.Draft4Validator({**schema,
                                     "components": description["components"]}).validate({name: data})
+
+
+def test_a_named_loss_is_refused(admin):
+    web = f"/restconf/data/{VS}:virtual-servers/virtual-server=web"
+    policy = "/restconf/data/noria-history:commit-policy"
+    admin.ask("PUT", policy, {"noria-history:commit-policy": {"refuse-loss": True}})
+    try:
+        assert "will no longer be served" in admin.ask("DELETE", web).text
+        assert admin.ask("GET", web).status == 200
+    finally:
+        admin.ask("DELETE", policy)

@@ -298,3 +298,13 @@ def test_a_master_agent_that_goes_away_leaves_nothing_half_done(daemon, tmp_path
         assert weights(session) == ["4", "7"]
         session.set(servers(server("web", real("10.0.0.1", 80, "<weight>8</weight>"))))
         assert weights(session) == ["8", "7"]
+
+
+def test_a_named_loss_is_refused(daemon):
+    first, second = (f"{REAL}.{WEIGHT}.{row}" for row in rows(daemon))
+    with daemon.session() as session:
+        session.set('<commit-policy xmlns="urn:noria:yang:noria-history">'
+                    "<refuse-loss>true</refuse-loss></commit-policy>")
+        assert put(daemon, first, "u", "0").returncode == 0
+        assert put(daemon, second, "u", "0").returncode != 0
+        assert weights(session) == ["0"]
