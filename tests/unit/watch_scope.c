@@ -46,11 +46,11 @@ static const char base_xml[] = SERVER("web", WEB) VRRP(
 static const struct {
     const char *name, *edit;
     bool watched;
-    int effect_ms;
+    uint16_t effect_ms;
+    bool ordered;                 /* The virtual server web has an order. */
     const char *first;            /* An edit of the configuration before the commit, or NULL. */
     const char *covered, *exempt; /* Objects, or NULL. */
     const char *blind;
-    bool ordered; /* The virtual server web has an order. */
 } cases[] = {
     {"a description", SERVER("web", "<description>shop</description>")},
     {"a weight", SERVER("web", REAL("<weight>5</weight>"))},
