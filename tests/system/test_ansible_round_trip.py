@@ -209,7 +209,8 @@ def test_a_deletion_warns_of_an_entry_that_stays(node):
     assert not delete({"real-server": [{"address": "10.0.0.1", "port": 80}]})
     assert not delete({"real-server": [{"address": "10.0.0.1", "port": 80, "weight": 5}]})
     assert "10.0.0.1" not in node.running()
-    assert not delete({"real-server": "10.0.0.2:80"})
+    assert delete({"real-server": "10.0.0.2:80"}) == [
+        "Virtual server web: no real server will take new clients."]
     node.apply("virtual-server: {web: {health: {check: {page: {http: {url: [/up, /more]}}}}}}")
     assert not delete({"health": {"check": {"page": {"http": {"url": [{"path": "/more"}]}}}}})
     warning, = delete({"health": {"check": [{"name": "page", "http": {"url": "/up"}}]}})
