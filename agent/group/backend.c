@@ -46,6 +46,7 @@ static void on_tick(uv_timer_t *timer)
     group_exchange_tick(group);
     group_key_tick(group);
     group_probes_tick(group);
+    group_link_tick(group);
     group_finish_leaving(group);
     if (!group->task.busy)
         group_start_ring(group);
@@ -150,6 +151,8 @@ static const struct backend_operation operations[] = {
     {.path = "/" GROUP_MODULE ":enter", .run = group_enter},
     {.path = "/" GROUP_MODULE ":leave", .run = group_leave},
     {.path = "/" GROUP_MODULE ":remove-member", .run = group_remove_member},
+    {.path = "/" GROUP_MODULE ":add-link", .run = group_add_link},
+    {.path = "/" GROUP_MODULE ":remove-link", .run = group_remove_link},
     {0},
 };
 

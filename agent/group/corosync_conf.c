@@ -58,7 +58,7 @@ static void print_totem(struct text *out, const struct membership *membership, u
      * Keep knet's ping interval short even if corosync's token timeout is long, because knet counts
      * a link as up only after two replies.
      */
-    for (size_t link = 0; link < roster->links; link++)
+    ROSTER_EACH_LINK(roster, link)
         text_printf(out,
                     " interface {\n  linknumber: %zu\n  mcastport: %zu\n  knet_ping_interval: 200\n"
                     "  knet_ping_timeout: %u\n  knet_pong_count: 1\n }\n",
@@ -75,8 +75,8 @@ static void print_nodes(struct text *out, const struct membership *membership,
         const struct roster_member *member = &roster->members[i];
         const bool named = member->id == membership->self && roster_is_name(host_name);
         text_printf(out, " node {\n  nodeid: %u\n  name: %s\n", (unsigned)member->id,
-                    named ? host_name : member->addresses[0]);
-        for (size_t link = 0; link < roster->links; link++)
+                    named ? host_name : roster_first_address(member));
+        ROSTER_EACH_LINK(roster, link)
             text_printf(out, "  ring%zu_addr: %s\n", link, member->addresses[link]);
         text_add_string(out, " }\n");
     }

@@ -24,14 +24,16 @@ uint64_t group_datagram_cookie(const struct group *group)
 void group_datagram_get_ports(const struct group *group, uint16_t *first, uint16_t *last)
 {
     *first = group->membership.port;
-    *last = (uint16_t)(*first + group->membership.roster.links - 1);
+    *last = (uint16_t)(*first + roster_link_span(&group->membership.roster) - 1);
 }
 
 void group_send_datagram(const struct group *group, uint32_t member, const void *data, size_t size)
 {
     const struct membership *membership = &group->membership;
     const struct roster_member *other = roster_find(&membership->roster, member);
-    for (size_t link = 0; other && !group->is_copy && link < membership->roster.links; link++) {
+    if (!other || group->is_copy)
+        return;
+    ROSTER_EACH_LINK(&membership->roster, link) {
         union socket_address to;
         if (!socket_address_parse(other->addresses[link], membership->port + link, &to))
             continue;

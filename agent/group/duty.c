@@ -67,7 +67,7 @@ bool group_may_have_standby(struct group *group)
         if (!peer || one->id == group->membership.self || peer->present ||
             peer->duty == GROUP_IN_MAINTENANCE)
             continue;
-        for (size_t link = 0; link < roster->links; link++)
+        ROSTER_EACH_LINK(roster, link)
             if (!neighbour_is_unanswered(one->addresses[link]))
                 return true;
     }

@@ -29,7 +29,11 @@ static void log_changes(const struct roster *before, const struct roster *after)
     for (size_t i = 0; i < after->count; i++)
         if (!roster_find(before, after->members[i].id))
             log_notice(AREA_GROUP, "%s is a new member, at %s", after->members[i].name,
-                       after->members[i].addresses[0]);
+                       roster_first_address(&after->members[i]));
+    for (size_t link = 0; link < GROUP_LINKS_MAX; link++)
+        if ((before->link_mask ^ after->link_mask) >> link & 1)
+            log_notice(AREA_GROUP, "link %zu was %s", link,
+                       after->link_mask >> link & 1 ? "added" : "removed");
 }
 
 /*
@@ -41,7 +45,7 @@ static void forget_breaks(struct group *group)
     group->stability = (struct group_stability){.size = group->stability.size};
 }
 
-static void merge(struct group *group, const struct roster *roster)
+void group_merge_roster(struct group *group, const struct roster *roster)
 {
     struct membership next = group->membership;
     if (group_is_leaving(group) || !roster_merge(&next.roster, roster))
@@ -72,13 +76,13 @@ void group_take_roster(struct group *group, uint32_t sender, const struct roster
      * that a removed member also learns of its removal. Otherwise merge them locally.
      */
     if (has_news && (group_present_count(group) == 1 || !send_roster(group, &ours)))
-        merge(group, roster);
+        group_merge_roster(group, roster);
 }
 
 static void end_announcement(struct group *group)
 {
     group->task.announced = 0;
-    merge(group, &group->task.next.roster);
+    group_merge_roster(group, &group->task.next.roster);
     group->task.then(group);
 }
 
@@ -109,7 +113,9 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
     if (sender == group->membership.self && serial && serial == group->task.announced)
         end_announcement(group);
     else if (roster_from_json(json_object_get(message, "roster"), &roster))
-        merge(group, &roster);
+        group_merge_roster(group, &roster);
+    else if (json_object_get(message, "change"))
+        group_link_message(group, sender, message);
     else
         group_key_message(group, sender, message);
 }
@@ -120,6 +126,7 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
     if (count > 1)
         send_roster(group, &group->membership.roster);
     group_key_review(group);
+    group_link_review(group);
 }
 
 void group_exchange_open(struct group *group)

@@ -5,6 +5,8 @@
  *
  *     noria-group run PORT ADDRESS...      run this node's end of the corosync ring
  *     noria-group check PORT ADDRESS...    only check whether that could work
+ *
+ * Each link has one ADDRESS, which is empty for a gap in the links' numbers.
  */
 #ifndef NORIA_GROUP_FRAMES_H
 #define NORIA_GROUP_FRAMES_H
@@ -23,7 +25,7 @@
 enum ring_frame_kind {
     /* From the agent. */
     RING_FRAME_KEY,   /**< corosync's secret key. This is always the first frame. */
-    RING_FRAME_WATCH, /**< The ids of the other members, whose links are to be watched. */
+    RING_FRAME_WATCH, /**< What to watch: a mask of the links, then the other members' ids. */
     /**
      * The text of corosync.conf. The first such frame starts corosync, and later ones make it
      * reload.

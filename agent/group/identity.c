@@ -62,10 +62,12 @@ const char *group_lost_address(const struct group *group)
 {
     const struct roster *roster = &group->membership.roster;
     const struct roster_member *self = roster_find(roster, group->membership.self);
-    for (size_t link = 0; self && link < roster->links; link++)
+    if (!self)
+        return NULL;
+    ROSTER_EACH_LINK(roster, link)
         if (!group_lacks_address(self->addresses[link]))
             return NULL;
-    return self ? self->addresses[0] : NULL;
+    return roster_first_address(self);
 }
 
 bool group_check_identity(struct group *group)
@@ -73,12 +75,13 @@ bool group_check_identity(struct group *group)
     const struct roster *roster = &group->membership.roster;
     const struct roster_member *self = roster_find(roster, group->membership.self);
     char fault[sizeof(group->fault)] = "";
-    const bool asking = group_ask_for_twin(group, self->addresses[0]);
+    const char *address = roster_first_address(self);
+    const bool asking = group_ask_for_twin(group, address);
     if (group_lost_address(group))
         snprintf(fault, sizeof(fault),
                  "This node does not have the address %s. If it is a copy of %s, or has a new "
                  "address, run 'noria group leave' here. It can then join anew.",
-                 self->addresses[0], self->name);
+                 address, self->name);
     else if (is_other_machine(group))
         snprintf(fault, sizeof(fault),
                  "This is another machine than the one that joined as %s: its firmware has another "
@@ -91,7 +94,7 @@ bool group_check_identity(struct group *group)
             "Another machine acts as %s at %s. If this node is the copy, run 'noria group leave' "
             "here, and give it another address and host name. If this node replaces the other "
             "machine, switch that one off and run 'systemctl restart noriad'.",
-            self->name, self->addresses[0]);
+            self->name, address);
     if (*fault || group->is_copy)
         group_set_fault(group, fault);
     group->is_copy = *fault || asking;

@@ -43,5 +43,5 @@ const char *group_ring_address(const struct group *group, size_t link)
 {
     const struct roster_member *self =
         group ? roster_find(&group->membership.roster, group->membership.self) : NULL;
-    return self && link < group->membership.roster.links ? self->addresses[link] : NULL;
+    return self && *self->addresses[link] ? self->addresses[link] : NULL;
 }

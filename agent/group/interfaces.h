@@ -24,7 +24,7 @@ const json_t *group_member_interfaces(struct group *group, uint32_t member);
 
 /**
  * Return this node's address on a link of the ring, borrowed, or NULL if there is no such link.
- * `group` may be NULL. Core thread.
+ * `link` is below GROUP_LINKS_MAX, and `group` may be NULL. Core thread.
  */
 const char *group_ring_address(const struct group *group, size_t link);
 

@@ -9,6 +9,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/group/group.h"
+#include "agent/group/link_plan.h"
 #include "agent/group/membership.h"
 #include "agent/group/stability.h"
 #include "agent/group/transport.h"
@@ -43,6 +44,14 @@ struct group_probed_link {
     json_int_t earlier_sent;
     /** Above 0 if two different agents have recently sent test datagrams as this member. */
     unsigned twin_ticks;
+    /** What has arrived since a change of the links began (link_change.c). */
+    enum link_evidence heard;
+};
+
+/** The raw socket that receives the probes of one link. */
+struct group_probe_socket {
+    char address[GROUP_ADDRESS_SIZE]; /**< The socket's address, or "" if it is closed. */
+    int fd;
 };
 
 /**
@@ -53,8 +62,7 @@ struct group_probes {
     uint32_t self; /**< The member id that this state was set up for. */
     json_int_t start;
     unsigned ticks;
-    int sockets[GROUP_LINKS_MAX];
-    size_t socket_count;
+    struct group_probe_socket sockets[GROUP_LINKS_MAX];
 };
 
 /** The search for a twin: another machine that acts as this member (twin.c). */
@@ -116,6 +124,25 @@ struct group_summaries {
     bool ended;
 };
 
+/** The steps of a change of the links, as one member goes through them. */
+enum group_link_step {
+    LINK_TESTING,  /**< The member waits for the others' probes. */
+    LINK_TESTED,   /**< The member waits for the decision. */
+    LINK_APPLYING, /**< The member has the new roster, and waits for corosync. */
+    LINK_APPLIED,  /**< The origin waits for the others' confirmations. */
+};
+
+/** This member's part in adding or removing a link (link_change.c). */
+struct group_link_change {
+    json_int_t id; /**< Identifies the change's messages. 0 if there is no change. */
+    size_t number; /**< The link that is added or removed. */
+    bool adds;
+    enum group_link_step step;
+    int64_t began_ms; /**< When the test began, or later, when the roster changed. */
+    /** A bit for each place in group->peers that has reported the present step. */
+    unsigned reported;
+};
+
 /** An operation that changes the membership. Only one runs at a time. */
 struct group_task {
     bool busy;
@@ -123,6 +150,7 @@ struct group_task {
     /** The new membership, which is to be stored or broadcast to the other members. */
     struct membership next;
     struct program *check;
+    struct group_link_change link;
     struct group_step step;
     bool stepping;
     /**
@@ -287,6 +315,9 @@ void group_announce(struct group *group, void (*then)(struct group *group));
  */
 void group_exchange_tick(struct group *group);
 
+/** Merge a member list into this node's, store the result, and send it to the present members. */
+void group_merge_roster(struct group *group, const struct roster *roster);
+
 /** Handle a member list received from a member that is outside the corosync ring. */
 void group_take_roster(struct group *group, uint32_t sender, const struct roster *roster);
 
@@ -305,6 +336,12 @@ unsigned group_token_ms(const struct group *group);
  * have arrived. Call this function every second.
  */
 void group_probes_tick(struct group *group);
+
+/** Send the probes on each link now. This node must be a member. */
+void group_probes_send(struct group *group);
+
+/** Read the probes that have arrived. */
+void group_probes_read(struct group *group);
 
 /** Handle the text of another member's link test datagram, after its HMAC has been verified. */
 void group_take_probe(struct group *group, uint32_t sender, size_t link, const char *text,
@@ -355,6 +392,17 @@ void group_key_message(struct group *group, uint32_t sender, json_t *message);
  * the new key to find the other members. Call this function every second.
  */
 void group_key_tick(struct group *group);
+
+/* The following functions are defined in link_change.c. */
+
+/** Handle a member's message about a change of the links. */
+void group_link_message(struct group *group, uint32_t sender, json_t *message);
+
+/** Follow a change of the roster, or of the members' presence. */
+void group_link_review(struct group *group);
+
+/** Advance the change of the links, if there is one. Call this function every second. */
+void group_link_tick(struct group *group);
 
 /* The following names belong to summary.c. */
 
@@ -429,6 +477,9 @@ void group_tunnels_close(struct group *group);
  */
 bool group_task_begin(struct group *group, struct backend_call *call);
 
+/** Refuse an operation because this node is in no group. */
+enum outcome group_refuse_without_group(struct error *err);
+
 /**
  * Return the struct in which the error of the current membership operation (group->task) must be
  * stored.
@@ -464,13 +515,16 @@ void group_task_end(struct group *group, enum outcome outcome);
 /** Add a leaf to the output of the rpc that started the current membership operation. */
 enum outcome group_task_output(struct group *group, const char *name, const char *value);
 
-/* The following handlers of the group's rpcs are defined in invite.c, join.c and leave.c. */
+/* The following handlers of the group's rpcs are defined in invite.c, join.c, leave.c and
+ * link_change.c. */
 
 void group_invite(struct backend *backend, struct backend_call *call);
 void group_join(struct backend *backend, struct backend_call *call);
 void group_enter(struct backend *backend, struct backend_call *call);
 void group_leave(struct backend *backend, struct backend_call *call);
 void group_remove_member(struct backend *backend, struct backend_call *call);
+void group_add_link(struct backend *backend, struct backend_call *call);
+void group_remove_link(struct backend *backend, struct backend_call *call);
 
 /**
  * Return the index of the invitation with the given password or whole token, or -1. Any thread,
@@ -483,10 +537,11 @@ enum outcome group_check_room(const struct group *group, struct error *err);
 
 /**
  * Copy the leaf-list "address" from a call's input into a member's addresses.
- * @param[out] count The number of addresses.
+ * @param roster Its links get the addresses in order. An empty roster takes any number.
+ * @param[out] count The number of addresses in the input.
  */
-enum outcome group_read_addresses(struct backend_call *call, struct roster_member *member,
-                                  size_t *count);
+enum outcome group_read_addresses(struct backend_call *call, const struct roster *roster,
+                                  struct roster_member *member, size_t *count);
 
 /** Give a new member an id that no current or former member of the group has had. */
 enum outcome group_choose_id(const struct roster *roster, struct roster_member *member,

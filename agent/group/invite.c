@@ -12,9 +12,9 @@
 #include "agent/core/origin.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/internal.h"
+#include "agent/group/link_plan.h"
 #include "agent/group/token.h"
 #include "base/clock.h"
-#include "base/string_match.h"
 
 #define DEFAULT_PORT 5415
 
@@ -98,19 +98,19 @@ enum outcome group_check_room(const struct group *group, struct error *err)
     return DONE;
 }
 
-enum outcome group_read_addresses(struct backend_call *call, struct roster_member *member,
-                                  size_t *count)
+enum outcome group_read_addresses(struct backend_call *call, const struct roster *roster,
+                                  struct roster_member *member, size_t *count)
 {
+    size_t link = 0;
     *count = 0;
     CHILDREN(call->request, "address", child) {
-        if (*count == GROUP_LINKS_MAX)
-            break;
-        char *address = member->addresses[(*count)++];
-        if (!roster_address(lyd_get_value(child), address) || !strcmp(address, "0.0.0.0") ||
-            !strcmp(address, "::") || starts_with(address, "fe80:"))
-            return refuse(&call->error, TAG_INVALID_VALUE, NULL,
-                          "%s cannot be a member's address: name one that the other nodes reach.",
-                          lyd_get_value(child));
+        if (roster->link_mask)
+            link = roster_next_link(roster, link);
+        (*count)++;
+        if (link < GROUP_LINKS_MAX &&
+            link_read_address(lyd_get_value(child), member->addresses[link++], &call->error) !=
+                DONE)
+            return REFUSED;
     }
     return DONE;
 }
@@ -136,7 +136,7 @@ enum outcome group_choose_id(const struct roster *roster, struct roster_member *
 static enum outcome find_door(struct group *group, struct group_door *door)
 {
     const struct membership *next = &group->task.next;
-    memcpy(door->address, roster_find(&next->roster, next->self)->addresses[0],
+    memcpy(door->address, roster_first_address(roster_find(&next->roster, next->self)),
            sizeof(door->address));
     if (group->server && group->server->door(group->agent, door))
         return DONE;
@@ -224,7 +224,7 @@ static enum outcome plan_group(struct group *group, struct roster_member *self, 
         return fail(err, TAG_OPERATION_FAILED, NULL, "The kernel gives no random numbers.");
     next->self = self->id;
     next->port = (uint16_t)(port ? port : DEFAULT_PORT);
-    next->roster.links = links ? links : 1;
+    next->roster.link_mask = links ? (1U << links) - 1 : 1;
     roster_add(&next->roster, self);
     return group_task_check_addresses(group) == DONE ? find_door(group, &door) : REFUSED;
 }
@@ -234,15 +234,16 @@ static enum outcome check_unchanged(struct group *group, const struct roster_mem
 {
     const struct membership *now = &group->membership;
     const struct roster_member *self = roster_find(&now->roster, now->self);
-    bool same = (!port || port == now->port) && (!links || links == now->roster.links);
-    for (size_t link = 0; link < links; link++)
-        same = same && !strcmp(given->addresses[link], self->addresses[link]);
+    bool same =
+        (!port || port == now->port) && (!links || links == roster_link_count(&now->roster));
+    ROSTER_EACH_LINK(&now->roster, link)
+        same = same && (!links || !strcmp(given->addresses[link], self->addresses[link]));
     if (same)
         return DONE;
     return refuse(group_task_error(group), TAG_INVALID_VALUE, NULL,
-                  "This node is a member already, at %s port %u. For other addresses or another "
-                  "port, leave the group first: 'noria group leave'.",
-                  self->addresses[0], (unsigned)now->port);
+                  "This node is a member already, at %s port %u. For other addresses, use 'noria "
+                  "group link'. For another port, leave the group first: 'noria group leave'.",
+                  roster_first_address(self), (unsigned)now->port);
 }
 
 void group_invite(struct backend *backend, struct backend_call *call)
@@ -253,7 +254,7 @@ void group_invite(struct backend *backend, struct backend_call *call)
     size_t links;
     if (!group_task_begin(group, call))
         return;
-    enum outcome outcome = group_read_addresses(call, &given, &links);
+    enum outcome outcome = group_read_addresses(call, &group->membership.roster, &given, &links);
     if (outcome == DONE && !group->membership.self) {
         outcome = plan_group(group, &given, links, port);
         if (outcome == DONE) {

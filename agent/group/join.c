@@ -11,6 +11,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/group/internal.h"
+#include "agent/group/link_plan.h"
 #include "agent/group/token.h"
 #include "base/clock.h"
 
@@ -18,6 +19,7 @@
 
 static enum outcome check_token(const struct group *group, struct backend_call *call)
 {
+    const struct roster *roster = &group->membership.roster;
     const int place =
         group_find_invitation(&group->membership, leaf_value(call->request, "password"));
     char time[CLOCK_TEXT_SIZE];
@@ -42,6 +44,12 @@ static enum outcome check_token(const struct group *group, struct backend_call *
                       "Noria %s with protocol %s: install the same version on both.",
                       GROUP_PROTOCOL, leaf_value(call->request, "version"),
                       leaf_value(call->request, "protocol"));
+    if (strverscmp(leaf_value(call->request, "version"), LINK_CHANGES_SINCE) < 0 &&
+        roster_link_span(roster) > roster_link_count(roster))
+        return refuse(&call->error, TAG_OPERATION_NOT_SUPPORTED, NULL,
+                      "The numbers of the group's links have a gap, which Noria %s cannot read: "
+                      "upgrade the new node first.",
+                      leaf_value(call->request, "version"));
     return DONE;
 }
 
@@ -50,11 +58,12 @@ static enum outcome check_joiner(const struct group *group, const struct roster_
 {
     const struct roster *roster = &group->membership.roster;
     const struct roster_member *first = &roster->members[0], *rival = roster_rival(roster, joiner);
-    if (links != roster->links)
+    const size_t needed = roster_link_count(roster);
+    if (links != needed)
         return refuse(err, TAG_INVALID_VALUE, NULL,
                       "Each member of this group has %zu address%s: name as many by --address.",
-                      roster->links, roster->links == 1 ? "" : "es");
-    for (size_t link = 0; link < links; link++)
+                      needed, needed == 1 ? "" : "es");
+    ROSTER_EACH_LINK(roster, link)
         if (!strchr(joiner->addresses[link], ':') != !strchr(first->addresses[link], ':'))
             return refuse(err, TAG_INVALID_VALUE, NULL,
                           "%s is not of the same family as %s, the address of %s: name another "
@@ -85,7 +94,7 @@ static enum outcome plan_joiner(struct group *group, struct backend_call *call)
                       "and '_'.",
                       name);
     memcpy(joiner.name, name, strlen(name));
-    if (group_read_addresses(call, &joiner, &links) != DONE ||
+    if (group_read_addresses(call, &next->roster, &joiner, &links) != DONE ||
         check_joiner(group, &joiner, links, &call->error) != DONE ||
         group_check_room(group, &call->error) != DONE ||
         group_choose_id(&next->roster, &joiner, &call->error) != DONE)

@@ -187,11 +187,12 @@ static void judge_away(const struct group_observation *seen, const struct group_
                       advice_for_address(seen).text)
             ->delay = seen->away_seconds;
     else
-        judgement_add(judgement, LONG_AWAY, path,
-                      "%s is away. Check that its agent runs, and that UDP port %u is open between "
-                      "the members. If it will not return: 'noria group remove %s%s'.%s",
-                      peer->name, (unsigned)seen->membership->port, peer->name,
-                      seen->too_few ? " --alone" : "", advice_for_restored(seen).text)
+        judgement_add(
+            judgement, LONG_AWAY, path,
+            "%s is away. Check that its agent runs, and that UDP port %zu is open between "
+            "the members. If it will not return: 'noria group remove %s%s'.%s",
+            peer->name, seen->membership->port + roster_next_link(&seen->membership->roster, 0),
+            peer->name, seen->too_few ? " --alone" : "", advice_for_restored(seen).text)
             ->delay = seen->away_seconds;
 }
 
@@ -216,7 +217,9 @@ static void judge_links(const struct group_observation *seen, const struct group
 {
     const struct roster *roster = &seen->membership->roster;
     const struct roster_member *member = roster_find(roster, peer->id);
-    for (size_t link = 0; member && roster->links > 1 && link < roster->links; link++) {
+    if (!member || roster_link_count(roster) == 1)
+        return;
+    ROSTER_EACH_LINK(roster, link) {
         if (peer->links >> link & 1)
             continue;
         judgement_add(judgement, LINK_DOWN, path, "Link %zu does not reach %s at %s, UDP port %zu.",
@@ -230,7 +233,9 @@ static void judge_probes(const struct group_observation *seen, const struct grou
 {
     const struct roster *roster = &seen->membership->roster;
     const struct roster_member *member = roster_find(roster, peer->id);
-    for (size_t link = 0; member && link < roster->links; link++) {
+    if (!member)
+        return;
+    ROSTER_EACH_LINK(roster, link) {
         const struct group_probed_link *probed = &peer->probed[link];
         if (probed->twin_ticks)
             judgement_add(
@@ -274,13 +279,12 @@ static void judge_metrics_address(const struct group_observation *seen, const ch
     const char *address = leaf_value(metrics, "openmetrics/address");
     const struct roster_member *owner = roster_find_address(roster, address),
                                *self = roster_find(roster, seen->membership->self);
-    for (size_t link = 0; self && owner && owner != self && link < roster->links; link++)
-        if (!strcmp(owner->addresses[link], address))
-            judgement_add(
-                judgement, FOREIGN_ADDRESS, path,
-                "No client reaches this node's metrics: %s is an address of %s. Run 'noria set "
-                "--member %s metrics openmetrics address %s', then 'noria commit'.",
-                address, owner->name, self->name, self->addresses[link]);
+    if (self && owner && owner != self)
+        judgement_add(
+            judgement, FOREIGN_ADDRESS, path,
+            "No client reaches this node's metrics: %s is an address of %s. Run 'noria set "
+            "--member %s metrics openmetrics address %s', then 'noria commit'.",
+            address, owner->name, self->name, roster_counterpart(roster, self, address));
 }
 
 static void judge_summary(const struct group_seen_member *member, const char *path,

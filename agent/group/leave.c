@@ -105,12 +105,6 @@ static void on_left_unreadable(struct group *group, enum outcome outcome)
     end_leaving(group);
 }
 
-static enum outcome refuse_without_group(struct backend_call *call)
-{
-    return refuse(&call->error, TAG_DATA_MISSING, NULL,
-                  "This node is in no group. 'noria group invite' founds one.");
-}
-
 void group_leave(struct backend *backend, struct backend_call *call)
 {
     struct group *group = backend->data;
@@ -123,7 +117,7 @@ void group_leave(struct backend *backend, struct backend_call *call)
         return;
     }
     if (!group->membership.self) {
-        group_task_end(group, refuse_without_group(call));
+        group_task_end(group, group_refuse_without_group(&call->error));
         return;
     }
     group->task.step.dry_run = true;
@@ -143,7 +137,7 @@ void group_remove_member(struct backend *backend, struct backend_call *call)
     if (!group_task_begin(group, call))
         return;
     if (!group->membership.self) {
-        group_task_end(group, refuse_without_group(call));
+        group_task_end(group, group_refuse_without_group(&call->error));
     } else if (!member) {
         group_task_end(group, refuse(&call->error, TAG_DATA_MISSING, NULL,
                                      "The group has no member %s: see 'noria group'.", name));

@@ -155,20 +155,6 @@ static void refuse_leaf(void *arg, const struct group_foreign_address *foreign)
            address);
 }
 
-/*
- * Find the corosync link on which some member has `address`, and return the address of `member` on
- * that link. Return NULL if `address` is not the address of a link.
- */
-static const char *find_counterpart(const struct roster *roster, const struct roster_member *member,
-                                    const char *address)
-{
-    const struct roster_member *owner = roster_find_address(roster, address);
-    for (size_t link = 0; owner && link < roster->links; link++)
-        if (!strcmp(owner->addresses[link], address))
-            return member->addresses[link];
-    return NULL;
-}
-
 static enum outcome check_leaf(struct review *review, const struct entry *before,
                                const struct entry *after, const struct lyd_node *leaf,
                                struct error *err)
@@ -186,9 +172,9 @@ static enum outcome check_leaf(struct review *review, const struct entry *before
             continue;
         outcome = member_rows_apply(review->schema, review->after, after, other->name, &own, err);
         if (outcome == DONE && has_value(own, path, address))
-            review->found(review->arg,
-                          &(struct group_foreign_address){
-                              leaf, owner, other->name, find_counterpart(roster, other, address)});
+            review->found(review->arg, &(struct group_foreign_address){
+                                           leaf, owner, other->name,
+                                           roster_counterpart(roster, other, address)});
         entry_unref(own);
     }
     return outcome;

@@ -15,6 +15,8 @@
  *         Two agents send as MEMBER. "start" is when the later agent started, and "sent" is
  *         when the earlier agent sent its last probe.
  *
+ * While a new link is being tested (link_change.c), the probes also travel on that link.
+ *
  * A replay attack with old probes has no effect. An old member list adds nothing, because lists are
  * only ever merged. An old probe cannot fake a second agent, because its "sent" is before the
  * current agent's start. Earlier releases neither send nor read probes.
@@ -59,6 +61,12 @@ static bool sign(const struct group *group, const char *text, size_t size, unsig
 static json_int_t later_start(const struct group_probed_link *seen)
 {
     return seen->starts[0] > seen->starts[1] ? seen->starts[0] : seen->starts[1];
+}
+
+/* Return the roster whose links are probed. */
+static const struct roster *probed_roster(const struct group *group)
+{
+    return group->task.link.adds ? &group->task.next.roster : &group->membership.roster;
 }
 
 /* Sending. */
@@ -171,8 +179,10 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
     seen->silent_ticks = 0;
     if (json_object_get(message, "large")) {
         seen->small_in_a_row = 0;
+        seen->heard = LINK_CARRIES_ALL;
     } else if (!json_unpack(message, "{si sI}", "follows", &seen->mtu, "start", &start)) {
         seen->small_in_a_row = seen->mtu ? seen->small_in_a_row + 1 : 0;
+        seen->heard = seen->heard ? seen->heard : LINK_CARRIES_SMALL;
         note_start(seen, start, sent);
     } else if (!json_unpack(message, "{sI sI}", "twin", &member, "start", &start)) {
         note_twin(group, member, start, sent);
@@ -185,17 +195,26 @@ void group_take_probe(struct group *group, uint32_t sender, size_t link, const c
  * Return the id of the other member that has a probe's source address on the link, or 0 if there is
  * none.
  */
-static uint32_t find_sender(const struct membership *membership, size_t link,
+static uint32_t find_sender(const struct group *group, size_t link,
                             const union socket_address *from)
 {
+    const struct roster *roster = probed_roster(group);
     char address[GROUP_ADDRESS_SIZE] = "";
     uv_ip_name(&from->any, address, sizeof(address));
-    for (size_t i = 0; i < membership->roster.count; i++) {
-        const struct roster_member *member = &membership->roster.members[i];
-        if (member->id != membership->self && !strcmp(member->addresses[link], address))
+    for (size_t i = 0; i < roster->count; i++) {
+        const struct roster_member *member = &roster->members[i];
+        if (member->id != group->membership.self && !strcmp(member->addresses[link], address))
             return member->id;
     }
     return 0;
+}
+
+/* Whether a UDP header has a link's port. Two links may have the same addresses. */
+static bool is_for_link(const struct group *group, const char *header, size_t link)
+{
+    struct udphdr udp;
+    memcpy(&udp, header, sizeof(udp));
+    return ntohs(udp.dest) == group->membership.port + link;
 }
 
 /* Read and handle one probe from a link's socket. Return false if none is waiting. */
@@ -204,15 +223,16 @@ static bool receive(struct group *group, size_t link)
     char packet[IP_HEADER_MAX + sizeof(struct udphdr) + sizeof(struct probe)];
     unsigned char hmac[SHA256_DIGEST_LENGTH];
     union socket_address from = {0};
-    const ssize_t size = recvfrom(group->probes.sockets[link], packet, sizeof(packet), 0, &from.any,
-                                  &(socklen_t){sizeof(from)});
+    const ssize_t size = recvfrom(group->probes.sockets[link].fd, packet, sizeof(packet), 0,
+                                  &from.any, &(socklen_t){sizeof(from)});
     if (size <= 0)
         return false;
     const size_t ip_header = from.any.sa_family == AF_INET ? 4 * (size_t)(packet[0] & 0xf) : 0;
     const char *text = packet + ip_header + sizeof(struct udphdr) + HEAD_SIZE;
     const ptrdiff_t length = packet + size - text;
-    const uint32_t sender = find_sender(&group->membership, link, &from);
-    if (sender && length > 0 && sign(group, text, (size_t)length, hmac) &&
+    const uint32_t sender = find_sender(group, link, &from);
+    if (sender && length > 0 && is_for_link(group, packet + ip_header, link) &&
+        sign(group, text, (size_t)length, hmac) &&
         !CRYPTO_memcmp(hmac, text - sizeof(hmac), sizeof(hmac)))
         group_take_probe(group, sender, link, text, (size_t)length);
     return true;
@@ -228,26 +248,61 @@ static void age(struct group_probed_link *seen)
         *seen = (struct group_probed_link){0};
 }
 
-static void open_socket(struct group_probes *probes, const union socket_address *own)
+static void close_socket(struct group_probe_socket *socket)
 {
-    const int fd = privilege_open_probes(own->any.sa_family == AF_INET6);
-    if (fd >= 0 && !privilege_bind(fd, &own->any, sizeof(*own)))
-        probes->sockets[probes->socket_count++] = fd;
-    else if (fd >= 0)
-        close(fd);
+    if (*socket->address)
+        close(socket->fd);
+    *socket->address = '\0';
+}
+
+static void open_socket(struct group_probe_socket *socket, const char *address,
+                        const union socket_address *own)
+{
+    socket->fd = privilege_open_probes(own->any.sa_family == AF_INET6);
+    if (socket->fd >= 0 && !privilege_bind(socket->fd, &own->any, sizeof(*own)))
+        memcpy(socket->address, address, sizeof(socket->address));
+    else if (socket->fd >= 0)
+        close(socket->fd);
 }
 
 void group_probes_close(struct group *group)
 {
-    while (group->probes.socket_count)
-        close(group->probes.sockets[--group->probes.socket_count]);
+    for (size_t link = 0; link < GROUP_LINKS_MAX; link++)
+        close_socket(&group->probes.sockets[link]);
+}
+
+void group_probes_send(struct group *group)
+{
+    const struct roster *roster = probed_roster(group);
+    const struct roster_member *self = roster_find(roster, group->membership.self);
+    for (size_t link = 0; link < GROUP_LINKS_MAX; link++) {
+        struct group_probe_socket *socket = &group->probes.sockets[link];
+        union socket_address own = {0};
+        if (strcmp(socket->address, self->addresses[link]) != 0)
+            close_socket(socket);
+        if (!socket_address_parse(self->addresses[link], 0, &own))
+            continue;
+        if (!*socket->address)
+            open_socket(socket, self->addresses[link], &own);
+        for (size_t i = 0; i < roster->count; i++)
+            if (&roster->members[i] != self)
+                probe_member(group, &roster->members[i], link, &own);
+    }
+}
+
+void group_probes_read(struct group *group)
+{
+    for (size_t link = 0; link < GROUP_LINKS_MAX; link++)
+        for (int reads = 0; *group->probes.sockets[link].address && reads < READS_PER_TICK; reads++)
+            if (!receive(group, link))
+                break;
 }
 
 void group_probes_tick(struct group *group)
 {
     struct group_probes *probes = &group->probes;
-    const struct roster *roster = &group->membership.roster;
-    const struct roster_member *self = roster_find(roster, group->membership.self);
+    const struct roster_member *self =
+        roster_find(&group->membership.roster, group->membership.self);
     for (size_t i = 0; i < group->peer_count * GROUP_LINKS_MAX; i++)
         age(&group->peers[i / GROUP_LINKS_MAX].probed[i % GROUP_LINKS_MAX]);
     if (!self || self->id != probes->self || group->is_copy) {
@@ -255,19 +310,9 @@ void group_probes_tick(struct group *group)
         *probes = (struct group_probes){.self = group->membership.self, .start = clock_now()};
         return;
     }
-    const bool due = probes->ticks++ % ROUND_TICKS == 0;
-    for (size_t link = 0; due && link < roster->links; link++) {
-        union socket_address own = {0};
-        socket_address_parse(self->addresses[link], 0, &own);
-        if (link == probes->socket_count)
-            open_socket(probes, &own);
-        for (size_t i = 0; i < roster->count; i++)
-            if (&roster->members[i] != self)
-                probe_member(group, &roster->members[i], link, &own);
-    }
-    for (size_t link = 0; link < probes->socket_count; link++)
-        for (int reads = 0; reads < READS_PER_TICK && receive(group, link); reads++)
-            continue;
+    if (probes->ticks++ % ROUND_TICKS == 0 || group->task.link.id)
+        group_probes_send(group);
+    group_probes_read(group);
     if (group_has_twin(group) && !group_is_leaving(group)) {
         group_check_identity(group);
         group_end_ring(group);

@@ -3,6 +3,10 @@
  * Members that merge each other's rosters therefore end up with equal rosters, in whatever order
  * they merge.
  *
+ * The roster also holds the group's links. A link keeps its number, and with it its UDP port, until
+ * it is removed. So the numbers may have gaps. Of two rosters with different links, the one with
+ * more changes of links wins.
+ *
  * Pure functions; any thread.
  */
 #ifndef NORIA_GROUP_ROSTER_H
@@ -24,17 +28,35 @@ struct json_t;
 struct roster_member {
     uint32_t id;
     char name[GROUP_NAME_SIZE];
-    char addresses[GROUP_LINKS_MAX][GROUP_ADDRESS_SIZE]; /**< Indexed by link. */
+    char addresses[GROUP_LINKS_MAX][GROUP_ADDRESS_SIZE]; /**< By link; "" for no link. */
 };
 
 /** The list of a group's members, with the ids of removed members. A plain value; {0} is empty. */
 struct roster {
-    size_t links; /**< How many addresses each member has. */
+    unsigned link_mask;    /**< Bit N is set if the group has link N. */
+    uint32_t link_changes; /**< How many links were added or removed since the founding. */
     size_t count;
     struct roster_member members[GROUP_MEMBERS_MAX]; /**< In ascending order of id. */
     uint32_t removals;                               /**< The number of removed ids. */
     uint8_t removed[GROUP_ID_MAX / 8 + 1];           /**< A bitmap of the removed ids. */
 };
+
+/** Return the lowest number of a link that is at least `from`, or else GROUP_LINKS_MAX. */
+size_t roster_next_link(const struct roster *roster, size_t from);
+
+/** Loop over the numbers of a roster's links. */
+#define ROSTER_EACH_LINK(roster, link)                                                             \
+    for (size_t link = roster_next_link(roster, 0); (link) < GROUP_LINKS_MAX;                      \
+         (link) = roster_next_link(roster, (link) + 1))
+
+/** Return how many links the group has. */
+size_t roster_link_count(const struct roster *roster);
+
+/** Return one more than the highest number of a link. That exceeds the count if there is a gap. */
+size_t roster_link_span(const struct roster *roster);
+
+/** Return a member's address on the link with the lowest number, borrowed. */
+const char *roster_first_address(const struct roster_member *member);
 
 /**
  * Whether a host name is valid as a member's name, which may have letters, digits, '.', '-' and
@@ -54,6 +76,13 @@ const struct roster_member *roster_find_name(const struct roster *roster, const 
 
 /** Return the member that has the given address on any link, borrowed, or NULL if there is none. */
 const struct roster_member *roster_find_address(const struct roster *roster, const char *address);
+
+/**
+ * Find the link on which some member has `address`, and return the address of `member` on that
+ * link, borrowed. Return NULL if `address` is not the address of a link.
+ */
+const char *roster_counterpart(const struct roster *roster, const struct roster_member *member,
+                               const char *address);
 
 /**
  * Return a member of the roster that clashes with 'member', by having the same name or the same
@@ -81,7 +110,10 @@ void roster_remove(struct roster *roster, uint32_t id);
  */
 bool roster_merge(struct roster *roster, const struct roster *other);
 
-/** Convert a roster to JSON. @return A new reference, or NULL if out of memory. */
+/**
+ * Convert a roster to JSON. A gap among the links is null, so version 0.5.0 refuses such a roster.
+ * @return A new reference, or NULL if out of memory.
+ */
 struct json_t *roster_to_json(const struct roster *roster);
 
 /**

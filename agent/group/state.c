@@ -15,14 +15,17 @@ static void add_links(struct lyd_node *row, const struct group *group,
 {
     const struct roster *roster = &group->membership.roster;
     const struct roster_member *member = roster_find(roster, peer->id);
-    for (size_t link = 0; member && link < roster->links; link++) {
+    if (!member)
+        return;
+    ROSTER_EACH_LINK(roster, link) {
         char number[24];
         snprintf(number, sizeof(number), "%zu", link);
         struct lyd_node *node = state_add_row(row, "link", number, NULL);
         state_add(node, "address", member->addresses[link]);
         if (peer->id != group->membership.self)
             state_add_flag(node, "up",
-                           peer->links >> link & 1 || (peer->present && roster->links == 1));
+                           peer->links >> link & 1 ||
+                               (peer->present && roster_link_count(roster) == 1));
     }
 }
 

@@ -12,10 +12,12 @@ bool group_task_begin(struct group *group, struct backend_call *call)
 {
     if (group->task.busy || (call && group_is_leaving(group))) {
         if (call)
-            call_done(call, refuse(&call->error, TAG_IN_USE, NULL,
-                                   "Another change of the group's members is under way: try again "
-                                   "in a moment. 'noria group' shows the members, and what keeps a "
-                                   "node from leaving."));
+            call_done(
+                call,
+                refuse(&call->error, TAG_IN_USE, NULL,
+                       "Another change of the group's members or links is under way: try again "
+                       "in a moment. 'noria group' shows the members, and what keeps a "
+                       "node from leaving."));
         return false;
     }
     if (call && group->unreadable && strcmp(LYD_NAME(call->request), "leave") != 0) {
@@ -24,6 +26,12 @@ bool group_task_begin(struct group *group, struct backend_call *call)
     }
     group->task = (struct group_task){.busy = true, .call = call, .next = group->membership};
     return true;
+}
+
+enum outcome group_refuse_without_group(struct error *err)
+{
+    return refuse(err, TAG_DATA_MISSING, NULL,
+                  "This node is in no group. 'noria group invite' founds one.");
 }
 
 struct error *group_task_error(struct group *group)
@@ -82,7 +90,7 @@ enum outcome group_task_check_addresses(struct group *group)
     const struct membership *next = &group->task.next;
     const struct roster_member *self = roster_find(&next->roster, next->self);
     json_auto_t *moving = group_moving_addresses(group->agent->running);
-    for (size_t link = 0; link < next->roster.links; link++)
+    ROSTER_EACH_LINK(&next->roster, link)
         if (json_object_get(moving, self->addresses[link]))
             return refuse(group_task_error(group), TAG_INVALID_VALUE, NULL,
                           "%s is a virtual address, which moves between nodes. Name this "
@@ -109,7 +117,8 @@ void group_task_check(struct group *group, void (*then)(struct group *group))
         return;
     }
     group->task.then = then;
-    group->task.check = transport_check(&group->agent->loop, &group->task.next, on_checked, group);
+    group->task.check =
+        transport_check(&group->agent->loop, next, next->roster.link_mask, on_checked, group);
 }
 
 static void on_stepped(struct group_step *step, enum outcome outcome)

@@ -85,22 +85,22 @@ static bool send_body(struct transport *transport, enum ring_frame_kind kind, co
 }
 
 /*
- * Send the other members' ids and corosync.conf to noria-group. If that fails, stop the process so
- * that it is restarted.
+ * Send the links, the other members' ids and corosync.conf to noria-group. If that fails, stop the
+ * process so that it is restarted.
  */
 static void send_configuration(struct transport *transport)
 {
     const struct membership *membership = &transport->membership;
-    uint32_t others[GROUP_MEMBERS_MAX];
-    size_t count = 0;
+    uint32_t watched[1 + GROUP_MEMBERS_MAX] = {membership->roster.link_mask};
+    size_t count = 1;
     struct utsname node = {0};
     uname(&node);
     for (size_t i = 0; i < membership->roster.count; i++)
         if (membership->roster.members[i].id != membership->self)
-            others[count++] = membership->roster.members[i].id;
+            watched[count++] = membership->roster.members[i].id;
     AUTO_FREE char *text =
         membership_corosync_conf(membership, node.nodename, transport->timeout_ms);
-    if (!send_body(transport, RING_FRAME_WATCH, others, count * sizeof(*others)) ||
+    if (!send_body(transport, RING_FRAME_WATCH, watched, count * sizeof(*watched)) ||
         !send_body(transport, RING_FRAME_CONF, text, strlen(text)))
         program_hasten(transport->program, 0);
 }
@@ -188,14 +188,15 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
 /* The process. */
 
 static struct program *start_program(uv_loop_t *loop, const struct membership *membership,
-                                     const char *command, struct program_options options)
+                                     const char *command, unsigned links,
+                                     struct program_options options)
 {
     static const struct program_variable nothing = {0};
     const struct roster_member *self = roster_find(&membership->roster, membership->self);
     char port[8], *arguments[4 + GROUP_LINKS_MAX] = {"noria-group", (char *)command, port};
     snprintf(port, sizeof(port), "%u", (unsigned)membership->port);
-    for (size_t link = 0; link < membership->roster.links; link++)
-        arguments[3 + link] = (char *)self->addresses[link];
+    for (size_t link = 0; link < roster_link_span(&membership->roster); link++)
+        arguments[3 + link] = links >> link & 1 ? (char *)self->addresses[link] : "";
     options.arguments = arguments;
     options.variables = &nothing;
     options.output_max = 1024;
@@ -262,7 +263,7 @@ static const char *launch(struct transport *transport)
     uv_pipe_open(&connection->pipe, ends[0]);
     uv_read_start((uv_stream_t *)&connection->pipe, on_room, on_read);
     transport->program =
-        start_program(loop, &transport->membership, "run",
+        start_program(loop, &transport->membership, "run", transport->membership.roster.link_mask,
                       (struct program_options){
                           .socket = &ends[1], .line = on_line, .done = on_end, .arg = transport});
     close(ends[1]);
@@ -336,10 +337,11 @@ void transport_end(struct transport *transport)
 }
 
 struct program *transport_check(uv_loop_t *loop, const struct membership *membership,
+                                unsigned links,
                                 void (*done)(void *arg, const struct program_result *result),
                                 void *arg)
 {
-    return start_program(loop, membership, "check",
+    return start_program(loop, membership, "check", links,
                          (struct program_options){.limit_ms = 30000, .done = done, .arg = arg});
 }
 

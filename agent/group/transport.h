@@ -51,7 +51,7 @@ void transport_hold(struct transport *transport);
 /** Let the other members see this agent as present, if transport_hold() has postponed that. */
 void transport_release(struct transport *transport);
 
-/** Apply a new member list or timeout without restarting corosync. The key does not change. */
+/** Apply new members, links or timeouts without restarting corosync. The key does not change. */
 void transport_update(struct transport *transport, const struct membership *membership,
                       unsigned timeout_ms);
 
@@ -67,9 +67,11 @@ void transport_end(struct transport *transport);
 
 /**
  * Run noria-group to check whether corosync could start on this node with the given membership.
+ * @param links A mask of the links to check.
  * @return See program_start().
  */
 struct program *transport_check(uv_loop_t *loop, const struct membership *membership,
+                                unsigned links,
                                 void (*done)(void *arg, const struct program_result *result),
                                 void *arg);
 

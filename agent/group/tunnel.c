@@ -156,7 +156,7 @@ static void accept_tunnel(struct group *group, uint32_t sender, const struct hea
         !socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends)) {
         memcpy(user, name, size);
         if (begin(group, ends[0], sender, sender, head->number)) {
-            group->server->serve(group->agent, ends[1], user, member->addresses[0],
+            group->server->serve(group->agent, ends[1], user, roster_first_address(member),
                                  head->kind == OPEN_FOR_ROOT);
             return;
         }

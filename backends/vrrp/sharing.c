@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/group/group.h"
 #include "agent/group/interfaces.h"
 #include "agent/replica/peers.h"
 #include "backends/vrrp/model/area.h"
@@ -28,13 +29,15 @@
 static json_t *find_fixed(const struct vrrp *vrrp)
 {
     const struct group *group = vrrp->backend->agent->group;
-    if (!group_ring_address(group, 0))
+    if (!group || !group_self(group))
         return NULL;
     AUTO_FREE char *path = xformat("%s/" VRRP_CONFIGURATION, vrrp->folder);
     AUTO_FREE char *written = file_read_at(AT_FDCWD, path, CONFIGURATION_MAX, NULL);
     json_t *fixed = json_object();
-    const char *address;
-    for (size_t link = 0; (address = group_ring_address(group, link)); link++) {
+    for (size_t link = 0; link < GROUP_LINKS_MAX; link++) {
+        const char *address = group_ring_address(group, link);
+        if (!address)
+            continue;
         AUTO_FREE char *with_length = xformat("  %s/", address);
         if (ip_family(address) == AF_INET && !(written && strstr(written, with_length)))
             json_object_set_new(fixed, address, json_true());

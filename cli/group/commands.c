@@ -15,7 +15,7 @@ static const struct {
     {"leave", group_leave_command},         {"remove", group_remove_command},
     {"conflicts", group_conflicts_command}, {"resolve", group_resolve_command},
     {"accept", group_accept_command},       {"maintenance", group_maintenance_command},
-    {"sync", group_sync_command},
+    {"sync", group_sync_command},           {"link", group_link_command},
 };
 
 static const char help[] =
@@ -33,6 +33,9 @@ static const char help[] =
     "  noria group leave          stop being a member, and keep what the engines hold\n"
     "  noria group remove NAME    remove another member, also one that is away\n"
     "    --alone                  although too few members are present for a commit\n"
+    "  noria group link           list the links between the members\n"
+    "    add NAME=ADDRESS ...     add a link, with each member's address on it\n"
+    "    remove NUMBER            remove a link\n"
     "  noria group hand-over [NAME]  move a member's addresses (VRRP, BGP) to others\n"
     "    --reason TEXT            why, for others to read\n"
     "    --timeout TIME           how long to wait for them; default: 1m\n"

@@ -74,6 +74,14 @@ void group_print_lines(const struct lyd_node *reply);
  */
 bool group_add_address(const char **addresses, size_t *count, const char *address);
 
+/* links.c */
+
+/** Run "noria group link", with or without "add" or "remove". */
+enum status group_link_command(struct session *session, int argc, char **argv);
+
+/** Return the UDP port of a link. `status` is the result of group_read(). */
+unsigned long group_link_port(const struct lyd_node *status, const char *number);
+
 /* conflicts.c */
 
 enum status group_conflicts_command(struct session *session, int argc, char **argv);

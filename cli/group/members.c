@@ -87,9 +87,9 @@ static void print_invitation(const struct lyd_node *status, const struct lyd_nod
     group_print_lines(reply);
     DATA_FOR(status, "member", member)
         if (data_is(member, "local", "true"))
-            terminal_print(PLAIN, "%s is in the group at %s, UDP port %s.\n",
+            terminal_print(PLAIN, "%s is in the group at %s, UDP port %lu.\n",
                            data_text(member, "name"), data_text(member, "link/address"),
-                           data_text(status, "port"));
+                           group_link_port(status, data_text(member, "link/number")));
     if (members == 2)
         terminal_print(PLAIN, "Of three members, two have to be present for a commit.\n");
     terminal_print(PLAIN, "Run this on the new node, once, before %s:\n",

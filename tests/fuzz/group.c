@@ -96,7 +96,9 @@ static void hear(enum ring_channel channel, const uint8_t *data, size_t size)
     static const struct membership pair = {
         .self = 1,
         .port = 5415,
-        .roster = {1, 2, {{1, "alpha", {"192.0.2.1"}}, {2, "bravo", {"192.0.2.2"}}}}};
+        .roster = {.link_mask = 1,
+                   .count = 2,
+                   .members = {{1, "alpha", {"192.0.2.1"}}, {2, "bravo", {"192.0.2.2"}}}}};
     static struct agent agent = {.options.state_dir = "/nonexistent"};
     static struct group group = {.agent = &agent, .stopping = true, .unstored = true};
     if (!group.summaries.own) {

@@ -91,9 +91,9 @@ class Member(Daemon):
     def address_options(self):
         return [word for address in self.addresses for word in ("--address", address)]
 
-    def join(self, inviter, *options):
+    def join(self, inviter, *options, all_links=True):
         """Become a member of the inviter's group. Returns what the command says."""
-        links = len(self.addresses) > 1
+        links = all_links and len(self.addresses) > 1
         token = inviter.invite(*(inviter.address_options() if links else []))
         done = self.noria("group", "join", token, "--yes", *options,
                           *(self.address_options() if links else []))

@@ -91,7 +91,8 @@ def directors(folder, count=2, **options):
         network.switch.ip("address add 192.0.2.200/24 dev switch0")
         members = network(count, **options)
         try:
-            in_sync(*members)
+            if options.get("joined", True):
+                in_sync(*members)
             yield members
         finally:
             for member in members:

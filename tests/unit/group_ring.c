@@ -97,7 +97,7 @@ static void add(struct roster *roster, uint32_t id, char name)
 
 static void rosters_merge_alike_and_a_removal_wins(void **state)
 {
-    static struct roster one = {.links = 1}, other, before;
+    static struct roster one = {.link_mask = 1}, other, before;
     for (uint32_t id = 1; id <= 7; id++)
         add(&one, id, (char)('a' + id));
     other = one;

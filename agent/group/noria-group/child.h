@@ -38,8 +38,11 @@ void child_confine(void);
 /** Exit through child_fail() unless corosync is installed. */
 void corosync_find(void);
 
-/** Exit through child_fail() unless the node has the given address and the UDP port is free. */
-void corosync_check_port(const char *address, unsigned port);
+/**
+ * Exit through child_fail() if a UDP port is not free.
+ * @return false if the node does not have the address.
+ */
+bool corosync_check_port(const char *address, unsigned port);
 
 /** Write corosync's key file. */
 void corosync_set_key(const void *key, size_t size);
@@ -87,7 +90,7 @@ void client_dispatch(void);
  */
 void client_queue(uint32_t channel, void *data, size_t size);
 
-/** Set the nodes whose links are monitored. */
-void client_watch(const uint32_t *ids, size_t count, unsigned links);
+/** Set the links that are monitored, as a mask, and the nodes to which they lead. */
+void client_watch(uint32_t link_mask, const uint32_t *ids, size_t count);
 
 #endif

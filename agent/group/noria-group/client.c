@@ -41,7 +41,7 @@ static struct {
     struct pieces *pieces; /* NULL until the node has joined the process group */
     uint32_t watched[GROUP_MEMBERS_MAX];
     size_t watched_count;
-    unsigned link_count;
+    uint32_t link_mask;
     uint32_t links[2 * GROUP_MEMBERS_MAX]; /* as last reported to the agent */
     size_t ring_size;
     int64_t links_due;
@@ -71,11 +71,12 @@ static void send_numbers(enum ring_frame_kind kind, const uint32_t *numbers, siz
 static uint32_t links_to(uint32_t node)
 {
     uint32_t mask = 0;
-    for (unsigned link = 0; link < client.link_count; link++) {
+    for (unsigned link = 0; link < GROUP_LINKS_MAX; link++) {
         char key[64];
         uint8_t connected = 0;
         snprintf(key, sizeof(key), "stats.knet.node%u.link%u.connected", (unsigned)node, link);
-        if (cmap.cmap_get_uint8(client.statistics, key, &connected) == CS_OK && connected)
+        if (client.link_mask >> link & 1 &&
+            cmap.cmap_get_uint8(client.statistics, key, &connected) == CS_OK && connected)
             mask |= 1U << link;
     }
     return mask;
@@ -107,14 +108,16 @@ static void look_at_links(void)
 static bool links_may_change(void)
 {
     return client.watched_count &&
-           (client.link_count > 1 || client.ring_size <= client.watched_count);
+           (__builtin_popcount(client.link_mask) > 1 || client.ring_size <= client.watched_count);
 }
 
-void client_watch(const uint32_t *ids, size_t count, unsigned links)
+void client_watch(uint32_t link_mask, const uint32_t *ids, size_t count)
 {
     client.watched_count = count < GROUP_MEMBERS_MAX ? count : GROUP_MEMBERS_MAX;
     memcpy(client.watched, ids, client.watched_count * sizeof(*ids));
-    client.link_count = links;
+    client.link_mask = link_mask;
+    if (client.pieces)
+        look_at_links();
 }
 
 /* Callbacks for what corosync delivers. */

@@ -52,7 +52,7 @@ void corosync_find(void)
  * This check is needed because knet sets SO_REUSEADDR, and would silently share its port with
  * another corosync.
  */
-void corosync_check_port(const char *address, unsigned port)
+bool corosync_check_port(const char *address, unsigned port)
 {
     const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
                                    .ai_socktype = SOCK_DGRAM};
@@ -63,10 +63,12 @@ void corosync_check_port(const char *address, unsigned port)
     if (getaddrinfo(address, service, &hints, &place))
         child_fail("%s is no address.", address);
     int fd = socket(place->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool has_address = true;
     while (fd < 0 || bind(fd, place->ai_addr, place->ai_addrlen)) {
-        if (errno == EADDRNOTAVAIL)
-            child_fail("This node does not have the address %s. 'ip -brief address' lists its own.",
-                       address);
+        if (errno == EADDRNOTAVAIL) {
+            has_address = false;
+            break;
+        }
         if (errno != EADDRINUSE)
             child_fail("Cannot use UDP port %u of %s: %s.", port, address, strerror(errno));
         if (milliseconds_now() > deadline)
@@ -76,6 +78,7 @@ void corosync_check_port(const char *address, unsigned port)
     }
     close(fd);
     freeaddrinfo(place);
+    return has_address;
 }
 
 static void put_file(const char *path, const void *data, size_t size, const char *more)
@@ -156,7 +159,7 @@ void corosync_reap(void)
     reloader = 0;
     failed_reloads = status ? failed_reloads + 1 : 0;
     if (failed_reloads == RELOADS_MAX)
-        child_fail("corosync has not taken the new list of members.");
+        child_fail("corosync has not taken the new list of members and links.");
     if (status)
         reload_due = milliseconds_now() + RELOAD_MS;
 }

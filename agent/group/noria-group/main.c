@@ -27,8 +27,6 @@ static struct {
     size_t have; /* bytes received so far of the header, or of the body */
 } incoming;
 
-static unsigned link_count;
-
 /*
  * Stop corosync and exit. Avoid exit(3), because a sanitizer's check at exit needs /proc, which the
  * private root lacks.
@@ -68,6 +66,7 @@ void child_send(struct ring_frame frame, const void *body)
 /* Handle a frame from the agent, and take ownership of 'body'. */
 static void handle_request(const struct ring_frame *head, void *body)
 {
+    const uint32_t *numbers = body;
     if (head->kind == RING_FRAME_MESSAGE) {
         client_queue(head->channel, body, head->size);
         return;
@@ -76,8 +75,8 @@ static void handle_request(const struct ring_frame *head, void *body)
         corosync_set_key(body, head->size);
     else if (head->kind == RING_FRAME_CONF)
         corosync_configure(body, head->size);
-    else if (head->kind == RING_FRAME_WATCH)
-        client_watch(body, head->size / sizeof(uint32_t), link_count);
+    else if (head->kind == RING_FRAME_WATCH && head->size >= sizeof(*numbers))
+        client_watch(numbers[0], numbers + 1, head->size / sizeof(*numbers) - 1);
     else if (head->kind == RING_FRAME_HOLD || head->kind == RING_FRAME_RELEASE)
         client_hold(head->kind == RING_FRAME_HOLD);
     free(body);
@@ -155,19 +154,39 @@ static _Noreturn void run(void)
     }
 }
 
+/*
+ * Exit unless the links' ports are free, and the node has its addresses. Without `needs_all`, one
+ * address suffices, so that a node whose second network is gone still meets the others.
+ */
+static void check_links(unsigned port, char *const *addresses, bool needs_all)
+{
+    const char *missing = NULL;
+    bool has_one = false;
+    for (unsigned link = 0; addresses[link]; link++) {
+        if (!*addresses[link])
+            continue;
+        if (corosync_check_port(addresses[link], port + link))
+            has_one = true;
+        else if (!missing)
+            missing = addresses[link];
+    }
+    if (missing && (needs_all || !has_one))
+        child_fail("This node does not have the address %s. 'ip -brief address' lists its own.",
+                   missing);
+}
+
 int main(int argc, char **argv)
 {
     if (argc < 4 || argc > 3 + GROUP_LINKS_MAX) {
         fputs("noria-group is a part of noriad, which starts it.\n", stderr);
         return 2;
     }
-    link_count = (unsigned)argc - 3;
+    const bool only_check = !strcmp(argv[1], "check");
     corosync_find();
     client_open_libraries();
     child_confine();
-    for (unsigned link = 0; link < link_count; link++)
-        corosync_check_port(argv[3 + link], (unsigned)strtoul(argv[2], NULL, 10) + link);
-    if (!strcmp(argv[1], "check"))
+    check_links((unsigned)strtoul(argv[2], NULL, 10), argv + 3, only_check);
+    if (only_check)
         end(0);
     run();
 }
