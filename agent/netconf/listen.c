@@ -71,7 +71,10 @@ static int bind_socket(const struct listener *listener)
     return -1;
 }
 
-/* Dead clients are noticed after two minutes, and their locks become free. */
+/*
+ * An idle client that is dead is noticed after two minutes, and its locks become free. noria-ssh
+ * keeps the same limit while data are in flight.
+ */
 static void set_keepalive(int descriptor)
 {
     int on = 1, idle = 60, interval = 15, probes = 4;

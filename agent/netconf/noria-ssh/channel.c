@@ -29,12 +29,19 @@
 /* How long a client may take to close a channel that has ended, in ms. */
 #define LINGER_MS 10000
 
+/*
+ * The pause before output is offered again during a key exchange, in ms. libssh takes no output
+ * then, and does not report the end of the exchange.
+ */
+#define REKEY_PAUSE_MS 20
+
 struct channel {
     struct client *client;
     ssh_channel channel;
     int session;      /* The socket to the agent, or -1 until the client requests the subsystem. */
     short watched;    /* The poll events that are watched on that socket. */
     bool held;        /* libssh may hold input, or an EOF, that the session has not accepted yet. */
+    bool rekeying;    /* libssh has not taken the last output, because it exchanges keys. */
     bool eof;         /* The client has sent EOF. */
     bool hung_up;     /* The session has ended. Its last output may still have to be sent. */
     bool ended;       /* We have closed the channel. */
@@ -128,14 +135,19 @@ static void send_output(struct channel *channel)
 {
     static char piece[PIECE_MAX];
     size_t room;
-    while ((room = room_of(channel))) {
-        ssize_t count = recv(channel->session, piece, room, MSG_DONTWAIT);
+    channel->rekeying = false;
+    while (!channel->rekeying && (room = room_of(channel))) {
+        const ssize_t count = recv(channel->session, piece, room, MSG_DONTWAIT | MSG_PEEK);
         if (count < 0 && (errno == EAGAIN || errno == EINTR))
             return;
-        if (count <= 0 || ssh_channel_write(channel->channel, piece, (uint32_t)count) < count) {
+        const int taken =
+            count > 0 ? ssh_channel_write(channel->channel, piece, (uint32_t)count) : -1;
+        if (taken < 0 ||
+            (taken && recv(channel->session, piece, (size_t)taken, MSG_DONTWAIT) != taken)) {
             end_channel(channel);
             return;
         }
+        channel->rekeying = taken < count;
     }
 }
 
@@ -150,8 +162,8 @@ static void serve_channel(struct channel *channel)
     if (channel->hung_up && !channel->deadline)
         channel->deadline = milliseconds_now() + LINGER_MS;
     /* Stop watching for POLLHUP once it was seen, or it would be reported again and again. */
-    watch(channel, (short)((room_of(channel) ? POLLIN : 0) | (channel->held ? POLLOUT : 0) |
-                           (channel->hung_up ? 0 : POLLHUP)));
+    watch(channel, (short)((room_of(channel) && !channel->rekeying ? POLLIN : 0) |
+                           (channel->held ? POLLOUT : 0) | (channel->hung_up ? 0 : POLLHUP)));
 }
 
 /* Callbacks for the client's actions on a channel. */
@@ -294,9 +306,11 @@ void channels_serve(struct client *client)
 int64_t channels_deadline(const struct client *client)
 {
     int64_t next = INT64_MAX;
-    for (const struct channel *c = client->channels; c; c = c->next)
-        if (c->deadline && c->deadline < next)
-            next = c->deadline;
+    for (const struct channel *c = client->channels; c; c = c->next) {
+        const int64_t due = c->rekeying ? milliseconds_now() + REKEY_PAUSE_MS : c->deadline;
+        if (due && due < next)
+            next = due;
+    }
     return next;
 }
 

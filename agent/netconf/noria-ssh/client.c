@@ -1,16 +1,24 @@
 #include "agent/netconf/noria-ssh/client.h"
 
 #include <libssh/callbacks.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "agent/netconf/wire/ssh_questions.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
+
+/*
+ * A client is dead if its TCP has been silent for this time. That is a little more than the longest
+ * interval of TCP's probes to a client that does not read.
+ */
+#define SILENCE_MS 125000
 
 int64_t client_deadline(const struct client *client)
 {
@@ -166,6 +174,18 @@ static int on_agent(socket_t socket, int events, void *arg)
     return 0;
 }
 
+/*
+ * Return how much longer the client's TCP may be silent, in ms. A live client answers each
+ * keep-alive or retransmission. TCP's own limit is 15 minutes while it has data in flight, and
+ * TCP_USER_TIMEOUT would count from the first lost data, not from the start of the silence.
+ */
+static int64_t patience_left(const struct client *client)
+{
+    struct tcp_info info = {0};
+    getsockopt(ssh_get_fd(client->ssh), IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)});
+    return SILENCE_MS - (int64_t)MIN(info.tcpi_last_ack_recv, info.tcpi_last_data_recv);
+}
+
 static void serve(struct client *client)
 {
     /*
@@ -175,14 +195,16 @@ static void serve(struct client *client)
     while (!client->over && ssh_is_connected(client->ssh)) {
         bool waits = !client->channels || !client->logged_in;
         int64_t deadline = waits ? client->deadline : channels_deadline(client);
-        int64_t left = deadline == INT64_MAX ? -1 : deadline - milliseconds_now();
+        const int64_t left = deadline - milliseconds_now(), patience = patience_left(client);
         if (waits && left <= 0) {
             client_too_slow(client, client->logged_in ? "open a channel" : "log in");
             return;
         }
-        if (deadline != INT64_MAX && left < 0)
-            left = 0;
-        if (ssh_event_dopoll(client->event, (int)left) == SSH_ERROR)
+        if (patience <= 0) {
+            client_log(client, LOG_LEVEL_INFO, "%s no longer answers", client->host);
+            return;
+        }
+        if (ssh_event_dopoll(client->event, (int)MAX(MIN(left, patience), 0)) == SSH_ERROR)
             return;
         channels_serve(client);
     }
