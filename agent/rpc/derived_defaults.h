@@ -1,8 +1,8 @@
 /*
  * The values in use of unset leaves whose default depends on other settings. Any thread.
  *
- * YANG cannot state such a default. A read of the configuration omits these values, even with
- * report-all: once written back, they would no longer follow the other settings.
+ * YANG cannot state such a default. A read that a client may write back omits these values, even
+ * with report-all: once written back, they would no longer follow the other settings.
  */
 #ifndef NORIA_RPC_DERIVED_DEFAULTS_H
 #define NORIA_RPC_DERIVED_DEFAULTS_H

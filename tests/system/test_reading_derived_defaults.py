@@ -67,6 +67,18 @@ def test_the_leaf_and_the_operational_datastore_have_the_value_in_use(agent, lin
             assert not {"repeat", "checksum"} & set(shown)
 
 
+def test_get_has_the_derived_defaults_and_get_config_has_not(agent):
+    agent.reset()
+    report_all = ('<with-defaults xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults">'
+                  "report-all</with-defaults>")
+    with agent.session() as session:
+        session.set(ROUTER)
+        got = session.rpc(f"<get>{report_all}</get>")
+        assert all(f"<{leaf}>" in got for leaf in (*ARP_LEAVES, "checksum"))
+        assert "<refresh-repeat>" not in session.rpc("<get/>") + session.rpc(
+            f"<get-config><source><running/></source>{report_all}</get-config>")
+
+
 def test_a_derived_default_has_the_origin_default(agent):
     agent.reset()
     with agent.session() as session:

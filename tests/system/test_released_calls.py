@@ -77,11 +77,10 @@ def test_noria_keeps_the_commands_options_and_exit_statuses_of_a_release(daemon_
         assert (now["status"], missing(then["told"], now["told"])) == (then["status"], []), line
 
 
-def derived_defaults(session):
-    """Since 0.4.0, report-all of running omits these: writing them back changed the node."""
-    in_use = get_data(session, "operational", "<config-filter>true</config-filter>")
-    return [line for line in leaves(in_use, True)
-            if "/real-server/tunnel" in line or "/gratuitous-arp/" in line]
+def is_corrected(request, line):
+    """get-config omits the derived defaults, because writing them back changed the node."""
+    return line in CORRECTED or ("<get>" not in request and (
+        "/real-server/tunnel" in line or "/gratuitous-arp/" in line) and "report-all" in request)
 
 
 def test_requests_of_a_release_get_the_same_answers(daemon_factory, release):
@@ -89,7 +88,5 @@ def test_requests_of_a_release_get_the_same_answers(daemon_factory, release):
     with daemon.session() as session:
         for request, then in recorded(release, "requests.json"):
             now = answer(session, request)
-            if "report-all" in request:
-                now += derived_defaults(session)
-            assert missing(then, now + CORRECTED) == [], (request, now)
+            assert [line for line in missing(then, now) if not is_corrected(request, line)] == []
         assert missing(recorded(release, "walk.json"), [list(row) for row in walk(daemon)]) == []

@@ -31,7 +31,7 @@ enum outcome rpc_get_config(struct rpc *rpc)
 
 enum outcome rpc_get(struct rpc *rpc)
 {
-    struct reading reading = {0};
+    struct reading reading = {.derived_defaults = true};
     enum outcome outcome = read_parameters(rpc, &reading);
     if (outcome == DONE)
         outcome = reading_operational(rpc, &reading);
