@@ -348,7 +348,7 @@ static enum outcome plan_entry(struct replica *replica, struct group_step *step,
          (step->lines.length && check_rules(replica, run->request.target, &cause) != DONE)))
         outcome = refuse(err, cause.tag, cause.path,
                          "This node's configuration and the group's are not valid together: %s "
-                         "Change one of them, or join with --take-group or --take-node.",
+                         "Change one of them.",
                          error_message(&cause));
     if (outcome == DONE)
         write_deltas(replica, &package, group);

@@ -1,6 +1,7 @@
 """One configuration on the members of a device group: commits, vetoes, locks, confirmed commits."""
 
 import concurrent.futures
+import re
 
 import pytest
 
@@ -118,9 +119,11 @@ def test_a_lock_holds_in_the_whole_group(trio):
         assert "<ok/>" in holder.rpc(lock)
         assert "lock-denied" in call(other, lock)
         reply = edit(other, item("locked"))
-        assert "in-use" in reply and "alpha" in reply
+        assert "in-use" in reply and "--without" not in reply
         assert "<ok/>" in edit(holder, item("by-holder"))
-    wait_for(lambda: "<ok/>" in edit(bravo, item("unlocked")), "the lock to end with its session")
+        look, end = (advice.split() for advice in re.findall("'noria ([^']*)'", reply))
+        bravo.do(*end[:-1], re.search(r"locked-by-session:? +(\d+)", bravo.do(*look))[1])
+        wait_for(lambda: "<ok/>" in edit(bravo, item("unlocked")), "the lock to end")
     assert {"by-holder", "unlocked"} <= set(items(trio[2]))
 
 

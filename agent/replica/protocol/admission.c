@@ -64,18 +64,15 @@ static enum admission judge_holder(const struct protocol *protocol, const struct
     if (waited < ((ending && !locked) || doubtful ? WAIT_MS : UNLOCK_MS))
         return ADMISSION_WAIT;
     const char *name = peer->member.name;
-    const char *alone =
-        admission_has_enough(protocol, protocol_side_size(protocol) - 1) ? "" : " --alone";
     if (locked)
         refuse(err, tag, NULL,
-               "A session on %s has locked running: try again when it is done. "
-               "'noria commit --without %s%s' leaves that member out.",
-               name, name, alone);
+               "A session on %s has locked running: try again when it is done. 'noria --member %s "
+               "show netconf-state/datastores' names it, and 'noria --member %s call kill-session "
+               "session-id ID' ends it.",
+               name, name, name);
     else
         refuse(err, tag, NULL,
-               "A confirmed commit is pending on %s: confirm or cancel it there first. "
-               "'noria commit --without %s%s' leaves that member out.",
-               name, name, alone);
+               "A confirmed commit is pending on %s: confirm or cancel it there first.", name);
     return ADMISSION_REFUSE;
 }
 
