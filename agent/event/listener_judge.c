@@ -6,13 +6,12 @@
 
 #include "base/ip_address.h"
 
-enum { NOT_LISTENING, ADDRESS_UNKNOWN };
-
 static const struct condition_kind kinds[] = {
-    [NOT_LISTENING] = {"not-listening", "not listening", .severity = ALARM_WARNING,
-                       .advice = "Add the address again, or listen on another one."},
-    [ADDRESS_UNKNOWN] = {"listener-unknown", "unknown", .nature = CONDITION_UNKNOWN,
-                         .severity = ALARM_WARNING},
+    [LISTENER_NOT_LISTENING] = {"not-listening", "not listening", .severity = ALARM_WARNING,
+                                .advice = "Add the address again, or listen on another one."},
+    [LISTENER_ADDRESS_UNKNOWN] = {"listener-unknown", "unknown", .nature = CONDITION_UNKNOWN,
+                                  .severity = ALARM_WARNING},
+    [LISTENER_KEYS_UNFIT] = {"keys-unfit", "keys unfit", .severity = ALARM_WARNING},
 };
 
 const struct condition_table listener_conditions = CONDITION_TABLE(kinds);
@@ -58,11 +57,11 @@ void listener_judge(struct backend *part, const struct lyd_node *listener, enum 
     const char *address = leaf_value(listener, "address");
     const int error = use == LISTENER_BOUND ? try_address(address) : 0;
     if (error == EADDRNOTAVAIL)
-        judgement_add_for(judgement, NOT_LISTENING, listener,
+        judgement_add_for(judgement, LISTENER_NOT_LISTENING, listener,
                           "This node no longer has the address %s, so no client reaches %s there.",
                           address, part->ops->name);
     else if (error && !ip_is_needless_wildcard(address, error))
-        judgement_add_for(judgement, ADDRESS_UNKNOWN, listener,
+        judgement_add_for(judgement, LISTENER_ADDRESS_UNKNOWN, listener,
                           "The agent cannot check whether this node has the address %s: %s.",
                           address, strerrordesc_np(error));
 }

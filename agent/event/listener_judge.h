@@ -20,7 +20,15 @@ enum listener_use {
     LISTENER_FREE_BIND, /**< Another node may hold the address (IP_FREEBIND). */
 };
 
-/** The kinds of faults that a listener can have, for backend_ops.conditions. */
+/** The kinds of faults that keep clients from a server. They index listener_conditions. */
+enum listener_fault {
+    LISTENER_NOT_LISTENING,
+    LISTENER_ADDRESS_UNKNOWN,
+    LISTENER_KEYS_UNFIT, /**< A user's keys do not fit this node. The server adds this kind itself.
+                          */
+};
+
+/** The table of those kinds, for backend_ops.conditions. */
 extern const struct condition_table listener_conditions;
 
 /**

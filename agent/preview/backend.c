@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "agent/datastore/loose_references.h"
 #include "agent/event/judgement.h"
 #include "agent/preview/preview.h"
 #include "agent/preview/request.h"
@@ -9,10 +10,12 @@
 /* The status names only so many settings, to leave room for other notes. */
 #define NOTES_MAX 20
 
-enum { NO_EFFECT };
+enum { NO_EFFECT, DANGLING };
 
 static const struct condition_kind kinds[] = {
     [NO_EFFECT] = {"no-effect", "no effect", .nature = CONDITION_HINT},
+    [DANGLING] = {"reference-missing", "incomplete", .severity = ALARM_WARNING,
+                  .advice = "Create it on this node, or change this setting."},
 };
 
 static const struct condition_table conditions = CONDITION_TABLE(kinds);
@@ -26,6 +29,17 @@ struct previews {
     size_t member_count;
 };
 
+static void note_dangling(void *arg, const struct dangling_reference *reference)
+{
+    struct judgement *notes = arg;
+    const struct lyd_node *holder = reference->entry->node;
+    if (notes->count < NOTES_MAX)
+        judgement_add_for(notes, DANGLING, holder,
+                          "The %s %s names the %s %s, which this node lacks.", LYD_NAME(holder),
+                          lyd_get_value(lyd_child(holder)), reference->target->list->name,
+                          lyd_get_value(reference->leaf));
+}
+
 static void renew_notes(struct previews *previews, struct agent *agent)
 {
     struct group_member members[GROUP_MEMBERS_MAX];
@@ -37,6 +51,8 @@ static void renew_notes(struct previews *previews, struct agent *agent)
     struct preview preview;
     preview_begin_review(&preview, agent, snapshot);
     judgement_free(&previews->notes);
+    AUTO_SNAPSHOT struct snapshot *effective = agent_running(agent);
+    loose_references_find(agent->schema, effective, note_dangling, &previews->notes);
     for (size_t i = 0; i < preview.count && i < NOTES_MAX; i++)
         judgement_add_for(&previews->notes, NO_EFFECT, preview.effects[i].setting, "%s",
                           preview.effects[i].text);

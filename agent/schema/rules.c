@@ -97,24 +97,30 @@ static const struct unit *unit_with_key(const struct schema *schema, const struc
                                                  : unit;
 }
 
+static void add_rule(struct reference_rule **rules, size_t *count, struct reference_rule rule)
+{
+    *rules = xreallocarray(*rules, *count + 1, sizeof(**rules));
+    (*rules)[(*count)++] = rule;
+}
+
 static void examine_leafref(struct search *search, const struct unit *unit,
                             const struct lysc_node *node, const struct lysc_type_leafref *type)
 {
-    if (!type->require_instance)
-        return;
     struct ly_set *atoms = atoms_of(node, node, type->path, type->prefixes);
     /* The atoms of a path end with what it points at. */
     const struct lysc_node *target = atoms && atoms->count ? atoms->snodes[atoms->count - 1] : NULL;
     const struct unit *pointed = target ? unit_with_key(search->schema, target) : NULL;
     struct unit_rules *rules = &search->rules[unit->rank];
-    if (atoms && !leaves_entry(search, unit, atoms)) {
+    if (!type->require_instance) {
+        if (pointed)
+            add_rule(&rules->loose, &rules->loose_count, (struct reference_rule){node, pointed});
+    } else if (atoms && !leaves_entry(search, unit, atoms)) {
         /* Inside the entry: libyang sees it. */
     } else if (!pointed || strchr(lyxp_get_expr(type->path), '[')) {
         bind_whole(search, unit, atoms);
     } else {
-        rules->references = xreallocarray(rules->references, rules->reference_count + 1,
-                                          sizeof(*rules->references));
-        rules->references[rules->reference_count++] = (struct reference_rule){node, pointed};
+        add_rule(&rules->references, &rules->reference_count,
+                 (struct reference_rule){node, pointed});
     }
     ly_set_free(atoms, NULL);
 }
@@ -226,7 +232,9 @@ struct unit_rules *rules_find(const struct schema *schema)
 
 void rules_free(struct unit_rules *rules, size_t count)
 {
-    for (size_t i = 0; rules && i < count; i++)
+    for (size_t i = 0; rules && i < count; i++) {
         free(rules[i].references);
+        free(rules[i].loose);
+    }
     free(rules);
 }

@@ -34,6 +34,8 @@ struct reference_rule {
 struct unit_rules {
     struct reference_rule *references; /**< Owned. */
     size_t reference_count;
+    struct reference_rule *loose; /**< Those with "require-instance false". Owned. */
+    size_t loose_count;
     /**
      * A change of this list or container cannot be validated alone. It must be validated in one
      * tree with all units that have `gathered` set.

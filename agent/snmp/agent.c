@@ -24,6 +24,7 @@
 
 #define SNMP_AGENT "/noria-agent:snmp-agent"
 #define LISTEN SNMP_AGENT "/listen"
+#define USER SNMP_AGENT "/user"
 
 /*
  * Belongs to the backend, from its start to its stop. The first settings that the thread reports
@@ -138,6 +139,9 @@ static void prepare(struct backend *backend, struct backend_step *step)
         outcome = snmp_destinations_check(settings, &snmp->id, &step->error);
     if (outcome == DONE && !step->rollback)
         outcome = snmp_refuse_stale_keys(step->changes, &step->error);
+    /* The restore of a backup commits first, and takes the backup's engine ID afterwards. */
+    if (outcome == DONE && !step->keeps_data)
+        outcome = snmp_refuse_foreign_keys(step->changes, &snmp->id, &step->error);
     if (outcome == DONE)
         step->plan = settings;
     else
@@ -239,22 +243,24 @@ static void localize(struct backend *backend, struct backend_call *call)
     const struct snmp_agent *snmp = backend->data;
     const char *password = leaf_value(call->request, "password");
     const char *protocol = leaf_value(call->request, "protocol");
+    const char *cipher = leaf_value_or(call->request, "privacy-protocol", "aes128");
     const char *engine = leaf_value(call->request, "engine-id");
     struct snmp_engine_id id = snmp->id;
     struct snmp_key key = {0};
     if (engine)
         snmp_engine_id_read(engine, &id);
-    enum outcome outcome =
-        snmp_usm_localize(&id, protocol, password, &key)
-            ? DONE
-            : fail(&call->error, TAG_OPERATION_FAILED, NULL, "libcrypto has no %s.", protocol);
-
-    if (outcome == DONE) {
+    bool made = snmp_usm_localize(&id, protocol, password, &key);
+    if (made)
         put_hex(call->reply, "auth-key", key.octets, key.length);
-        put_hex(call->reply, "privacy-key", key.octets, SNMP_KEY_AES);
+    made = made && snmp_usm_fit_key(&id, protocol, cipher, &key);
+    if (made) {
+        put_hex(call->reply, "privacy-key", key.octets, key.length);
+        put_hex(call->reply, "engine-id", id.octets, id.length);
     }
     explicit_bzero(&key, sizeof(key));
-    call_done(call, outcome);
+    call_done(call, made ? DONE
+                         : fail(&call->error, TAG_OPERATION_FAILED, NULL, "libcrypto has no %s.",
+                                protocol));
 }
 
 static const struct backend_operation operations[] = {
@@ -265,10 +271,19 @@ static const struct backend_operation operations[] = {
 static void judge(struct backend *backend, const struct snapshot *running,
                   struct judgement *judgement)
 {
+    const struct snmp_agent *snmp = backend->data;
     const struct lyd_node *top = lookup_container(backend->schema, running, SNMP_AGENT);
     const bool serves = leaf_flag(top, "enabled") && leaf_is(top, "mode", "master");
     EACH_ENTRY(backend->schema, running, LISTEN, entry)
         listener_judge(backend, entry->node, serves ? LISTENER_BOUND : LISTENER_UNUSED, judgement);
+    EACH_ENTRY(backend->schema, running, USER, entry) {
+        const char *passwords = serves && snmp ? snmp_foreign_keys(entry->node, &snmp->id) : NULL;
+        if (passwords)
+            judgement_add_for(judgement, LISTENER_KEYS_UNFIT, entry->node,
+                              "The SNMP user %s cannot log in, because a key was made for another "
+                              "node. Set its %s again.",
+                              leaf_value(entry->node, "name"), passwords);
+    }
 }
 
 static const char *const objects[] = {LISTEN, NULL};
@@ -278,7 +293,7 @@ static const char *const claims[] = {SNMP_AGENT, NULL};
 /* The keys of a user are made for one engine ID (RFC 3414, 2.6). */
 static const struct sharing_rule sharing[] = {
     {.path = LISTEN, .local = true},
-    {.path = "/noria-agent:snmp-agent/user", .local = true},
+    {.path = USER, .local = true},
     {.path = NULL},
 };
 

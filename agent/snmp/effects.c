@@ -3,7 +3,8 @@
 #include "agent/datastore/lookup.h"
 #include "agent/preview/addresses.h"
 
-static void compare(struct preview *preview, const struct preview_change *changes, size_t count)
+static void compare_targets(struct preview *preview, const struct preview_change *changes,
+                            size_t count)
 {
     const bool in_group = preview->member_count > 1;
     for (size_t i = 0; i < count; i++) {
@@ -20,5 +21,23 @@ static void compare(struct preview *preview, const struct preview_change *change
     }
 }
 
-const struct preview_part snmp_effects = {.path = "/noria-agent:snmp-agent/target",
-                                          .compare = compare};
+/* Keys without an engine ID come from an earlier version, or from a client that stores none. */
+static void compare_users(struct preview *preview, const struct preview_change *changes,
+                          size_t count)
+{
+    for (size_t i = 0; preview->member == preview->self && i < count; i++) {
+        const struct lyd_node *user = changes[i].after;
+        if (!changes[i].before && leaf_value(user, "auth/key") &&
+            !leaf_value(user, "auth/engine-id"))
+            preview_add(preview, EFFECT_NONE, false, user,
+                        "The keys of the SNMP user %s work only on the node that has made them. If "
+                        "that is another node, set the user's passwords again.",
+                        leaf_value(user, "name"));
+    }
+}
+
+static const struct preview_part users = {.path = "/noria-agent:snmp-agent/user",
+                                          .compare = compare_users};
+
+const struct preview_part snmp_effects = {
+    .path = "/noria-agent:snmp-agent/target", .next = &users, .compare = compare_targets};

@@ -16,9 +16,6 @@
 /** The maximum length of a localised key in bytes, which is the length for SHA-512. */
 #define SNMP_KEY_MAX 64
 
-/** The length of an AES-128 key in bytes (RFC 3826). */
-#define SNMP_KEY_AES 16
-
 /** A localised key (RFC 3414, 2.6). It is a secret. */
 struct snmp_key {
     size_t length; /**< 0 means that there is no key. */

@@ -258,9 +258,10 @@ const struct snmp_user *snmp_settings_user(const struct snmp_settings *settings,
 
 const struct snmp_view *snmp_settings_view(const struct snmp_settings *settings, const char *name)
 {
+    static const struct snmp_view empty = {0};
     for (size_t i = 0; name && i < settings->view_count; i++) {
         if (!strcmp(settings->views[i].name, name))
             return &settings->views[i];
     }
-    return NULL;
+    return name ? &empty : NULL;
 }

@@ -102,8 +102,8 @@ const struct snmp_user *snmp_settings_user(const struct snmp_settings *settings,
                                            size_t length);
 
 /**
- * Return the view with the given name. Return NULL if the name is NULL, or if there is no such
- * view.
+ * Return the view with the given name. Return NULL if the name is NULL. A missing view is
+ * returned as an empty one, which shows nothing.
  */
 const struct snmp_view *snmp_settings_view(const struct snmp_settings *settings, const char *name);
 

@@ -2,11 +2,20 @@
 
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "base/string_match.h"
+#include "base/text.h"
 
 static bool stays(const struct lyd_node *before, const struct lyd_node *after, const char *leaf)
 {
     return same_string(leaf_value(before, leaf), leaf_value(after, leaf));
+}
+
+/* Whether the privacy key is longer than the hash, so that it depends on the key extension. */
+static bool is_extended(const struct lyd_node *user)
+{
+    return strlen(leaf_value_or(user, "privacy/key", "")) >
+           strlen(leaf_value_or(user, "auth/key", ""));
 }
 
 static enum outcome check_key(const struct lyd_node *before, const struct lyd_node *after,
@@ -14,7 +23,10 @@ static enum outcome check_key(const struct lyd_node *before, const struct lyd_no
 {
     const char *cause = !stays(before, after, "auth/protocol") ? "authentication protocol"
                         : !stays(before, after, "engine-id")   ? "engine-id"
-                                                               : NULL;
+                        : starts_with(key, "privacy") && is_extended(after) &&
+                                !stays(before, after, "privacy/protocol")
+                            ? "privacy protocol"
+                            : NULL;
     if (!cause || !leaf_value(after, key) || !stays(before, after, key))
         return DONE;
     AUTO_FREE char *path = lyd_path(after, LYD_PATH_STD, NULL, 0);
@@ -44,4 +56,44 @@ enum outcome snmp_refuse_stale_keys(const struct change_set *changes, struct err
             return REFUSED;
     }
     return DONE;
+}
+
+/* `part` is the container auth or privacy. */
+static bool is_foreign(const struct lyd_node *part, const struct snmp_engine_id *id)
+{
+    struct snmp_engine_id made_for;
+    snmp_engine_id_read(leaf_value(part, "engine-id"), &made_for);
+    return made_for.length && leaf_value(part, "key") && !snmp_engine_id_is(&made_for, id);
+}
+
+const char *snmp_foreign_keys(const struct lyd_node *user, const struct snmp_engine_id *id)
+{
+    const bool auth = is_foreign(child_node(user, "auth"), id);
+    if (is_foreign(child_node(user, "privacy"), id))
+        return auth ? "'auth password' and 'privacy password'" : "'privacy password'";
+    return auth ? "'auth password'" : NULL;
+}
+
+enum outcome snmp_refuse_foreign_keys(const struct change_set *changes,
+                                      const struct snmp_engine_id *id, struct error *err)
+{
+    CLEANUP(text_free) struct text users = {0};
+    AUTO_FREE char *path = NULL;
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct lyd_node *before = user_of(changes->changes[i].before);
+        const struct lyd_node *after = user_of(changes->changes[i].after);
+        const char *passwords = after ? snmp_foreign_keys(after, id) : NULL;
+        if (!passwords || (before && snmp_foreign_keys(before, id)))
+            continue;
+        text_printf(&users, "%s%s of the user %s", path ? ", and " : "", passwords,
+                    leaf_value(after, "name"));
+        path = path ? path : lyd_path(after, LYD_PATH_STD, NULL, 0);
+    }
+    if (!users.length)
+        return DONE;
+    return refuse(err, TAG_INVALID_VALUE, path,
+                  "SNMPv3 keys fit only one node, and these were made for another one. Set these "
+                  "passwords again: %s. By NETCONF, localize-snmp-password makes a key and its "
+                  "engine-id.",
+                  text_string(&users));
 }

@@ -14,16 +14,16 @@
 
 /* Keys. */
 
-static bool digest(EVP_MD_CTX *ctx, const EVP_MD *hash, const char *password,
+static bool digest(EVP_MD_CTX *ctx, const EVP_MD *hash, const unsigned char *password, size_t size,
                    const struct snmp_engine_id *id, struct snmp_key *key)
 {
     unsigned char block[64], user[EVP_MAX_MD_SIZE];
     unsigned int length = 0;
-    size_t size = strlen(password), at = 0;
+    size_t at = 0;
     bool well = EVP_DigestInit_ex(ctx, hash, NULL);
     for (size_t done = 0; done < STRETCH && well; done += sizeof(block)) {
         for (size_t i = 0; i < sizeof(block); i++, at = (at + 1) % size)
-            block[i] = (unsigned char)password[at];
+            block[i] = password[at];
         well = EVP_DigestUpdate(ctx, block, sizeof(block));
     }
     well = well && EVP_DigestFinal_ex(ctx, user, &length) && EVP_DigestInit_ex(ctx, hash, NULL) &&
@@ -35,13 +35,40 @@ static bool digest(EVP_MD_CTX *ctx, const EVP_MD *hash, const char *password,
     return well;
 }
 
+static bool localize(const struct snmp_engine_id *id, const char *hash, const void *password,
+                     size_t size, struct snmp_key *key)
+{
+    const EVP_MD *function = EVP_get_digestbyname(hash);
+    EVP_MD_CTX *ctx = function && size ? EVP_MD_CTX_new() : NULL;
+    bool well = ctx && digest(ctx, function, password, size, id, key);
+    EVP_MD_CTX_free(ctx);
+    return well;
+}
+
 bool snmp_usm_localize(const struct snmp_engine_id *id, const char *hash, const char *password,
                        struct snmp_key *key)
 {
-    const EVP_MD *function = EVP_get_digestbyname(hash);
-    EVP_MD_CTX *ctx = function && *password ? EVP_MD_CTX_new() : NULL;
-    bool well = ctx && digest(ctx, function, password, id, key);
-    EVP_MD_CTX_free(ctx);
+    return localize(id, hash, password, strlen(password), key);
+}
+
+/*
+ * Blumenthal's extension appends the key's hash. Reeder's extension takes the key as a password,
+ * and appends the key of that. One round suffices, because the shortest hash has 20 octets.
+ */
+bool snmp_usm_fit_key(const struct snmp_engine_id *id, const char *hash, const char *cipher,
+                      struct snmp_key *key)
+{
+    const size_t length = strtoul(cipher + strlen("aes"), NULL, 10) / 8;
+    struct snmp_key more = {0};
+    bool well = true;
+    if (key->length < length) {
+        well = strstr(cipher, "-cisco") ? localize(id, hash, key->octets, key->length, &more)
+                                        : EVP_Digest(key->octets, key->length, more.octets, NULL,
+                                                     EVP_get_digestbyname(hash), NULL);
+        memcpy(key->octets + key->length, more.octets, length - key->length);
+    }
+    key->length = length;
+    explicit_bzero(&more, sizeof(more));
     return well;
 }
 
@@ -75,6 +102,23 @@ static void set_protocol(oid **to, size_t *to_length, oid family, oid protocol)
     *to = xmemdup(name, sizeof(name));
 }
 
+/*
+ * The key's length chooses the cipher. The two variants of a longer cipher differ only in how the
+ * key is made, so Net-SNMP gets Blumenthal's OID for both.
+ */
+static void set_cipher(struct usmUser *user)
+{
+    const oid longer[] = {1, 3, 6, 1, 4, 1, 14832, 1, user->privKeyLen == 24 ? 3 : 4};
+    if (user->privKeyLen <= 16) {
+        set_protocol(&user->privProtocol, &user->privProtocolLen, PRIVACY,
+                     user->privKeyLen ? PRIVACY_AES : PRIVACY_NONE);
+        return;
+    }
+    free(user->privProtocol);
+    user->privProtocol = xmemdup(longer, sizeof(longer));
+    user->privProtocolLen = COUNT(longer);
+}
+
 static void set_octets(unsigned char **to, size_t *to_length, const unsigned char *from,
                        size_t length)
 {
@@ -86,7 +130,6 @@ static void add_user(const struct snmp_engine_id *id, const struct snmp_user *fr
 {
     struct usmUser *to = allocated(usm_create_user());
     oid hash = (oid)auth_type(from->hash);
-    oid privacy = from->privacy.length ? PRIVACY_AES : PRIVACY_NONE;
     to->name = xstrdup(from->name);
     to->secName = xstrdup(from->name);
     to->userStatus = RS_ACTIVE;
@@ -94,8 +137,8 @@ static void add_user(const struct snmp_engine_id *id, const struct snmp_user *fr
     set_octets(&to->engineID, &to->engineIDLen, id->octets, id->length);
     set_protocol(&to->authProtocol, &to->authProtocolLen, AUTHENTICATION, hash);
     set_octets(&to->authKey, &to->authKeyLen, from->auth.octets, from->auth.length);
-    set_protocol(&to->privProtocol, &to->privProtocolLen, PRIVACY, privacy);
     set_octets(&to->privKey, &to->privKeyLen, from->privacy.octets, from->privacy.length);
+    set_cipher(to);
     usm_add_user(to);
 }
 

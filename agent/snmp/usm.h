@@ -16,6 +16,14 @@ bool snmp_usm_localize(const struct snmp_engine_id *id, const char *hash, const 
                        struct snmp_key *key);
 
 /**
+ * Cut or extend the result of snmp_usm_localize() to the key of a cipher. Any thread.
+ * @param cipher A value of the YANG type privacy-protocol.
+ * @return false if libcrypto fails.
+ */
+bool snmp_usm_fit_key(const struct snmp_engine_id *id, const char *hash, const char *cipher,
+                      struct snmp_key *key);
+
+/**
  * Replace Net-SNMP's SNMPv3 users with those in the settings, including the remote users of
  * notification targets. Call it on the SNMP thread.
  */

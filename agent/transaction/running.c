@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "agent/access/access.h"
+#include "agent/datastore/loose_references.h"
 #include "agent/datastore/member_rows.h"
 #include "agent/transaction/candidate.h"
 #include "agent/transaction/internal.h"
@@ -126,6 +127,9 @@ static bool take_turn(struct waiter *waiter, const struct change_maker *maker,
     if (waiter->outcome == DONE)
         waiter->outcome = transaction_validate(agent->schema, request->base, target,
                                                &request->target, waiter->error);
+    if (waiter->outcome == DONE && origin->rollback == ROLLBACK_NONE)
+        waiter->outcome =
+            loose_references_check(agent->schema, request->base, request->target, waiter->error);
     if (waiter->outcome == DONE && !origin->recovery)
         waiter->outcome =
             access_check_way_in(agent->schema, request->base, request->target, waiter->error);

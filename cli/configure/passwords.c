@@ -152,13 +152,15 @@ static const char *setting(const struct lyd_node *user, const struct lyd_node *h
     return *value ? value : NULL;
 }
 
-static enum outcome localize(struct session *session, const char *protocol, const char *engine,
-                             const char *text, struct lyd_node **reply, struct error *err)
+static enum outcome localize(struct session *session, const char *protocol, const char *cipher,
+                             const char *engine, const char *text, struct lyd_node **reply,
+                             struct error *err)
 {
     struct capture request;
     FILE *out = capture_begin(&request);
     fputs("<localize-snmp-password xmlns=\"urn:noria:yang:noria-agent\">", out);
     format_element(out, "protocol", protocol);
+    format_element(out, "privacy-protocol", cipher);
     format_element(out, "password", text);
     format_element(out, "engine-id", engine);
     fputs("</localize-snmp-password>", out);
@@ -182,6 +184,22 @@ static enum outcome check_snmp_password(struct session *session, const char *tex
                          SNMP_PASSWORD_MIN, PASSWORD_MAX);
 }
 
+/*
+ * Store one key from the reply of localize-snmp-password. `part` is "auth" or "privacy". The key of
+ * an own user gets its engine ID, so that another node can refuse it.
+ */
+static enum outcome put_key(struct lyd_node *user, const char *part, const struct lyd_node *reply,
+                            struct error *err)
+{
+    AUTO_FREE char *output = xformat("%s-key", part);
+    AUTO_FREE char *key = xformat("%s/key", part);
+    AUTO_FREE char *engine = xformat("%s/engine-id", part);
+    const enum outcome outcome = put(user, key, data_text(reply, output), err);
+    if (outcome != DONE || strcmp(LYD_NAME(user), "user") != 0 || !data_find(reply, "engine-id"))
+        return outcome;
+    return put(user, engine, data_text(reply, "engine-id"), err);
+}
+
 static enum outcome make_keys(struct session *session, struct lyd_node *user, enum password_use use,
                               const char *text, struct error *err)
 {
@@ -198,11 +216,12 @@ static enum outcome make_keys(struct session *session, struct lyd_node *user, en
     if (outcome == DONE && !protocol)
         outcome = put(user, "auth/protocol", protocol = "sha256", err);
     if (outcome == DONE)
-        outcome = localize(session, protocol, engine, text, &reply, err);
+        outcome = localize(session, protocol, setting(user, held, "privacy/protocol"), engine, text,
+                           &reply, err);
     if (outcome == DONE && use != PASSWORD_PRIVACY_KEY)
-        outcome = put(user, "auth/key", data_text(reply, "auth-key"), err);
+        outcome = put_key(user, "auth", reply, err);
     if (outcome == DONE && use != PASSWORD_AUTH_KEY)
-        outcome = put(user, "privacy/key", data_text(reply, "privacy-key"), err);
+        outcome = put_key(user, "privacy", reply, err);
     return outcome;
 }
 

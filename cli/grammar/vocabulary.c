@@ -178,10 +178,7 @@ const struct synonym vocabulary_settings[] = {
     {"sport", "source-port", NULL, NULL},
     {"dport", "destination-port", NULL, NULL},
     {"uidrange", "user-range", NULL, NULL},
-    /*
-     * Mail and SNMP. AES-128 is the only SNMP privacy cipher, so words that select it translate to
-     * nothing.
-     */
+    /* Mail and SNMP. */
     {"notification_email_from", "from", "mail", NULL},
     {"smtp_server", "smtp server", NULL, NULL},
     {"smtp_helo_name", "smtp helo-name", NULL, NULL},
@@ -190,6 +187,10 @@ const struct synonym vocabulary_settings[] = {
     {"sysLocation", "location", NULL, NULL},
     {"authentication", "auth", NULL, NULL},
     {"priv", "privacy", NULL, NULL},
+    {"aes aes128", "protocol aes128", "privacy", NULL},
+    {"aes192", "protocol aes192", "privacy", NULL},
+    {"aes256", "protocol aes256", "privacy", NULL},
+    /* An agent of version 0.5.0 has only AES-128, and no setting for it. */
     {"protocol aes aes128", "", "privacy", NULL},
     {NULL, NULL, NULL, NULL},
 };
@@ -200,6 +201,9 @@ const struct synonym vocabulary_values[] = {
     {"yes true", "on", NULL, NULL},
     {"no false", "off", NULL, NULL},
     {"no off false", "none", NULL, NULL},
+    {"aes", "aes128", NULL, NULL},
+    {"aes192c", "aes192-cisco", NULL, NULL},
+    {"aes256c", "aes256-cisco", NULL, NULL},
     {"masq masquerade masquerading", "nat", NULL, NULL},
     {"gate gatewaying route direct direct-routing", "dr", NULL, NULL},
     {"ipip tunnel tunneling tunnelling", "tun", NULL, NULL},

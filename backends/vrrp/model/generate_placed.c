@@ -84,13 +84,19 @@ static bool would_hide_subnet(const struct generation *generation, const struct 
     return false;
 }
 
+/* The track group is shared, and another member may have deleted it. */
+static void write_tracking(const struct generation *generation, const struct lyd_node *node)
+{
+    const char *name = leaf_value(node, "track-group");
+    if (name &&
+        lookup_node(generation->schema, generation->snapshot, VRRP_TOP "/track-group", name))
+        fprintf(generation->out, " track_group %s", name);
+}
+
 static void write_address(const struct generation *generation, const struct lyd_node *node)
 {
-    static const struct vrrp_keyword parts[] = {{"label", "label"},
-                                                {"peer", "peer"},
-                                                {"preferred-lifetime", "preferred_lft"},
-                                                {"track-group", "track_group"},
-                                                {0}};
+    static const struct vrrp_keyword parts[] = {
+        {"label", "label"}, {"peer", "peer"}, {"preferred-lifetime", "preferred_lft"}, {0}};
     static const struct vrrp_keyword flags[] = {{"home", "home"},
                                                 {"no-duplicate-detection", "-nodad"},
                                                 {"manage-temporary", "mngtmpaddr"},
@@ -122,6 +128,7 @@ static void write_address(const struct generation *generation, const struct lyd_
     if (would_hide_subnet(generation, node))
         fputs(" noprefixroute", generation->out);
     vrrp_write_parts(generation, node, parts);
+    write_tracking(generation, node);
     vrrp_write_flags(generation, node, flags);
     fputc('\n', generation->out);
 }
@@ -196,7 +203,6 @@ static void write_route_line(const struct generation *generation, const struct l
                                                 {"initial-receive-window", "initrwnd"},
                                                 {"realms", "realms"},
                                                 {"congestion-control", "congctl"},
-                                                {"track-group", "track_group"},
                                                 {0}};
     static const struct vrrp_keyword flags[] = {
         {"append", "append"}, {"no-track", "no_track"}, {0}};
@@ -207,6 +213,7 @@ static void write_route_line(const struct generation *generation, const struct l
     fprintf(generation->out, " %s", destination);
     write_hop(generation, node);
     vrrp_write_parts(generation, node, parts);
+    write_tracking(generation, node);
     write_milliseconds(generation, "rtt", node, "round-trip-time");
     write_milliseconds(generation, "rttvar", node, "round-trip-variance");
     if (mtu)
@@ -310,7 +317,6 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
                                                 {"suppress-group", "suppress_ifgroup"},
                                                 {"table", "table"},
                                                 {"goto", "goto"},
-                                                {"track-group", "track_group"},
                                                 {0}};
     const char *family = leaf_value(node, "address-family"), *mark = leaf_value(node, "mark");
     const char *mask = leaf_value(node, "mark-mask"), *drop = leaf_value(node, "drop");
@@ -322,6 +328,7 @@ static void write_rule(const struct generation *generation, const struct lyd_nod
     if (mark)
         fprintf(generation->out, " fwmark %s%s%s", mark, mask ? "/" : "", mask ? mask : "");
     vrrp_write_parts(generation, node, parts);
+    write_tracking(generation, node);
     fprintf(generation->out, " preference %s", preference);
     write_ports(generation, "sport", node, "source-port");
     write_ports(generation, "dport", node, "destination-port");

@@ -44,10 +44,14 @@ def make_keys(session: Session, user: Tree, held: Tree | None) -> None:
             raise Failure("A password of SNMPv3 has 8 to 255 characters.")
         protocol = user.text("auth/protocol") or held and held.text("auth/protocol") or "sha256"
         engine = user.text("engine-id") or held and held.text("engine-id")
+        cipher = user.text("privacy/protocol") or held and held.text("privacy/protocol")
         reply = session.call(noria("agent", "localize-snmp-password", leaves(
-            {"protocol": protocol, "password": password, "engine-id": engine})))
+            {"protocol": protocol, "privacy-protocol": cipher, "password": password,
+             "engine-id": engine})))
         put(user, "auth/protocol", protocol)
         put(user, f"{part}/key", reply.findtext(f"{part}-key", ""))
+        if user.node["name"] == "user" and reply.findtext("engine-id"):
+            put(user, f"{part}/engine-id", reply.findtext("engine-id", ""))
 
 
 def make(session: Session, wanted: Tree, held: Tree | None) -> None:
