@@ -36,7 +36,7 @@ def is_in_tree(path):
 def test_documents_for_developers_name_files_of_the_tree():
     named = [(str(page.relative_to(SOURCE)), path) for page in FOR_DEVELOPERS
              for path in set(PATH.findall(page.read_text()))]
-    assert ("docs/developing.md", "agent/core/backend.h") in named
+    assert ("backends/README.md", "agent/core/backend.h") in named
     assert [(page, path) for page, path in named if not is_in_tree(path)] == []
 
 
