@@ -22,8 +22,8 @@ def warns(member, text):
 
 def sees(member):
     return "STRING" in run(*member.node.prefix, "snmpget", "-v3", "-u", "ann", "-l", "authNoPriv",
-                        "-a", "SHA-256", "-A", "12345678", "-t9", "-m", "", "127.0.0.1",
-                        AGENT_VERSION).stdout
+                           "-a", "SHA-256", "-A", "12345678", "-t9", "-m", "", "127.0.0.1",
+                           AGENT_VERSION).stdout
 
 
 def test_a_node_joins_without_the_user_of_a_trap_target(group_factory):

@@ -5,10 +5,9 @@ import json
 import pytest
 
 from daemon import SOURCE
-from released_calls import (WITHOUT_NULL, answer, leaves, metrics, objects, prepared, run,
+from released_calls import (WITHOUT_NULL, answer, metrics, objects, prepared, run,
                             run_noria, walk)
 from schema_nodes import from_outline, identities, schema_nodes
-from test_reading import get_data
 
 pytestmark = pytest.mark.smoke
 
