@@ -287,7 +287,7 @@ static void add_services(struct ipvs_drains *drains, size_t first, const struct 
 
 /*
  * Steady UDP senders and persistent clients never leave by themselves. A maintenance has no
- * deadline that would move them. A server that is down loses them by its removal.
+ * deadline that would move those clients. A server that is down loses them when it is removed.
  */
 static bool is_in_maintenance(const struct ipvs_drains *drains, const struct steering_row *row)
 {

@@ -220,18 +220,10 @@ void ipvs_tuning_clear(struct ipvs_tuning *tuning)
 }
 
 /* With backup-only, the kernel forwards nothing while its backup daemon runs. */
-static bool is_backup_only(const struct ipvs_settings *held)
-{
-    for (size_t i = 0; i < IPVS_PARAMETERS; i++)
-        if (held->parameters[i] && strcmp(ipvs_parameters[i].name, "backup-only") == 0)
-            return strcmp(held->parameters[i], "0") != 0;
-    return false;
-}
-
 static enum ipvs_follow follow_of(const struct ipvs_engine *engine, const char *instance,
                                   const struct ipvs_settings *held)
 {
-    if (!instance || (engine->overlaps && !is_backup_only(held)))
+    if (!instance || (engine->overlaps && !ipvs_settings_number(held, "backup-only")))
         return IPVS_FOLLOW_NONE;
     switch (standing_get(engine->backend->agent, STANDING_INSTANCE, instance, STANDING_UNKNOWN)) {
     case STANDING_MASTER:

@@ -58,6 +58,14 @@ const char *const ipvs_role_names[IPVS_ROLES] = {"master", "backup"};
 
 const uint32_t ipvs_standard_timeouts[IPVS_TIMEOUTS] = {15 * 60, 2 * 60, 5 * 60};
 
+unsigned long ipvs_settings_number(const struct ipvs_settings *settings, const char *name)
+{
+    for (size_t i = 0; i < IPVS_PARAMETERS; i++)
+        if (settings->parameters[i] && !strcmp(ipvs_parameters[i].name, name))
+            return strtoul(settings->parameters[i], NULL, 10);
+    return 0;
+}
+
 void ipvs_settings_clear(struct ipvs_settings *settings)
 {
     for (size_t i = 0; i < IPVS_PARAMETERS; i++)

@@ -109,6 +109,9 @@ enum outcome ipvs_settings_target(const struct ipvs_settings *held,
  */
 bool ipvs_parameter_same(size_t parameter, const char *a, const char *b);
 
+/** Return the number in a parameter, by the parameter's name. Return 0 if it has no value. */
+unsigned long ipvs_settings_number(const struct ipvs_settings *settings, const char *name);
+
 /** Return whether a running daemon has the wanted settings. */
 bool ipvs_daemon_same(const struct ipvs_daemon *held, const struct ipvs_daemon *target,
                       enum ipvs_role role);

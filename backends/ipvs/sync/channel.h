@@ -43,7 +43,7 @@ unsigned sync_channel_find_mtu(const struct sync_channel *channel, const char *i
 struct sync_sockets {
     uint64_t daemon;       /**< The inode of the daemon's first socket, or 0 if none runs. */
     bool busy;             /**< That socket has unread datagrams. */
-    uint64_t daemon_drops; /**< The datagrams that it has dropped so far. */
+    uint64_t daemon_drops; /**< How many datagrams that socket has dropped so far. */
     uint64_t drops;        /**< The same for all sockets. */
     unsigned ports;        /**< The number of ports, from the channel's own on. */
 };
