@@ -26,9 +26,11 @@ void loose_references_find(const struct schema *schema, const struct snapshot *s
 
 /**
  * Refuse a change that makes a loose reference dangle. One that dangled before is accepted.
+ * @param member This node's name. Both the shared values and this member's own are checked.
  * @return REFUSED with data-missing and instance-required, as for any other leafref.
  */
 enum outcome loose_references_check(const struct schema *schema, const struct snapshot *before,
-                                    const struct snapshot *after, struct error *err);
+                                    const struct snapshot *after, const char *member,
+                                    struct error *err);
 
 #endif

@@ -160,8 +160,13 @@ static void make_way(struct roster *roster, const struct roster *newer)
 bool roster_merge(struct roster *roster, const struct roster *other)
 {
     const size_t count = roster->count, removals = roster->removals;
-    const bool newer = other->link_changes > roster->link_changes;
-    /* Version 0.5.0 drops link_changes, so a lower count does not prove that the links differ. */
+    /*
+     * Version 0.5.0 drops link_changes. So different counts may go with the same links, and equal
+     * counts with different links. Then either roster will do, because the members share a link.
+     */
+    const bool newer = other->link_changes != roster->link_changes
+                           ? other->link_changes > roster->link_changes
+                           : other->link_mask > roster->link_mask;
     const bool same_links = have_same_links(roster, other);
     for (uint32_t id = 1; other->removals && id <= GROUP_ID_MAX; id++)
         if (roster_is_removed(other, id))

@@ -27,7 +27,8 @@ static void compare_users(struct preview *preview, const struct preview_change *
 {
     for (size_t i = 0; preview->member == preview->self && i < count; i++) {
         const struct lyd_node *user = changes[i].after;
-        if (!changes[i].before && leaf_value(user, "auth/key") &&
+        const char *key = leaf_value(user, "auth/key");
+        if (key && !leaf_is(changes[i].before, "auth/key", key) &&
             !leaf_value(user, "auth/engine-id"))
             preview_add(preview, EFFECT_NONE, false, user,
                         "The keys of the SNMP user %s work only on the node that has made them. If "

@@ -93,7 +93,7 @@ enum outcome snmp_refuse_foreign_keys(const struct change_set *changes,
         return DONE;
     return refuse(err, TAG_INVALID_VALUE, path,
                   "SNMPv3 keys fit only one node, and these were made for another one. Set these "
-                  "passwords again: %s. By NETCONF, localize-snmp-password makes a key and its "
-                  "engine-id.",
+                  "passwords again: %s. By NETCONF, localize-snmp-password makes the keys. A "
+                  "client that stores no new engine-id must delete the old one.",
                   text_string(&users));
 }

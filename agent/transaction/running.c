@@ -129,7 +129,8 @@ static bool take_turn(struct waiter *waiter, const struct change_maker *maker,
                                                &request->target, waiter->error);
     if (waiter->outcome == DONE && origin->rollback == ROLLBACK_NONE)
         waiter->outcome =
-            loose_references_check(agent->schema, request->base, request->target, waiter->error);
+            loose_references_check(agent->schema, request->base, request->target,
+                                   transactions_view(agent->transactions)->member, waiter->error);
     if (waiter->outcome == DONE && !origin->recovery)
         waiter->outcome =
             access_check_way_in(agent->schema, request->base, request->target, waiter->error);

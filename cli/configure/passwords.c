@@ -170,6 +170,23 @@ static enum outcome localize(struct session *session, const char *protocol, cons
     return outcome;
 }
 
+/*
+ * An agent of version 0.5.0 refuses the input privacy-protocol. Its version is unknown here, if the
+ * session was forwarded to another member. `cipher` may be NULL.
+ */
+static enum outcome localize_on_any_version(struct session *session, const char *protocol,
+                                            const char *cipher, const char *engine,
+                                            const char *text, struct lyd_node **reply,
+                                            struct error *err)
+{
+    if (cipher && strcmp(cipher, "aes128") != 0)
+        return localize(session, protocol, cipher, engine, text, reply, err);
+    CLEANUP(error_clear) struct error refusal = {0};
+    if (localize(session, protocol, "aes128", engine, text, reply, &refusal) == DONE)
+        return DONE;
+    return localize(session, protocol, NULL, engine, text, reply, err);
+}
+
 static enum outcome check_snmp_password(struct session *session, const char *text,
                                         struct error *err)
 {
@@ -216,8 +233,8 @@ static enum outcome make_keys(struct session *session, struct lyd_node *user, en
     if (outcome == DONE && !protocol)
         outcome = put(user, "auth/protocol", protocol = "sha256", err);
     if (outcome == DONE)
-        outcome = localize(session, protocol, setting(user, held, "privacy/protocol"), engine, text,
-                           &reply, err);
+        outcome = localize_on_any_version(
+            session, protocol, setting(user, held, "privacy/protocol"), engine, text, &reply, err);
     if (outcome == DONE && use != PASSWORD_PRIVACY_KEY)
         outcome = put_key(user, "auth", reply, err);
     if (outcome == DONE && use != PASSWORD_AUTH_KEY)

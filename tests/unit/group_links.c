@@ -113,6 +113,10 @@ static void a_roster_of_the_last_release_merges_if_its_links_are_the_same(void *
     assert_true(roster_merge(&own, &other));
     assert_int_equal(own.count, 3);
     assert_int_equal(own.link_changes, 1);
+    own = pair;
+    assert_false(roster_merge(&other, &own));
+    assert_true(roster_merge(&own, &other));
+    assert_int_equal(own.link_mask, 3);
 }
 
 int main(void)

@@ -516,9 +516,10 @@ static void take_veto(struct protocol *protocol, uint32_t member, const struct e
     /*
      * Suggest --without only for a problem of that one member, such as a full disk. A failure that
      * points into the configuration may be a mistake that only this member can notice, because it
-     * runs the service. A commit without the member would then stop the service everywhere.
+     * runs the service. A commit without the member would then stop the service everywhere. A
+     * member that does not know a setting would be held, and miss all later commits.
      */
-    if (error->outcome == REFUSED || error->path)
+    if (error->outcome == REFUSED || error->path || error->tag == TAG_OPERATION_NOT_SUPPORTED)
         fail(own, error->tag, error->path, "On %s: %s", name, error_message(error));
     else
         fail(own, error->tag, error->path,

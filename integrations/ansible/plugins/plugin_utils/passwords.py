@@ -45,6 +45,10 @@ def make_keys(session: Session, user: Tree, held: Tree | None) -> None:
         protocol = user.text("auth/protocol") or held and held.text("auth/protocol") or "sha256"
         engine = user.text("engine-id") or held and held.text("engine-id")
         cipher = user.text("privacy/protocol") or held and held.text("privacy/protocol")
+        if cipher:
+            put(user, "privacy/protocol", cipher)
+        elif find(find(user.node, "privacy") or {}, "protocol"):  # version 0.5.0 has none
+            cipher = "aes128"
         reply = session.call(noria("agent", "localize-snmp-password", leaves(
             {"protocol": protocol, "privacy-protocol": cipher, "password": password,
              "engine-id": engine})))
