@@ -84,7 +84,7 @@ static void refuse_if_new(void *arg, const struct dangling_reference *reference)
             list, name);
     else
         refuse(&check->refusal, TAG_DATA_MISSING, path,
-               "This node has no %s %s: create it, or name another one.", list, name);
+               "There is no %s '%s': add it, or name one that exists.", list, name);
     error_set_app_tag(&check->refusal, "instance-required");
 }
 

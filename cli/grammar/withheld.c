@@ -92,6 +92,9 @@ static bool has_child(const struct lyd_node *parent, const char *name)
 static void check_secret(struct check *check, const struct lyd_node *parent, const char *name)
 {
     const struct lyd_node *entry = parent;
+    /* The engine ID of an SNMP key is hidden with the key, and a key works without it. */
+    if (!strcmp(name, "engine-id"))
+        return;
     while (entry && entry->schema->nodetype != LYS_LIST)
         entry = lyd_parent(entry);
     /* The user has removed the whole list entry from the file. */

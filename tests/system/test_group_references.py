@@ -30,7 +30,7 @@ def test_a_node_joins_without_the_user_of_a_trap_target(group_factory):
     alpha, bravo = group_factory(2, joined=False)
     user = "set snmp-agent user ann password 12345678 security-level auth-no-priv"
     alpha.do(*"set snmp-agent target safe address 192.0.2.1 user ann".split())
-    assert "This node has no user ann" in refusal(alpha, "commit")
+    assert "There is no user 'ann'" in refusal(alpha, "commit")
     assert "data-missing" in call(alpha, "<validate><source><candidate/></source></validate>")
     commit(alpha, user, "set snmp-agent view all include .1.3")
     bravo.join(alpha)
@@ -38,7 +38,7 @@ def test_a_node_joins_without_the_user_of_a_trap_target(group_factory):
     warns(bravo, "The target safe names the user ann, which this node lacks.")
     commit(bravo, "set snmp-agent target safe port 163")
     bravo.do(*"set --member bravo snmp-agent target safe user typo".split())
-    assert "This node has no user typo" in refusal(bravo, "commit")
+    assert "There is no user 'typo'" in refusal(bravo, "commit")
     bravo.do("discard")
     commit(bravo, f"{user} view all", "set snmp-agent listen local address 127.0.0.1")
     wait_for(lambda: bravo.noria("status").status == 0 and sees(bravo), "bravo to be well")
