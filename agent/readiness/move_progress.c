@@ -176,8 +176,11 @@ static struct answer judge_leaving(struct look *look, struct moved_service *serv
     /* A member's own report of its role is no proof: clients may not reach that member. */
     if (service->kind == SERVICE_INSTANCE && engine.state != ANSWER_WORKS) {
         engine.reason = describe(look, service, "is not heard from ", taker->name, engine.reason);
-        /* The operator may know that it is this node which clients cannot reach. */
-        if (json_is_true(json_object_get(services->moves.record, "forced")))
+        /*
+         * The operator may know that it is this node which clients cannot reach. Once the taker was
+         * heard, it may also be this node that has become deaf, as by work on its firewall.
+         */
+        if (look->arrived || json_is_true(json_object_get(services->moves.record, "forced")))
             engine.state = ANSWER_UNKNOWN;
         return engine;
     }

@@ -253,3 +253,14 @@ def test_keepalived_stays_down_once_the_node_shuts_down(pair):
     bravo.comes_to_serve()
     wait_for(lambda: "keepalived starts when the node has booted" in alpha.log(), "the wait")
     bravo.keeps_serving()
+
+
+@pytest.mark.release
+def test_a_draining_member_that_goes_deaf_deposes_no_master(apart):
+    alpha, bravo = apart
+    alpha.commit(*WEB)
+    begin_drain(alpha, bravo)
+    stays_in_maintenance(alpha, 10)  # knet is slow to leave a link that has just come up
+    alpha.cut(0)
+    stays_in_maintenance(alpha, 8)
+    assert alpha.answerer() == "bravo"
