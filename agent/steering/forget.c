@@ -5,7 +5,7 @@
 
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
-#include "agent/transaction/transaction.h"
+#include "agent/transaction/confirmed.h"
 
 /* Whether running may not show yet what the one who said it knows. */
 static bool is_early(const struct steering *steering, bool unconfirmed)
@@ -54,6 +54,10 @@ static void check_record(struct steering *steering, struct steering_record *reco
     bool leaves = record->order && record->order->kind == STEERING_ORDER_LEAVE;
     bool keeps_order = leaves ? goes_on_leaving(steering, record)
                               : configured || steering_is_typed(steering->agent, &key);
+    /* The rollback of a pending commit brings the real server back, which must keep its order. */
+    const bool may_return = !keeps_order && !leaves && record->order &&
+                            confirmed_is_pending(steering->agent->confirmed);
+    keeps_order = keeps_order || may_return;
     bool keeps_verdict = record->verdict.health == STEERING_UNCHECKED || configured ||
                          is_early(steering, record->unconfirmed);
     if (!keeps_order && record->order && steering_drains(record->order))
@@ -63,7 +67,8 @@ static void check_record(struct steering *steering, struct steering_record *reco
     if (!keeps_verdict)
         forget_verdict(steering, record);
     if (!transactions_unsettled(steering->agent->transactions))
-        record->unconfirmed = false;
+        record->unconfirmed = may_return;
+    steering->unconfirmed = steering->unconfirmed || may_return;
     if (keeps_order && keeps_verdict && (configured || leaves))
         return;
     uv_mutex_lock(&steering->lock);
@@ -178,8 +183,8 @@ void steering_transaction_ended(void *arg, const struct change_set *changes)
     }
     if (!steering->unconfirmed || transactions_unsettled(steering->agent->transactions))
         return;
-    check_all(steering, true);
     steering->unconfirmed = false;
+    check_all(steering, true);
 }
 
 void steering_typed_changed(void *arg, const struct change_set *changes)

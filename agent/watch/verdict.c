@@ -97,6 +97,17 @@ static bool is_new(const struct look *look, struct evidence_finding finding,
            (finding.weight == EVIDENCE_AWAITED && json_object_get(scope->changed, finding.object));
 }
 
+/*
+ * Whether an object had not worked yet before the commit, and the commit leaves it alone. Its first
+ * checks may end in a fault at any moment. `old` is the greatest weight of its former findings.
+ */
+static bool was_unproven(const struct look *look, const char *object, json_int_t old)
+{
+    return (old == EVIDENCE_AWAITED || old == EVIDENCE_PARTIAL) &&
+           !json_object_get(look->trial->scope->changed, object) &&
+           !find_served(look->trial->before, object).servers;
+}
+
 static bool may_restart(const struct look *look, struct evidence_finding finding)
 {
     return finding.weight == EVIDENCE_FAULT &&
@@ -114,6 +125,7 @@ static void add_member(struct look *look, const char *member, json_t *before, js
         const struct evidence_finding finding = evidence_read_finding(entry);
         const json_int_t old = json_integer_value(json_object_get(old_weights, finding.object));
         if (finding.weight == EVIDENCE_NONE || old >= EVIDENCE_FAULT ||
+            was_unproven(look, finding.object, old) ||
             !is_new(look, finding, evidence_read_finding(json_object_get(before, key))) ||
             (finding.weight == EVIDENCE_ADVISORY && !is_on_all_members(look, key)))
             continue;

@@ -100,11 +100,15 @@ bool health_repeats_first_run(const struct health_check *check)
            evidence_is_wanted(check->server->service->engine->backend->agent);
 }
 
+/* Whether a real server passes its checks, and takes new clients. */
 static bool has_server_up(const struct health_service *service)
 {
-    for (size_t i = 0; i < service->server_count; i++)
-        if (service->servers[i].health == STEERING_UP && !server_is_out(&service->servers[i]))
+    for (size_t i = 0; i < service->server_count; i++) {
+        const struct health_server *server = &service->servers[i];
+        if (server->health == STEERING_UP && !server_is_out(server) &&
+            verdict_weight_up(STEERING_UP, server->weight, server->order, server->order_weight))
             return true;
+    }
     return false;
 }
 

@@ -6,6 +6,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/node/neighbour_table.h"
+#include "agent/readiness/evidence.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
 #include "backends/vrrp/hold.h"
@@ -207,6 +208,23 @@ static bool is_master_silent(void *arg, const char *instance)
            vrrp_hears_no_master(vrrp, instance);
 }
 
+/* A master that has just heard another master does not know yet whether that one gives way. */
+static void add_evidence(void *arg, json_t *findings)
+{
+    const struct vrrp *vrrp = arg;
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        const struct vrrp_item *item = &vrrp->states.items[i];
+        const bool is_lasting = *item->rival && item->rival_heard >= item->rival_brief_until;
+        if (item->state != VRRP_MASTER || is_lasting ||
+            uv_now(vrrp->backend->loop) > item->rival_expires)
+            continue;
+        AUTO_FREE char *path = xformat(VRRP_INSTANCE "[name='%s']", item->name);
+        evidence_add(findings, "rival",
+                     (struct evidence_finding){EVIDENCE_AWAITED, path, "Another master was heard.",
+                                               END_BY_ENGINE});
+    }
+}
+
 void vrrp_holds_open(struct vrrp *vrrp)
 {
     uv_timer_init(vrrp->backend->loop, &vrrp->holds);
@@ -214,6 +232,7 @@ void vrrp_holds_open(struct vrrp *vrrp)
     vrrp->readiness = (struct readiness_follower){.changed = on_changed,
                                                   .refresh = refresh,
                                                   .is_master_silent = is_master_silent,
+                                                  .add_evidence = add_evidence,
                                                   .arg = vrrp};
     readiness_follow(vrrp->backend->agent, &vrrp->readiness);
     for (size_t i = 0; i < vrrp->states.count; i++) {

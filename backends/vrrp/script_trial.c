@@ -92,11 +92,24 @@ static bool depends_on(const struct lyd_node *tracker, const char *script)
     return false;
 }
 
+/* Whether a script is new or changed, or runs under another account. */
+static bool is_changed(const struct backend_step *step, const struct entry *script)
+{
+    const struct schema *schema = step->backend->schema;
+    const struct snapshot *before = step->changes->before, *after = step->changes->after;
+    AUTO_FREE char *old =
+        vrrp_command_account(lookup_container(schema, before, VRRP_TOP), script->node);
+    AUTO_FREE char *new =
+        vrrp_command_account(lookup_container(schema, after, VRRP_TOP), script->node);
+    return lookup_entry(schema, before, SCRIPTS, leaf_value(script->node, "name")) != script ||
+           strcmp(old, new) != 0;
+}
+
 static bool endangers(const struct backend_step *step, const struct entry *script, bool group)
 {
     const struct schema *schema = step->backend->schema;
     const char *name = leaf_value(script->node, "name"), *list = group ? VRRP_GROUP : VRRP_INSTANCE;
-    const bool changed = lookup_entry(schema, step->changes->before, SCRIPTS, name) != script;
+    const bool changed = is_changed(step, script);
     struct vrrp *vrrp = step->backend->data;
     EACH_ENTRY(schema, step->changes->after, list, entry) {
         const char *tracker = leaf_value(entry->node, "name");

@@ -25,20 +25,32 @@ static int64_t find_election_ms(const struct watch_setting *setting)
     return longest;
 }
 
-/* keepalived keeps a script's result over a reload, and takes the first result of a new script. */
+/* keepalived keeps a script's result over a reload. It may skip a run while the last one hangs. */
+static int64_t find_change_ms(const struct lyd_node *script)
+{
+    const uint64_t runs = MAX(leaf_number(script, "fall"), leaf_number(script, "rise"));
+    const uint64_t intervals = runs > 1 ? runs : 0;
+    return 1000 *
+           (int64_t)(intervals * leaf_number(script, "interval") + leaf_number(script, "timeout"));
+}
+
+/* keepalived takes the first result of a new script. */
 static int64_t find_script_ms(const struct watch_setting *setting)
 {
     static const char *const deciding[] = {"command", "user", "group", "timeout", NULL};
+    static const char *const for_all[] = {"script-user", "script-group", NULL};
     const struct lyd_node *node = setting->node, *script = setting->entry;
+    int64_t longest = 0;
     if (!strcmp(LYD_NAME(node), "track-script")) {
         script = lookup_node(setting->schema, setting->after, SCRIPTS, leaf_value(node, "script"));
         return 1000 * (int64_t)leaf_number(script, "timeout");
     }
-    if (strcmp(LYD_NAME(script), "script") != 0 || !string_is_listed(LYD_NAME(node), deciding))
-        return 0;
-    const uint64_t runs = MAX(leaf_number(script, "fall"), leaf_number(script, "rise"));
-    return 1000 *
-           (int64_t)((runs - 1) * leaf_number(script, "interval") + leaf_number(script, "timeout"));
+    if (!strcmp(LYD_NAME(script), "script") && string_is_listed(LYD_NAME(node), deciding))
+        return find_change_ms(script);
+    if (string_is_listed(LYD_NAME(node), for_all))
+        EACH_ENTRY(setting->schema, setting->after, SCRIPTS, entry)
+            longest = MAX(longest, find_change_ms(entry->node));
+    return longest;
 }
 
 static bool is_routing(const struct lyd_node *node)

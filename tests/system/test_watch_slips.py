@@ -12,6 +12,7 @@ from cli import Terminal
 from group_sync import call, edit, in_sync
 from netconf import SERVERS, RpcError, real, server, servers, wait_for
 from test_ansible_config import Node
+from test_group_orders import agree
 from test_readiness import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
 
 from plugins.plugin_utils import configuration
@@ -268,3 +269,34 @@ def test_the_repair_of_a_weighted_script_goes_through(pair):
         wait_for(lambda one=member: "vrrp-tracked-failed" in one.alarms(), "the fault", pause=0.5)
     assert commit(alpha, "set vrrp script proxy command /usr/bin/true",
                   "delete vrrp instance web track-script proxy weight") is None
+
+
+def test_a_new_real_server_is_not_held_back_if_the_old_ones_take_no_clients(pair):
+    alpha, _ = pair
+    alpha.commit("set virtual-server web health retry-up 3 delay-before-retry 1m")
+    assert commit(alpha, "set virtual-server web real-server 127.0.0.1:80 weight 0",
+                  "set virtual-server web real-server 127.0.0.2:80") is None
+    assert " down " not in alpha.do("servers", "web")
+
+
+def test_a_drain_lasts_until_the_deletion_of_its_server_is_final(pair):
+    alpha, bravo = pair
+    second = "virtual-server web real-server 127.0.0.2:80"
+    alpha.commit(f"set {second}")
+    alpha.do("drain", "web", "127.0.0.2:80")
+    assert "rolled back" in commit(alpha, f"delete {second}", WRONG_PORT)
+    agree(pair, {"127.0.0.2": "drain"})
+    alpha.do("delete", *second.split())
+    alpha.do("commit", "--confirm", "1m")
+    alpha.do("commit")
+    bravo.commit(f"set {second}")
+    agree(pair, {})
+
+
+@pytest.mark.release
+def test_two_masters_are_seen_although_the_peers_agent_is_stopped(pair):
+    alpha, bravo = pair
+    bravo.stop()
+    alpha.wait_for_present()
+    assert "holds an address" in commit(
+        alpha, "set vrrp instance web virtual-address 192.0.2.105/24")

@@ -42,6 +42,8 @@ PROXY_SLIPS = {
     "dead-tracked-server": f"set virtual-server new address {ADDRESS}:81 real-server 127.0.0.1:81; "
                            "set virtual-server new health retry 3 delay-before-retry 3 check port "
                            f"tcp; {VRRP} track-virtual-server new",
+    "script-user": f"{SCRIPT} command '/usr/bin/test -w /' interval 2 fall 4 => "
+                   "set vrrp script-user nobody",
     "accept-mode": f"{VRRP} accept-mode false",
 }
 PROXY_HARMLESS = {

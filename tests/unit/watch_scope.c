@@ -82,7 +82,7 @@ static const struct {
     {"an instance", INSTANCE(PRIORITY), true, 5000, .covered = PATH("web")},
     {"a slow election", INSTANCE(PRIORITY), true, 13000,
      .first = INSTANCE("<advertise-interval>300</advertise-interval>")},
-    {"a slow script", SCRIPT("<command>/usr/bin/false</command>"), true, 26000,
+    {"a slow script", SCRIPT("<command>/usr/bin/false</command>"), true, 36000,
      .first = SCRIPT("<interval>10</interval><fall>3</fall>")},
     {"a new service beside an instance", NEW INSTANCE(PRIORITY), true, 5000, .exempt = PATH("new")},
     {"a new service that an instance tracks",

@@ -14,6 +14,7 @@
 #define WEB "/noria-vrrp:vrrp/instance[name='web']"
 #define OLD "/noria-vrrp:vrrp/instance[name='old']" /* The commit has renamed it to web. */
 #define NEW "/noria-vrrp:vrrp/instance[name='new']" /* The commit has created it. */
+#define SHOP "/noria-virtual-server:virtual-servers/virtual-server[name='shop']" /* Unchanged. */
 #define DB "/noria-cluster:cluster/status/resource[name='db']"
 
 #define EFFECT_S 5
@@ -77,6 +78,17 @@ static const struct {
      NULL,
      {{FAULT(WEB, "quorum")}},
      {{PARTIAL(WEB, "quorum")}}},
+    {"the dead servers of the last commit's new service",
+     DECISION_DONE,
+     EFFECT_S,
+     NULL,
+     {{FAULT(SHOP, "quorum")}},
+     {{PARTIAL(SHOP, "check")}}},
+    {"a new fault of an unchanged service",
+     DECISION_GO_BACK,
+     0,
+     "quorum",
+     {{FAULT(SHOP, "quorum")}}},
     {"an older fault under a new name",
      DECISION_DONE,
      EFFECT_S,
