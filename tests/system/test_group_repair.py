@@ -264,7 +264,8 @@ def test_group_lock_of_a_silent_member_ends(members):
             wait_for(lambda: "<ok/>" in edit(alpha, item("unlocked")), "a commit", pause=0.5)
         wait_for(lambda: alpha.states()["charlie"] == "behind", "charlie to answer")
         alpha.do("set", "null", "item", "passed")
-        obey(alpha, alpha.noria("commit").err)
+        assert "A session on charlie has locked running" in alpha.noria("commit").err
+        alpha.do("commit", "--without", "charlie")
         obey(charlie, reason(charlie, "charlie"))
     in_sync(*members)
     assert {"unlocked", "passed"} <= set(items(charlie))
