@@ -18,15 +18,24 @@ static bool is_extended(const struct lyd_node *user)
            strlen(leaf_value_or(user, "auth/key", ""));
 }
 
+/* Return the changed setting that a key depends on, or NULL. */
+static const char *find_cause(const struct lyd_node *before, const struct lyd_node *after,
+                              const char *key)
+{
+    if (!stays(before, after, "auth/protocol"))
+        return "authentication protocol";
+    if (!stays(before, after, "engine-id"))
+        return "engine-id";
+    if (starts_with(key, "privacy") && is_extended(after) &&
+        !stays(before, after, "privacy/protocol"))
+        return "privacy protocol";
+    return NULL;
+}
+
 static enum outcome check_key(const struct lyd_node *before, const struct lyd_node *after,
                               const char *key, const char *password, struct error *err)
 {
-    const char *cause = !stays(before, after, "auth/protocol") ? "authentication protocol"
-                        : !stays(before, after, "engine-id")   ? "engine-id"
-                        : starts_with(key, "privacy") && is_extended(after) &&
-                                !stays(before, after, "privacy/protocol")
-                            ? "privacy protocol"
-                            : NULL;
+    const char *cause = find_cause(before, after, key);
     if (!cause || !leaf_value(after, key) || !stays(before, after, key))
         return DONE;
     AUTO_FREE char *path = lyd_path(after, LYD_PATH_STD, NULL, 0);
