@@ -73,12 +73,13 @@ def test_a_broken_rule_in_the_bulk_is_refused_at_its_place(session, way):
 def test_each_default_of_the_bulk_is_reported_once(session):
     session.set(many())
     try:
-        for form in ("<get>{}%s</get>",
-                     "<get-config><source><running/></source>{}%s</get-config>"):
+        # get also has the real server's tunnel, whose default is derived.
+        for form, tunnels in (("<get>{}%s</get>", 2),
+                              ("<get-config><source><running/></source>{}%s</get-config>", 1)):
             assert "<weight>" not in read(session, form % "")
             reply = read(session, form % ALL)
             assert reply.count("<weight>1</weight>") == COUNT
-            assert reply.count("<type>ipip</type>") == COUNT
+            assert reply.count("<type>ipip</type>") == tunnels * COUNT
     finally:
         session.set(servers("".join(server(f"s{number:03}", operation="delete")
                                     for number in range(1, COUNT + 1))))
