@@ -109,6 +109,16 @@ static void test_lines_are_read_back_as_the_same(void **state)
     assert_true(total / ROUNDS > 100);
 }
 
+/* The order of a list or leaf-list counts only if the user orders it. */
+static bool differ(const struct lyd_node *one, const struct lyd_node *other)
+{
+    struct lyd_node *difference = NULL;
+    assert_int_equal(lyd_diff_siblings(one, other, 0, &difference), LY_SUCCESS);
+    const bool found = difference;
+    lyd_free_all(difference);
+    return found;
+}
+
 static void test_an_edit_makes_one_configuration_of_another(void **state)
 {
     for (int i = 0; i < ROUNDS; i++) {
@@ -123,7 +133,7 @@ static void test_an_edit_makes_one_configuration_of_another(void **state)
         drop_empty(result);
         drop_empty(to);
         char *expected = xml_of(to), *got = xml_of(result);
-        if (strcmp(expected, got) != 0)
+        if (differ(result, to))
             fail_msg("%s\nbecame\n%s\nand not\n%s", xml, got, expected);
         free(expected);
         free(got);
