@@ -199,8 +199,9 @@ def test_overrides_of_a_real_server(session, listener):
     away = f"<connect-port>{closed.port}</connect-port>"
     session.set(checked(QUICK + check("port"), listener.real(
         health(check("own", content=away)))))
-    found = wait_state(session, listener, "down")
-    assert (found["checks"]["own"]["state"], found["checks"]["port"]["state"]) == ("down", "up")
+    assert wait_state(session, listener, "down")["checks"]["own"]["state"] == "down"
+    wait_for(lambda: wait_state(session, listener, "down")["checks"]["port"]["state"] == "up",
+             "the inherited check")
     session.set(servers(server("web", health("<checks-needed>1</checks-needed>"))))
     wait_state(session, listener, "up")
     session.set(servers(server("web", listener.real(health(
