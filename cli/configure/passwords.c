@@ -278,9 +278,47 @@ static enum outcome make(struct session *session, const struct password *passwor
     return outcome;
 }
 
+/* Return the leaves of a draft that name the cipher AES-128, or NULL. The caller frees the set. */
+static struct ly_set *find_default_ciphers(const struct draft *draft)
+{
+    struct ly_set *leaves = NULL;
+    for (struct lyd_node *top = lyd_first_sibling(draft->tree); top && !leaves; top = top->next)
+        if (!strcmp(LYD_NAME(top), "snmp-agent"))
+            lyd_find_xpath(top, ".//privacy/protocol[. = 'aes128']", &leaves);
+    return leaves;
+}
+
+/*
+ * Leave out the cipher AES-128 where the candidate names no cipher. Version 0.5.0 took these words,
+ * but has no such leaf. A member of that version would refuse the commit.
+ */
+static enum outcome omit_default_ciphers(struct session *session, struct draft *draft,
+                                         struct error *err)
+{
+    struct ly_set *leaves = find_default_ciphers(draft);
+    enum outcome outcome = DONE;
+    for (uint32_t i = 0; outcome == DONE && leaves && i < leaves->count; i++) {
+        AUTO_TREE struct lyd_node *tree = NULL;
+        struct lyd_node *held = NULL;
+        outcome = read_user(session, lyd_parent(lyd_parent(leaves->dnodes[i])), &tree, &held, err);
+        if (!data_find(held, "privacy/protocol"))
+            lyd_free_tree(leaves->dnodes[i]);
+    }
+    ly_set_free(leaves, NULL);
+    return outcome;
+}
+
+bool passwords_have_work(const struct draft *draft)
+{
+    struct ly_set *leaves = find_default_ciphers(draft);
+    const bool names_cipher = leaves && leaves->count;
+    ly_set_free(leaves, NULL);
+    return names_cipher || draft->passwords->count;
+}
+
 enum outcome passwords_make(struct session *session, struct draft *draft, struct error *err)
 {
-    enum outcome outcome = DONE;
+    enum outcome outcome = omit_default_ciphers(session, draft, err);
     for (size_t i = 0; outcome == DONE && i < draft->passwords->count; i++) {
         const struct password *password = &draft->passwords->list[i];
         struct lyd_node *place = NULL;

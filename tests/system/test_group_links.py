@@ -208,6 +208,7 @@ def test_the_last_release_keeps_the_links_and_takes_them_back(pair):
     in_sync(alpha, bravo.restart())
     assert "bravo runs Noria 0.5.0" in refusal(alpha, add(*SECOND))
     alpha.do(*"--member bravo set snmp-agent user ann password 12345678".split())
+    alpha.do(*"--member bravo set snmp-agent user ann privacy protocol aes".split())
     alpha.do(*"--member bravo commit".split())
     install(bravo, THIS_TREE, OWN_SYSTEM)
     in_sync(alpha, bravo.restart())

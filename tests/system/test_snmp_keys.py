@@ -44,6 +44,20 @@ def test_both_clients_poll_with_each_cipher(daemon):
         assert refusal in refused(daemon, "commit")
 
 
+def test_the_default_cipher_is_stored_only_in_place_of_another(daemon):
+    """Version 0.5.0 has these words but not the leaf, so a member of it would refuse the commit."""
+    user = "snmp-agent target nms remote-user"
+    for words in ("privacy protocol aes", "priv AES", "privacy protocol aes128"):
+        do(daemon, f"set {user} name nms engine-id 80:00:00:00:01:02 {words}")
+        do(daemon, f"set {user} {words} password", PRIVACY)
+        assert "privacy protocol" not in do(daemon, "compare"), words
+    do(daemon, "discard")
+    for cipher in ("AES-256", "AES"):
+        set_keys(daemon, "user ann", cipher=cipher)
+        do(daemon, "commit")
+    assert reads(daemon)
+
+
 def test_traps_and_informs_use_a_longer_cipher(daemon, receivers):
     with daemon.session() as session:
         own = session.get("snmp-agent/engine-id")[0].replace(":", "")
