@@ -195,6 +195,8 @@ snmp-agent: {user: [{name: ann, password: %s}], community: [hush-hush]}"""
     node.noria("set", "snmp-agent", "user", "ann", "password", "open-sesame")
     assert node.noria("compare") == "", "the keys are those of the command"
     assert node.apply(users % ("open-sesame", "open-sesame"), "replaced") == []
+    for words in ("{protocol: aes}", "{protocol: aes, password: open-sesame}"):  # as with 0.5.0
+        assert node.apply("snmp-agent: {user: [{name: ann, privacy: %s}]}" % words) == []
     for state in ("merged", "replaced", "overridden"):
         for secrets in (False, True):
             assert node.apply(yaml.safe_dump(node.gather(secrets=secrets)), state) == []

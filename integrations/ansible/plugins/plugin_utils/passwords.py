@@ -34,7 +34,17 @@ def make_hash(user: Tree, held: Tree | None, password: str) -> None:
     put(user, "password", made)
 
 
+def omit_default_cipher(user: Tree, held: Tree | None) -> None:
+    """Store AES-128 only in place of another cipher. A member of version 0.5.0 lacks the leaf."""
+    privacy = user.child("privacy")
+    cipher = privacy and privacy.child("protocol")
+    if privacy and cipher and cipher.value == "aes128" and not (
+            held and held.text("privacy/protocol")):
+        del privacy.children[cipher.key]
+
+
 def make_keys(session: Session, user: Tree, held: Tree | None) -> None:
+    omit_default_cipher(user, held)
     for part in ("auth", "privacy"):
         container = user.child(part)
         password = container and container.password or user.password
