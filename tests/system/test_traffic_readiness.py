@@ -11,7 +11,7 @@ from netconf import stays, wait_for
 from test_failover_recipes import commit, inside, runs_daemon
 from test_failover_table import INSTANCE, WEB, fixture_waiting  # noqa: F401 - a fixture
 from test_readiness import ADDRESS, directors, instance, refusal
-from test_traffic_table import LARGE, find_learning
+from test_traffic_table import LARGE, PREFERRED, find_learning
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import run
 
@@ -21,9 +21,9 @@ pytestmark = pytest.mark.kernel
 class Pair:
     """Two directors whose sync link has a tunnel's MTU, with waiting and generated clients."""
 
-    def __init__(self, nodes, waiting):
+    def __init__(self, nodes, bridge, waiting):
         self.master, self.standby = nodes(1, null=False), nodes(2, null=False)
-        self.waiting = waiting
+        self.bridge, self.waiting = bridge, waiting
         run("ip", "link", "add", "sync", "up", "type", "bridge")
         waiting.stack.callback(run, "ip", "link", "delete", "sync")
         for number, node in enumerate((self.master, self.standby), 1):
@@ -154,12 +154,44 @@ def removal_on_the_standby_alone(pair):
     wait_for(pair.has_all, "the repair", seconds=8, pause=0.5)
 
 
+def new_address(pair):
+    """The second copy of the table can hide only one of the two losses."""
+    pair.start_both()
+    run(*inside(pair.master), "sh", "-ec",
+        "ip address flush dev sync0; ip address add 10.51.0.7/24 dev sync0")
+    for _ in range(2):
+        pair.connect(100)
+        pair.await_standby()
+
+
+def second_master(pair):
+    """The standby's switch port forwards nothing for a while, but the sync link works."""
+    pair.start_both()
+    commit(pair.master, PREFERRED)
+    pair.await_last_copy()
+    run("ip", "link", "set", pair.standby.port, "nomaster")
+    wait_for(lambda: pair.standby.holds() and not runs_daemon(pair.standby, "backup"),
+             "the second master", pause=0.5)
+    pair.connect(100)
+    stays(lambda: not pair.has_all(), "the daemon's last buffers", 4, 1)
+    run("ip", "link", "set", pair.standby.port, "master", pair.bridge)
+
+
+def cleared_standby(pair):
+    pair.start_both()
+    commit(pair.standby, "set director main reconciliation interval 2\n")
+    pair.await_last_copy()
+    run(*inside(pair.standby), "ipvsadm", "--clear")
+
+
 @pytest.mark.parametrize("situation", [
-    four_ports, short_loss, *(pytest.param(each, marks=pytest.mark.release) for each in (
-        restarted_daemon, silence_while_learning, removed_server, removal_on_the_standby_alone))],
+    four_ports, short_loss, new_address,
+    *(pytest.param(each, marks=pytest.mark.release) for each in (
+        restarted_daemon, silence_while_learning, removed_server, removal_on_the_standby_alone,
+        second_master, cleared_standby))],
     ids=lambda situation: situation.__name__)
-def test_traffic_readiness_keeps_the_waiting_clients(nodes, waiting, situation):
-    pair = Pair(nodes, waiting)
+def test_traffic_readiness_keeps_the_waiting_clients(nodes, bridge, waiting, situation):
+    pair = Pair(nodes, bridge, waiting)
     situation(pair)
     if pair.master.holds():
         pair.await_standby()

@@ -163,10 +163,10 @@ static enum outcome set_daemon(struct ipvs_engine *engine, enum ipvs_role role, 
     if (ipvs_daemon_same(held, target, role) && !((restart || stranded) && target->on))
         return DONE;
     if (stranded)
-        log_notice(
-            AREA_IPVS,
-            "director %s: the %s synchronisation daemon is restarted, as %s is a new interface",
-            engine->name, ipvs_role_names[role], held->interface);
+        log_notice(AREA_IPVS,
+                   "director %s: the %s synchronisation daemon is restarted, as %s is a new "
+                   "interface or has a new address",
+                   engine->name, ipvs_role_names[role], held->interface);
     int error = held->on ? ipvs_stop_daemon(engine->sock, role) : 0;
     if (!error && target->on)
         error = ipvs_start_daemon(engine->sock, role, target);
@@ -326,6 +326,12 @@ size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent)
     if (made != DONE && !silent)
         log_error(AREA_IPVS, "%s: %s", err.path ? err.path : engine->name, error_message(&err));
     return (planned != DONE) + (made != DONE);
+}
+
+void ipvs_tuning_rebind(struct ipvs_engine *engine)
+{
+    engine->daemon_interfaces[IPVS_MASTER] = -1; /* No interface has this index. */
+    ipvs_tuning_reconcile(engine, false);
 }
 
 void ipvs_tuning_follow(struct ipvs_directors *directors, const char *instance)

@@ -71,6 +71,9 @@ void ipvs_tuning_clear(struct ipvs_tuning *tuning);
  */
 size_t ipvs_tuning_reconcile(struct ipvs_engine *engine, bool silent);
 
+/** Restart the master daemon, if it runs, because its interface has a new address. */
+void ipvs_tuning_rebind(struct ipvs_engine *engine);
+
 /** Switch the sync daemons of the directors that follow a VRRP instance, after its role changed. */
 void ipvs_tuning_follow(struct ipvs_directors *directors, const char *instance);
 

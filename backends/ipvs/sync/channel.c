@@ -74,6 +74,15 @@ unsigned sync_channel_find_mtu(const struct sync_channel *channel, const char *i
     return (unsigned)link.ifr_mtu;
 }
 
+uint32_t sync_channel_find_source(const struct sync_channel *channel, const char *interface)
+{
+    struct ifreq link = {0};
+    snprintf(link.ifr_name, sizeof link.ifr_name, "%s", interface);
+    if (!sync_channel_find_mtu(channel, interface) || ioctl(channel->fd, SIOCGIFADDR, &link))
+        return 0;
+    return ((const struct sockaddr_in *)&link.ifr_addr)->sin_addr.s_addr;
+}
+
 /* Write the group's address as /proc/net/udp does: each word in the machine's byte order. */
 static void print_group(const struct sync_channel *channel, char text[static 33])
 {

@@ -39,6 +39,9 @@ void sync_send_whole_note(const struct sync_channel *channel, struct sync_note n
 /** Return the MTU of an interface, or 0 if it has no carrier. */
 unsigned sync_channel_find_mtu(const struct sync_channel *channel, const char *interface);
 
+/** Return an interface's first IPv4 address. Return 0 without a carrier, and for an IPv6 group. */
+uint32_t sync_channel_find_source(const struct sync_channel *channel, const char *interface);
+
 /** The node's sockets in a channel's group: those of the backup daemon, and the agent's own. */
 struct sync_sockets {
     uint64_t daemon;       /**< The inode of the daemon's first socket, or 0 if none runs. */

@@ -44,6 +44,7 @@ struct sync_exchange {
 
     struct ipvs_daemon daemon;      /* the settings of the channel */
     int interface;                  /* the index of its interface, or 0 */
+    uint32_t source;                /* the last IPv4 address of that interface, or 0 */
     struct sync_recorder *recorder; /* NULL while the channel is closed */
     uv_poll_t *poll;                /* for its notes */
     struct sync_survey survey;
@@ -244,7 +245,7 @@ static void close_channel(struct sync_exchange *exchange)
     exchange->engine->peer_until = 0;
     exchange->request = (struct sync_request){.token = (uint32_t)uv_hrtime()};
     exchange->looked_at = 0;
-    exchange->coverage = 0;
+    exchange->coverage = exchange->source = 0;
 }
 
 static int open_channel(struct sync_exchange *exchange)
@@ -288,6 +289,21 @@ static void review_channel(struct sync_exchange *exchange, const struct ipvs_dae
     exchange->open_error = error;
 }
 
+/* The master daemon keeps the source address of its start, and sends nothing without it. */
+static void review_source(struct sync_exchange *exchange)
+{
+    struct sync_recorder *recorder = exchange->recorder;
+    const uint32_t source =
+        sync_channel_find_source(&recorder->channel, exchange->daemon.interface);
+    const bool is_gone = exchange->source && source != exchange->source;
+    if (is_gone && recorder->sends)
+        sync_tap_note_loss(&recorder->tap);
+    if (is_gone && source)
+        ipvs_tuning_rebind(exchange->engine);
+    if (source)
+        exchange->source = source;
+}
+
 /* Roles. */
 
 static void count_roles(struct sync_exchange *exchange, const char *followed)
@@ -328,6 +344,10 @@ static void on_operations(void *arg, const struct ipvs_operations *operations)
     struct sync_exchange *exchange = arg;
     if (!exchange->recorder || !exchange->engine->reschedules)
         return;
+    /* Another program has deleted a service or a real server, and so its connections. */
+    for (size_t i = 0; i < operations->count; i++)
+        if (operations->list[i].verb == IPVS_ADD && operations->list[i].undoes)
+            exchange->recorder->has_lost = true;
     const size_t added = sync_removals_note(&exchange->removals, operations);
     if (!added)
         return;
@@ -356,6 +376,8 @@ static void on_tick(uv_timer_t *timer)
         sync_sender_set_listener(exchange->sender, 0);
     count_roles(exchange, setup.followed);
     tell_recorder(exchange);
+    if (exchange->recorder)
+        review_source(exchange);
     if (exchange->recorder && (!exchange->looked_at || now - exchange->looked_at >= LOOK_MS))
         look_at_kernel(exchange);
     if (exchange->recorder && now >= exchange->removals.due)
@@ -391,10 +413,11 @@ static void follow_roles(struct sync_exchange *exchange)
         if (followed && milliseconds_now() < exchange->hears_until)
             sync_sender_prepare_move(exchange->sender, NULL, NULL);
         sync_sender_finish_move(exchange->sender);
-        /* The other master may have served while this node heard nothing. */
-        sync_request_forget(&exchange->request, milliseconds_now());
     }
     tell_recorder(exchange);
+    /* The other master may have served all along, while this node had no backup daemon. */
+    if (exchange->masters < before)
+        ask_for_table(exchange);
 }
 
 static void on_preemption(uv_timer_t *timer)

@@ -16,20 +16,14 @@
 /* A loss or a silence that is over within this time does not change the status. */
 #define GRACE_MS 10000
 
-void sync_request_forget(struct sync_request *request, int64_t now)
-{
-    request->has_whole = request->has_part = false;
-    request->lacked_at = now;
-}
-
 void sync_request_begin(struct sync_request *request, int64_t now)
 {
     if (request->has_whole) {
         request->token++;
         request->is_sent = request->is_answered = request->has_lost_again = false;
     }
-    sync_request_forget(request, now);
-    request->due = now;
+    request->has_whole = request->has_part = false;
+    request->lacked_at = request->due = now;
 }
 
 void sync_request_end(struct sync_request *request)

@@ -30,9 +30,6 @@ struct sync_request {
 /** Ask now. A copy that has begun goes on. */
 void sync_request_begin(struct sync_request *request, int64_t now);
 
-/** Stop trusting the last copy, without asking: the next master sends its table by itself. */
-void sync_request_forget(struct sync_request *request, int64_t now);
-
 /** Lack nothing any more, since this node is the master. */
 void sync_request_end(struct sync_request *request);
 
