@@ -18,6 +18,7 @@
 #include "backends/ipvs/sync/transfer.h"
 #include "base/array.h"
 #include "base/milliseconds.h"
+#include "base/string_match.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define INSTANCES "/noria-vrrp:vrrp/instance"
@@ -75,6 +76,7 @@ struct survey {
     struct entry_list servers;
     struct ipvs_engine *engine;
     bool has_ipvs;
+    bool only_receives; /* The sync daemons follow an instance that is not master here. */
     struct holder *holders;
     size_t count, room;
     struct ipvs_reading *reading; /* NULL without IPVS. */
@@ -140,6 +142,8 @@ static enum loss judge_server(const struct survey *survey, const struct lyd_node
         return OWN_SOURCE;
     if (!setup.keeper && !setup.followed)
         return survey->settings.daemons[IPVS_MASTER].on ? NO_TABLE : NO_SYNC;
+    if (survey->only_receives)
+        return NO_SYNC;
     if (milliseconds_now() >= survey->engine->peer_until)
         return NO_ANSWER;
     if (translates)
@@ -333,11 +337,14 @@ static struct survey *new_survey(const struct ipvs_directors *directors)
     survey->has_ipvs = survey->engine->sock;
     survey->found = json_object();
     survey->own_addresses = group_fixed_addresses(survey->running);
+    const char *followed =
+        connection_sync_setup(agent->schema, survey->running, IPVS_MAIN).followed;
     EACH_ENTRY(agent->schema, survey->running, INSTANCES, instance) {
         struct holder holder = {.kind = SERVICE_INSTANCE,
                                 .name = leaf_value(instance->node, "name")};
         holder.standby = standing_get(agent, STANDING_INSTANCE, holder.name, STANDING_UNKNOWN) !=
                          STANDING_MASTER;
+        survey->only_receives |= holder.standby && same_string(holder.name, followed);
         EACH_VRRP_ADDRESS(instance->node, entry)
             if (ipvs_prefix_parse(leaf_value(entry, "address"), &holder.address))
                 add_holder(survey, holder);

@@ -6,6 +6,7 @@ import contextlib
 import pytest
 
 from netconf import stays, wait_for
+from sync_table import peer_answers
 from test_proxies import clients, commit_example, start_proxy, start_python, wait_for_master
 from test_readiness import ADDRESS, directors, refusal
 from vrrp import run
@@ -175,6 +176,20 @@ def test_traffic_without_connection_sync_gets_a_warning_from_each_move(proxies):
             assert "may reset the open connections of web" in alpha.do(*command.split()), command
     wait_for_master(alpha, bravo)
     assert "may reset" not in bravo.do("group", "hand-over") + bravo.do("group", "take-back")
+
+
+@pytest.mark.release
+def test_traffic_gets_a_warning_if_the_sync_daemons_follow_another_master(proxies):
+    alpha, bravo, _, stack = proxies
+    alpha.commit("delete vrrp instance web keep-connections",
+                 "set vrrp instance other interface eth0 vrid 52 keep-connections eth0 "
+                 "virtual-address 192.0.2.101/24",
+                 "set --member bravo vrrp instance other priority 150")
+    wait_for(lambda: "192.0.2.101/" in run(*bravo.node.prefix, "ip", "address")
+             and "192.0.2.101/" not in run(*alpha.node.prefix, "ip", "address")
+             and peer_answers(alpha), "the other master", pause=0.5)
+    start(stack, alpha.switch, IDLE_CLIENT, ADDRESS, "80")
+    assert "may reset the open connections of web" in alpha.do("group", "hand-over")
 
 
 @pytest.mark.release
