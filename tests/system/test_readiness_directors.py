@@ -86,7 +86,10 @@ def test_readiness_refuses_a_take_back_without_forwarding(gateways):
 
 @pytest.mark.release
 def test_readiness_says_which_connections_a_move_would_lose(gateways):
+    """The multicast never passes. A standby that has heard its master once would not be ready."""
     alpha, bravo = gateways
+    alpha.switch.ip(f"link set {bravo.port(1)} type bridge_slave mcast_flood off mcast_router 0",
+                    "link set switch1 type bridge mcast_snooping 0")
     set_forwarding(alpha, 1)
     set_forwarding(bravo, 1)
     alpha.commit(f"set virtual-server web address {ADDRESS}:81 real-server 198.51.100.21:81",
@@ -96,8 +99,6 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
                  "set director main parameters sloppy-tcp false")
     wait_for(alpha.holds, "the master", pause=0.5)
     bravo.wait_until("ready", alpha)
-    alpha.switch.ip(f"link set {bravo.port(1)} type bridge_slave mcast_flood off mcast_router 0",
-                    "link set switch1 type bridge mcast_snooping 0")
     with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc", IDLE],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         client.stdout.readline()
