@@ -96,7 +96,7 @@ void health_add_evidence(void *arg, json_t *findings)
 bool health_repeats_first_run(const struct health_check *check)
 {
     const struct probe_status *status = probe_status(check->subscriber.probe);
-    return status->failures < FAILURES_NEEDED && !status->latency &&
+    return status->failures <= FAILURES_NEEDED && !status->latency &&
            evidence_is_wanted(check->server->service->engine->backend->agent);
 }
 

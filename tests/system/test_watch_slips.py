@@ -45,7 +45,7 @@ def is_on_trial(member):
 @pytest.mark.sanitized
 def test_a_wrong_check_is_rolled_back_before_its_server_goes_down(pair):
     alpha, bravo = pair
-    alpha.commit("set virtual-server web health delay-loop 1h retry 3")
+    alpha.commit("set virtual-server web health delay-loop 1h delay-before-retry 4")
     before = alpha.do("config")
     error = commit(bravo, WRONG_PORT)
     assert "The check port of 127.0.0.1 port 80 fails: connect: Connection refused" in error
