@@ -29,6 +29,14 @@ static void review(struct preview *preview, const struct snapshot *snapshot,
     }
 }
 
+/* @param real May be NULL. */
+static bool takes_clients(const struct lyd_node *real, const struct steering_server *known)
+{
+    const struct steering_sum sum = steering_sum(known);
+    return real && !leaf_is(real, "enabled", "false") && !leaf_is(real, "weight", "0") &&
+           sum.present && sum.weight;
+}
+
 /* Compare the real servers with what this node's checks know of them now. */
 static void compare_server(struct preview *preview, struct preview_change change)
 {
@@ -42,8 +50,13 @@ static void compare_server(struct preview *preview, struct preview_change change
         struct steering_server known;
         steering_read(preview->agent, &key, &known);
         const bool is_down = known.verdict.health == STEERING_DOWN;
-        works |= !is_down;
-        keeps_one |= kept && !is_down;
+        const struct lyd_node *maintenance = child_node(kept, "maintenance");
+        works |= takes_clients(real, &known);
+        if (!maintenance != !child_node(real, "maintenance"))
+            known.order.kind = !maintenance                                ? STEERING_ORDER_NONE
+                               : leaf_is(maintenance, "order", "force-up") ? STEERING_ORDER_UP
+                                                                           : STEERING_ORDER_DOWN;
+        keeps_one |= takes_clients(kept, &known);
         if (kept && is_down && !leaf_is(kept, "enabled", "false") &&
             !(is_checked && (has_check(health) || has_check(child_node(kept, "health")))))
             preview_add(
@@ -53,8 +66,8 @@ static void compare_server(struct preview *preview, struct preview_change change
     }
     if (works && !keeps_one && child_node(change.after, "real-server"))
         preview_add(preview, EFFECT_UNSERVED, true, change.after,
-                    "Virtual server %s: no real server that works now will remain. Add the new "
-                    "ones first, and delete the old ones when those are up.",
+                    "Virtual server %s: no real server that works now will remain in service. "
+                    "Add or resume others first, and wait until those are up.",
                     name);
 }
 

@@ -31,6 +31,7 @@ SLIPS = {
     "set --member bravo virtual-server web enabled false": "On bravo: Virtual server web",
     REAL + "weight 0": "no real server",
     "delete virtual-server web real-server 10.0.0.1:80": "no real server",
+    REAL + "maintenance order drain": "no real server",
     WEB + "forwarding-method dr": "method becomes dr",
     WEB + "allowed-client 10.0.0.0/8": "shut out",
     "delete vrrp": f"{ADDRESS} will no longer be served",
@@ -95,6 +96,19 @@ def test_a_harmless_change_is_no_loss(alpha: Director, edit: str) -> None:
     said = say(alpha, edit, "validate")
     assert "Loss" not in said and all(part in said for part in HARMLESS[edit]), said
     assert HARMLESS[edit] or said == "The candidate is valid."
+
+
+@pytest.mark.parametrize("edit, is_loss", [
+    ("delete virtual-server web real-server 10.0.0.1:80", True),
+    (REAL + "enabled false", True),
+    ("delete virtual-server web real-server 10.0.0.2:80", False),
+    (REAL + "maintenance order drain; "
+     "delete virtual-server web real-server 10.0.0.2:80 maintenance", False)])
+def test_a_drained_server_replaces_no_other(alpha: Director, edit: str, is_loss: bool) -> None:
+    say(alpha, WEB + "real-server 10.0.0.2:80 maintenance order drain", "commit")
+    said = say(alpha, *edit.split("; "), "validate")
+    say(alpha, "discard", "delete virtual-server web real-server 10.0.0.2:80", "commit")
+    assert ("Loss" in said) == is_loss, said
 
 
 @pytest.mark.parametrize("edit, note, undo", [
