@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/datastore/journal.h"
+#include "agent/datastore/merge.h"
 #include "agent/datastore/stored.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/private_candidates.h"
@@ -49,6 +50,9 @@ struct confirmed {
     uint32_t lapsed;           /* session whose commit timed out and that may not know yet */
     char *lapsed_user;         /* likewise, who may confirm from any session; or NULL */
     struct unconfirmed shown;  /* what readers see of it */
+    /* If a watch has rolled the last one back, its result and its harm. Guarded by shown.lock. */
+    struct snapshot *harmful;
+    char *harm;
     /* The rollback in flight: */
     struct transaction_request request;
     struct confirmed_part part;
@@ -416,6 +420,17 @@ static void note_lapsed(struct confirmed *confirmed)
     confirmed->lapsed_user = confirmed->persist ? xstrdup(confirmed->shown.user) : NULL;
 }
 
+/* @param harm The watch's reason for the rollback from `tried`, or NULL. */
+static void remember_harm(struct confirmed *confirmed, struct snapshot *tried, const char *harm)
+{
+    uv_mutex_lock(&confirmed->shown.lock);
+    snapshot_unref(confirmed->harmful);
+    free(confirmed->harm);
+    confirmed->harmful = harm ? snapshot_ref(tried) : NULL;
+    confirmed->harm = xstrdup(harm);
+    uv_mutex_unlock(&confirmed->shown.lock);
+}
+
 static void began(struct confirmed *confirmed, struct transaction_request *request)
 {
     const struct confirmed_part *part = request->hook;
@@ -447,6 +462,7 @@ static void ended(struct transaction_request *request, enum outcome outcome)
     } else if (part->role == ROLE_CONFIRM) {
         tell(confirmed, request, CONFIRMED_COMMIT_COMPLETE, 0);
         confirmed->taken_back = false;
+        remember_harm(confirmed, NULL, NULL);
         private_candidates_trial_ended(confirmed->agent, false, 0);
         forget(confirmed);
         log_notice(AREA_COMMIT, "a confirmed commit was confirmed by session %" PRIu32,
@@ -458,6 +474,7 @@ static void ended(struct transaction_request *request, enum outcome outcome)
         if (!confirmed->in_time)
             note_lapsed(confirmed);
         confirmed->taken_back = true;
+        remember_harm(confirmed, request->base, confirmed->comment);
         private_candidates_trial_ended(confirmed->agent, true,
                                        confirmed->cancel ? confirmed->cancel->session : 0);
         candidate_move_pin(confirmed->agent->candidate); /* or an edit could not repeat the trial */
@@ -496,6 +513,7 @@ void confirmed_free(struct confirmed *confirmed)
     if (!confirmed)
         return;
     snapshot_unref(confirmed->original);
+    remember_harm(confirmed, NULL, NULL);
     unconfirmed_clear(&confirmed->shown);
     forget_lapsed(confirmed);
     free(confirmed->persist);
@@ -546,6 +564,16 @@ void confirmed_note_harm(struct confirmed *confirmed, const char *harm)
 {
     if (confirmed->pending && !confirmed->comment)
         confirmed->comment = xstrdup(harm);
+}
+
+char *confirmed_recall_harm(struct confirmed *confirmed, const struct snapshot *target)
+{
+    uv_mutex_lock(&confirmed->shown.lock);
+    AUTO_SNAPSHOT struct snapshot *harmful =
+        confirmed->harmful ? snapshot_ref(confirmed->harmful) : NULL;
+    AUTO_FREE char *harm = xstrdup(confirmed->harm);
+    uv_mutex_unlock(&confirmed->shown.lock);
+    return harmful && !merge_snapshots_differ(harmful, target) ? TAKE(harm) : NULL;
 }
 
 void confirmed_take_back(struct confirmed *confirmed)

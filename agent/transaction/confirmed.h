@@ -113,6 +113,12 @@ void confirmed_set_watched(struct confirmed *confirmed, bool watched);
 void confirmed_note_harm(struct confirmed *confirmed, const char *harm);
 
 /**
+ * If the last confirmed commit had the same result as `target`, and a watch has rolled it back,
+ * return the text of confirmed_note_harm(). Otherwise return NULL. The caller frees it. Any thread.
+ */
+char *confirmed_recall_harm(struct confirmed *confirmed, const struct snapshot *target);
+
+/**
  * Roll back the pending confirmed commit, if there is one. The device group calls this function
  * when the commit has ended on another member. Core thread.
  */

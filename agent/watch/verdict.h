@@ -28,6 +28,12 @@ struct watch_trial watch_trial_begin(const struct watch_scope *scope, json_t *be
 /** Compare the present evidence with that from before the commit, which is `age_ms` old. */
 enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int64_t age_ms);
 
+/**
+ * Whether the object and the member that an earlier watch has named in `harm` had a fault before
+ * this commit. Such a fault would excuse the same harm now.
+ */
+bool watch_harm_lasts(const struct watch_trial *trial, const char *harm);
+
 /** Free what a watch owns. */
 void watch_trial_clear(struct watch_trial *trial);
 

@@ -25,7 +25,7 @@
 /* The members roll the commit back by themselves if this agent hangs. */
 #define TRIAL_SECONDS (WATCH_LIMIT_MS / 1000 + 30)
 
-/* One attempt at a client's change. It owns only `scope` and `blind`. */
+/* One attempt at a client's change. It owns only `scope`, `blind` and `harm`. */
 struct watch {
     struct agent *agent;
     struct change_maker maker;
@@ -35,6 +35,7 @@ struct watch {
     struct error *err;
     struct watch_scope scope;
     char *blind; /* Says which changes the watch does not cover, or NULL. */
+    char *harm;  /* Why the last watch has rolled the same change back, or NULL. */
     bool began;  /* The attempt has reserved the evidence. */
     bool tried;  /* The change has been in force. */
 };
@@ -164,6 +165,15 @@ static enum outcome try_change(struct watch *watch)
     CLEANUP(watch_trial_clear)
     struct watch_trial trial =
         watch_trial_begin(&watch->scope, await_evidence(watch->agent, "fresh", true));
+    /* A play repeats its task on each member, often before the service has recovered. */
+    if (watch->harm && watch_harm_lasts(&trial, watch->harm)) {
+        refuse(watch->err, TAG_OPERATION_FAILED, NULL,
+               "Nothing was changed. The same commit was rolled back, and the service has not "
+               "recovered yet: %s",
+               watch->harm);
+        error_set_app_tag(watch->err, WATCH_HARMFUL);
+        return REFUSED;
+    }
     struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
     terms.role = watch->terms ? TERMS_WATCHED_COMMIT : TERMS_WATCHED_EDIT;
     terms.confirmed = true;
@@ -239,6 +249,7 @@ static bool examine(struct watch *watch)
                                    &watch->scope);
     AUTO_FREE char *names = watch_join_keys(watch->scope.blind);
     watch->blind = names ? xformat("not watched: %s", names) : NULL;
+    watch->harm = is_risky ? confirmed_recall_harm(agent->confirmed, target) : NULL;
     return is_risky;
 }
 
@@ -290,6 +301,7 @@ enum outcome watch_change(struct agent *agent, const struct change_maker *maker,
         const enum outcome outcome = attempt(&watch);
         watch_scope_clear(&watch.scope);
         free(watch.blind);
+        free(watch.harm);
         /* Another watch may begin at the same moment, here or on another member. */
         if (outcome == REFUSED && is_in_use(&error) && can_wait(origin) && !watch.tried &&
             evidence_count_signs(agent) != signs + watch.began)

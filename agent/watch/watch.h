@@ -13,7 +13,7 @@
 /**
  * Like running_change(), but with the settings of commit-policy, or the terms that override them.
  * Any change first waits for the end of another watch. Any thread except the core thread.
- * @return REFUSED with the tag WATCH_HARMFUL if the change was rolled back.
+ * @return REFUSED with the tag WATCH_HARMFUL if the change was rolled back, now or just before.
  */
 enum outcome watch_change(struct agent *agent, const struct change_maker *maker,
                           const struct origin *origin, const struct commit_terms *terms,
