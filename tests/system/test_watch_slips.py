@@ -238,6 +238,24 @@ def test_the_command_and_the_collection_ask_for_a_watch(pair):
     assert (done.status, done.err) == (0, "")
 
 
+@pytest.mark.parametrize("terms", [
+    pytest.param({"watched": True}, id="watched"),
+    pytest.param({"confirm": 60, "watch": 30}, id="confirmed", marks=pytest.mark.release)])
+def test_a_slip_fails_its_task_on_a_host_that_comes_late(pair, terms):
+    """The second task begins during the first one's trial, and commits while its harm lasts."""
+    alpha, bravo = pair
+    alpha.commit("set vrrp script proxy command /usr/bin/true interval 1 fall 3 rise 5",
+                 "set vrrp instance web track-script proxy weight -60")
+    slip = "vrrp: {script: [{name: proxy, command: /usr/bin/false}]}"
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        first = pool.submit(Node(alpha).apply, slip, **terms)
+        wait_for(lambda: first.done() or is_on_trial(bravo), "the trial")
+        second = pool.submit(Node(bravo).apply, slip, **terms)
+    for task in (first, second):
+        assert "script proxy" in str(task.exception())
+    assert "/usr/bin/false" not in alpha.do("config")
+
+
 def test_a_new_real_server_gets_no_client_before_its_check(pair):
     alpha, _ = pair
     alpha.commit("set virtual-server web health retry 100")

@@ -159,6 +159,12 @@ class Change:
                  "text": each.findtext("text"), "loss": each.findtext("loss") == "true"}
                 for each in reply.iterfind("effect")]
 
+    def is_on_trial(self) -> bool:
+        """Whether running may hold the same task of another host, which can still go back."""
+        found = self.session.get(noria("agent", "agent", "<unconfirmed-commit/>"))
+        sign = "expires" if self.terms.confirm else "watched"
+        return found.find(f"agent/unconfirmed-commit/{sign}") is not None
+
     def run(self) -> dict[str, Any]:
         """The task's result."""
         terms, preview = self.terms, {}
@@ -173,7 +179,7 @@ class Change:
                 # hidden_writes() names member values, with the advice that suits a task.
                 self.warnings += [each["text"] for each in effects
                                   if "has a member value" not in each["text"]]
-        if self.lines and not terms.check:
+        if not terms.check and (self.lines or self.is_on_trial()):
             with self.session.another() as fresh:  # its private candidate begins under the lock
                 second = Change(fresh, self.root, self.subtree, self.make, terms, self.operation)
                 preview = second.run_locked()
@@ -236,8 +242,16 @@ class Change:
             with suppress(Failure):
                 self.session.call("<cancel-commit/>")
                 outcome = "was taken back"
+                self.await_recovery(known)
             raise Failure(f"{self.session.name} does not keep the change, which {outcome}: "
                           f"{failure}", changes=self.lines) from None
+
+    def await_recovery(self, known: group.Faults | None) -> None:
+        """Keep the lock while the harm lasts. The next host would take it for an older fault."""
+        with group.everybody(self.session) as members:
+            for _ in ticks(self.terms.confirm / 2):
+                if group.node_status(members, known).is_within(self.terms.status):
+                    break
 
     def judge(self, known: group.Faults | None) -> None:
         """Raise Failure unless a confirmed commit is to stay. The known faults are older."""
