@@ -74,13 +74,15 @@ static bool is_new_resource(const struct look *look, const char *object)
            !find_served(look->trial->before, object).servers;
 }
 
+/* A member that returns during the watch gets the commit only afterwards, and so does not count. */
 static bool is_on_all_members(const struct look *look, const char *key)
 {
     json_t *findings, *members = json_object_get(look->now, "members");
     const char *member;
     json_object_foreach(members, member, findings)
     {
-        if (!json_is_null(findings) && !json_object_get(findings, key))
+        if (json_object_get(json_object_get(look->trial->before, "members"), member) &&
+            !json_is_null(findings) && !json_object_get(findings, key))
             return false;
     }
     return true;
