@@ -629,6 +629,10 @@ unsigned volume_judge_sight(const struct volume_observation *seen)
      */
     const bool managed = volume_is_clustered(seen->node) || seen->takeover != TAKEOVER_POSSIBLE;
     const unsigned down = managed && seen->takeover != TAKEOVER_STOPPED ? SIGHT_DOUBT : SIGHT_DOWN;
+    /* A planned move has to know that the peer serves, even while the peer's agent is away. */
+    if (volume_is_clustered(seen->node) && seen->maintenance && resource &&
+        drbd_has_primary_peer(resource))
+        return SIGHT_SERVED;
     if (!is_meant_to_serve(seen))
         return SIGHT_IDLE;
     if (drbd_is_primary(resource))

@@ -23,7 +23,9 @@
 #define FILES "<file-system><type>ext4</type><mount-point>/srv</mount-point></file-system>"
 #define SERVICE "<service><name>db</name><unit>db.service</unit></service>"
 #define AMBER "<node><name>amber</name><address>10.0.0.3</address><port>7788</port></node>"
+#define CLUSTERED "<cluster-manager>pacemaker</cluster-manager>"
 #define RESOURCES                                                                                  \
+    RESOURCE("clustered", CLUSTERED, "")                                                           \
     RESOURCE("plain", "", "")                                                                      \
     RESOURCE("client", "", CLIENT)                                                                 \
     RESOURCE("files", "", FILES) RESOURCE("service", SERVICE, "") RESOURCE("three", AMBER, "")
@@ -49,7 +51,7 @@ struct situation {
     const char *name, *role, *disk, *link, *peer_role, *flow, *peer_disk;
     enum volume_order order;
     unsigned peer_work;
-    bool down, starts, unread, busy, stale, moves, releasing, stuck;
+    bool down, starts, unread, busy, stale, moves, releasing, stuck, maintenance;
 };
 
 static const char *given_or(const char *word, const char *usual)
@@ -103,6 +105,7 @@ static const char *judged(const struct situation *given, bool *well)
         .peers = {{"bravo", given->peer_work}},
         .peer_count = 1,
         .busy = given->busy,
+        .maintenance = given->maintenance,
         .age = given->starts ? 0 : UINT_MAX};
     volume_judge(&seen, &judgement);
     sight = volume_judge_sight(&seen);
@@ -245,6 +248,8 @@ static void each_step_of_a_failover_is_an_outage(void **state)
         {{"service", .link = "Connecting"}, 0},
         {{"service", .order = VOLUME_ORDER_DOWN, .down = true}, SIGHT_IDLE},
         {{"plain"}, SIGHT_IDLE},
+        {{"clustered", .maintenance = true}, SIGHT_IDLE},
+        {{"clustered", .maintenance = true, .peer_role = "Primary"}, SIGHT_SERVED},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         judged(&cases[i].given, &(bool){false});
