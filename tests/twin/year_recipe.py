@@ -65,11 +65,13 @@ class Recipe(ServiceRig):
 
     def found_group(self):
         self.follow_on_both("getting-started.md", "systemctl enable --now noriad")
-        invite, join = self.read("group.md", "invite --address").commands
-        token = re.search(manual.TOKEN, self.alpha.sh(invite.text))[0]
+        invite, join = self.read("group.md", "noria group invite").commands
+        printed = self.alpha.sh(f"{invite.text} --address {self.alpha.address_on('outside')}")
+        token = re.search(manual.TOKEN, printed)[0]
         # On a busy machine, the command ends with 1 before the ring has formed.
         self.bravo.succeeds(join.text.replace("noria1-TOKEN", token))
         self.wait(lambda: self.is_in_sync(self.bravo), "two members", 2)
+        self.follow(self.alpha, "group.md", "link add alpha=203")
 
     def active(self):
         """The node that serves. Where both serve, it is alpha."""
