@@ -5,6 +5,7 @@ The rig boots each node that an event leaves off.
 
 import time
 
+from cluster_nodes import BAD_FILE
 from waiting import need
 from year_volumes import POSTGRES, VERSION
 
@@ -147,6 +148,19 @@ def starts_nowhere(recipe, active, other):
         need(recipe.active() is other, "the volume does not stay for its repair")
     need(all(node.noria().status == 2 for node in recipe.nodes), "a member is not critical")
     other.sh(f"sed -i /mistake/d {file}")
+
+
+@own_event
+def minor_starts_nowhere(recipe, active, other):
+    """A further member of the group cannot start. After one move, the database has to stay."""
+    recipe.on_both(lambda node: node.sh(f"touch {BAD_FILE}"))
+    with recipe.at_risk():
+        active.commit(["set cluster group db member minor class systemd type minor"])
+        recipe.await_service(other)
+        for _ in range(40):
+            time.sleep(1)
+            need(recipe.active() is other, "the database does not stay")
+        active.commit(["delete cluster group db member minor"])
 
 
 @own_event

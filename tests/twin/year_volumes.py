@@ -93,7 +93,7 @@ class Database(OnVolume):
 class ClusteredDatabase(Database, Pacemaker):
     packages = ("pacemaker", "postgresql")
     upgraded = (POSTGRES, "corosync")  # pacemaker restarts with corosync
-    own_events, tracks_gateway = ("frozen",), False
+    own_events, tracks_gateway = ("frozen", "minor-starts-nowhere"), False
     limits = {"active-loses-power": 60, "other-cut-off": 3}  # a frozen primary would cost 90 s
 
     def build(self):
