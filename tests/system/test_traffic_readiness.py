@@ -1,6 +1,7 @@
 """A standby is ready only while it has the master's connections, whatever happens to the sync."""
 
 import contextlib
+import struct
 
 import pytest
 
@@ -81,11 +82,18 @@ class Pair:
         self.waiting.hear_the_server()
 
 
+def has_whole_record(node):
+    """The third word of the file is the epoch of the last gap."""
+    with open(node.daemon.run / "connections", "rb") as records:
+        return not struct.unpack("3I", records.read(12))[2]
+
+
 def four_ports(pair):
     """Each record is whole, so no node has to list its table."""
     for node in (pair.master, pair.standby):
         run(*inside(node), "sysctl", "-qw", "net.ipv4.vs.sync_ports=4")
     pair.start_master()
+    wait_for(lambda: has_whole_record(pair.master), "the end of the first listing", pause=0.2)
     pair.connect(LARGE)
     stays(pair.master.holds, "the daemon's last buffers", 4, 1)
     pair.join(pair.standby)
