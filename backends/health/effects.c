@@ -2,6 +2,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/steering/steering.h"
+#include "base/string_match.h"
 
 static bool has_check(const struct lyd_node *health)
 {
@@ -52,7 +53,7 @@ static void compare_server(struct preview *preview, struct preview_change change
         const bool is_down = known.verdict.health == STEERING_DOWN;
         const struct lyd_node *maintenance = child_node(kept, "maintenance");
         works |= takes_clients(real, &known);
-        if (!maintenance != !child_node(real, "maintenance"))
+        if (!same_string(leaf_value(maintenance, "order"), leaf_value(real, "maintenance/order")))
             known.order.kind = !maintenance                                ? STEERING_ORDER_NONE
                                : leaf_is(maintenance, "order", "force-up") ? STEERING_ORDER_UP
                                                                            : STEERING_ORDER_DOWN;

@@ -102,6 +102,8 @@ def test_a_harmless_change_is_no_loss(alpha: Director, edit: str) -> None:
     ("delete virtual-server web real-server 10.0.0.1:80", True),
     (REAL + "enabled false", True),
     ("delete virtual-server web real-server 10.0.0.2:80", False),
+    (f"{REAL}maintenance order drain; {WEB}real-server 10.0.0.2:80 maintenance order force-up",
+     False),
     (REAL + "maintenance order drain; "
      "delete virtual-server web real-server 10.0.0.2:80 maintenance", False)])
 def test_a_drained_server_replaces_no_other(alpha: Director, edit: str, is_loss: bool) -> None:
