@@ -287,6 +287,14 @@ def test_a_confirmed_commit_holds_only_while_the_status_is_well(node):
         assert node.running() == kept
 
 
+def test_a_task_without_a_change_passes_beside_another_confirmed_commit(node):
+    with node.daemon.session() as session:
+        session.edit(servers(server("other", real("10.0.0.1", 80), "192.0.2.1", 80)))
+        session.rpc("<commit><confirmed/></commit>")
+        assert node.apply("virtual-server: []", confirm=1, lock_timeout=1) == []
+        session.rpc("<cancel-commit/>")
+
+
 def test_a_lock_is_waited_for_with_a_limit(node):
     with node.daemon.session() as session:
         session.rpc("<lock><target><running/></target></lock>")

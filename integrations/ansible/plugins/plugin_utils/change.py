@@ -159,11 +159,21 @@ class Change:
                  "text": each.findtext("text"), "loss": each.findtext("loss") == "true"}
                 for each in reply.iterfind("effect")]
 
-    def is_on_trial(self) -> bool:
-        """Whether running may hold the same task of another host, which can still go back."""
-        found = self.session.get(noria("agent", "agent", "<unconfirmed-commit/>"))
-        sign = "expires" if self.terms.confirm else "watched"
-        return found.find(f"agent/unconfirmed-commit/{sign}") is not None
+    def was_on_trial(self) -> bool:
+        """Whether running may have held the same task of another host, which can go back.
+
+        The lock waits for a watch. A confirmed commit that outlasts 'confirm' is not of this task.
+        """
+        was_pending = False
+        for _ in ticks(self.terms.confirm):
+            found = self.session.get(noria("agent", "agent", "<unconfirmed-commit/>"))
+            signs = {each.tag for each in found.iterfind("agent/unconfirmed-commit/*")}
+            if "watched" in signs or "expires" not in signs:
+                return was_pending or "watched" in signs
+            was_pending = True
+        if self.terms.confirm:
+            self.warnings.append("Another confirmed commit is pending, and may still go back.")
+        return False
 
     def run(self) -> dict[str, Any]:
         """The task's result."""
@@ -179,7 +189,7 @@ class Change:
                 # hidden_writes() names member values, with the advice that suits a task.
                 self.warnings += [each["text"] for each in effects
                                   if "has a member value" not in each["text"]]
-        if not terms.check and (self.lines or self.is_on_trial()):
+        if not terms.check and (self.lines or self.was_on_trial()):
             with self.session.another() as fresh:  # its private candidate begins under the lock
                 second = Change(fresh, self.root, self.subtree, self.make, terms, self.operation)
                 preview = second.run_locked()
