@@ -562,7 +562,9 @@ void confirmed_set_watched(struct confirmed *confirmed, bool watched)
 
 void confirmed_note_harm(struct confirmed *confirmed, const char *harm)
 {
-    if (confirmed->pending && !confirmed->comment)
+    if (harm && !*harm)
+        remember_harm(confirmed, NULL, NULL);
+    else if (confirmed->pending && !confirmed->comment)
         confirmed->comment = xstrdup(harm);
 }
 

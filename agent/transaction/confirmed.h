@@ -109,7 +109,10 @@ const struct snapshot *confirmed_original(const struct confirmed *confirmed);
 /** Say in the state data whether an agent watches the pending commit. Core thread. */
 void confirmed_set_watched(struct confirmed *confirmed, bool watched);
 
-/** Give the rollback of the pending commit a comment, which is copied or NULL. Core thread. */
+/**
+ * Give the rollback of the pending commit a comment, which is copied or NULL. An empty text says
+ * that the harm of the last rollback has ended. Core thread.
+ */
 void confirmed_note_harm(struct confirmed *confirmed, const char *harm);
 
 /**

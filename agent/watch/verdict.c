@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/readiness/evidence.h"
 #include "agent/readiness/report.h"
@@ -309,6 +310,26 @@ bool watch_harm_lasts(const struct watch_trial *trial, const char *harm)
         }
     }
     return false;
+}
+
+bool watch_has_recovered(const struct watch_trial *trial, const json_t *now)
+{
+    json_t *before, *weight, *members = json_object_get(trial->before, "members");
+    const char *member, *object;
+    json_object_foreach(members, member, before)
+    {
+        json_auto_t *old = weigh_objects(before);
+        json_auto_t *weights =
+            weigh_objects(json_object_get(json_object_get(now, "members"), member));
+        json_object_foreach(weights, object, weight)
+        {
+            if (json_is_object(before) && watch_scope_covers(trial->scope, object) &&
+                json_integer_value(weight) >
+                    MAX(json_integer_value(json_object_get(old, object)), EVIDENCE_AWAITED))
+                return false;
+        }
+    }
+    return true;
 }
 
 void watch_trial_clear(struct watch_trial *trial)

@@ -34,6 +34,10 @@ enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int
  */
 bool watch_harm_lasts(const struct watch_trial *trial, const char *harm);
 
+/** Whether no object in the scope has a worse fault in the evidence `now` than before the commit.
+ */
+bool watch_has_recovered(const struct watch_trial *trial, const json_t *now);
+
 /** Free what a watch owns. */
 void watch_trial_clear(struct watch_trial *trial);
 

@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/datastore/history.h"
 #include "agent/datastore/lookup.h"
@@ -111,6 +112,31 @@ static void tell_kept(const struct watch *watch, const char *unseen)
     notify(watch, "kept", NULL, text);
 }
 
+/*
+ * Keep the turn while the rollback from `tried` takes effect. The next commit would take the harm
+ * for an older fault. Once the harm has ended, the same commit may be the repair of a later fault.
+ */
+static void await_recovery(struct agent *agent, const struct watch_trial *trial,
+                           const struct snapshot *tried)
+{
+    AUTO_SNAPSHOT struct snapshot *restored = transactions_newest(agent->transactions);
+    CLEANUP(watch_scope_clear) struct watch_scope back = {0};
+    watch_scope_find(agent->schema, tried, restored, readiness_ordered_entries(agent), &back);
+    const int64_t deadline = milliseconds_now() + MIN(back.effect_ms + ANSWER_MS, WATCH_LIMIT_MS);
+    for (bool asks = true; milliseconds_now() < deadline; poll(NULL, 0, LOOK_MS)) {
+        json_auto_t *now =
+            asks ? await_evidence(agent, "fresh", true) : evidence_take(agent, false);
+        if (!now)
+            return;
+        const bool has_recovered = watch_has_recovered(trial, now);
+        if (has_recovered && asks) {
+            evidence_tell_harm(agent, "");
+            return;
+        }
+        asks = has_recovered;
+    }
+}
+
 static enum outcome roll_back(const struct watch *watch, const struct watch_trial *trial)
 {
     const bool follows = json_is_true(json_object_get(trial->before, "pending"));
@@ -120,6 +146,7 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
         "%s%s The commit had changed: %s.%s", trial->text, ends_with(trial->text, ".") ? "" : ".",
         settings, follows ? " The unconfirmed commit before it is rolled back, too." : "");
     CLEANUP(error_clear) struct error failure = {0};
+    AUTO_SNAPSHOT struct snapshot *tried = transactions_newest(watch->agent->transactions);
     evidence_tell_harm(watch->agent, reason);
     if (datastore_cancel_commit(watch->agent, &watch->origin, NULL, true, &failure) != DONE) {
         notify(watch, "failed", reason, NULL);
@@ -129,6 +156,7 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
     }
     json_auto_t *last = await_evidence(watch->agent, "unconfirmed", false);
     notify(watch, "rolled-back", reason, NULL);
+    await_recovery(watch->agent, trial, tried);
     refuse(watch->err, TAG_OPERATION_FAILED, path,
            "The commit was rolled back, because it made a service worse: %s%s", reason,
            json_is_true(json_object_get(last, "unconfirmed"))
@@ -169,7 +197,7 @@ static enum outcome try_change(struct watch *watch)
     if (watch->harm && watch_harm_lasts(&trial, watch->harm)) {
         refuse(watch->err, TAG_OPERATION_FAILED, NULL,
                "Nothing was changed. The same commit was rolled back, and the service has not "
-               "recovered yet: %s",
+               "recovered yet: %s If this commit is the repair, make it without the watch.",
                watch->harm);
         error_set_app_tag(watch->err, WATCH_HARMFUL);
         return REFUSED;

@@ -256,6 +256,19 @@ def test_a_slip_fails_its_task_on_a_host_that_comes_late(pair, terms):
     assert "/usr/bin/false" not in alpha.do("config")
 
 
+def test_a_commit_that_came_too_early_is_the_repair_later(pair, tmp_path):
+    alpha, bravo = pair
+    old, new = tmp_path / "old", tmp_path / "new"
+    old.touch()
+    alpha.commit(f"set vrrp script proxy command '/usr/bin/test -e {old}' interval 1",
+                 "set vrrp instance web track-script proxy weight -60")
+    move = f"set vrrp script proxy command '/usr/bin/test -e {new}'"
+    assert "was rolled back, because" in commit(alpha, move)
+    old.rename(new)
+    wait_for(lambda: all("script proxy" in str(each.alarms()) for each in pair), "the fault")
+    assert commit(bravo, move) is None
+
+
 def test_a_new_real_server_gets_no_client_before_its_check(pair):
     alpha, _ = pair
     alpha.commit("set virtual-server web health retry 100")

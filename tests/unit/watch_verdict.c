@@ -226,10 +226,33 @@ static void a_harm_lasts_while_it_would_excuse_its_repetition(void **state)
     }
 }
 
+static void a_rollback_has_taken_effect_when_no_fault_is_worse(void **state)
+{
+    static const struct {
+        bool has_recovered;
+        struct world now, before;
+    } rows[] = {
+        {true, {{AWAITED, START}}},
+        {false, {.bravo = ADVISORY}},
+        {true, {{FAULT(WEB, "down")}}, {{FAULT(WEB, "other")}}},
+        {false, {{FAULT(WEB, "down")}}, {{ADVISORY}}},
+        {true, {.bravo = ADVISORY}, {.presence = IN_MAINTENANCE}},
+        {true, {.presence = ABSENT}},
+    };
+    const struct watch_scope scope = {0};
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        CLEANUP(watch_trial_clear)
+        struct watch_trial trial = {&scope, .before = write_evidence(&rows[i].before, WEB)};
+        json_auto_t *now = write_evidence(&rows[i].now, WEB);
+        assert_int_equal(watch_has_recovered(&trial, now), rows[i].has_recovered);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_course_has_its_decision),
+        cmocka_unit_test(a_rollback_has_taken_effect_when_no_fault_is_worse),
         cmocka_unit_test(a_harm_lasts_while_it_would_excuse_its_repetition)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
