@@ -326,7 +326,9 @@ def test_a_drain_lasts_until_the_deletion_of_its_server_is_final(pair):
 
 @pytest.mark.release
 def test_two_masters_are_seen_although_the_peers_agent_is_stopped(pair):
+    """Each advertisement restarts the other master's timer, so only the quicker one is heard."""
     alpha, bravo = pair
+    alpha.commit("set --member bravo vrrp instance web advertise-interval 30")
     bravo.stop()
     alpha.wait_for_present()
     assert "holds an address" in commit(
