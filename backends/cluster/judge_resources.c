@@ -16,6 +16,9 @@
 
 #define RESOURCE(NAME) cluster_status_path("resource", NAME).text
 
+/* The fail count that pacemaker gives a resource after a failed start. */
+#define FATAL_FAIL_COUNT 1000000
+
 /* A resource that the cluster reports, together with its configuration. */
 struct subject {
     const struct cluster_resource *resource;
@@ -428,7 +431,24 @@ static const struct cluster_failure *failure_of(const struct cluster_state *stat
     return NULL;
 }
 
-static void add_failed(struct look *look, const struct cluster_resource *resource)
+bool cluster_place_has_failed_out(const struct cluster_place *place)
+{
+    return place->fail_count >= (place->fail_limit ? place->fail_limit : FATAL_FAIL_COUNT);
+}
+
+/* Return whether pacemaker has counted failures of a resource, but too few to ban it anywhere. */
+static bool has_only_minor_failures(const struct cluster_resource *resource)
+{
+    bool counted = false;
+    for (size_t i = 0; i < resource->place_count; i++) {
+        if (cluster_place_has_failed_out(&resource->places[i]))
+            return false;
+        counted |= resource->places[i].fail_count > 0;
+    }
+    return counted;
+}
+
+static struct condition *add_failed(struct look *look, const struct cluster_resource *resource)
 {
     const char *name = resource->name;
     const struct cluster_failure *failure = failure_of(look->state, name);
@@ -442,21 +462,27 @@ static void add_failed(struct look *look, const struct cluster_resource *resourc
                                 "Resource %s has failed.", name);
     condition->outage = !count_places(resource, CLUSTER_RESOURCE_STARTED) &&
                         !count_places(resource, CLUSTER_RESOURCE_PROMOTED);
+    return condition;
 }
 
 /*
  * Add the status condition for a stopped resource. An operator's stop takes precedence over a
  * failure, because a repaired failure stays in pacemaker's history even while an operator keeps the
- * resource stopped.
+ * resource stopped. For the same reason, a minor failure must not turn a later move into a fault.
  */
 static void judge_stopped(struct look *look, const struct subject *subject)
 {
     const char *name = subject->resource->name;
+    const bool failed = failure_of(look->state, name) && !subject->disabled;
     if (subject->resource->disabled)
         judgement_add(look->judgement, KIND_STOP_ORDERED, RESOURCE(name), "Stopped by order.");
-    else if (failure_of(look->state, name) && !subject->disabled)
+    else if (failed && !has_only_minor_failures(subject->resource))
         add_failed(look, subject->resource);
-    else if (!explain(look, subject, KIND_STOP_ORDERED))
+    else if (explain(look, subject, KIND_STOP_ORDERED))
+        return;
+    else if (failed)
+        add_failed(look, subject->resource)->delay = PASSING_S;
+    else
         judgement_add(look->judgement, KIND_RESOURCE_STOPPED, RESOURCE(name),
                       "Resource %s is to run, and does not.", name)
             ->outage = true;

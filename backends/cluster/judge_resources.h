@@ -45,4 +45,7 @@ void cluster_judge_resources(const struct cluster_facts *facts, struct judgement
 /** Whether the cluster manager starts, stops, promotes or migrates a resource on some node. */
 bool cluster_resource_is_changing(const struct cluster_resource *resource);
 
+/** Return whether a resource has failed so often on a node that pacemaker keeps it off there. */
+bool cluster_place_has_failed_out(const struct cluster_place *place);
+
 #endif

@@ -9,9 +9,6 @@
 #include "backends/cluster/volumes.h"
 #include "base/string_match.h"
 
-/* The fail count that pacemaker gives a resource after a failed start. */
-#define FATAL_FAIL_COUNT 1000000
-
 /* Return whether a name means a resource, or the group or clone around it. */
 static bool is_named(const struct cluster_resource *resource, const char *name)
 {
@@ -37,7 +34,7 @@ static enum standing_takeover find_bar(const struct cluster_state *state,
 {
     const struct cluster_place *place = cluster_place_find(resource, node);
     enum standing_takeover found = TAKEOVER_POSSIBLE;
-    if (place && place->fail_count >= (place->fail_limit ? place->fail_limit : FATAL_FAIL_COUNT))
+    if (place && cluster_place_has_failed_out(place))
         return TAKEOVER_FAILED;
     for (size_t i = 0; i < state->ban_count && found != TAKEOVER_OUTDATED; i++)
         if (!strcmp(state->bans[i].node, node) && is_named(resource, state->bans[i].resource))

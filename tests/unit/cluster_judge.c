@@ -21,6 +21,7 @@
 
 static char first_text[1024];    /* of the last judgement */
 static bool first_is_outage;     /* of the last judgement */
+static bool first_waits;         /* for a delay, as no fault; of the last judgement */
 static json_int_t sight;         /* of the resource db, in the last judgement */
 static char readiness;           /* for db: ready, not yet, not, no service (?) or ordered */
 static bool outsiders, resting;  /* the next judgement's facts; node b rests */
@@ -57,6 +58,7 @@ struct scene {
     const char *options; /* attributes of cluster_options */
     const char *daemon;  /* the state of pacemakerd */
     const char *history; /* the content of node_history */
+    const char *failures;
 };
 
 /* The kinds of a state's conditions, without "cluster-". Takes the state. Static. */
@@ -86,6 +88,8 @@ static const char *judge(struct cluster_state *state, const char *configuration)
     snprintf(first_text, sizeof(first_text), "%s",
              judgement.count ? judgement.conditions[0].text : "");
     first_is_outage = judgement.count && judgement.conditions[0].outage;
+    first_waits = judgement.count && judgement.conditions[0].delay &&
+                  judgement.conditions[0].kind->wait == WAIT_PENDING;
     snprintf(kinds, sizeof(kinds), "%s", judgement_kinds(&judgement));
     for (char *prefix; (prefix = strstr(kinds, "cluster-"));)
         memmove(prefix, prefix + 8, strlen(prefix + 8) + 1);
@@ -102,9 +106,10 @@ static struct cluster_state *state_of(struct scene scene)
              "<pacemaker-result><pacemakerd state='%s'/><summary><current_dc present='true'/>"
              "<cluster_options %s/></summary><nodes><node name='a' online='true' is_dc='true'/>"
              "<node name='b' %s/></nodes><resources>%s</resources><bans>%s</bans>"
-             "<node_history>%s</node_history></pacemaker-result>",
+             "<node_history>%s</node_history><failures>%s</failures></pacemaker-result>",
              OR(scene.daemon, "running"), OR(scene.options, ""), OR(scene.b, "online='true'"),
-             OR(scene.resources, ""), OR(scene.bans, ""), OR(scene.history, ""));
+             OR(scene.resources, ""), OR(scene.bans, ""), OR(scene.history, ""),
+             OR(scene.failures, ""));
     struct cluster_state *state = cluster_state_new();
     struct lyd_node *result = document_parse(schema->ctx, text);
     assert_non_null(result);
@@ -284,6 +289,29 @@ static void judge_finds_what_is_missing_or_too_much(void **unused)
          BAN("no", "all", "a", "promoted-only='true'") BAN("no", "all", "b", "master_only='true'")},
     };
     check(scenes, COUNT(scenes));
+}
+
+/* pacemaker lists a failure until a cleanup, although the resource has long run again. */
+static void an_old_failure_is_no_alarm_in_a_move(void **unused)
+{
+    static const struct {
+        bool waits;
+        struct scene scene;
+    } cases[] = {
+        {true, {"resource-failed", NULL, STOPPED("copy"), .history = FAILED_ON_B("1", "3")}},
+        {true,
+         {"resource-stuck resource-stuck", NULL,
+          "<group id='g'>" DB("Stopping", "a") STOPPED("copy") "</group>",
+          .history = FAILED_ON_B("1", "3")}},
+        {false, {"resource-failed", NULL, STOPPED("copy"), .history = FAILED_ON_B("3", "3")}},
+        {false, {"resource-failed", NULL, STOPPED("copy")}},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct scene scene = cases[i].scene;
+        scene.failures = "<failure op_key='copy_monitor_10000' node='b'/>";
+        assert_string_equal(judge(state_of(scene), NULL), scene.kinds);
+        assert_int_equal(first_waits, cases[i].waits);
+    }
 }
 
 static void judge_calls_what_follows_from_an_order_ordered(void **unused)
@@ -539,6 +567,7 @@ int main(void)
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),
         cmocka_unit_test(a_resource_that_can_move_between_members_is_a_service),
+        cmocka_unit_test(an_old_failure_is_no_alarm_in_a_move),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),
     };
