@@ -212,6 +212,12 @@ static struct answer judge_returning(struct look *look, struct moved_service *se
     if (own.binding == READINESS_NOT &&
         readiness_peers(service->services->agent, service->kind, service->name).ready)
         return await_idle(look, service, ANSWER_UNKNOWN, unready);
+    /* Between two actions of the cluster manager, a resource that moves just seems stopped. */
+    const unsigned sight = outage_merge_sights(reports, service->kind, service->name);
+    if (service->kind == SERVICE_RESOURCE && own.readiness == READINESS_READY && !other &&
+        sight & SIGHT_DOWN)
+        return await_idle(look, service, ANSWER_UNKNOWN,
+                          describe(look, service, "runs on no node", "", ""));
     const struct answer engine = ask_engine(look, service);
     if (engine.state == ANSWER_UNKNOWN)
         return await_idle(look, service, ANSWER_UNKNOWN, engine.reason);

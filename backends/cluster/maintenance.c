@@ -91,14 +91,11 @@ static void give(struct cluster *cluster, const char *node, bool standby)
         tell_engine(cluster);
 }
 
-/*
- * Return whether any resource has a state, on whichever node. pacemaker may not name the node of a
- * resource that is stopping.
- */
-static bool is_any(const struct cluster_state *state, enum cluster_resource_state wanted)
+/* Return whether any resource is stopping. pacemaker may not name the node of such a resource. */
+static bool is_any_stopping(const struct cluster_state *state)
 {
     for (size_t i = 0; state && i < state->resource_count; i++)
-        if (state->resources[i].state == wanted)
+        if (state->resources[i].state == CLUSTER_RESOURCE_STOPPING)
             return true;
     return false;
 }
@@ -124,7 +121,7 @@ static void report_remaining(const struct cluster *cluster, const struct cluster
         snprintf(text, sizeof(text), "the cluster's node, which is not in standby yet");
     else if (cluster->maintenance.busy && !cluster->maintenance.standby)
         snprintf(text, sizeof(text), "the cluster's node, whose last standby is still ending");
-    else if (is_any(state, CLUSTER_RESOURCE_STOPPING))
+    else if (is_any_stopping(state))
         snprintf(text, sizeof(text), "a resource of the cluster that is stopping");
     readiness_set_remaining(agent, "cluster",
                             *text && readiness_in_maintenance(agent) ? text : NULL);
@@ -206,7 +203,8 @@ const char *cluster_maintenance_find_obstacle(void *arg)
     /* The manager needs a moment after the standby to begin its moves. */
     if (has_own_order(cluster, local->name) || milliseconds_now() < cluster->maintenance.again)
         return "the cluster's node is not online yet";
-    if (is_any(state, CLUSTER_RESOURCE_STOPPING) || is_any(state, CLUSTER_RESOURCE_STARTING))
-        return "resources of the cluster are moving";
+    for (size_t i = 0; i < state->resource_count; i++)
+        if (cluster_resource_is_changing(&state->resources[i]))
+            return "resources of the cluster are moving";
     return NULL;
 }

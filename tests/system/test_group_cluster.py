@@ -225,6 +225,20 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     wait_for_online(first, second)
 
 
+def test_a_take_back_ends_only_when_a_returning_resource_runs(members):
+    """pacemaker hides this start, so the resource seems stopped, as between two actions."""
+    first, second, _ = members
+    second.do("group", "maintenance")
+    first.commit("set cluster resource back provider pacemaker type Dummy",
+                 "set cluster resource back parameter op_sleep value 2",
+                 "set cluster resource back operation start 0 record-pending false",
+                 "set cluster location back-2 resource back node node-2 score 500")
+    wait_for(lambda: look(second, "resource", "back", "state") == "started", "the resource")
+    second.do("group", "take-back")
+    assert look(second, "resource", "back", "state") == "started"
+    first.commit("delete cluster location back-2", "delete cluster resource back")
+
+
 def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
     first, second, _ = members
     first.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",
