@@ -138,7 +138,7 @@ void evidence_review(struct services *services)
         services_wake_at(services, milliseconds_now() + LOOK_MS);
         readiness_review(services->agent);
     }
-    confirmed_set_watched(services->agent->confirmed, on_trial);
+    confirmed_set_watched(services->agent->confirmed, found != NULL);
     services_put(services, services->own, OF_ENGINES, found);
     services_put(services, services->own, UNCONFIRMED, on_trial ? json_true() : NULL);
 }

@@ -106,7 +106,7 @@ bool confirmed_needs_session(const struct confirmed *confirmed);
  */
 const struct snapshot *confirmed_original(const struct confirmed *confirmed);
 
-/** Say in the state data whether an agent watches the pending commit. Core thread. */
+/** Say in the state data whether an agent watches the pending or next commit. Core thread. */
 void confirmed_set_watched(struct confirmed *confirmed, bool watched);
 
 /**
