@@ -178,18 +178,25 @@ enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error
     return REFUSED;
 }
 
+/* Return the first resource that starts, stops or changes its role, or NULL. */
+static const struct cluster_resource *find_changing(const struct cluster_state *state)
+{
+    for (size_t i = 0; i < state->resource_count; i++)
+        if (cluster_resource_is_changing(&state->resources[i]))
+            return &state->resources[i];
+    return NULL;
+}
+
 /* A resource may wait for any other, and the cluster manager ends each action by its timeout. */
 struct answer cluster_watch_move(void *arg, const struct move_query *query, struct text *what)
 {
     const struct cluster *cluster = arg;
     const struct cluster_state *state = cluster_manager_runs(cluster) ? cluster->state : NULL;
-    for (size_t i = 0; state && !query->returns && i < state->resource_count; i++)
-        if (cluster_resource_is_changing(&state->resources[i])) {
-            text_printf(what, "the cluster resource %s is starting or stopping",
-                        state->resources[i].name);
-            return (struct answer){ANSWER_STARTING, FAULTS_VACANT, ENGINE_DECIDES, NULL};
-        }
-    return (struct answer){.state = ANSWER_WORKS};
+    const struct cluster_resource *moving = state && !query->returns ? find_changing(state) : NULL;
+    if (!moving)
+        return (struct answer){.state = ANSWER_WORKS};
+    text_printf(what, "the cluster resource %s is starting or stopping", moving->name);
+    return (struct answer){ANSWER_STARTING, FAULTS_VACANT, ENGINE_DECIDES, NULL};
 }
 
 const char *cluster_maintenance_find_obstacle(void *arg)
@@ -203,8 +210,5 @@ const char *cluster_maintenance_find_obstacle(void *arg)
     /* The manager needs a moment after the standby to begin its moves. */
     if (has_own_order(cluster, local->name) || milliseconds_now() < cluster->maintenance.again)
         return "the cluster's node is not online yet";
-    for (size_t i = 0; i < state->resource_count; i++)
-        if (cluster_resource_is_changing(&state->resources[i]))
-            return "resources of the cluster are moving";
-    return NULL;
+    return find_changing(state) ? "resources of the cluster are moving" : NULL;
 }
