@@ -99,6 +99,10 @@ class Move:
         """The node that gets the order."""
         return self.new if self.how == "take-back" else self.old
 
+    def awaits_link(self, answer: Answer) -> bool:
+        """Whether a take-back waits, as it should, for a port that does not forward."""
+        return self.how == "take-back" and self.may_refuse and "not done yet" in answer.text
+
     def __str__(self) -> str:
         return f"the {self.how} of {self.mover.name}"
 
@@ -183,7 +187,8 @@ class PlannedMoves(Engine):
             answer = node.noria(*words)
             if answer.ok and "not done yet" not in answer.text:
                 return "done", answer
-            if answer.ok:  # the command does not wait for a slow take-back
+            # The command does not wait for a slow take-back.
+            if answer.ok and not move.awaits_link(answer):
                 wait_until(lambda: self.read_move(node)[0] != "moving", LONGEST)
             if (last := self.read_move(node)) != before:
                 return last[0], answer
@@ -211,7 +216,7 @@ class PlannedMoves(Engine):
             if time.monotonic() < move.failed_at or move.new.name in servers:
                 raise Failure(SERVED, "needless undo", f"{text}, but {move.new.name} is sound")
             self.expect_server(move.old, FAIL_OVER + SLACK, "useless undo", text)
-        elif state == "refused" and move.may_refuse:
+        elif (state == "refused" and move.may_refuse) or move.awaits_link(answer):
             self.expect_server(move.old, FAIL_OVER, "refusal", text)
         elif state != "moving" or self.world.scene in ADDRESSES or move.failed_at == math.inf:
             # A cluster leaves a service where its own monitor passes, so no undo would help.
