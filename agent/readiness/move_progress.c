@@ -7,6 +7,7 @@
 
 #include "agent/readiness/internal.h"
 #include "agent/readiness/outage.h"
+#include "agent/steering/standing.h"
 #include "base/milliseconds.h"
 #include "base/string_match.h"
 
@@ -192,6 +193,13 @@ static struct answer judge_leaving(struct look *look, struct moved_service *serv
 
 /* A service that returns to this node. */
 
+/* Whether an instance has come back, and has left again because its volume could not follow. */
+static bool has_given_way(const struct moved_service *service)
+{
+    return service->guarded && service->kind == SERVICE_INSTANCE &&
+           standing_get(service->services->agent, STANDING_GIVES_WAY, service->name, 0);
+}
+
 static struct answer judge_returning(struct look *look, struct moved_service *service)
 {
     const struct reports *reports = &service->services->reports;
@@ -277,7 +285,11 @@ static struct service_evidence gather(struct look *look, struct moved_service *s
         .before = {.faults = service->guarded ? service->excused : FAULTS_VACANT}};
     service->last_phase = service->phase;
     service->phase = PHASE_NONE;
-    if (moved_is_ordered_away(service) != look->returns)
+    if (look->returns && has_given_way(service))
+        await_work(look, &look->survey->busy,
+                   describe(look, service, "has not come back", "",
+                            "this node does not hear the primary, or cannot serve the volume"));
+    else if (moved_is_ordered_away(service) != look->returns)
         evidence.now =
             look->returns ? judge_returning(look, service) : judge_leaving(look, service);
     if (!service_evidence_is_open(&evidence))

@@ -130,6 +130,18 @@ def test_a_short_day_of_directors_passes(tmp_path):
 
 @pytest.mark.guests
 @pytest.mark.release
+def test_planned_moves_bring_no_volume_back_behind_a_port_that_does_not_forward(tmp_path):
+    """The instance gives way to its volume's primary, and the take-back has to go on waiting."""
+    (tmp_path / "steps").write_text("scene pair\nplanned-blocked-port how=take-back wait=0")
+    done = drill("--replay", tmp_path / "steps", "--shrink", "0", "--keep", "--logs", tmp_path)
+    commands = "".join(file.read_text() for file in tmp_path.glob("*/commands"))
+    print(done.stdout, done.stderr, commands)
+    assert done.stdout.endswith("1 passed, 0 failed\n") and done.returncode == 0
+    assert "(the take-back of node-1 is moving)" in commands
+
+
+@pytest.mark.guests
+@pytest.mark.release
 def test_a_short_day_of_nftables_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene limits
         limits-allow server=four value=stranded way=plain
