@@ -114,7 +114,10 @@ static bool is_resuming(struct services *services, int64_t now)
     bool lacks_report = reports->away;
     for (size_t i = 1; i < reports->count; i++)
         lacks_report |= !reports->members[i].report;
-    const int64_t meeting = moves->clocks.rebooted ? SLOW_PORT_MS : MEETING_MS;
+    /* After a move has arrived, a restart is a sign that somebody works on this node. */
+    const bool may_be_deaf = moves->clocks.rebooted ||
+                             (moves->clocks.resumed && json_object_get(moves->record, "arrived"));
+    const int64_t meeting = may_be_deaf ? SLOW_PORT_MS : MEETING_MS;
     return (moves->clocks.resumed || moves->clocks.stalled) &&
            (!services->assessor.ended ||
             now - moves->awake_since < (lacks_report ? meeting : RESUME_MS));
