@@ -20,8 +20,8 @@ from test_readiness import ADDRESS, instance
 
 # Shared settings that a release does not know, with a value for each.
 NEW_SETTINGS = {
-    LAST: {},
-    V0_4_0: {"commit-policy watch": "false"},
+    LAST: {"commit-policy refuse-loss": "false"},
+    V0_4_0: {"commit-policy watch": "false", "commit-policy refuse-loss": "false"},
 }
 
 
@@ -43,7 +43,7 @@ def steps(section):
     """The commands in the numbered steps of a section of the manual, each with its step's text."""
     text = manual.PAGES["docs/how-to.md"].read_text().split(f"# {section}\n")[1].split("\n#")[0]
     return [(command, step) for step in re.findall(r"^\d\. .*(?:\n   .*)*", text, re.M)
-            for command in re.findall(r"`(.*?)`", step)]
+            for command in re.findall(r"`(.*?)`", step) if " " in command]  # one word is a name
 
 
 def follow(command, member, release):
