@@ -6,6 +6,7 @@ scenes/README.md says what a new block or page needs.
 import os
 import re
 import shlex
+import shutil
 import socket
 import subprocess
 import sys
@@ -29,12 +30,14 @@ SLOW_PAGES = sorted({scene.page for scene in SCENES.values()
                      if scene.slow and settings_of(scene.page)})
 
 
-@pytest.fixture(name="installation", scope="module")
+@pytest.fixture(name="installation")
 def fixture_installation(tmp_path_factory):
+    """With a shared fixture, one failed scene would be repeated together with all others."""
     folder = tmp_path_factory.mktemp("installation") / "root"
     subprocess.run(["env", f"DESTDIR={folder}", "cmake", "--install", BUILD], check=True,
                    stdout=subprocess.DEVNULL, umask=0o022)
-    return folder
+    yield folder
+    shutil.rmtree(folder)
 
 
 def marks_of(scene):
