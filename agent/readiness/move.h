@@ -40,6 +40,8 @@ struct move_engine {
     void (*prepare)(struct agent *agent, void (*done)(void *arg), void *arg);
     /** Whether this node has the only current data of a volume that follows an instance. */
     bool (*holds_data)(void *arg, const char *name);
+    /** Whether an instance has left the election, so that another node serves its volume. */
+    bool (*gives_way)(void *arg, const char *name);
     /** Whether an instance without its order would displace the present master. */
     bool (*preempts)(void *arg, const char *name);
     /** Whether an instance is `other`, or is in its sync group. */

@@ -7,7 +7,6 @@
 
 #include "agent/readiness/internal.h"
 #include "agent/readiness/outage.h"
-#include "agent/steering/standing.h"
 #include "base/milliseconds.h"
 #include "base/string_match.h"
 
@@ -196,8 +195,8 @@ static struct answer judge_leaving(struct look *look, struct moved_service *serv
 /* Whether an instance has come back, and has left again because its volume could not follow. */
 static bool has_given_way(const struct moved_service *service)
 {
-    return service->guarded && service->kind == SERVICE_INSTANCE &&
-           standing_get(service->services->agent, STANDING_GIVES_WAY, service->name, 0);
+    const struct move_engine *engine = &service->services->moves.engines[service->kind];
+    return service->guarded && engine->gives_way && engine->gives_way(engine->arg, service->name);
 }
 
 static struct answer judge_returning(struct look *look, struct moved_service *service)

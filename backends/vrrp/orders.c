@@ -245,6 +245,12 @@ static bool holds_data(void *arg, const char *name)
     return standing_get(vrrp->backend->agent, STANDING_PEER_BEHIND, name, 0);
 }
 
+static bool gives_way(void *arg, const char *name)
+{
+    const struct vrrp *vrrp = arg;
+    return standing_get(vrrp->backend->agent, STANDING_GIVES_WAY, name, 0);
+}
+
 /* Whether an instance would take the addresses from a master that it hears. */
 static bool would_preempt(struct vrrp *vrrp, const char *name, int priority)
 {
@@ -281,6 +287,7 @@ void vrrp_orders_open(struct vrrp *vrrp)
                                           .orders = vrrp->orders,
                                           .prepare = connection_table_send,
                                           .holds_data = holds_data,
+                                          .gives_way = gives_way,
                                           .preempts = preempts,
                                           .moves_with = moves_with,
                                           .would_fail = vrrp_would_fail});
