@@ -24,6 +24,9 @@ NEW_SETTINGS = {
     V0_4_0: {"commit-policy watch": "false", "commit-policy refuse-loss": "false"},
 }
 
+# What the manual's steps quote, but do not tell the reader to run.
+NAMES = {"startup", "reference-missing", "noria"}
+
 
 def released(path, release=LAST):
     return OWN_SYSTEM.released_tree(release) / path
@@ -43,7 +46,7 @@ def steps(section):
     """The commands in the numbered steps of a section of the manual, each with its step's text."""
     text = manual.PAGES["docs/how-to.md"].read_text().split(f"# {section}\n")[1].split("\n#")[0]
     return [(command, step) for step in re.findall(r"^\d\. .*(?:\n   .*)*", text, re.M)
-            for command in re.findall(r"`(.*?)`", step) if " " in command]  # one word is a name
+            for command in re.findall(r"`(.*?)`", step) if command not in NAMES]
 
 
 def follow(command, member, release):
