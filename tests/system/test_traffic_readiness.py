@@ -110,6 +110,9 @@ def short_loss(pair):
         pair.connect(2000)
         stays(lambda: not pair.has_all(), "the loss", 2, 0.5)
     wait_for(lambda: pair.learns() or pair.has_all(), "the repair", pause=0.2)
+    # A copy that was under way at the cut may fill the table before the standby notices the loss.
+    wait_for(lambda: pair.learns() or "asking again" in pair.standby.daemon.log(), "the request",
+             pause=0.2)
     assert not pair.learns() and "asking again" in pair.standby.daemon.log()
 
 
