@@ -96,7 +96,10 @@ def find(session):
 
 
 def watch(daemon):
-    """Watched commits with both outcomes. The journal has its own form for an emptied container."""
+    """Watched commits with both outcomes, and one that the watch does not cover.
+
+    The journal has its own form for an emptied container.
+    """
     def commit(line):
         return noria(daemon, "configure", text=f"{line}\ncommit\n")
     check = "set virtual-server checked health check"
@@ -107,6 +110,10 @@ def watch(daemon):
     done = commit(f"{check} port tcp")  # no real server can be reached
     assert "rolled back" in done.err, done
     assert noria(daemon, "discard").status == 0
+    done = commit("set health-engine check-marks first 7000 last 7100")
+    assert "not watched" in done.out, done
+    done = commit("set commit-policy refuse-loss true")
+    assert done.status == 0, done.err
 
 
 def revoke(daemon, session):

@@ -23,8 +23,10 @@ set virtual-server web address 192.0.2.80:80 real-server 10.0.0.1:80 weight 3
 set virtual-server web description 'Kasse für alle'
 set netconf-server user admin password 'an example'
 set snmp-agent user ann password 'another example'
+set snmp-agent user bob auth protocol sha1 password 'a third example'
+set snmp-agent user bob privacy protocol aes256 password 'a fourth example'
 commit --comment users
-set commit-policy watch true
+set commit-policy watch true refuse-loss true
 commit
 """
 # Paths of state data that a restore brings back.
@@ -45,7 +47,7 @@ def work(daemon: Daemon) -> dict[str, object]:
                     "</copy-config>")
         do(daemon, "call create-token name deploy user admin")
         do(daemon, "call create-token name void user admin")
-        do(daemon, "configure", "delete virtual-server gone\ncommit\n")
+        do(daemon, "configure", "delete virtual-server gone\ncommit --accept-loss\n")
         session.rpc("<lock><target><running/></target></lock>")  # keeps the revoked token's entry
         do(daemon, "call revoke-token name void")
         return {"running": session.data("running"), "startup": session.data("startup"),

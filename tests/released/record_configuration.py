@@ -33,6 +33,8 @@ EXCLUDED = (
     "/volumes/resource/service/unit",  # needs a running systemd
     "/volumes/resource/net-options/unplug-watermark",  # DRBD 8.4 only; other leaves need DRBD 9
 )
+# A commit refuses the SNMP keys of another engine. configuration.xml names this one.
+ENGINE_ID = bytes.fromhex("80007ed905") + bytes(range(12))
 # The agent finds DRBD 9, whatever the kernel has.
 WITH_DRBD = ["unshare", "--mount", "sh", "-c", "mount -t tmpfs modules /sys/module && "
              'mkdir /sys/module/drbd && echo 9.3.3 > /sys/module/drbd/version && exec "$@"', "sh"]
@@ -71,6 +73,8 @@ def main():
         cluster.nodes[0].run("sh", "-c", MAKE_FILES)
         daemon = Daemon(work, null="all", configuration=f'<netconf-server xmlns="{AGENT}"/>',
                         prefix=[*cluster.nodes[0].prefix, *WITH_DRBD])
+        (daemon.state / "snmp").mkdir(parents=True)
+        (daemon.state / "snmp" / "engine-id").write_bytes(ENGINE_ID)
         daemon.start()
         (daemon.state / "host-keys").mkdir(exist_ok=True)
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f",

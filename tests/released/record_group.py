@@ -16,6 +16,7 @@ from group import Member, Network
 from group_sync import edit, in_sync, no_server, server
 from netconf import real
 from test_group_orders import agree
+from test_planned_moves_evidence import REBOOTED
 
 # libyang 2 and 3 print an identity differently, and only libyang 3 sorts lists.
 UNSORTED = "<scheduler>rr</scheduler>" + "".join(real(f"198.51.100.{host}", 80)
@@ -25,6 +26,14 @@ UNSORTED = "<scheduler>rr</scheduler>" + "".join(real(f"198.51.100.{host}", 80)
 def commit(member: Member, configuration: str) -> None:
     reply = edit(member, configuration)
     assert "<ok/>" in reply, reply
+
+
+def make_up_boot(*members: Member) -> None:
+    """Otherwise a stored move would be read differently until this machine reboots."""
+    for member in members:
+        member.prefix = [*member.prefix, *REBOOTED, str(member.folder)]
+        member.restart()
+    in_sync(*members)
 
 
 def share_unsorted(alpha: Member) -> None:
@@ -44,11 +53,20 @@ def send_traps_from_own_address(alpha: Member, bravo: Member) -> None:
     alpha.do("commit", "--watch")
 
 
+def send_traps_as_local_user(alpha: Member) -> None:
+    """The target is shared, but its user is not. So bravo stores a reference to nothing."""
+    alpha.do("set", "snmp-agent", "user", "ann", "password", "an example")
+    alpha.do("set", "snmp-agent", "target", "secure", "address", "127.0.0.1", "user", "ann")
+    alpha.do("commit")
+
+
 def work(alpha: Member, bravo: Member) -> None:
     """A member value, a placement and an order; then each side has commits that the other lacks."""
-    in_sync(alpha, bravo)
+    make_up_boot(alpha, bravo)
+    alpha.do("group", "link", "remove", "0")  # leaves a gap in the links' numbers
     share_unsorted(alpha)
     send_traps_from_own_address(alpha, bravo)
+    send_traps_as_local_user(alpha)
     commit(alpha, server("web", 1, more="<scheduler>wrr</scheduler>") +
            server("old", 2, more=UNSORTED) + server("own", 3))
     commit(alpha, server("local", 6, more=real(bravo.address, 80)))  # the maintenance drains it
@@ -77,7 +95,7 @@ def main() -> None:
     target = pathlib.Path(sys.argv[1])
     shutil.rmtree(target, ignore_errors=True)
     with tempfile.TemporaryDirectory() as folder, Network(pathlib.Path(folder)) as network:
-        members = network(2)
+        members = network(2, links=2)
         work(*members)
         copy_state(members, target)
 

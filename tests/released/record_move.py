@@ -11,13 +11,14 @@ import shutil
 import sys
 import tempfile
 
-from record_group import copy_state
+from record_group import copy_state, make_up_boot
 from test_group_planned_moves import wait_for_leaf
 from test_readiness import ADDRESS, Director, directors, instance
 
 
 def work(alpha: Director, bravo: Director) -> None:
     """No IPVS counts connections here, so the drain of alpha's real server keeps the move open."""
+    make_up_boot(alpha, bravo)
     alpha.start_service()
     bravo.start_service()
     alpha.commit(*(f"set virtual-server web address {ADDRESS}:80 real-server {one.address}:80"

@@ -28,6 +28,7 @@ NOTIFICATIONS = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 MONITORING = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
 METRICS = "urn:noria:yang:noria-metrics"
 HISTORY = "urn:noria:yang:noria-history"
+GROUP = "urn:noria:yang:noria-device-group"
 PREVIEW = "urn:noria:yang:noria-preview"
 NORIA = "1.3.6.1.4.1.32473"
 
@@ -109,6 +110,11 @@ NORIA_LINES = [
     "commit", "discard",
     "set virtual-server web scheduler rr", "commit --watch", "set commit-policy watch true",
     "commit", "set virtual-server web scheduler lc", "commit --no-watch",
+    "set commit-policy watch false refuse-loss true", "commit",
+    "delete virtual-server web", "commit", "commit --accept-loss",
+    "set snmp-agent user ann auth protocol sha1 password an-example",
+    "set snmp-agent user ann privacy protocol aes256 password an-example", "commit",
+    "group link add alpha", "group link add alpha=192.0.2.1", "group link remove 0",
 ]
 
 # The agent lists the metrics of IPVS only with its real backend. That one gets an empty network.
@@ -233,6 +239,19 @@ REQUESTS = [
     f'<localize-snmp-password xmlns="{AGENT}"><protocol>sha1</protocol>'
     "<password>long enough</password><engine-id>80:00:00:00:01</engine-id>"
     "</localize-snmp-password>",
+    *(f'<localize-snmp-password xmlns="{AGENT}"><protocol>sha1</protocol><privacy-protocol>{cipher}'
+      "</privacy-protocol><password>long enough</password><engine-id>80:00:00:00:01</engine-id>"
+      "</localize-snmp-password>"
+      for cipher in ("aes128", "aes192", "aes256", "aes192-cisco", "aes256-cisco")),
+    edit(f'<snmp-agent xmlns="{AGENT}"><user><name>ann</name><auth><key>{":".join(["02"] * 20)}'
+         "</key><engine-id>80:00:00:00:01</engine-id></auth></user></snmp-agent>"),
+    edit(f'<commit-policy xmlns="{HISTORY}"><refuse-loss>true</refuse-loss></commit-policy>'),
+    edit(servers(server("more", operation="delete"))),
+    edit(servers(server("more", operation="delete")), "candidate"), "<commit/>",
+    f'<commit><accept-loss xmlns="{HISTORY}">true</accept-loss></commit>',
+    f'<add-link xmlns="{GROUP}"><member><name>alpha</name><address>192.0.2.1</address></member>'
+    "</add-link>",
+    f'<remove-link xmlns="{GROUP}"><number>0</number></remove-link>',
     f'<perform xmlns="{NULL}"><say>hello</say></perform>',
     "<reboot/>", "<get-config/>",
     "<delete-config><target><startup/></target></delete-config>",

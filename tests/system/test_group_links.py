@@ -12,7 +12,7 @@ import pytest
 from group import GROUP, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import call, in_sync
 from netconf import wait_for
-from test_group_upgrade import (LAST, OWN_SYSTEM, THIS_TREE, history, install, meanwhile,
+from test_group_upgrade import (OWN_SYSTEM, THIS_TREE, V0_5_0, history, install, meanwhile,
                                 request_until)
 from test_readiness import ADDRESS, directors, instance
 
@@ -202,9 +202,9 @@ def test_a_node_joins_a_group_whose_links_have_a_gap(group_factory):
 
 
 @pytest.mark.release
-def test_the_last_release_keeps_the_links_and_takes_them_back(pair):
+def test_version_0_5_0_keeps_the_links_and_takes_them_back(pair):
     alpha, bravo = pair
-    install(bravo, LAST, OWN_SYSTEM)
+    install(bravo, V0_5_0, OWN_SYSTEM)
     in_sync(alpha, bravo.restart())
     assert "bravo runs Noria 0.5.0" in refusal(alpha, add(*SECOND))
     alpha.do(*"--member bravo set snmp-agent user ann password 12345678".split())
@@ -214,5 +214,5 @@ def test_the_last_release_keeps_the_links_and_takes_them_back(pair):
     in_sync(alpha, bravo.restart())
     for words in (add(*SECOND), remove(0), add(*SECOND), remove(1)):
         alpha.do(*words)
-    install(bravo, LAST, OWN_SYSTEM)
+    install(bravo, V0_5_0, OWN_SYSTEM)
     agree((alpha, bravo.restart()), {0: SECOND})

@@ -71,6 +71,11 @@ def check_all(session, release):
     if release >= "2027-01-03":
         assert session.get("commit-policy/watch") == ["true"]
         assert any("The check port" in text for text in session.get("history/revision/comment"))
+    if release >= "2027-01-04":
+        assert session.get("commit-policy/refuse-loss") == ["true"]
+        comments = session.get("history/revision/comment")
+        assert "not watched: health-engine" in comments
+        assert not any(text.startswith("watched: ") for text in comments), "one revision for each"
 
 
 def test_what_a_release_has_stored_is_taken_over(daemon, release):
@@ -96,5 +101,8 @@ def test_past_events_of_a_release_are_told(daemon, release):
         if release >= "2027-01-03":
             session.next("watched-commit", outcome="kept")
             session.next("watched-commit", outcome="rolled-back")
+        if release >= "2027-01-04":
+            event = session.next("watched-commit", outcome="kept")
+            assert "health-engine" in event.findtext("unseen")
         if release >= "2026-12-31":
             session.next("status-change", status="warning")

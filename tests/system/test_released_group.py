@@ -8,6 +8,7 @@ from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, servers
 from netconf import wait_for
+from test_group_links import SECOND, links
 
 pytestmark = pytest.mark.smoke
 
@@ -33,7 +34,8 @@ def wait_for_reasons(members, expected):
 
 @pytest.mark.parametrize("release", RELEASES, ids=lambda folder: folder.name)
 def test_a_group_of_a_release_is_taken_over(group_factory, release):
-    alpha, bravo = members = [group_factory.add() for _ in range(2)]
+    has_gap = release.name >= "2027-01-04"
+    alpha, bravo = members = [group_factory.add(links=2 if has_gap else 1) for _ in range(2)]
     for member in members:
         shutil.copytree(release / member.name, member.state)
         member.start()
@@ -60,6 +62,9 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
         assert bravo.status().findtext("move/kind") == "maintenance"
         for member in members:
             assert f"source-address {member.address}" in member.do("config", "snmp-agent")
+    if has_gap:
+        assert links(alpha) == links(bravo) == {1: SECOND}
+        wait_for(lambda: "secure (reference-missing)" in bravo.noria("status").out, "the warning")
     if release.name >= "2027-01-02":  # a take-back ends only the drain of the maintenance
         wait_for_reasons(members, {"new disk", "noria group maintenance bravo"})
         bravo.do("group", "take-back", "--force")

@@ -8,13 +8,17 @@ from daemon import SOURCE
 from group import Network
 from netconf import wait_for
 from test_group_planned_moves import is_back, leaf, wait_for_leaf
+from test_planned_moves_evidence import REBOOTED
 from test_readiness import Director
 from vrrp import Node
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.move"))
+# A case takes 18 seconds, so only the last release's is in the default tier.
+CASES = [*(pytest.param(folder, marks=pytest.mark.release) for folder in RELEASES[:-1]),
+         RELEASES[-1]]
 
 
-@pytest.fixture(name="pair", params=RELEASES, ids=lambda folder: folder.stem)
+@pytest.fixture(name="pair", params=CASES, ids=lambda folder: folder.stem)
 def fixture_pair(request, tmp_path):
     """Two members with the recorded state folders. Their agents do not run yet."""
     with Network(tmp_path) as network:
@@ -24,6 +28,8 @@ def fixture_pair(request, tmp_path):
         try:
             for member in pair:
                 shutil.copytree(request.param / member.name, member.state)
+                # The recording has the same made-up boot. Another one would end the move.
+                member.prefix = [*member.prefix, *REBOOTED, str(member.folder)]
                 member.start_service()
             yield pair
         finally:
