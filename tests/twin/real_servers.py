@@ -51,10 +51,11 @@ class RealServer(Host):
             self.ip(f"address add {kind.virtual} dev lo")
         self.start()
 
-    def start(self):
+    def start(self, addresses=None):
         async def listen():
             self.listeners = [
-                await self.loop.create_server(lambda: Answerer(self), port=port, family=self.family)
+                await self.loop.create_server(
+                    lambda: Answerer(self), addresses, port, family=self.family)
                 for port in PORTS[self.name]]
         self.call(listen())
 

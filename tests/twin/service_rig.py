@@ -12,13 +12,13 @@ from waiting import NoEffect, wait
 from watcher import Watcher
 
 QUIET = 5  # seconds of service that end an event
-PATIENCE = 300
 
 
 class ServiceRig:
     """A subclass builds the service, and says when the service is at rest."""
 
     grace = 0  # seconds for which a service that has started still makes its clients wait
+    patience = 300  # seconds for which the rig waits for a state
 
     def __init__(self, rack):
         self.rack = rack
@@ -91,7 +91,7 @@ class ServiceRig:
         def holds():
             with contextlib.suppress(Unreachable):  # a node is being reset
                 return condition()
-        return wait(holds, what, PATIENCE, pause)
+        return wait(holds, what, self.patience, pause)
 
     def await_service(self, node):
         self.wait(lambda: self.writer.is_served(QUIET) and self.primary() is node,

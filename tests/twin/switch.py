@@ -43,11 +43,13 @@ class Switch:
         yield
         run(self.inside, f"ip link set {link}{node.number} master {link}")
 
-    def separate_nodes(self, whether, links=LINKS):
-        """The nodes do not hear each other, but both reach all other hosts."""
+    def separate(self, whether, ports):
+        """The ports do not hear each other, but each reaches all other ports."""
         run(self.inside, "bridge -batch -", [
-            f"link set dev {link}{number} isolated {'on' if whether else 'off'}"
-            for link in links for number in (1, 2)])
+            f"link set dev {port} isolated {'on' if whether else 'off'}" for port in ports])
+
+    def separate_nodes(self, whether, links=LINKS):
+        self.separate(whether, [f"{link}{number}" for link in links for number in (1, 2)])
 
     @contextlib.contextmanager
     def ring_closed(self, node):

@@ -44,11 +44,11 @@ class Writer(Host):
                         self.acknowledged.append((number, time.monotonic()))
                 time.sleep(self.pause)
 
-    def find_outages(self, since):
+    def find_outages(self, since, longer_than=None):
         """The beginning and the end of each outage that ended after a moment, or still lasts."""
         times = [*(moment for _, moment in self.acknowledged), time.monotonic()]
         return [(start, end) for start, end in itertools.pairwise(times)
-                if end > since and end - start > self.noticed]
+                if end > since and end - start > (longer_than or self.noticed)]
 
     def is_served(self, seconds=0):
         return self.acknowledged and not self.find_outages(time.monotonic() - seconds - self.pause)

@@ -56,8 +56,7 @@ class Heartbeat(Recipe):
     limits = {"active-reboots": 30, "active-loses-power": 30}
 
     def build(self):
-        for name in "ab":
-            RealServer(self.switch, KIND, name)
+        self.reals = [RealServer(self.switch, KIND, name) for name in "ab"]
         self.found_group()
         self.alpha.write("/etc/ha.d/ldirectord.cf", LDIRECTORD_CF)
         self.follow(self.alpha, "cluster-recipes.md", "noria-import ldirectord")

@@ -36,9 +36,9 @@ class Submitter(Writer):
                                *command], capture_output=True, text=True, check=False)
         return done.stdout.strip()
 
-    def submit(self, name, script):
+    def submit(self, name, script, *options):
         return self.slurm("sbatch", "--parsable", "--chdir=/", "--output=/dev/null",
-                          f"--job-name={name}", f"--wrap={script}")
+                          f"--job-name={name}", f"--wrap={script}", *options)
 
     def send(self, number):
         return self.submit(number, f": >{self.jobs}/{number}")

@@ -9,9 +9,11 @@ from cluster_nodes import KIND
 from cluster_sides import POWER, TOKEN_MS, has_settled
 from machines import Rack
 from service_rig import QUIET, ServiceRig
+from switch import Host
 from waiting import need
 from year_nodes import SYSTEM_DISK, YearNode
 
+GATEWAY = KIND.address("outside", 254)
 # The manual's names and addresses, and the rig's.
 WORDS = {"node-1": "alpha", "node-2": "bravo", "eth0": "vec1",
          "$KEY": base64.b64encode(os.urandom(128)).decode(),
@@ -37,6 +39,7 @@ class Recipe(ServiceRig):
     def __init__(self, folder):
         super().__init__(Rack(folder, [*self.disks, SYSTEM_DISK], self.guests, YearNode))
         self.members = self.nodes  # the nodes that have Noria
+        self.gateway, self.reals = None, []  # the hosts that some recipes have
         for node in self.nodes:
             node.enabled, node.early = ("corosync", *self.packages), self.early
 
@@ -72,6 +75,9 @@ class Recipe(ServiceRig):
         self.bravo.succeeds(join.text.replace("noria1-TOKEN", token))
         self.wait(lambda: self.is_in_sync(self.bravo), "two members", 2)
         self.follow(self.alpha, "group.md", "link add alpha=203")
+
+    def add_gateway(self):
+        self.gateway = Host(self.switch, "gateway", "outside", [GATEWAY], KIND)
 
     def active(self):
         """The node that serves. Where both serve, it is alpha."""

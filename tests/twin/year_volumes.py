@@ -9,7 +9,6 @@ from cluster_nodes import KIND
 from machines import Disk
 from nodes import HERE, UNITS
 from service_rig import QUIET
-from switch import Host
 from writer import Writer
 from year_recipe import Pacemaker, Recipe
 
@@ -83,7 +82,7 @@ class Database(OnVolume):
         self.await_sync()
 
     def build(self):
-        Host(self.switch, "gateway", "outside", [KIND.address("outside", 254)], KIND)
+        self.add_gateway()
         self.found_group()
         self.prepare_database()
         self.follow(self.alpha, "how-to.md", "nopreempt")
