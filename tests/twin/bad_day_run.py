@@ -1,0 +1,123 @@
+"""One run of the bad day: which cells are played with which build, and what the run reports."""
+
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import bad_day_laws as laws
+import status_law
+from bad_day_table import KNOWN, store_best
+from rigs import TESTS, install
+
+THIS = "this"  # the build under test; an earlier release has the name of its commit
+
+
+def install_release(commit, folder):
+    tree = subprocess.run([TESTS / "released/build", commit], check=True, text=True,
+                          stdout=subprocess.PIPE).stdout.strip()
+    install(Path(tree, "build/release"), folder / commit)
+
+
+class Table:
+    """The chosen cells, and their results. With `release`, the run only stores that release's."""
+
+    def __init__(self, cells, known, release=None):
+        self.cells, self.known, self.release = cells, known, release
+        self.run, self.began, self.minutes = None, time.monotonic(), {}
+
+    def result(self, cell, build=THIS):
+        return self.run.results.get((build, cell.column, cell.row), {})
+
+    def list_played(self):
+        return [cell for cell in self.cells if "error" not in self.result(cell)]
+
+    def judge(self, cell):
+        """A release's play in this run counts in place of its stored result."""
+        again = self.result(cell, cell.release)
+        earlier = again["unserved"] if again and laws.is_fair_best(cell, again) else cell.best
+        return laws.find_breaches(cell, self.result(cell), earlier)
+
+    def compare(self, cells):
+        return laws.compare_with_known({cell.name: self.judge(cell) for cell in cells}, self.known)
+
+    def is_doubtful(self, cell):
+        """Whether the cell differs from the list, and only the machine's speed may be the cause."""
+        new, gone = self.compare([cell])
+        return (new or gone) and all(
+            breach.is_about_time for breach in self.judge(cell) if (cell.name, breach.law) in new)
+
+    def play_row(self, build, row, cells):
+        began = time.monotonic()
+        self.run.play(build, [build, row], [cell.column for cell in cells])
+        self.minutes.setdefault(row, (time.monotonic() - began) / 60)
+
+    def play(self, plays, rigs, light):
+        """`plays` has pairs of a build and a cell. The cells of a row share a boot."""
+        rows = {}
+        for build, cell in plays:
+            rows.setdefault((build, cell.row), []).append(cell)
+        with ThreadPoolExecutor(rigs) as busy, ThreadPoolExecutor(rigs) as idle:
+            for job in [(idle if row in light else busy).submit(self.play_row, build, row, cells)
+                        for (build, row), cells in rows.items()]:
+                job.result()
+
+    def play_all(self, run, rigs=1, light=()):
+        """`light` names the rows that need little processor time."""
+        self.run = run
+        self.play([(THIS, cell) for cell in self.cells], rigs, light)
+        if self.release:
+            return
+        doubtful = [cell for cell in self.list_played() if self.is_doubtful(cell)]
+        for cell in doubtful:
+            print(f"Played once more: {cell.name}. The first play had: "
+                  f"{'; '.join(one.text for one in self.judge(cell)) or 'no breach'}.", flush=True)
+        self.play([(THIS, cell) for cell in doubtful], rigs, light)
+        slower = [cell for cell in self.list_played()
+                  if laws.is_worse(self.result(cell)["unserved"], cell.best)]
+        for commit in {cell.release for cell in slower}:
+            install_release(commit, run.folder)
+        for cell in slower:
+            print(f"Played with the release {cell.release}: {cell.name}.", flush=True)
+        self.play([(cell.release, cell) for cell in slower], rigs, light)
+
+    def format_cell(self, cell):
+        result = self.result(cell)
+        if "error" in result:
+            return f"{cell.name:46}failed"
+        outcomes = ", ".join("done" if one["done"] and not one["undone"] else "stopped"
+                             for one in result["commands"])
+        broken = " ".join(sorted({breach.law for breach in self.judge(cell)}))
+        best = "-" if cell.best is None else f"{cell.best:.0f}"
+        return (f"{cell.name:46}{outcomes or '-':18}{result['unserved']:5.0f}{best:>6}  "
+                f"{status_law.find_worst([result]):10}{broken or 'blind spot' * cell.blind}")
+
+    def print_table(self):
+        print(f"{'row, fault, operation':46}{'commands':15}unserved  best  status    broken laws")
+        for cell in self.cells:
+            print(self.format_cell(cell).rstrip())
+        print(f"\nThe run took {(time.monotonic() - self.began) / 60:.0f} minutes. Each row took: "
+              + ", ".join(f"{row} {one:.0f}" for row, one in self.minutes.items()) + ".")
+        for cell in self.cells:
+            if "error" in (result := self.result(cell)):
+                print(f"{cell.name}: {result['error']}")
+                continue
+            if error := self.result(cell, cell.release).get("error"):
+                print(f"{cell.name}: the stored result counts, as {cell.release} failed: {error}")
+            for breach in self.judge(cell):
+                print(f"{cell.name}, law {breach.law}: {breach.text}")
+
+    def report(self, _results):
+        """Print the table, and say whether it has exactly the known breaches."""
+        self.print_table()
+        played = self.list_played()
+        if self.release:
+            store_best({cell.name: self.result(cell)["unserved"] for cell in played
+                        if laws.is_fair_best(cell, self.result(cell))}, self.release)
+            return played == self.cells
+        new, gone = self.compare(played)
+        for name, law in new:
+            print(f"NEW: {name} breaks law {law}.")
+        for name, law in gone:
+            print(f"GONE: {name} keeps law {law}. Delete its line in {KNOWN.name}.")
+        return played == self.cells and not new and not gone
