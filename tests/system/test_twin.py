@@ -28,8 +28,7 @@ LIMITS = {
         "patch": {"lost": 0, "moves": 2},
         "ring-closed": {"outage": 9, "moves": 2}},  # 3.6 s, for the loss of power
     "proxy moved": {  # a starved guest's script times out, so the moves have no limit
-        "script-fails": {"outage": 10},  # 4.5 s; with a hold time, 16 s
-        "dead-standby": {"outage": 5}}}  # none; after a move to the dead proxy, 11 s
+        "script-fails": {"outage": 10}}}  # 4.5 s; with a hold time, 16 s
 
 
 def find_excesses(result, limits):

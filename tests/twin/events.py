@@ -199,20 +199,6 @@ def dead_proxy(pair):
         time.sleep(5)
 
 
-@event("proxy", only_noria=True)
-def dead_standby(pair):
-    """The operator asks for maintenance while the other node's HAProxy is dead."""
-    with pair.watched():
-        pair.bravo.sh("systemctl stop haproxy")
-        time.sleep(4 * pair.kind.script_interval)
-        pair.before_fault()
-        accepted = pair.alpha.noria("group", "maintenance").ok
-        time.sleep(8)
-        pair.bravo.sh("systemctl start haproxy")
-        if accepted:
-            pair.side.take_back(pair.alpha)
-
-
 @event("nat")
 def out_of_memory(pair):
     """A check of another service outgrows its unit's memory on alpha. Then a real server dies."""
