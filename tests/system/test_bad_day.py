@@ -96,18 +96,22 @@ FAILED = {"error": "set-up: waited"}
     (["2-done"], [FALSE], [], None),
     (["2-done"], [{**FALSE, "lost": 1}], [], "NEW: nat shell maintenance breaks law 2-work"),
     (["2-done"], [QUICK, QUICK], [], "GONE: nat shell maintenance keeps law 2"),
+    (["2-done?"], [QUICK], [], None),
+    (["2-done?"], [FALSE], [], None),
     ([], [SLOW, QUICK], [], None),
     ([], [SLOW, SLOW], [SLOW], None),
     ([], [SLOW, SLOW], [QUICK], "NEW: nat shell maintenance breaks law 5"),
     ([], [SLOW, SLOW], [FAILED], "NEW: nat shell maintenance breaks law 5"),
     (["5-releases"], [SLOW], [QUICK], None),
     (["5-releases"], [SLOW], [SLOW], "GONE: nat shell maintenance keeps law 5")])
-def test_bad_day_passes_only_with_the_known_breaches(monkeypatch, capsys, known, this, release,
-                                                     complaint):
+def test_bad_day_passes_only_with_the_known_breaches(monkeypatch, capsys, tmp_path, known, this,
+                                                     release, complaint):
     monkeypatch.setattr(bad_day_run, "install_release", lambda *_: None)
     cell = Cell("nat", "shell", "maintenance", 1, "5558cfb4")
-    unplayed = ("bgp outage repair", laws.STATUS)
-    table = bad_day_run.Table([cell], {unplayed, *((cell.name, law) for law in known)})
+    file = tmp_path / "breaches"
+    file.write_text("# a comment\nbgp outage repair 1-status not played\n" +
+                    "".join(f"{cell.name} {law} a text\n" for law in known))
+    table = bad_day_run.Table([cell], read_known(file))
     run = Run({"this": list(this), cell.release: list(release)})
     table.play_all(run)
     assert table.report(run.results) == (complaint is None)

@@ -29,13 +29,17 @@ class Cluster(Row):
         self.alpha.commit([f"set cluster location first resource {self.group} node {node.name} "
                            "score 10000"])
 
+    def await_idle(self):
+        self.alpha.noria("call", "wait-until-settled")
+
     def clean_up(self):
         """A start that was under way at the repair can fail after the first cleanup."""
         def is_clean():
-            self.alpha.noria("call", "wait-until-settled")
+            self.await_idle()
             counts = self.alpha.sh("crm_mon -1 --failcounts")
             failed = set(re.findall(r"([\w-]+): .* fail-count", counts))
-            self.alpha.configure(f"call cluster resource {name} cleanup" for name in failed)
+            for name in failed - {MINOR_SERVICE}:  # pacemaker forgets a deleted resource
+                self.alpha.configure([f"call cluster resource {name} cleanup"])
             return not failed
         self.wait(is_clean, "a cluster without failures")
 
@@ -46,9 +50,8 @@ class Cluster(Row):
             self.alpha.commit([f"set cluster resource {MINOR_SERVICE} class systemd type minor"])
             self.wait(lambda: MINOR_SERVICE in self.alpha.noria("alarms").text,
                       "an alarm of the minor service")
-            self.alpha.configure(["call wait-until-settled"])  # it has failed on each node
+            self.await_idle()  # it has failed on each node
             yield
-        self.clean_up()
 
 
 class ClusteredDatabase(Cluster, Postgres, year_volumes.ClusteredDatabase):

@@ -16,10 +16,11 @@ from kinds import KINDS, MINOR, WEB
 from namespaces import entered
 from real_servers import ASK, RealServer
 from switch import run
+from waiting import NoEffect, wait
 from year_directors import ROUTED, Connector
 
 WORK = 20  # seconds for which a connection stays open
-SYNS = 25  # seconds of stray SYNs before the operation; the agent needs some to draw a conclusion
+SYNS = 70  # seconds in which the agent scans its table twice, and follows up on a doubt
 NEW_HOSTS = {"a": 105, "b": 106}  # of the real servers, in the outage
 
 
@@ -77,7 +78,9 @@ class Balancer(Row):
         self.add_minor()
         ended = threading.Event()
         threading.Thread(target=send, daemon=True).start()
-        time.sleep(SYNS)
+        with contextlib.suppress(NoEffect):  # the operation follows the agent's conclusion, if any
+            wait(lambda: not self.watcher.is_well(0), "a status", SYNS, 1)
+        time.sleep(SETTLE)
         self.wait(lambda: any(node.succeeds(f"ipvsadm -Lnc | grep 'SYN.*:{MINOR}'")
                               for node in self.members), "an unfinished handshake")
         yield

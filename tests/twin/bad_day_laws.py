@@ -55,8 +55,9 @@ def judge_done(result):
     for command in result["commands"]:
         if command["done"] and not command["unseen"] and is_unserved(
                 result, command["ended"] + result["slack"], command["until"]):
+            lasts = stays_unserved(result, result["commands"][-1])
             yield (f"'{command['name']}' succeeds, but the client "
-                   f"{'stays unserved' if stays_unserved(result, command) else LATER}")
+                   f"{'stays unserved' if lasts else LATER}")
 
 
 def judge_work(result):
@@ -104,4 +105,5 @@ def is_fair_best(cell, result):
 def compare_with_known(breaches, known):
     """The new breaches and those that have gone. `breaches` has a list for each played cell."""
     found = {(name, breach.law) for name, ones in breaches.items() for breach in ones}
-    return sorted(found - known), sorted({one for one in known if one[0] in breaches} - found)
+    due = {(name, law) for (name, law), always in known.items() if always and name in breaches}
+    return sorted(found - known.keys()), sorted(due - found)

@@ -5,6 +5,7 @@ import re
 import sys
 import time
 
+from guest import TIMED_OUT
 from waiting import need
 
 LOOK = 8  # seconds of service after a command, from which the client counts as served
@@ -13,6 +14,8 @@ TRUST, PATIENCE = 25, 45
 OUTAGE = 40  # seconds without service before a repair
 GAP = 0.7  # seconds by which an answer is late if a request has failed
 NOTICE = 3  # seconds for the client's next try, and for ARP
+# The timeout leaves room for a start of 90 s, and for its undo.
+MAINTENANCE, TAKE_BACK = ("group", "maintenance", "--timeout", "110s"), ("group", "take-back")
 # No member with one of these faults can serve. A move to it that works shows a broken rig.
 DISABLING = ("cannot-start", "deaf", "only-lowered", "clients-cut", "port-blocked")
 
@@ -31,7 +34,9 @@ class Day:
     def move_away(self):
         """Prepare a take-back, by a maintenance on a good day."""
         self.row.prefer(self.old)
-        self.old.configure(["group maintenance"])
+        if not self.old.noria(*MAINTENANCE).ok:  # 0.5.0 may undo it for an earlier cell's fault
+            self.row.rest()
+            self.old.configure(["group maintenance"])
         self.row.await_client()
         self.old, self.new = self.new, self.old
 
@@ -46,9 +51,10 @@ class Day:
         """Give a command, and note its outcome."""
         answer = node.noria(*words)
         ended = time.monotonic()
+        need(answer.status != TIMED_OUT, f"'noria {' '.join(words)}' does not end")
         print(f"{time.strftime('%T')} {node.name}# noria {' '.join(words)}: {answer.status}\n"
               f"{answer.text}", file=sys.stderr, flush=True)
-        self.commands.append({"name": " ".join(words), "done": answer.ok, "undone": False,
+        self.commands.append({"name": " ".join(words[:2]), "done": answer.ok, "undone": False,
                               "unseen": False, "ended": ended})
         return answer.ok
 
@@ -63,8 +69,8 @@ class Day:
             time.sleep(0.5)
         command["until"] = now
 
-    def move(self, node, verb, trust=TRUST):
-        done = self.run(node, "group", verb)
+    def move(self, node, words, trust=TRUST):
+        done = self.run(node, *words)
         self.look(trust)
         state = node.noria("show", "device-group/status/move/state").text
         self.commands[-1]["undone"] = "undone" in state
@@ -82,25 +88,25 @@ class Day:
         return self.row.writer.is_served(LOOK)
 
     def maintenance(self):
-        if self.move(self.old, "maintenance") and self.cell.fault in DISABLING:
+        if self.move(self.old, MAINTENANCE) and self.cell.fault in DISABLING:
             need(not self.is_served() or not self.row.redundant,
                  f"{self.new.name} serves despite its fault")
 
     def patch(self):
         """The operator trusts a maintenance that is done, and switches the member off."""
-        if self.run(self.old, "group", "maintenance"):
+        if self.run(self.old, *MAINTENANCE):
             self.old.shut_down()
         self.look()
 
     def take_back(self):
-        if self.move(self.new, "take-back") and self.row.fails_back and self.is_served():
+        if self.move(self.new, TAKE_BACK) and self.row.fails_back and self.is_served():
             need(self.commands[-1]["undone"] or self.row.active() is self.new,
                  f"the service has not returned to {self.new.name}")
 
     def next_maintenance(self):
         """A take-back, and then the maintenance of the other member, as in a rolling patch."""
-        self.move(self.new, "take-back", trust=0)
-        self.move(self.old, "maintenance")
+        self.move(self.new, TAKE_BACK, trust=0)
+        self.move(self.old, MAINTENANCE)
 
     def wrong_commit(self):
         self.commit()
@@ -111,8 +117,10 @@ class Day:
 
     def repair(self):
         """The operator only watches at first."""
-        self.down, = self.row.wait(
+        (began, _), = self.row.wait(
             lambda: self.row.writer.find_outages(time.monotonic(), OUTAGE), "an outage", 0.2)
+        self.row.await_idle()
+        self.down = began, time.monotonic()
         if self.row.remedy:
             self.commit(self.row.remedy)
         else:

@@ -99,6 +99,9 @@ class Row(Recipe):
     def prefer(self, node):
         """Make a take-back move the service to a node, if the recipe leaves it where it is."""
 
+    def await_idle(self):
+        """Wait until the engine pauses between its tries, so that chance decides no time."""
+
     def clean_up(self):
         """What the manual advises after a repair."""
 

@@ -6,6 +6,7 @@ from pathlib import Path
 CELLS = Path(__file__).with_name("bad_day.cells")
 KNOWN = Path(__file__).with_name("bad_day.breaches")
 BLIND, NONE = "blind-spot", "-"
+RACE = "?"  # after a law that a cell breaks only in some plays
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,9 +49,10 @@ def read_cells(path=CELLS):
 
 
 def read_known(path=KNOWN):
-    """The name of the cell and the law, for each known breach."""
+    """Map the cell's name and the law of each known breach to whether it shows in every play."""
     lines = (line.split() for line in path.read_text().splitlines() if is_data(line))
-    return {(" ".join(words[:3]), words[3]) for words in lines}
+    return {(" ".join(words[:3]), words[3].removesuffix(RACE)): not words[3].endswith(RACE)
+            for words in lines}
 
 
 def choose_cells(cells, words):
