@@ -116,8 +116,7 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
 {
     const struct vrrp_hold *hold = &item->hold;
     const uint64_t passed = facts->now - hold->learning_since;
-    if (facts->table == CONNECTION_TABLE_RECEIVED ||
-        (is_interrupted(facts) && has_failed_master(&facts->peers)))
+    if (facts->table == CONNECTION_TABLE_RECEIVED || has_failed_master(&facts->peers))
         return true;
     if (!hold->master_priority)
         return passed >= LISTENING_INTERVALS * facts->interval_ms;

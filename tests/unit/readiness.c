@@ -393,6 +393,27 @@ static int pass_seconds(struct vrrp_item *item, struct vrrp_hold_facts *facts,
     return !item->hold.held ? 150 : item->hold.outranks ? 2 : 1;
 }
 
+static void a_failed_master_ends_each_wait_for_the_table(void **state)
+{
+    const enum connection_table_progress tables[] = {CONNECTION_TABLE_COMING,
+                                                     CONNECTION_TABLE_PARTIAL};
+    for (size_t i = 0; i < COUNT(tables); i++) {
+        struct vrrp_item item = {.heard_priority = 150};
+        struct vrrp_hold_facts facts = {true,
+                                        .peers = {.present = 1, .serving = 1, .ready_serving = 1},
+                                        .priority = 100,
+                                        .interval_ms = 1000,
+                                        .learning_ms = 12000,
+                                        .table = tables[i]};
+        vrrp_hold_begin_learning(&item);
+        pass_seconds(&item, &facts, VRRP_BACKUP, 100);
+        assert_true(item.hold.learning);
+        facts.peers = (struct service_peers){.present = 1, .serving = 1, .not_ready = 1};
+        pass_seconds(&item, &facts, VRRP_BACKUP, 1);
+        assert_false(item.hold.learning);
+    }
+}
+
 static void a_ready_standby_learns_again_while_its_table_is_behind(void **state)
 {
     const struct service_peers good = {.present = 1, .serving = 1, .ready_serving = 1};
@@ -493,6 +514,7 @@ int main(void)
         cmocka_unit_test(a_service_that_fails_its_clients_is_critical_on_each_member),
         cmocka_unit_test(a_fault_is_lowered_only_while_another_member_serves_well),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
+        cmocka_unit_test(a_failed_master_ends_each_wait_for_the_table),
         cmocka_unit_test(a_ready_standby_learns_again_while_its_table_is_behind),
         cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
         cmocka_unit_test(a_node_behind_a_slow_port_leaves_the_traffic_to_its_peer),
