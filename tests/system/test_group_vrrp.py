@@ -32,6 +32,29 @@ def test_unicast_peers_of_a_group_may_list_all_members(pair):
              == ["backup", "master"], "one master", pause=0.2)
 
 
+@pytest.mark.parametrize("family, network, prefix", [
+    ("ipv4", "192.0.2.", "24"), ("ipv6", "2001:db8::", "64 nodad")], ids=["ipv4", "ipv6"])
+def test_unicast_members_hear_each_other_on_a_further_address(pair, family, network, prefix):
+    alpha, bravo = pair
+    place = f"set vrrp instance {family}"
+    for member in pair:
+        member.node.ip(f"address add {network}2{member.number}/{prefix} dev eth0")
+        alpha.do(*place.split(), "unicast-peer", f"{network}2{member.number}")
+    alpha.node.ip(f"address add {network}19/{'32' if family == 'ipv4' else '128'} dev lo")
+    alpha.do(*place.split(), "unicast-peer", f"{network}19")  # no source, since it is not on eth0
+    alpha.do(*f"{place} address-family {family} interface eth0 vrid 60 advertise-interval 200ms "
+             f"virtual-address {network}160".split())
+    alpha.do("set", "--member", "alpha", "vrrp", "instance", family, "priority", "150")
+    alpha.do("commit")
+    wait_for(lambda: f"{network}21" in bravo.noria(
+        "show", f"vrrp/instance[name='{family}']/master-address").out, "bravo to hear alpha",
+        pause=0.3)
+    alpha.do("delete", "vrrp", "instance", family)
+    alpha.do("commit")
+    for member in pair:
+        member.node.ip(f"address delete {network}2{member.number}/{prefix.split()[0]} dev eth0")
+
+
 def test_one_member_of_a_group_at_most_has_priority_255(pair):
     alpha, _ = pair
     owned = {"name": "owned", "vrid": 52, "address": "192.0.2.101"}

@@ -14,6 +14,7 @@
 #include "backends/vrrp/model/id_space.h"
 #include "backends/vrrp/model/owners.h"
 #include "base/ip_address.h"
+#include "base/string_match.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
 {
@@ -23,16 +24,32 @@ static bool is_written(const struct generation *generation, const struct lyd_nod
 
 /* Instances. */
 
-static bool is_own_peer(const struct generation *generation, const struct lyd_node *peer)
+/* Return the name of this member's interface that has a peer's address, or NULL. */
+static const char *find_interface(const struct generation *generation, const struct lyd_node *peer)
 {
-    const char *text = leaf_value(peer, "address");
     struct ip_address address;
-    if (!generation->host.in_group || !ip_parse(text, &address))
-        return false;
+    if (!generation->host.in_group || !ip_parse(leaf_value(peer, "address"), &address))
+        return NULL;
     for (const struct ifaddrs *own = generation->host.addresses; own; own = own->ifa_next)
         if (ip_equal(ip_of_socket(own->ifa_addr), address))
-            return true;
-    return leaf_is(lyd_parent(peer), "source-address", text);
+            return own->ifa_name;
+    return NULL;
+}
+
+static bool is_own_peer(const struct generation *generation, const struct lyd_node *peer)
+{
+    return find_interface(generation, peer) ||
+           (generation->host.in_group &&
+            leaf_is(lyd_parent(peer), "source-address", leaf_value(peer, "address")));
+}
+
+/* An IPv4 address may have a label, such as eth0:1. */
+static bool is_on_own_interface(const struct generation *generation, const struct lyd_node *peer)
+{
+    const char *label = find_interface(generation, peer);
+    const char *interface = leaf_value(lyd_parent(peer), "interface");
+    const char *rest = label && interface ? after_prefix(label, interface) : NULL;
+    return rest && (!*rest || *rest == ':');
 }
 
 /* keepalived would send to the node itself, too. Without any peer it would use multicast. */
@@ -44,6 +61,24 @@ static bool is_left_out(const struct generation *generation, const struct lyd_no
         if (!is_own_peer(generation, other))
             return true;
     return false;
+}
+
+/*
+ * keepalived listens only on its source address. By default, that is the interface's first one, or
+ * the link-local one. But the other members send to this node's address among the peers.
+ */
+static void write_source(const struct generation *generation, const struct lyd_node *node)
+{
+    const char *keyword = child_node(node, "unicast-peer") ? "unicast_src_ip" : "mcast_src_ip";
+    if (child_node(node, "source-address")) {
+        vrrp_write_word(generation, keyword, node, "source-address");
+        return;
+    }
+    CHILDREN(node, "unicast-peer", peer)
+        if (is_on_own_interface(generation, peer) && is_left_out(generation, peer)) {
+            vrrp_write_word(generation, keyword, peer, "address");
+            return;
+        }
 }
 
 static void write_peer(const struct generation *generation, const struct lyd_node *node)
@@ -114,9 +149,7 @@ static void write_authentication(const struct generation *generation, const stru
 static void write_transport(const struct generation *generation, const struct lyd_node *node)
 {
     const char *checksum = leaf_value(node, "old-unicast-checksum");
-    bool unicast = child_node(node, "unicast-peer") != NULL;
-    vrrp_write_word(generation, unicast ? "unicast_src_ip" : "mcast_src_ip", node,
-                    "source-address");
+    write_source(generation, node);
     vrrp_write_flag(generation, "track_src_ip", node, "track-source-address");
     vrrp_write_word(generation, "mcast_dst_ip", node, "multicast-destination");
     vrrp_write_each(generation, node, "unicast-peer", "unicast_peer", write_peer);
