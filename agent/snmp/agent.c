@@ -139,9 +139,6 @@ static void prepare(struct backend *backend, struct backend_step *step)
         outcome = snmp_destinations_check(settings, &snmp->id, &step->error);
     if (outcome == DONE && !step->rollback)
         outcome = snmp_refuse_stale_keys(step->changes, &step->error);
-    /* The restore of a backup commits first, and takes the backup's engine ID afterwards. */
-    if (outcome == DONE && !step->keeps_data)
-        outcome = snmp_refuse_foreign_keys(step->changes, &snmp->id, &step->error);
     if (outcome == DONE)
         step->plan = settings;
     else
@@ -364,6 +361,11 @@ enum outcome snmp_agent_start(struct agent *agent, struct error *err)
     snmp->agent = agent;
     agent->snmp = snmp;
     return DONE;
+}
+
+const char *snmp_agent_foreign_keys(const struct agent *agent, const struct lyd_node *user)
+{
+    return agent->snmp && user ? snmp_foreign_keys(user, &agent->snmp->id) : NULL;
 }
 
 void snmp_agent_stop(struct agent *agent)

@@ -14,6 +14,12 @@ extern const struct backend_ops snmp_agent_backend;
 /** Start serving SNMP as the running configuration specifies. Core thread. */
 enum outcome snmp_agent_start(struct agent *agent, struct error *err);
 
+/**
+ * Return the settings that renew a user's keys of another node, as a static text. Return NULL if
+ * the keys fit, if `user` is NULL, or before the start. Core thread.
+ */
+const char *snmp_agent_foreign_keys(const struct agent *agent, const struct lyd_node *user);
+
 /** Stop the SNMP thread and free everything. Core thread. */
 void snmp_agent_stop(struct agent *agent);
 

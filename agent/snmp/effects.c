@@ -2,6 +2,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/preview/addresses.h"
+#include "agent/snmp/agent.h"
 
 static void compare_targets(struct preview *preview, const struct preview_change *changes,
                             size_t count)
@@ -28,8 +29,14 @@ static void compare_users(struct preview *preview, const struct preview_change *
     for (size_t i = 0; preview->member == preview->self && i < count; i++) {
         const struct lyd_node *user = changes[i].after;
         const char *key = leaf_value(user, "auth/key");
-        if (key && !leaf_is(changes[i].before, "auth/key", key) &&
-            !leaf_value(user, "auth/engine-id"))
+        const char *passwords = snmp_agent_foreign_keys(preview->agent, user);
+        if (passwords)
+            preview_add(preview, EFFECT_NONE, false, user,
+                        "The SNMP user %s cannot log in, because a key was made for another node. "
+                        "Set its %s again.",
+                        leaf_value(user, "name"), passwords);
+        else if (key && !leaf_is(changes[i].before, "auth/key", key) &&
+                 !leaf_value(user, "auth/engine-id"))
             preview_add(preview, EFFECT_NONE, false, user,
                         "The keys of the SNMP user %s work only on the node that has made them. If "
                         "that is another node, set the user's passwords again.",

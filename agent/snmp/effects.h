@@ -4,7 +4,7 @@
 
 #include "agent/preview/preview.h"
 
-/** Names each new source address of a trap target that a member cannot use. */
+/** Names the source addresses of trap targets, and the keys of users, that a member cannot use. */
 extern const struct preview_part snmp_effects;
 
 #endif

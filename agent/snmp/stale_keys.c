@@ -4,7 +4,6 @@
 
 #include "agent/datastore/lookup.h"
 #include "base/string_match.h"
-#include "base/text.h"
 
 static bool stays(const struct lyd_node *before, const struct lyd_node *after, const char *leaf)
 {
@@ -81,28 +80,4 @@ const char *snmp_foreign_keys(const struct lyd_node *user, const struct snmp_eng
     if (is_foreign(child_node(user, "privacy"), id))
         return auth ? "'auth password' and 'privacy password'" : "'privacy password'";
     return auth ? "'auth password'" : NULL;
-}
-
-enum outcome snmp_refuse_foreign_keys(const struct change_set *changes,
-                                      const struct snmp_engine_id *id, struct error *err)
-{
-    CLEANUP(text_free) struct text users = {0};
-    AUTO_FREE char *path = NULL;
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct lyd_node *before = user_of(changes->changes[i].before);
-        const struct lyd_node *after = user_of(changes->changes[i].after);
-        const char *passwords = after ? snmp_foreign_keys(after, id) : NULL;
-        if (!passwords || (before && snmp_foreign_keys(before, id)))
-            continue;
-        text_printf(&users, "%s%s of the user %s", path ? ", and " : "", passwords,
-                    leaf_value(after, "name"));
-        path = path ? path : lyd_path(after, LYD_PATH_STD, NULL, 0);
-    }
-    if (!users.length)
-        return DONE;
-    return refuse(err, TAG_INVALID_VALUE, path,
-                  "SNMPv3 keys fit only one node, and these were made for another one. Set these "
-                  "passwords again: %s. By NETCONF, localize-snmp-password makes the keys. A "
-                  "client that stores no new engine-id must delete the old one.",
-                  text_string(&users));
 }

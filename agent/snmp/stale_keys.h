@@ -19,8 +19,4 @@ enum outcome snmp_refuse_stale_keys(const struct change_set *changes, struct err
  */
 const char *snmp_foreign_keys(const struct lyd_node *user, const struct snmp_engine_id *id);
 
-/** Reject a change that brings in keys of another engine. The error names all such users. */
-enum outcome snmp_refuse_foreign_keys(const struct change_set *changes,
-                                      const struct snmp_engine_id *id, struct error *err);
-
 #endif

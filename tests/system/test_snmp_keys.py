@@ -1,10 +1,9 @@
 """SNMPv3's longer ciphers, and keys that were made for another node."""
 
-import pytest
 from pysnmp import hlapi
 
 from cli import noria
-from netconf import RpcError, wait_for
+from netconf import wait_for
 from test_cli_words import do, refused
 from test_snmp import AGENT_VERSION, NORIA, patiently, run, wait_for_snmp
 from test_snmp_notify import SELF_TEST, fixture_receivers, self_test  # noqa: F401 (a fixture)
@@ -75,6 +74,10 @@ def test_traps_and_informs_use_a_longer_cipher(daemon, receivers):
         receiver.wait(SELF_TEST, 2)
 
 
+def commit(daemon):
+    return " ".join(do(daemon, "commit").split())
+
+
 def test_a_rebuilt_node_names_the_passwords_that_it_needs(daemon, daemon_factory, tmp_path):
     set_keys(daemon, "user ann")
     do(daemon, "commit")
@@ -83,11 +86,12 @@ def test_a_rebuilt_node_names_the_passwords_that_it_needs(daemon, daemon_factory
     rebuilt = daemon_factory(null="all")
     wait_for_snmp(rebuilt)
     do(rebuilt, f"load {saved}")
-    assert "'auth password' and 'privacy password' of the user ann" in refused(rebuilt, "commit")
+    assert "Set its 'auth password' and 'privacy password' again" in commit(rebuilt)
+    assert "ann cannot log in" in noria(rebuilt, "status").out
     do(rebuilt, "set snmp-agent user ann auth password", AUTH)
-    assert "again: 'privacy password' of the user ann" in refused(rebuilt, "commit")
+    assert "Set its 'privacy password' again" in commit(rebuilt)
     do(rebuilt, "set snmp-agent user ann privacy password", PRIVACY)
-    do(rebuilt, "commit")
+    assert "cannot log in" not in commit(rebuilt)
     assert reads(rebuilt)
 
 
@@ -99,11 +103,13 @@ def bob(engine=""):
             "</auth><security-level>auth-no-priv</security-level></user>")
 
 
-def test_keys_of_another_node_are_refused_but_keep_no_agent_from_starting(daemon, daemon_factory):
+def test_keys_of_another_node_stop_no_commit_and_no_start(daemon, daemon_factory):
     foreign = bob("<engine-id>80:00:00:00:01:02</engine-id>")
     with daemon.session() as session:
-        with pytest.raises(RpcError, match="'auth password' of the user bob"):
-            session.edit(agent(foreign), target="running")
+        session.edit(agent(foreign), target="running")
+        wait_for(lambda: "bob cannot log in" in noria(daemon, "status").out, "the warning")
+        do(daemon, "delete snmp-agent user bob")
+        do(daemon, "commit")
         session.edit(agent(bob()))
     assert "work only on the node that has made them" in do(daemon, "commit")
     started = daemon_factory(start=False, null="all")
