@@ -59,7 +59,7 @@ if(NORIA_FUZZ)
 endif()
 
 # The pieces of base/ that need no library. Every program links those that it calls.
-set(base_sources alloc array cleanup hash_table ip_address number string_match text)
+set(base_sources alloc array cleanup hash_table interface ip_address number string_match text)
 list(TRANSFORM base_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/base/\\0.c")
 add_library(noria_base STATIC ${base_sources})
 target_include_directories(noria_base PUBLIC ${CMAKE_SOURCE_DIR})

@@ -4,6 +4,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/group/interfaces.h"
+#include "base/interface.h"
 #include "base/ip_address.h"
 
 /* A preview probes only so many addresses, so that a large import does not flood the link. */
@@ -25,7 +26,7 @@ bool preview_lacks_interface(const struct preview *preview, const char *interfac
     if (!interface)
         return false;
     if (preview->member == preview->self)
-        return !if_nametoindex(interface);
+        return !interface_exists(interface);
     const json_t *interfaces =
         group_member_interfaces(preview->agent->group, preview->members[preview->member].id);
     return json_is_object(interfaces) && !json_object_get(interfaces, interface);

@@ -12,6 +12,7 @@
 #include "backends/vrrp/elections.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/owners.h"
+#include "base/interface.h"
 #include "base/string_match.h"
 
 /* The addresses of the changed instances, on one side of the change. */
@@ -182,10 +183,12 @@ static void check_interface(struct preview *preview, struct preview_change chang
         return;
     const bool loss = change.before && !strcmp(leaf_value_or(user, "weight", "0"), "0") &&
                       !preview_lacks_interface(preview, leaf_value(change.before, "interface"));
+    char first_name[IF_NAMESIZE];
+    AUTO_FREE char *advice = local && interface_first_name(interface, first_name)
+                                 ? xformat("keepalived knows that interface only as %s", first_name)
+                                 : xstrdup("Create that interface, or correct its name");
     preview_add(preview, EFFECT_NO_INTERFACE, loss, preview_setting(user, "interface"),
-                "VRRP instance %s: %s has no interface %s. Create that interface, or correct its "
-                "name.",
-                name, member, interface);
+                "VRRP instance %s: %s has no interface %s. %s.", name, member, interface, advice);
 }
 
 static bool tracks(const struct lyd_node *instance, const char *interface)

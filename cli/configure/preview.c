@@ -1,10 +1,10 @@
 #include "cli/configure/preview.h"
 
-#include <net/if.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "base/cleanup_tree.h"
+#include "base/interface.h"
 #include "cli/terminal.h"
 #include "view/data.h"
 
@@ -166,10 +166,10 @@ static bool warn_of_interfaces(struct session *session)
         session_get_config(session, NC_DATASTORE_CANDIDATE, INTERFACES, &candidate, NULL);
     DATA_FOR(candidate, "instance", after) {
         const char *name = data_text(after, "name"), *interface = data_text(after, "interface");
-        if (!*interface || if_nametoindex(interface))
+        if (!*interface || interface_exists(interface))
             continue;
         DATA_FOR(running, "instance", before) {
-            if (!data_is(before, "name", name) || !if_nametoindex(data_text(before, "interface")))
+            if (!data_is(before, "name", name) || !interface_exists(data_text(before, "interface")))
                 continue;
             terminal_print(WARNING,
                            "This node has no interface %s. The VRRP instance %s will give up its "

@@ -2,10 +2,10 @@
  * noria diagnose: check where a virtual server's addresses are, and what assigns them to an
  * interface.
  */
-#include <net/if.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/interface.h"
 #include "base/ip_address.h"
 #include "cli/operate/diagnosis.h"
 #include "cli/operate/gateway.h"
@@ -83,7 +83,7 @@ static void say_address(struct diagnosis *diagnosis, const char *address,
             "is not on this node, though it is master of VRRP %s", name);
     } else {
         const char *wanted = data_text(diagnosis->server, "bind-address/interface");
-        const bool missing = *wanted && !if_nametoindex(wanted);
+        const bool missing = *wanted && !interface_exists(wanted);
         diagnosis_begin_line(diagnosis, STATUS_CRITICAL, address);
         table_cell(diagnosis->table, PLAIN, "is not on this node%s%s",
                    missing ? ": there is no interface " : "", missing ? wanted : "");

@@ -91,6 +91,13 @@ def test_a_slip_is_a_loss(alpha: Director, edit: str) -> None:
     assert SLIPS[edit] in said.partition("Loss:")[2], said
 
 
+def test_an_alternative_name_is_no_interface_for_vrrp(alpha: Director) -> None:
+    alpha.node.ip("link property add dev eth0 altname enp0s4")
+    said = say(alpha, "set --member alpha vrrp instance web track-interface enp0s4", "validate")
+    assert "this node has no interface enp0s4" in said.partition("Loss:")[2], said
+    assert "only as eth0" in said
+
+
 @pytest.mark.parametrize("edit", HARMLESS)
 def test_a_harmless_change_is_no_loss(alpha: Director, edit: str) -> None:
     said = say(alpha, edit, "validate")
