@@ -84,6 +84,12 @@ static const struct {
      .first = INSTANCE("<advertise-interval>300</advertise-interval>")},
     {"a slow script", SCRIPT("<command>/usr/bin/false</command>"), true, 36000,
      .first = SCRIPT("<interval>10</interval><fall>3</fall>")},
+    {"a method beside an instance",
+     SERVER("web", "<forwarding-method>dr</forwarding-method>") INSTANCE(PRIORITY), true, 14000},
+    {"a method beside a slow script",
+     SERVER("web", "<forwarding-method>dr</forwarding-method>")
+         SCRIPT("<command>/usr/bin/false</command>"),
+     true, 36000, .first = SCRIPT("<interval>10</interval><fall>3</fall>")},
     {"a new service beside an instance", NEW INSTANCE(PRIORITY), true, 5000, .exempt = PATH("new")},
     {"a new service that an instance tracks",
      NEW INSTANCE(
