@@ -329,7 +329,8 @@ static void judge_silence(const struct ipvs_observation *observation, const char
         judgement_add(judgement, REPLIES_MISSING, resource,
                       "Real servers reply, but no client completes its handshake, with %zu: "
                       "%s" PHRASE_SILENT_END " See that this director's routes lead to the clients "
-                      "('ip route get CLIENT'), and that no firewall drops the replies.",
+                      "('ip route get CLIENT'), and that no firewall drops the replies. SYNs from "
+                      "forged addresses look the same.",
                       nat->count, nat->text)
             ->severity = nat->outage ? ALARM_CRITICAL : ALARM_MAJOR;
     else if (nat && nat->count)

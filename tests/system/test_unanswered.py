@@ -104,8 +104,8 @@ def test_traffic_that_a_route_of_the_director_loses_differs_from_a_flood(session
         ip(f"route add {V4.other} dev astray")
         stays(is_well_with_a_flood, "no alarm", 6, pause=0.2)
         ip(f"route add {V4.client} dev astray")
-        wait_for(lambda: kinds_with_a_client() == ["replies-missing", "no-replies"], "the alarm",
-                 pause=0.1)
+        wait_for(lambda: kinds_with_a_client() == ["replies-missing"], "the alarm", pause=0.1)
+        assert Verdict(session).status == "warning", "forged SYNs look the same"
         assert "routes lead to the clients" in str(Verdict(session).find("replies-missing"))
     wait_for(lambda: clients.fare(V4.second) == "ok" and not Verdict(session).kinds(), "its end",
              pause=0.5)

@@ -311,14 +311,15 @@ static void add(const struct ipvs_hearing *hearing, struct ipvs_silent *silent)
 
 /*
  * Add a service's real servers that do not reply to `next`. If none of its servers with a weight
- * replies, also add an outage.
+ * replies, also add an outage. Replies of nat that end no handshake are no outage, since SYNs from
+ * forged addresses look the same.
  */
 static void sum_up(const struct ipvs_service *service, struct ipvs_silence *next)
 {
     const size_t nat = next->nat.count, direct = next->direct.count;
     struct ipvs_outages *outages = &next->outages;
     size_t serving = 0;
-    bool repeated = false;
+    bool repeated = false, is_guess = false;
     for (size_t i = 0; i < service->count; i++) {
         const struct ipvs_destination *destination = &service->destinations[i];
         serving += destination->weight != 0;
@@ -326,10 +327,11 @@ static void sum_up(const struct ipvs_service *service, struct ipvs_silence *next
         if (!destination->weight || !hearing || !is_silent(hearing))
             continue;
         add(hearing, hearing->nat ? &next->nat : &next->direct);
-        next->nat.replies |= hearing->nat && !is_unanswered(hearing);
+        is_guess |= hearing->nat && !is_unanswered(hearing);
         repeated |= !is_unanswered(hearing);
     }
-    if (!serving || next->nat.count + next->direct.count != nat + direct + serving)
+    next->nat.replies |= is_guess;
+    if (!serving || is_guess || next->nat.count + next->direct.count != nat + direct + serving)
         return;
     next->nat.outage |= next->nat.count != nat;
     next->direct.outage |= next->direct.count != direct;
