@@ -100,6 +100,7 @@ FAILED = {"error": "set-up: waited"}
     (["2-done?"], [FALSE], [], None),
     ([], [SLOW, QUICK], [], None),
     ([], [SLOW, SLOW], [SLOW], None),
+    ([], [SLOW, result([[5, 20]])], [SLOW], None),
     ([], [SLOW, SLOW], [QUICK], "NEW: nat shell maintenance breaks law 5"),
     ([], [SLOW, SLOW], [FAILED], "NEW: nat shell maintenance breaks law 5"),
     (["5-releases"], [SLOW], [QUICK], None),

@@ -1,5 +1,6 @@
 """One run of the bad day: which cells are played with which build, and what the run reports."""
 
+import math
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -25,6 +26,7 @@ class Table:
     def __init__(self, cells, known, release=None):
         self.cells, self.known, self.release = cells, known, release
         self.run, self.began, self.minutes = None, time.monotonic(), {}
+        self.first_plays = {}  # the unserved seconds of the cells that are played twice
 
     def result(self, cell, build=THIS):
         return self.run.results.get((build, cell.column, cell.row), {})
@@ -33,10 +35,12 @@ class Table:
         return [cell for cell in self.cells if "error" not in self.result(cell)]
 
     def judge(self, cell):
-        """A release's play in this run counts in place of its stored result."""
+        """The quicker of two plays counts, against the release's play in this run, if any."""
+        result = self.result(cell)
+        quicker = min(result["unserved"], self.first_plays.get(cell, math.inf))
         again = self.result(cell, cell.release)
         earlier = again["unserved"] if again and laws.is_fair_best(cell, again) else cell.best
-        return laws.find_breaches(cell, self.result(cell), earlier)
+        return laws.find_breaches(cell, {**result, "unserved": quicker}, earlier)
 
     def compare(self, cells):
         return laws.compare_with_known({cell.name: self.judge(cell) for cell in cells}, self.known)
@@ -70,11 +74,12 @@ class Table:
             return
         doubtful = [cell for cell in self.list_played() if self.is_doubtful(cell)]
         for cell in doubtful:
+            self.first_plays[cell] = self.result(cell)["unserved"]
             print(f"Played once more: {cell.name}. The first play had: "
                   f"{'; '.join(one.text for one in self.judge(cell)) or 'no breach'}.", flush=True)
         self.play([(THIS, cell) for cell in doubtful], rigs, light)
         slower = [cell for cell in self.list_played()
-                  if laws.is_worse(self.result(cell)["unserved"], cell.best)]
+                  if any(breach.law == laws.RELEASES for breach in self.judge(cell))]
         for commit in {cell.release for cell in slower}:
             install_release(commit, run.folder)
         for cell in slower:
