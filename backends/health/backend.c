@@ -12,6 +12,7 @@
 #include "backends/health/effects.h"
 #include "backends/health/evidence.h"
 #include "backends/health/fifo.h"
+#include "backends/health/former_checks.h"
 #include "backends/health/judge.h"
 #include "backends/health/state.h"
 #include "backends/health/volume_checks.h"
@@ -122,8 +123,10 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
         .changed = orders_changed, .check_now = check_now, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
-    engine->readiness = (struct readiness_follower){
-        .refresh = confirm_doubted, .add_evidence = health_add_evidence, .arg = engine};
+    engine->readiness = (struct readiness_follower){.changed = former_checks_review,
+                                                    .refresh = confirm_doubted,
+                                                    .add_evidence = health_add_evidence,
+                                                    .arg = engine};
     readiness_follow(backend->agent, &engine->readiness);
     if (backend->agent->steering) {
         steering_follow(backend->agent, &engine->follower);

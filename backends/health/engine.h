@@ -115,6 +115,7 @@ struct health_engine {
     bool addresses_unknown; /**< Watching the addresses has failed, which is reported once. */
     /** Subscribes to operators' overrides of real servers, such as a drain. */
     struct steering_follower follower;
+    unsigned former_count; /**< The services that keep their former checks (former_checks.h). */
     struct readiness_follower readiness;
     /** Subscribes to operators' overrides of whole virtual servers. */
     struct serving_follower serving;

@@ -5,11 +5,11 @@
 
 #include "agent/readiness/evidence.h"
 #include "agent/transaction/confirmed.h"
+#include "backends/health/former_checks.h"
 #include "backends/health/service.h"
 #include "backends/health/volume_checks.h"
 
-/* One lost answer proves nothing. */
-#define FAILURES_NEEDED 2
+#define SERVER "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
 
 /* What the checks have shown of a virtual server so far. */
 struct prospect {
@@ -49,6 +49,24 @@ static void add_server(const struct health_server *server, struct prospect *pros
         verdict_weight_up(health, server->weight, server->order, server->order_weight);
 }
 
+/* @param failing The check that shows a fault, or NULL while a result is awaited. */
+static void add_finding(const struct health_service *service, const struct health_check *failing,
+                        json_t *findings)
+{
+    AUTO_FREE char *path = xformat(SERVER, service->name);
+    if (!failing) {
+        evidence_add(findings, "checks",
+                     (struct evidence_finding){EVIDENCE_AWAITED, path,
+                                               "Its checks have no result yet.", END_BY_ENGINE});
+        return;
+    }
+    AUTO_FREE char *cause = xformat("The check %s of %s port %" PRIu16, failing->name,
+                                    failing->server->address, failing->server->port);
+    AUTO_FREE char *text =
+        xformat("%s fails: %s", cause, probe_status(failing->subscriber.probe)->error);
+    evidence_add(findings, cause, (struct evidence_finding){EVIDENCE_PARTIAL, path, .text = text});
+}
+
 static void add_service(const struct health_service *service, json_t *findings)
 {
     struct prospect prospect = {0};
@@ -56,31 +74,23 @@ static void add_service(const struct health_service *service, json_t *findings)
         if (!server_is_out(&service->servers[i]))
             add_server(&service->servers[i], &prospect);
     const uint64_t needed = service->lost ? 1 : MAX(service->quorum, 1);
-    if (prospect.up >= needed && !service->lost)
-        return;
-    AUTO_FREE char *path =
-        xformat("/noria-virtual-server:virtual-servers/virtual-server[name='%s']", service->name);
+    const struct former_verdict former = former_checks_compare(service);
+    if (former.failing || former.is_open)
+        add_finding(service, former.failing, findings);
     /* A slip can still take the remaining real servers away. */
-    if (service->lost && service->weight_up && service->tried)
+    if (service->lost && service->weight_up && service->tried) {
+        AUTO_FREE char *path = xformat(SERVER, service->name);
         evidence_add(
             findings, "quorum-lost",
             (struct evidence_finding){EVIDENCE_PARTIAL, path, .text = "The quorum is lost."});
+    }
     if (prospect.up >= needed)
         return;
     if (prospect.up + prospect.open >= needed ||
-        (prospect.failures && prospect.failures < FAILURES_NEEDED)) {
-        evidence_add(findings, "checks",
-                     (struct evidence_finding){EVIDENCE_AWAITED, path,
-                                               "Its checks have no result yet.", END_BY_ENGINE});
-    } else if (prospect.failing) {
-        const struct health_check *check = prospect.failing;
-        AUTO_FREE char *cause = xformat("The check %s of %s port %" PRIu16, check->name,
-                                        check->server->address, check->server->port);
-        AUTO_FREE char *text =
-            xformat("%s fails: %s", cause, probe_status(check->subscriber.probe)->error);
-        evidence_add(findings, cause,
-                     (struct evidence_finding){EVIDENCE_PARTIAL, path, .text = text});
-    }
+        (prospect.failures && prospect.failures < FAILURES_NEEDED))
+        add_finding(service, NULL, findings);
+    else if (prospect.failing)
+        add_finding(service, prospect.failing, findings);
 }
 
 void health_add_evidence(void *arg, json_t *findings)

@@ -116,6 +116,9 @@ const struct checker *probe_checker_of(const struct lyd_node *check,
 enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish *wish,
                            struct health_probe **probe, struct error *err);
 
+/** Return a probe with one more reference, to be released with probe_release(). */
+struct health_probe *probe_share(struct health_probe *probe);
+
 /** Release a probe, which may be NULL. The last release frees it. */
 void probe_release(struct health_probe *probe);
 

@@ -216,6 +216,12 @@ enum outcome probe_acquire(struct health_engine *engine, const struct probe_wish
     return DONE;
 }
 
+struct health_probe *probe_share(struct health_probe *probe)
+{
+    probe->refs++;
+    return probe;
+}
+
 void probe_release(struct health_probe *probe)
 {
     if (!probe || --probe->refs)

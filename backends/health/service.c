@@ -10,6 +10,7 @@
 #include "backends/health/announcements.h"
 #include "backends/health/availability_file.h"
 #include "backends/health/evidence.h"
+#include "backends/health/former_checks.h"
 #include "backends/health/watch.h"
 
 static void copy_verdict(struct health_check *to, const struct health_check *from)
@@ -108,8 +109,10 @@ static void carry(struct health_service *from, struct health_service *to)
         else if (!server->since)
             learn_server(server);
     }
-    if (from && !to->suspended)
+    if (from && !to->suspended) {
         health_hold_new_servers(from, to);
+        former_checks_keep(from, to);
+    }
 }
 
 static bool is_flapping(const struct health_server *server)
@@ -123,6 +126,7 @@ static void retire(struct health_service *from, const struct health_service *to)
     struct agent *agent = from->engine->backend->agent;
     const bool stays = has_same_name(from, to);
     service_for_each_check(from, probe_unsubscribe);
+    former_checks_drop(from);
     for (size_t i = 0; i < from->server_count; i++) {
         struct health_server *server = &from->servers[i];
         struct steering_key key = {from->name, server->address, server->port};
@@ -257,6 +261,7 @@ void service_rest(struct health_service *service)
 {
     struct health_engine *engine = service->engine;
     flush_service_reports(service);
+    former_checks_drop(service);
     uv_mutex_lock(&engine->lock);
     hash_table_remove(&engine->services, &service->link);
     uv_mutex_unlock(&engine->lock);

@@ -154,7 +154,8 @@ struct health_service {
      * The periods without quorum. Owned. NULL if the quorum has not changed since `watched_since`.
      */
     struct availability *availability;
-    struct histogram latencies; /**< The latencies of the passed runs of all its checks. */
+    struct former_checks *former; /**< Exists only during a watched commit. Owned. */
+    struct histogram latencies;   /**< The latencies of the passed runs of all its checks. */
     /** The service's pending reports, oldest first (announcements.c). */
     struct announcement *untold, *last_untold;
 };
