@@ -7,7 +7,9 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
+#include "agent/readiness/outage.h"
 #include "agent/readiness/readiness.h"
+#include "agent/steering/steering.h"
 #include "agent/transaction/effective.h"
 #include "agent/transaction/gate.h"
 #include "base/cleanup_tree.h"
@@ -33,6 +35,22 @@ const struct lyd_node *preview_setting(const struct lyd_node *node, const char *
     return child && lyd_parent(child) == node ? child : node;
 }
 
+/* Whether the service of a setting is known to serve no client now. */
+static bool serves_nobody(struct agent *agent, const struct lyd_node *setting)
+{
+    const struct lyd_node *entry = setting;
+    while (lyd_parent(lyd_parent(entry)))
+        entry = lyd_parent(entry);
+    const char *name = leaf_value(entry, "name");
+    if (!name || (child_node(entry, "sorry-server") && steering_quorum_lost(agent, name)))
+        return false;
+    if (!strcmp(LYD_NAME(entry), "virtual-server"))
+        return outage_has_server(agent, name);
+    if (!strcmp(LYD_NAME(entry), "instance"))
+        return outage_has_service(agent, SERVICE_INSTANCE, name);
+    return !strcmp(LYD_NAME(entry), "resource") && outage_has_service(agent, SERVICE_VOLUME, name);
+}
+
 void preview_add(struct preview *preview, enum effect_kind kind, bool loss,
                  const struct lyd_node *setting, const char *format, ...)
 {
@@ -49,6 +67,8 @@ void preview_add(struct preview *preview, enum effect_kind kind, bool loss,
         return;
     json_object_set_new(preview->known, text_string(&text),
                         preview->recalls ? json_null() : json_integer((json_int_t)preview->count));
+    /* An address in use is a loss for its present host. */
+    loss = loss && (kind == EFFECT_IN_USE || !serves_nobody(preview->agent, setting));
     if (!preview->recalls)
         ARRAY_APPEND(preview->effects, preview->count, preview->room,
                      (struct effect){kind, loss, setting, text_take(&text), member});

@@ -100,6 +100,7 @@ const struct lyd_node *preview_node(struct preview *preview, const struct snapsh
 
 /**
  * Add an effect on preview->member. Effects with equal texts are one effect.
+ * @param loss It is dropped if the setting's service serves nobody now. Core thread, if true.
  * @param setting A node in an entry's tree. Whoever may read that entry gets the text.
  */
 void preview_add(struct preview *preview, enum effect_kind kind, bool loss,

@@ -39,6 +39,7 @@ struct obstacles {
      * those faults, and also the ones that make it "not ready yet".
      */
     struct service_faults down, unready;
+    bool is_dead;    /* no client is served */
     bool has_server; /* at least one of the instance's virtual servers is not down */
 };
 
@@ -99,6 +100,7 @@ static void merge(struct obstacles *into, struct obstacles other)
     into->failing |= other.failing;
     into->starting |= other.starting;
     into->faulty += other.faulty;
+    into->is_dead |= other.is_dead;
     into->has_server |= other.has_server;
     merge_faults(&into->down, other.down);
     merge_faults(&into->unready, other.unready);
@@ -138,6 +140,7 @@ static void add_condition(struct assessment *assessment, const struct condition 
                                                     : condition->readiness,
                                  .worst = condition};
     own.outage = is_outage(condition, waits) ? condition : NULL;
+    own.is_dead = own.outage && condition->outage;
     own.binding = condition->advisory ? READINESS_READY : own.readiness;
     own.start = condition->starting ? condition : NULL;
     own.starting = own.start ? service_fault_bits(condition->resource) : 0;
@@ -395,9 +398,16 @@ static void assess_server(struct assessment *assessment, const struct lyd_node *
         return;
     if (obstacles.worst)
         name_faults(&obstacles, leaf_value(server, "name"));
-    for (size_t i = 0; i < assessment->instance_count; i++)
-        if (follows(server, assessment->instances[i].node))
-            merge(&assessment->instances[i].obstacles, obstacles);
+    const char *leader = "";
+    for (size_t i = 0; i < assessment->instance_count; i++) {
+        if (!follows(server, assessment->instances[i].node))
+            continue;
+        merge(&assessment->instances[i].obstacles, obstacles);
+        leader = assessment->instances[i].name;
+    }
+    if (obstacles.is_dead)
+        json_object_set_new(json_object_get(assessment->report, REPORT_DEAD),
+                            leaf_value(server, "name"), json_string(leader));
 }
 
 static bool has_working_server(const struct assessment *assessment, const struct lyd_node *instance)
@@ -500,11 +510,11 @@ json_t *assess_services(const struct schema *schema, const struct snapshot *runn
         .running = running,
         .instances =
             xcalloc(lookup_list(schema, running, INSTANCES).count, sizeof(struct instance)),
-        .report = json_pack("{so so so so so so so s{}}", REPORT_FITNESS, report_new_part(),
+        .report = json_pack("{so so so so so so so s{} s{}}", REPORT_FITNESS, report_new_part(),
                             REPORT_BINDING, report_new_part(), REPORT_ORDERS, report_new_part(),
                             REPORT_OUTAGES, report_new_part(), REPORT_CAUSES, report_new_part(),
                             REPORT_FAILING, report_new_part(), REPORT_STARTS, report_new_part(),
-                            REPORT_GATEWAYS),
+                            REPORT_GATEWAYS, REPORT_DEAD),
         .ready = json_pack("[i]", READINESS_READY)};
     if (findings)
         add_findings(&assessment, findings);

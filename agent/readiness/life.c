@@ -48,6 +48,7 @@ static void on_commit(void *arg, const struct change_set *changes)
     if (!changes)
         return;
     readiness_review(agent);
+    services_schedule(agent->services); /* The commit may have set refuse-loss. */
     if (!agent->services->self) /* no assessment follows, but a service may have come or gone */
         outages_review(agent->services);
 }
@@ -127,8 +128,10 @@ void readiness_stop(struct agent *agent)
 static enum outcome start(struct backend *backend, const struct snapshot *running,
                           struct error *err)
 {
-    if (backend->agent->services)
+    if (backend->agent->services) {
         services_exchange_open(backend->agent->services);
+        services_schedule(backend->agent->services);
+    }
     return backend_start_at_once(backend, running, err);
 }
 

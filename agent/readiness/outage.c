@@ -170,6 +170,20 @@ int64_t outage_critical_ms(const struct services *services, enum service_kind ki
                 : 0);
 }
 
+bool outage_has_service(const struct agent *agent, enum service_kind kind, const char *name)
+{
+    const struct named_clock *named =
+        agent->services ? hash_table_find_text(&agent->services->clocks[kind], name) : NULL;
+    return named && named->clock.down_since && named->clock.stage != OUTAGE_NONE;
+}
+
+bool outage_has_server(const struct agent *agent, const char *name)
+{
+    return outage_has_service(agent, SERVICE_ROUTE, name) ||
+           outage_has_service(agent, SERVICE_ADDRESS, name) ||
+           (agent->services && reports_have_dead_server(&agent->services->reports, name));
+}
+
 /* Reviewing all clocks. */
 
 /* A new clock goes on from an alarm of the agent's last run. */

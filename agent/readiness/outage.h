@@ -53,6 +53,12 @@ unsigned outage_merge_sights(const struct reports *reports, enum service_kind ki
 int64_t outage_critical_ms(const struct services *services, enum service_kind kind,
                            const char *name);
 
+/** Whether nobody has served a service for longer than a failover takes, or nobody can. */
+bool outage_has_service(const struct agent *agent, enum service_kind kind, const char *name);
+
+/** Whether a virtual server is known to serve no client, apart from its sorry servers. */
+bool outage_has_server(const struct agent *agent, const char *name);
+
 /** Advance all clocks, and publish their conditions. */
 void outages_review(struct services *services);
 

@@ -347,6 +347,20 @@ uint64_t report_prospect(const json_t *report, enum service_kind kind, const cha
     return (uint64_t)down.bits & ~spare;
 }
 
+bool reports_have_dead_server(const struct reports *reports, const char *server)
+{
+    bool on_all = !reports->away;
+    for (size_t i = 0; i < reports->count; i++) {
+        const json_t *report = reports->members[i].report;
+        const char *instance =
+            json_string_value(json_object_get(json_object_get(report, REPORT_DEAD), server));
+        if (instance && report_fitness(report, SERVICE_INSTANCE, instance).serves)
+            return true;
+        on_all &= instance != NULL;
+    }
+    return on_all;
+}
+
 const struct reporter *reports_find_taker(const struct reports *reports, enum service_kind kind,
                                           const char *name)
 {

@@ -26,11 +26,12 @@
  * that. Its flag "moving" is true while an operator's action waits for resources to move.
  * "gateways" lists, for each virtual server with a bound address, the VRRP instances that are its
  * real servers' gateway (gateways.h).
- * "move" is the member's last planned move (move_record.h).
- * "losses" has the warnings for a move of each service, as of the last question (move_warnings.c).
- * "evidence" has the member's faults while a commit is watched (evidence.h).
- * "ordered" has the bits of readiness_set_ordered_entries(). 0.5.0 lacks it.
- * "claim" is not 0 while the member waits for its turn to decide a move, or has it (admission.c).
+ * "dead" has the virtual servers that could serve no client here, each with its VRRP instance or
+ * "". "move" is the member's last planned move (move_record.h). "losses" has the warnings for a
+ * move of each service, as of the last question (move_warnings.c). "evidence" has the member's
+ * faults while a commit is watched (evidence.h). "ordered" has the bits of
+ * readiness_set_ordered_entries(). 0.5.0 lacks it. "claim" is not 0 while the member waits for its
+ * turn to decide a move, or has it (admission.c).
  *
  * Readers skip unknown fields. The functions are pure, and their results are borrowed from the
  * report. Any thread.
@@ -47,6 +48,7 @@
 #define REPORT_FITNESS "fitness"
 #define REPORT_BINDING "binding"
 #define REPORT_CAUSES "causes"
+#define REPORT_DEAD "dead"
 #define REPORT_FAILING "failing"
 #define REPORT_LOSSES "losses"
 #define REPORT_ORDERED "ordered"
@@ -220,6 +222,9 @@ struct answer report_answer(const json_t *report, enum service_kind kind, const 
  */
 uint64_t report_prospect(const json_t *report, enum service_kind kind, const char *name,
                          bool shared, uint64_t spare);
+
+/** Whether a virtual server serves no client on the master of its address, or on any member. */
+bool reports_have_dead_server(const struct reports *reports, const char *server);
 
 /** Return the other member that serves best, and has no order to leave, or NULL. */
 const struct reporter *reports_find_taker(const struct reports *reports, enum service_kind kind,

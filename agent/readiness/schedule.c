@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
 #include "agent/event/cover.h"
 #include "agent/readiness/assess.h"
@@ -14,6 +15,7 @@
 #include "agent/readiness/judge.h"
 #include "agent/readiness/life.h"
 #include "agent/readiness/outage.h"
+#include "agent/transaction/history_state.h"
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
 #include "base/stall.h"
@@ -118,11 +120,19 @@ void services_changed(struct services *services)
 
 /* Running readiness assessments. */
 
+/* The setting needs to know which virtual servers serve nobody, even on a node without a group. */
+static bool refuses_loss(const struct agent *agent, const struct snapshot *running)
+{
+    return running &&
+           leaf_flag(lookup_container(agent->schema, running, COMMIT_POLICY), "refuse-loss");
+}
+
 static json_t *assess_node(struct agent *agent, bool *settling)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const bool watched = evidence_is_wanted(agent);
-    const bool any = watched || assess_has_services(agent->schema, running);
+    const bool any =
+        watched || refuses_loss(agent, running) || assess_has_services(agent->schema, running);
     struct findings *findings = any ? findings_collect(agent, running) : NULL;
     json_t *result = assess_services(agent->schema, running, findings, settling);
     json_object_set_new(result, REPORT_EVIDENCE,
@@ -225,7 +235,8 @@ void services_schedule(struct services *services)
     struct services_assessor *assessor = &services->assessor;
     if (!assessor->working && !assessor->stopped &&
         (services->self || assessor->wanted || assessor->questioned || services->watches ||
-         move_is(services->moves.record, "state", "moving")))
+         move_is(services->moves.record, "state", "moving") ||
+         refuses_loss(services->agent, services->agent->running)))
         start_timer(&assessor->timer, on_assessment_due, assessor->ended + find_pause(assessor));
 }
 

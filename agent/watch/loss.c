@@ -3,6 +3,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/rpc/rpc.h"
 #include "base/cleanup_tree.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 #define NAMED_MAX 5 /* losses in the message */
@@ -25,7 +26,16 @@ static void ask(void *arg)
     asking->operation->run(asking->call.backend, &asking->call);
 }
 
-static enum outcome judge_reply(const struct lyd_node *reply, bool is_commit, struct error *err)
+static const char *find_way_past(const struct origin *origin, bool is_commit)
+{
+    if (same_string(origin->protocol, "restconf") || same_string(origin->protocol, "snmp"))
+        return "set refuse-loss to false first, and to true again afterwards";
+    return is_commit ? "commit with accept-loss"
+                     : "make the change in the candidate, and commit with accept-loss";
+}
+
+static enum outcome judge_reply(const struct lyd_node *reply, const char *way_past,
+                                struct error *err)
 {
     CLEANUP(text_free) struct text losses = {0};
     size_t count = 0;
@@ -36,9 +46,9 @@ static enum outcome judge_reply(const struct lyd_node *reply, bool is_commit, st
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "Nothing was changed, because clients may lose a service, and commit-policy "
-           "refuse-loss is set. %s%sIf you mean it, %scommit with accept-loss.",
+           "refuse-loss is set. %s%sIf you mean it, %s.",
            text_string(&losses), count > NAMED_MAX ? "The preview names more losses. " : "",
-           is_commit ? "" : "make the change in the candidate, and ");
+           way_past);
     error_set_app_tag(err, "loss");
     return REFUSED;
 }
@@ -66,5 +76,5 @@ enum outcome watch_refuse_loss(struct agent *agent, const struct origin *origin,
     uv_sem_destroy(&asking.done);
     /* The preview fails if the agent stops, or if the change is not valid. So will the commit. */
     error_clear(&asking.call.error);
-    return judge_reply(reply, is_commit, err);
+    return judge_reply(reply, find_way_past(origin, is_commit), err);
 }

@@ -68,7 +68,8 @@ static void compare_server(struct preview *preview, struct preview_change change
     if (works && !keeps_one && child_node(change.after, "real-server"))
         preview_add(preview, EFFECT_UNSERVED, true, change.after,
                     "Virtual server %s: no real server that works now will remain in service. "
-                    "Add or resume others first, and wait until those are up.",
+                    "Add or resume others first, and wait until those are up. A check with 'via "
+                    "virtual-address' also proves the clients' path.",
                     name);
 }
 

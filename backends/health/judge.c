@@ -164,6 +164,7 @@ static void judge_quorum(const struct health_observation *observation, struct ju
     snprintf(text, sizeof(text), "%s; the quorum is %" PRIu32 "%s.", cause, quorum->quorum,
              hysteresis);
     struct condition *lost = add(observation, judgement, HEALTH_KIND_QUORUM_LOST, text);
+    lost->outage = !quorum->weight_up;
     lost->delay = quorum->untried ? FIRST_CHECKS : 0;
     lost->advisory = quorum->ha_suspend; /* no standby can show that it lacks this fault */
 }

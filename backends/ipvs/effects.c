@@ -9,6 +9,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/preview/addresses.h"
+#include "agent/steering/steering.h"
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/ports.h"
 #include "base/ip_address.h"
@@ -78,7 +79,7 @@ static const struct endpoint *find_port(const struct endpoints *all, struct endp
 
 /* A virtual server, and its successor. */
 
-static uint64_t sum_weights(const struct lyd_node *server)
+uint64_t ipvs_sum_weights(const struct lyd_node *server)
 {
     uint64_t sum = 0;
     CHILDREN(server, "real-server", real)
@@ -101,8 +102,14 @@ static bool is_tracked(const struct preview *preview, const char *server)
 static void check_weights(struct preview *preview, const struct lyd_node *old,
                           const struct lyd_node *new)
 {
-    const uint64_t before = sum_weights(old), after = sum_weights(new);
+    const uint64_t before = ipvs_sum_weights(old), after = ipvs_sum_weights(new);
     const bool needs_quorum = child_node(new, "sorry-server") || child_node(new, "announce");
+    if (child_node(old, "sorry-server") && !child_node(new, "sorry-server") &&
+        steering_quorum_lost(preview->agent, leaf_value(old, "name")))
+        preview_add(preview, EFFECT_UNSERVED, true, old,
+                    "Virtual server %s: its sorry servers serve its clients now, and none will "
+                    "remain.",
+                    leaf_value(old, "name"));
     if (before && !after)
         preview_add(preview, EFFECT_UNSERVED, true, new,
                     "Virtual server %s: no real server will take new clients.",

@@ -4,6 +4,9 @@
 
 #include "agent/preview/preview.h"
 
+/** Return the sum of the configured weights of a virtual server's enabled real servers. Pure. */
+uint64_t ipvs_sum_weights(const struct lyd_node *server);
+
 /** The engine's part of the preview. */
 extern const struct preview_part ipvs_effects;
 

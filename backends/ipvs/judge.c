@@ -43,9 +43,11 @@ static bool judge_capacity(const struct ipvs_server_observation *server,
     if (at == IPVS_CAPACITY_ROOM)
         return false;
     const bool known = at < COUNT(faults);
-    return judgement_add_for(judgement, (int)(known ? faults[at].kind : UNKNOWN), server->node,
-                             "%s", known ? faults[at].text : "Its service has an unknown state.")
-               ->readiness == READINESS_NOT;
+    struct condition *condition =
+        judgement_add_for(judgement, (int)(known ? faults[at].kind : UNKNOWN), server->node, "%s",
+                          known ? faults[at].text : "Its service has an unknown state.");
+    condition->outage = at == IPVS_CAPACITY_NONE || at == IPVS_CAPACITY_ABSENT;
+    return condition->readiness == READINESS_NOT;
 }
 
 static bool judge_table(const struct ipvs_observation *observation, struct judgement *judgement)
@@ -265,7 +267,8 @@ static void judge_server(const struct ipvs_observation *observation, struct judg
             ->outage = !server->standby;
     if (server->silent && !server->standby)
         judgement_add_for(judgement, NO_REPLIES, node,
-                          "Clients begin connections, and none of these is established.");
+                          "Clients begin connections, and none of these is established.")
+            ->outage = true;
 }
 
 /* Finding the conditions of a director. */
