@@ -248,7 +248,7 @@ enum outcome life_start(struct agent *agent, const struct agent_options *options
     judge_state_folder(agent);
     crashes_start(agent);
     readiness_start(agent);
-    running_set_watcher(agent, watch_change);
+    running_set_watcher(agent, &watch_commits);
     steering_start(agent);
     outcome = backends_start(agent, err);
     if (outcome == DONE)

@@ -1,6 +1,7 @@
 #include "cli/subsystem.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,12 +14,14 @@
 #include "base/file.h"
 #include "cli/reach.h"
 
+/* Copy until the input ends, or the reader has gone. */
 static void copy(int from, int to)
 {
+    struct pollfd ends[] = {{.fd = from, .events = POLLIN}, {.fd = to}};
     char bytes[65536];
     ssize_t count;
     do
-        count = read(from, bytes, sizeof(bytes));
+        count = poll(ends, 2, -1) > 0 && ends[1].revents ? 0 : read(from, bytes, sizeof(bytes));
     while (count > 0 ? file_write(to, bytes, (size_t)count) : count < 0 && errno == EINTR);
 }
 

@@ -30,6 +30,8 @@ struct origin {
      * apply to them.
      */
     bool recovery;
+    /** Reports POLLRDHUP once the client has gone, or is 0. Valid only during the request. */
+    int connection;
     const char *comment;         /**< The comment that explains a change, or NULL. */
     enum rollback_kind rollback; /**< Set only by the agent itself, never by a client. */
 };

@@ -185,6 +185,14 @@ static bool pass_on(struct group_tunnel *tunnel, const char *bytes, size_t size)
     return false;
 }
 
+/* An end of the input alone would say that the client still awaits its replies. */
+static void hang_up(uv_shutdown_t *request, int status)
+{
+    uv_os_fd_t socket;
+    if (!uv_fileno((uv_handle_t *)request->handle, &socket))
+        shutdown(socket, SHUT_RDWR);
+}
+
 static void on_message(void *arg, uint32_t sender, const void *data, size_t size)
 {
     struct group *group = arg;
@@ -207,7 +215,7 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
         end(tunnel);
     /* Shut down after the queued data have been written. The NETCONF server then closes its end. */
     else if (tunnel && head.kind == CLOSE && uv_is_writable((uv_stream_t *)&tunnel->pipe))
-        uv_shutdown(&tunnel->shutdown, (uv_stream_t *)&tunnel->pipe, NULL);
+        uv_shutdown(&tunnel->shutdown, (uv_stream_t *)&tunnel->pipe, hang_up);
 }
 
 static void on_changed(void *arg, const uint32_t *present, size_t count)

@@ -134,6 +134,7 @@ struct origin session_origin(const struct session *session)
                            .protocol = "netconf",
                            .session = session->id,
                            .host = session->host,
+                           .connection = session->link->far,
                            /* The local socket is root's alone, so that root can repair what keeps
                               all others out. */
                            .recovery = session->local};

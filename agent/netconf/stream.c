@@ -43,7 +43,7 @@ static bool carry(int socket, struct link *link, bool hang_up_cuts)
     link_unsent(link, &unsent);
     bool taking = !link->gone && !link->input_ended && link_wants_input(link);
     struct pollfd ready[] = {
-        {.fd = taking || unsent || hang_up_cuts ? socket : -1,
+        {.fd = taking || unsent || hang_up_cuts || !link->abandoned ? socket : -1,
          .events = (taking ? POLLIN : 0) | (unsent ? POLLOUT : 0)},
         /* Watch for the end of the session even while the client is slow to read. */
         {.fd = link->gone ? -1 : link->near, .events = POLLIN},
@@ -54,6 +54,8 @@ static bool carry(int socket, struct link *link, bool hang_up_cuts)
     int count = poll(ready, 3, link->gone ? LINK_LINGER_MS : -1);
     if (count <= 0)
         return count < 0 || !link->gone;
+    if (ready[0].revents & POLLHUP)
+        link_abandon(link);
     bool cut = hang_up_cuts && !taking && ready[0].revents & POLLHUP;
     if (cut || ready[0].revents & (POLLERR | POLLNVAL))
         return false;

@@ -1,7 +1,7 @@
 #include "agent/readiness/evidence.h"
 
-#include <poll.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/event/cover.h"
 #include "agent/event/findings.h"
@@ -12,10 +12,12 @@
 #include "agent/transaction/confirmed.h"
 #include "base/milliseconds.h"
 
-/* More fields of the report: the request or the harm, the engines' findings, and the trial. */
+/* More fields of the report: the request or the harm, the engines' findings, the trial, and an
+ * enum evidence_haste. */
 #define WATCH "watch"
 #define OF_ENGINES "engine-evidence"
 #define UNCONFIRMED "unconfirmed"
+#define HASTE "haste"
 
 #define LOOK_MS 100
 
@@ -125,10 +127,22 @@ void evidence_note_report(struct services *services, const json_t *report)
     const json_t *watch = json_object_get(report, WATCH);
     atomic_fetch_add(&services->watch_signs, watch != NULL);
     confirmed_note_harm(services->agent->confirmed, json_string_value(watch));
+    if (watch) /* The commit may come before the next review. */
+        confirmed_set_watched(services->agent->confirmed, true);
+}
+
+static enum evidence_haste find_haste(struct services *services)
+{
+    if (!json_is_string(find_watch(&services->reports)))
+        atomic_store(&services->ends_recovery, false);
+    if (atomic_load(&services->hurried))
+        return HASTE_ENDS_WATCH;
+    return atomic_load(&services->ends_recovery) ? HASTE_ENDS_RECOVERY : HASTE_NONE;
 }
 
 void evidence_review(struct services *services)
 {
+    const enum evidence_haste haste = find_haste(services);
     json_t *found = find_watch(&services->reports) ? json_object() : NULL;
     const bool on_trial = found && confirmed_is_pending(services->agent->confirmed);
     for (const struct readiness_follower *at = services->followers; found && at; at = at->next)
@@ -140,6 +154,7 @@ void evidence_review(struct services *services)
     }
     confirmed_set_watched(services->agent->confirmed, found != NULL);
     services_put(services, services->own, OF_ENGINES, found);
+    services_put(services, services->own, HASTE, found && haste ? json_integer(haste) : NULL);
     services_put(services, services->own, UNCONFIRMED, on_trial ? json_true() : NULL);
 }
 
@@ -199,15 +214,18 @@ static void sum_up(struct visit *visit)
     json_t *members = json_object(), *sight;
     const char *name;
     bool unconfirmed = false;
+    json_int_t haste = HASTE_NONE;
     for (size_t i = 0; i < reports->count; i++) {
         const json_t *report = reports->members[i].report;
         unconfirmed |= i && json_object_get(report, UNCONFIRMED);
+        haste = MAX(haste, json_integer_value(json_object_get(report, HASTE)));
         json_object_set_new(members, reports->members[i].name, collect_findings(report));
     }
     visit->evidence = json_pack(
         "{sb so so sb sb}", "pending", confirmed_is_pending(services->agent->confirmed), "members",
         members, "services", json_object(), "fresh",
         services_have_answered(services, services->watch_question), UNCONFIRMED, unconfirmed);
+    json_object_set_new(visit->evidence, HASTE, json_integer(haste));
     for (enum service_kind kind = 0; kind < SERVICE_RESOURCE; kind++)
         reports_each_service(reports, kind, count_servers, visit);
     json_object_foreach(report_part(services->own, REPORT_SIGHTS, SERVICE_RESOURCE), name, sight)
@@ -256,20 +274,25 @@ void evidence_tell_harm(struct agent *agent, const char *harm)
     visit_core(agent, json_string(harm), false);
 }
 
-static void do_nothing(void *arg)
+bool evidence_is_taken(const struct agent *agent)
 {
+    return agent->services && (agent->services->watches || evidence_is_wanted(agent));
 }
 
-bool evidence_await_turn(struct agent *agent, int64_t deadline)
+void evidence_count_hurried(struct agent *agent, int change)
 {
-    while (milliseconds_now() < deadline) {
-        if (!agent->services || (!agent->services->watches && !evidence_is_wanted(agent)))
-            return true;
-        if (!agent_post(agent, do_nothing, NULL))
-            return false;
-        poll(NULL, 0, LOOK_MS / 2);
-    }
-    return false;
+    if (agent->services)
+        atomic_fetch_add(&agent->services->hurried, change);
+}
+
+bool evidence_end_recovery(struct agent *agent)
+{
+    struct services *services = agent->services;
+    uv_mutex_lock(&services->lock);
+    const bool recovers = json_is_string(find_watch(&services->reports));
+    uv_mutex_unlock(&services->lock);
+    atomic_store(&services->ends_recovery, recovers);
+    return recovers;
 }
 
 /* A reservation that fails is counted, too: it shows that another watch is in the way. */

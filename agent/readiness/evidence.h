@@ -6,7 +6,7 @@
  *
  *     {"members": {"alpha": {KEY: [enum evidence_weight, "OBJECT'S PATH", "text", enum
  * evidence_end]}}, "services": {"OBJECT'S PATH": [enum service_kind, "name", SERVERS, VACANCY_MS]},
- *      "fresh": true, "unconfirmed": false, "pending": false}
+ *      "fresh": true, "unconfirmed": false, "pending": false, "haste": enum evidence_haste}
  *
  * "members" has the present members. One in maintenance has null, and one that reports no findings
  * has false, as with version 0.4.0. "fresh" says that all members have answered the last question.
@@ -41,6 +41,9 @@ enum evidence_end {
     END_OF_START,  /**< Likewise, for a start or a stop, which a rollback would only repeat. */
 };
 
+/** Which wait an operator on some member wants to end. The values are part of the protocol. */
+enum evidence_haste { HASTE_NONE, HASTE_ENDS_RECOVERY, HASTE_ENDS_WATCH };
+
 /** One fact about an object on one member. The strings are borrowed. */
 struct evidence_finding {
     enum evidence_weight weight;
@@ -72,8 +75,14 @@ json_t *evidence_take(struct agent *agent, bool asks);
 /** Tell all members why the commit is about to be rolled back. */
 void evidence_tell_harm(struct agent *agent, const char *harm);
 
-/** Wait until no member watches a commit. Return false at the deadline, or if the agent stops. */
-bool evidence_await_turn(struct agent *agent, int64_t deadline);
+/** Whether this node has reserved the evidence, or another member watches a commit. */
+bool evidence_is_taken(const struct agent *agent);
+
+/** Add to the number of this node's waiting requests that end each watch. */
+void evidence_count_hurried(struct agent *agent, int change);
+
+/** Ask for the end of the wait after evidence_tell_harm(). Return whether a member has told one. */
+bool evidence_end_recovery(struct agent *agent);
 
 /** Reserve the evidence for the caller. Return false while another commit is watched. */
 bool evidence_begin(struct agent *agent);

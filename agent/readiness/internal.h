@@ -97,6 +97,8 @@ struct services {
     struct services_moves moves;
     atomic_bool watches;       /**< A commit of this node is watched (evidence.h). Any thread. */
     atomic_uint watch_signs;   /**< See evidence_count_signs(). Any thread. */
+    atomic_int hurried;        /**< See evidence_count_hurried(). Any thread. */
+    atomic_bool ends_recovery; /**< See evidence_end_recovery(). Any thread. */
     json_int_t watch_question; /**< The last question for that commit. */
     struct transactions_follower commits;
     struct rename_follower renames;

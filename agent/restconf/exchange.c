@@ -36,8 +36,9 @@ struct exchange *exchange_new(struct agent *agent, const struct models *models, 
     exchange->announced = message->kind == RESTCONF_ANNOUNCE;
     exchange->length = strtoull(request->texts[ASK_LENGTH], NULL, 10);
     exchange->size = message->length;
-    exchange->file = message->files[0];
-    message->files[0] = -1;
+    request->rpc.origin.connection = message->files[0];
+    exchange->file = message->files[1];
+    message->files[0] = message->files[1] = -1;
     return exchange;
 }
 
@@ -183,6 +184,8 @@ void exchange_free(struct exchange *exchange)
     ly_err_clean((struct ly_ctx *)models->own, NULL);
     if (exchange->file >= 0)
         close(exchange->file);
+    if (exchange->request.rpc.origin.connection >= 0)
+        close(exchange->request.rpc.origin.connection);
     explicit_bzero(exchange->texts, exchange->size);
     free(exchange->user);
     free(exchange);

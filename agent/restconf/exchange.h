@@ -26,7 +26,7 @@ struct exchange {
 
 /**
  * Create the state of one HTTP request from a RESTCONF_ANNOUNCE or RESTCONF_ASK message, and take
- * ownership of the message's descriptor.
+ * ownership of the message's descriptors.
  * @return The state, to be freed with exchange_free().
  */
 struct exchange *exchange_new(struct agent *agent, const struct models *models, int socket,

@@ -33,8 +33,9 @@ enum restconf_message {
      */
     RESTCONF_ANNOUNCE,
     /**
-     * From the child: a complete request. The message's strings are indexed by enum ask_text. After
-     * a RESTCONF_ANNOUNCE, the body is passed as a file descriptor.
+     * From the child: a complete request. The message's strings are indexed by enum ask_text. The
+     * first descriptor is the client's socket, which the agent only polls for a hang-up. After a
+     * RESTCONF_ANNOUNCE, the second one has the body.
      */
     RESTCONF_ASK,
     /** From the child: it has closed a client for max-connections. The string is its address. */

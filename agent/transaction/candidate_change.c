@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/access/access.h"
+#include "agent/transaction/internal.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/private_candidates.h"
 
@@ -147,6 +148,9 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
         outcome = private_candidate_check_aware(agent, session, err);
     else if (outcome == DONE)
         outcome = locks_check(agent->locks, DATASTORE_CANDIDATE, session, err);
+    /* A watched commit keeps the candidate, so wait in its line, and not for that mutex. */
+    if (outcome == DONE && agent->transactions->watcher)
+        outcome = agent->transactions->watcher->await_turn(agent, &commit.origin, terms, err);
     if (outcome != DONE)
         return outcome;
     /*

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "agent/datastore/journal.h"
-#include "agent/datastore/merge.h"
 #include "agent/datastore/stored.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/private_candidates.h"
@@ -50,9 +49,7 @@ struct confirmed {
     uint32_t lapsed;           /* session whose commit timed out and that may not know yet */
     char *lapsed_user;         /* likewise, who may confirm from any session; or NULL */
     struct unconfirmed shown;  /* what readers see of it */
-    /* If a watch has rolled the last one back, its result and its harm. Guarded by shown.lock. */
-    struct snapshot *harmful;
-    char *harm;
+    bool is_watching;          /* some member watches a commit, or is about to make it */
     /* The rollback in flight: */
     struct transaction_request request;
     struct confirmed_part part;
@@ -123,6 +120,7 @@ static void set_terms(struct confirmed *confirmed, const struct transaction_requ
     confirmed->session = part->session;
     confirmed->rest = 0;
     snprintf(confirmed->member, sizeof(confirmed->member), "%s", part->member ? part->member : "");
+    atomic_store(&confirmed->shown.watched, confirmed->is_watching);
     unconfirmed_show(&confirmed->shown, request->user, request->host,
                      confirmed->persist ? 0 : part->session, part->terms->timeout);
     start_timer(confirmed,
@@ -420,17 +418,6 @@ static void note_lapsed(struct confirmed *confirmed)
     confirmed->lapsed_user = confirmed->persist ? xstrdup(confirmed->shown.user) : NULL;
 }
 
-/* @param harm The watch's reason for the rollback from `tried`, or NULL. */
-static void remember_harm(struct confirmed *confirmed, struct snapshot *tried, const char *harm)
-{
-    uv_mutex_lock(&confirmed->shown.lock);
-    snapshot_unref(confirmed->harmful);
-    free(confirmed->harm);
-    confirmed->harmful = harm ? snapshot_ref(tried) : NULL;
-    confirmed->harm = xstrdup(harm);
-    uv_mutex_unlock(&confirmed->shown.lock);
-}
-
 static void began(struct confirmed *confirmed, struct transaction_request *request)
 {
     const struct confirmed_part *part = request->hook;
@@ -462,7 +449,6 @@ static void ended(struct transaction_request *request, enum outcome outcome)
     } else if (part->role == ROLE_CONFIRM) {
         tell(confirmed, request, CONFIRMED_COMMIT_COMPLETE, 0);
         confirmed->taken_back = false;
-        remember_harm(confirmed, NULL, NULL);
         private_candidates_trial_ended(confirmed->agent, false, 0);
         forget(confirmed);
         log_notice(AREA_COMMIT, "a confirmed commit was confirmed by session %" PRIu32,
@@ -474,7 +460,6 @@ static void ended(struct transaction_request *request, enum outcome outcome)
         if (!confirmed->in_time)
             note_lapsed(confirmed);
         confirmed->taken_back = true;
-        remember_harm(confirmed, request->base, confirmed->comment);
         private_candidates_trial_ended(confirmed->agent, true,
                                        confirmed->cancel ? confirmed->cancel->session : 0);
         candidate_move_pin(confirmed->agent->candidate); /* or an edit could not repeat the trial */
@@ -513,7 +498,6 @@ void confirmed_free(struct confirmed *confirmed)
     if (!confirmed)
         return;
     snapshot_unref(confirmed->original);
-    remember_harm(confirmed, NULL, NULL);
     unconfirmed_clear(&confirmed->shown);
     forget_lapsed(confirmed);
     free(confirmed->persist);
@@ -556,26 +540,22 @@ void confirmed_session_ended(struct confirmed *confirmed, uint32_t session)
 
 void confirmed_set_watched(struct confirmed *confirmed, bool watched)
 {
-    if (confirmed)
-        atomic_store(&confirmed->shown.watched, watched);
+    if (!confirmed)
+        return;
+    confirmed->is_watching = watched;
+    if (!watched)
+        atomic_store(&confirmed->shown.watched, false);
+}
+
+bool confirmed_is_watched(const struct confirmed *confirmed)
+{
+    return atomic_load(&confirmed->shown.watched);
 }
 
 void confirmed_note_harm(struct confirmed *confirmed, const char *harm)
 {
-    if (harm && !*harm)
-        remember_harm(confirmed, NULL, NULL);
-    else if (confirmed->pending && !confirmed->comment)
+    if (harm && *harm && confirmed->pending && !confirmed->comment)
         confirmed->comment = xstrdup(harm);
-}
-
-char *confirmed_recall_harm(struct confirmed *confirmed, const struct snapshot *target)
-{
-    uv_mutex_lock(&confirmed->shown.lock);
-    AUTO_SNAPSHOT struct snapshot *harmful =
-        confirmed->harmful ? snapshot_ref(confirmed->harmful) : NULL;
-    AUTO_FREE char *harm = xstrdup(confirmed->harm);
-    uv_mutex_unlock(&confirmed->shown.lock);
-    return harmful && !merge_snapshots_differ(harmful, target) ? TAKE(harm) : NULL;
 }
 
 void confirmed_take_back(struct confirmed *confirmed)
@@ -593,14 +573,15 @@ void confirmed_cancel(struct confirmed_cancel *cancel)
     CLEANUP(error_clear) struct error error = {0};
     /* While somebody waits, others are refused. */
     bool again = confirmed->rolling_back && !confirmed->in_flight && !confirmed->cancel;
+    const bool force = cancel->force || confirmed_is_watched(confirmed);
     enum outcome outcome =
-        again || (cancel->force && !confirmed->rolling_back)
+        again || (force && !confirmed->rolling_back)
             ? DONE
             : check_right(confirmed, cancel->session, cancel->user, cancel->persist_id, &error);
     if (outcome == DONE && !confirmed->pending)
         outcome = refuse(&error, TAG_OPERATION_FAILED, NULL,
                          "There is no pending confirmed commit to cancel.");
-    if (outcome == DONE && !cancel->force)
+    if (outcome == DONE && !force)
         outcome = locks_check(confirmed->agent->locks, DATASTORE_RUNNING, cancel->session, &error);
     if (outcome == DONE) {
         confirmed->in_time = true;

@@ -106,20 +106,14 @@ bool confirmed_needs_session(const struct confirmed *confirmed);
  */
 const struct snapshot *confirmed_original(const struct confirmed *confirmed);
 
-/** Say in the state data whether an agent watches the pending or next commit. Core thread. */
+/** Say whether a member watches. A commit that begins meanwhile is the watched one. Core thread. */
 void confirmed_set_watched(struct confirmed *confirmed, bool watched);
 
-/**
- * Give the rollback of the pending commit a comment, which is copied or NULL. An empty text says
- * that the harm of the last rollback has ended. Core thread.
- */
-void confirmed_note_harm(struct confirmed *confirmed, const char *harm);
+/** Whether a watch has made the last confirmed commit, and still lasts. Any thread. */
+bool confirmed_is_watched(const struct confirmed *confirmed);
 
-/**
- * If the last confirmed commit had the same result as `target`, and a watch has rolled it back,
- * return the text of confirmed_note_harm(). Otherwise return NULL. The caller frees it. Any thread.
- */
-char *confirmed_recall_harm(struct confirmed *confirmed, const struct snapshot *target);
+/** Give the rollback of the pending commit a comment, which is copied or NULL. Core thread. */
+void confirmed_note_harm(struct confirmed *confirmed, const char *harm);
 
 /**
  * Roll back the pending confirmed commit, if there is one. The device group calls this function

@@ -94,7 +94,7 @@ struct entry_indexes {
 
 /** The transaction queue, with all transactions in progress. */
 struct transactions {
-    running_change_fn *watcher; /**< See running_set_watcher(). May be NULL. */
+    const struct running_watcher *watcher; /**< See running_set_watcher(). May be NULL. */
     struct agent *agent;
     struct transactions_follower *followers;
     struct rename_follower *rename_followers;

@@ -9,6 +9,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/transaction/candidate_change.h"
 #include "agent/transaction/gate.h"
+#include "agent/transaction/internal.h"
 #include "agent/transaction/locks.h"
 #include "agent/transaction/private_candidates.h"
 #include "agent/transaction/running.h"
@@ -139,6 +140,12 @@ enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *o
             fail(err, TAG_RESOURCE_DENIED, NULL, "The agent is stopping: try again later.");
     uv_sem_destroy(&waiter.done);
     return waiter.outcome;
+}
+
+bool datastore_end_recovery(struct agent *agent)
+{
+    const struct running_watcher *watcher = agent->transactions->watcher;
+    return watcher && watcher->end_recovery(agent);
 }
 
 enum outcome datastore_discard(struct agent *agent, const struct origin *origin, struct error *err)

@@ -122,13 +122,16 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
                               const struct commit_terms *terms, struct error *err);
 
 /**
- * Roll back the pending confirmed commit now (cancel-commit).
+ * Roll back the pending confirmed commit now (cancel-commit). Anybody may cancel a watched commit.
  * @param persist_id May be NULL.
  * @param force Cancel the commit whoever has made it. The caller must have checked that the
  *     requester may do so.
  */
 enum outcome datastore_cancel_commit(struct agent *agent, const struct origin *origin,
                                      const char *persist_id, bool force, struct error *err);
+
+/** End the wait that follows the rollback of a watched commit. Return whether there is one. */
+bool datastore_end_recovery(struct agent *agent);
 
 /**
  * Merge other users' commits into a candidate that is pinned to an older revision of the running

@@ -182,7 +182,7 @@ enum outcome running_change(struct agent *agent, const struct change_maker *make
     return outcome;
 }
 
-void running_set_watcher(struct agent *agent, running_change_fn *watcher)
+void running_set_watcher(struct agent *agent, const struct running_watcher *watcher)
 {
     agent->transactions->watcher = watcher;
 }
@@ -191,8 +191,9 @@ enum outcome running_request(struct agent *agent, const struct change_maker *mak
                              const struct origin *origin, const struct commit_terms *terms,
                              bool nothing_new, struct error *err)
 {
-    running_change_fn *watcher = agent->transactions->watcher;
-    return (watcher ? watcher : running_change)(agent, maker, origin, terms, nothing_new, err);
+    const struct running_watcher *watcher = agent->transactions->watcher;
+    return (watcher ? watcher->change : running_change)(agent, maker, origin, terms, nothing_new,
+                                                        err);
 }
 
 enum outcome running_check(struct agent *agent, const struct change_maker *maker,

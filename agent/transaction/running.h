@@ -69,11 +69,21 @@ typedef enum outcome running_change_fn(struct agent *agent, const struct change_
                                        const struct commit_terms *terms, bool nothing_new,
                                        struct error *err);
 
+/** What agent/watch does for the clients' requests. */
+struct running_watcher {
+    running_change_fn *change;
+    /** Wait until the request may begin. If that is DONE, `change` must follow with `origin`. */
+    enum outcome (*await_turn)(struct agent *agent, const struct origin *origin,
+                               const struct commit_terms *terms, struct error *err);
+    /** End the wait that follows a watch's rollback. Return whether there is one. */
+    bool (*end_recovery)(struct agent *agent);
+};
+
 /** Make a client's change: by the watcher if there is one, and otherwise by running_change(). */
 running_change_fn running_request;
 
 /** Let agent/watch make the clients' changes. Call it before any client is served. */
-void running_set_watcher(struct agent *agent, running_change_fn *watcher);
+void running_set_watcher(struct agent *agent, const struct running_watcher *watcher);
 
 /**
  * Lock the running datastore. Wait first for other sessions' changes and their watch, so that the

@@ -25,7 +25,9 @@ struct watch_need {
         NEED_REMARK,   /**< No check would show a slip. The watch runs, and the history says so. */
         NEED_NO_TRIAL, /**< A rollback would do harm, so the whole commit is not watched. */
     } kind;
-    int64_t effect_ms; /**< How long a slip may take to show, by the engine's own settings. */
+    int64_t effect_ms;  /**< How long a slip may take to show, by the engine's own settings. */
+    const char *remark; /**< With NEED_REMARK, static words before the setting's name, or NULL. */
+    bool gives_up;      /**< With accept-loss, the faults of the setting's entry are meant. */
     /* The caller frees the next two paths. Each may be NULL. */
     char *dependency; /**< A new service on which a running one now depends, so its faults count. */
     char *newcomer;   /**< A new object whose faults harm no running service. */

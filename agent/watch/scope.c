@@ -60,12 +60,13 @@ static char *put_in_words(const char *path)
 }
 
 /* @param path A path without secrets, since the history shows it to all users. */
-static void add_blind(struct watch_scope *scope, const char *path)
+static void add_blind(struct watch_scope *scope, const char *remark, const char *path)
 {
     if (json_object_size(scope->blind) > NAMED_MAX)
         return;
     AUTO_FREE char *words = put_in_words(path);
-    json_object_set_new(scope->blind, words, json_true());
+    AUTO_FREE char *text = xformat("%s%s", remark ? remark : "", words);
+    json_object_set_new(scope->blind, text, json_true());
 }
 
 static void add_setting(struct search *search, const struct lyd_node *node)
@@ -86,7 +87,9 @@ static void add_setting(struct search *search, const struct lyd_node *node)
     if (dependency)
         json_object_set_new(search->dependencies, dependency, json_true());
     if (need.kind != NEED_WATCH)
-        add_blind(scope, path);
+        add_blind(scope, need.remark, path);
+    if (need.gives_up)
+        json_object_set_new(scope->given_up, object, json_true());
     search->forbids_trial |= need.kind == NEED_NO_TRIAL;
     scope->effect_ms = MAX(scope->effect_ms, need.effect_ms);
     const bool is_first = !json_object_size(scope->changed);
@@ -195,7 +198,7 @@ static void add_change(struct search *search, const struct change *change)
     setting->entry = entry->node;
     if (!search->part) {
         if (strcmp(entry->unit->path, COMMIT_POLICY) != 0)
-            add_blind(search->scope, entry->unit->path);
+            add_blind(search->scope, NULL, entry->unit->path);
         return;
     }
     const bool begins = search->part->is_service && !may_serve(search, setting->before, before) &&
@@ -229,6 +232,7 @@ bool watch_scope_find(const struct schema *schema, const struct snapshot *before
                             .places = places};
     *scope = (struct watch_scope){.changed = json_object(),
                                   .exempt = json_object(),
+                                  .given_up = json_object(),
                                   .renamed = json_object(),
                                   .blind = json_object()};
     change_set_make(before, after, &changes);
@@ -290,6 +294,7 @@ void watch_scope_clear(struct watch_scope *scope)
 {
     json_decref(scope->changed);
     json_decref(scope->exempt);
+    json_decref(scope->given_up);
     json_decref(scope->renamed);
     json_decref(scope->blind);
 }

@@ -12,9 +12,10 @@
 struct watch_scope {
     /** For each object's path, an array with the paths of its changed settings. */
     json_t *changed;
-    json_t *exempt;  /**< The keys are the paths of the services that begin or end. */
-    json_t *renamed; /**< For the old path of each renamed object, the new path. */
-    json_t *blind;   /**< The keys name the changed settings that the watch does not cover. */
+    json_t *exempt;   /**< The keys are the paths of the services that begin or end. */
+    json_t *given_up; /**< The keys are the paths of the services that accept-loss exempts. */
+    json_t *renamed;  /**< For the old path of each renamed object, the new path. */
+    json_t *blind;    /**< The keys name the changed settings that the watch does not cover. */
     /** If all changed objects are in one list with watch_part.is_separate, its path; or NULL. */
     const char *separate;
     int64_t effect_ms; /**< How long the engines may need to show an effect. */

@@ -117,13 +117,6 @@ static bool may_restart(const struct look *look, struct evidence_finding finding
            find_served(look->now, finding.object).kind == SERVICE_INSTANCE;
 }
 
-/* Return the words with which the reason for a member's finding begins. The caller frees them. */
-static char *name_place(const char *member, const char *object)
-{
-    AUTO_FREE char *name = path_name(object, true);
-    return xformat("%s on %s: ", name, *member ? member : "this node");
-}
-
 static void add_member(struct look *look, const char *member, json_t *before, json_t *now)
 {
     json_auto_t *old_weights = weigh_objects(before);
@@ -139,10 +132,10 @@ static void add_member(struct look *look, const char *member, json_t *before, js
             !is_new(look, finding, evidence_read_finding(json_object_get(before, key))) ||
             (finding.weight == EVIDENCE_ADVISORY && !is_on_all_members(look, key)))
             continue;
-        AUTO_FREE char *name = name_place(member, finding.object);
+        AUTO_FREE char *name = path_name(finding.object, true);
         AUTO_FREE char *place = xformat("%s %s", member, key);
-        json_t *reason =
-            json_sprintf("%s%s", name, *finding.text ? finding.text : "A result is missing.");
+        json_t *reason = json_sprintf("%s on %s: %s", name, *member ? member : "this node",
+                                      *finding.text ? finding.text : "A result is missing.");
         /* The retry of a start that has failed holds no rollback up. */
         const bool has_failed =
             json_integer_value(json_object_get(weights, finding.object)) == EVIDENCE_FAULT && !old;
@@ -292,24 +285,6 @@ struct watch_trial watch_trial_begin(const struct watch_scope *scope, json_t *be
         json_object_set(services, json_string_value(value), json_object_get(services, key));
     }
     return (struct watch_trial){.scope = scope, .before = before};
-}
-
-bool watch_harm_lasts(const struct watch_trial *trial, const char *harm)
-{
-    json_t *findings, *entry, *members = json_object_get(trial->before, "members");
-    const char *member, *key;
-    json_object_foreach(members, member, findings)
-    {
-        json_object_foreach(findings, key, entry)
-        {
-            const struct evidence_finding finding = evidence_read_finding(entry);
-            AUTO_FREE char *name = name_place(member, finding.object);
-            if ((finding.weight == EVIDENCE_FAULT || finding.weight == EVIDENCE_ADVISORY) &&
-                starts_with(harm, name))
-                return true;
-        }
-    }
-    return false;
 }
 
 bool watch_has_recovered(const struct watch_trial *trial, const json_t *now)

@@ -28,12 +28,6 @@ struct watch_trial watch_trial_begin(const struct watch_scope *scope, json_t *be
 /** Compare the present evidence with that from before the commit, which is `age_ms` old. */
 enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int64_t age_ms);
 
-/**
- * Whether the object and the member that an earlier watch has named in `harm` had a fault before
- * this commit. Such a fault would excuse the same harm now.
- */
-bool watch_harm_lasts(const struct watch_trial *trial, const char *harm);
-
 /** Whether no object in the scope has a worse fault in the evidence `now` than before the commit.
  */
 bool watch_has_recovered(const struct watch_trial *trial, const json_t *now);

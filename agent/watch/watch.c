@@ -13,6 +13,7 @@
 #include "agent/readiness/readiness.h"
 #include "agent/transaction/history_state.h"
 #include "agent/watch/loss.h"
+#include "agent/watch/turn.h"
 #include "agent/watch/verdict.h"
 #include "base/log.h"
 #include "base/milliseconds.h"
@@ -26,7 +27,7 @@
 /* The members roll the commit back by themselves if this agent hangs. */
 #define TRIAL_SECONDS (WATCH_LIMIT_MS / 1000 + 30)
 
-/* One attempt at a client's change. It owns only `scope`, `blind` and `harm`. */
+/* One attempt at a client's change. It owns only `scope` and `blind`. */
 struct watch {
     struct agent *agent;
     struct change_maker maker;
@@ -35,10 +36,10 @@ struct watch {
     bool nothing_new;
     struct error *err;
     struct watch_scope scope;
-    char *blind; /* Says which changes the watch does not cover, or NULL. */
-    char *harm;  /* Why the last watch has rolled the same change back, or NULL. */
-    bool began;  /* The attempt has reserved the evidence. */
-    bool tried;  /* The change has been in force. */
+    char *blind;   /* Says which changes the watch does not cover, or NULL. */
+    int64_t limit; /* When the client's confirmed commit runs out, or INT64_MAX. */
+    bool began;    /* The attempt has reserved the evidence. */
+    bool tried;    /* The change has been in force. */
 };
 
 /* The watch itself. */
@@ -57,11 +58,22 @@ static json_t *await_evidence(struct agent *agent, const char *field, bool value
     return evidence;
 }
 
-/*
- * Look until the decision is final. A commit is done only if that stays so while all members answer
- * a question. Return DECISION_WAIT if the agent stops.
- */
-static enum decision_step observe(struct agent *agent, struct watch_trial *trial)
+static bool has_haste(const json_t *evidence, enum evidence_haste haste)
+{
+    return json_integer_value(json_object_get(evidence, "haste")) >= haste;
+}
+
+/* How a watch has ended. */
+enum ending { ENDING_KEEP, ENDING_HARM, ENDING_TAKEN_BACK, ENDING_AGENT_STOPS };
+
+static enum ending keep_unseen(struct watch_trial *trial, const char *unseen)
+{
+    trial->text = trial->text ? trial->text : xstrdup(unseen);
+    return ENDING_KEEP;
+}
+
+/* Look until the decision is final. A commit is kept if it is done while all members answer. */
+static enum ending observe(struct agent *agent, struct watch_trial *trial)
 {
     const int64_t began = milliseconds_now();
     int64_t asked = 0;
@@ -70,19 +82,21 @@ static enum decision_step observe(struct agent *agent, struct watch_trial *trial
         const bool asks = step == DECISION_DONE && !asked;
         json_auto_t *evidence = evidence_take(agent, asks);
         if (!evidence)
-            return DECISION_WAIT;
-        /* Somebody has cancelled the commit, which keep() reports. */
+            return ENDING_AGENT_STOPS;
         if (!json_is_true(json_object_get(evidence, "pending")))
-            return DECISION_DONE;
-        step = watch_judge(trial, evidence, now - began);
+            return ENDING_TAKEN_BACK;
+        const bool is_last = has_haste(evidence, HASTE_ENDS_WATCH);
+        step = watch_judge(trial, evidence, is_last ? WATCH_LIMIT_MS : now - began);
+        if (step == DECISION_GO_BACK)
+            return ENDING_HARM;
         if (asks || step != DECISION_DONE)
             asked = step == DECISION_DONE ? now : 0;
-        if (step == DECISION_GO_BACK || (asked && json_is_true(json_object_get(evidence, "fresh"))))
-            return step;
-        if (asked && now - asked >= ANSWER_MS) {
-            trial->text = trial->text ? trial->text : xstrdup("a fresh report of each member");
-            return step;
-        }
+        if (is_last)
+            return keep_unseen(trial, "the rest, since a commit without a watch has come");
+        if (asked && json_is_true(json_object_get(evidence, "fresh")))
+            return ENDING_KEEP;
+        if (asked && now - asked >= ANSWER_MS)
+            return keep_unseen(trial, "a fresh report of each member");
     }
 }
 
@@ -114,27 +128,35 @@ static void tell_kept(const struct watch *watch, const char *unseen)
 
 /*
  * Keep the turn while the rollback from `tried` takes effect. The next commit would take the harm
- * for an older fault. Once the harm has ended, the same commit may be the repair of a later fault.
+ * for an older fault.
  */
-static void await_recovery(struct agent *agent, const struct watch_trial *trial,
+static void await_recovery(const struct watch *watch, const struct watch_trial *trial,
                            const struct snapshot *tried)
 {
+    struct agent *agent = watch->agent;
     AUTO_SNAPSHOT struct snapshot *restored = transactions_newest(agent->transactions);
     CLEANUP(watch_scope_clear) struct watch_scope back = {0};
     watch_scope_find(agent->schema, tried, restored, readiness_ordered_entries(agent), &back);
-    const int64_t deadline = milliseconds_now() + MIN(back.effect_ms + ANSWER_MS, WATCH_LIMIT_MS);
-    for (bool asks = true; milliseconds_now() < deadline; poll(NULL, 0, LOOK_MS)) {
+    const int64_t end = milliseconds_now() + MIN(back.effect_ms + ANSWER_MS, WATCH_LIMIT_MS);
+    for (bool asks = true; milliseconds_now() < MIN(end, watch->limit); poll(NULL, 0, LOOK_MS)) {
         json_auto_t *now =
             asks ? await_evidence(agent, "fresh", true) : evidence_take(agent, false);
-        if (!now)
+        if (!now || has_haste(now, HASTE_ENDS_RECOVERY))
             return;
         const bool has_recovered = watch_has_recovered(trial, now);
-        if (has_recovered && asks) {
-            evidence_tell_harm(agent, "");
+        if (has_recovered && asks)
             return;
-        }
         asks = has_recovered;
     }
+}
+
+/* Cancel the commit. An operator or the commit's limit may be quicker. */
+static bool take_back(const struct watch *watch, struct error *err)
+{
+    if (datastore_cancel_commit(watch->agent, &watch->origin, NULL, true, err) == DONE)
+        return true;
+    json_auto_t *evidence = await_evidence(watch->agent, "pending", false);
+    return json_is_false(json_object_get(evidence, "pending"));
 }
 
 static enum outcome roll_back(const struct watch *watch, const struct watch_trial *trial)
@@ -148,7 +170,7 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
     CLEANUP(error_clear) struct error failure = {0};
     AUTO_SNAPSHOT struct snapshot *tried = transactions_newest(watch->agent->transactions);
     evidence_tell_harm(watch->agent, reason);
-    if (datastore_cancel_commit(watch->agent, &watch->origin, NULL, true, &failure) != DONE) {
+    if (!take_back(watch, &failure)) {
         notify(watch, "failed", reason, NULL);
         return fail(watch->err, TAG_ROLLBACK_FAILED, path,
                     "The commit has made a service worse: %s Its rollback has failed: %s", reason,
@@ -156,7 +178,8 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
     }
     json_auto_t *last = await_evidence(watch->agent, "unconfirmed", false);
     notify(watch, "rolled-back", reason, NULL);
-    await_recovery(watch->agent, trial, tried);
+    await_recovery(watch, trial, tried);
+    evidence_tell_harm(watch->agent, ""); /* A member of 0.6.0 would refuse the same commit. */
     refuse(watch->err, TAG_OPERATION_FAILED, path,
            "The commit was rolled back, because it made a service worse: %s%s", reason,
            json_is_true(json_object_get(last, "unconfirmed"))
@@ -166,7 +189,18 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
     return REFUSED;
 }
 
-/* A commit that its user wants to confirm stays on trial, and its time begins again. */
+static enum outcome tell_taken_back(const struct watch *watch)
+{
+    /* The agent's timer began a moment before the limit was set. */
+    const bool is_late = milliseconds_now() + 1000 >= watch->limit;
+    const char *reason = is_late ? "Its time for a confirmation ran out while the agent watched it."
+                                 : "It was cancelled while the agent watched it.";
+    notify(watch, "rolled-back", reason, NULL);
+    return refuse(watch->err, TAG_OPERATION_FAILED, NULL, "The commit was rolled back. %s%s",
+                  reason, is_late ? " Give it more time, or commit it without the watch." : "");
+}
+
+/* A commit that its user wants to confirm stays on trial for the rest of its time. */
 static enum outcome keep(const struct watch *watch, const struct watch_trial *trial)
 {
     const struct change_maker same = {.make = make_same};
@@ -177,6 +211,8 @@ static enum outcome keep(const struct watch *watch, const struct watch_trial *tr
     origin.comment = comment ? comment : HISTORY_WATCHED HISTORY_ALL_SEEN;
     terms.role = TERMS_END_WATCH;
     terms.has_remark = unseen;
+    if (terms.confirmed)
+        terms.timeout = (uint32_t)MAX((watch->limit - milliseconds_now() + 500) / 1000, 1);
     const enum outcome outcome =
         running_change(watch->agent, &same, &origin, &terms, true, watch->err);
     if (outcome == DONE) {
@@ -193,30 +229,25 @@ static enum outcome try_change(struct watch *watch)
     CLEANUP(watch_trial_clear)
     struct watch_trial trial =
         watch_trial_begin(&watch->scope, await_evidence(watch->agent, "fresh", true));
-    /* A play repeats its task on each member, often before the service has recovered. */
-    if (watch->harm && watch_harm_lasts(&trial, watch->harm)) {
-        refuse(watch->err, TAG_OPERATION_FAILED, NULL,
-               "Nothing was changed. The same commit was rolled back, and the service has not "
-               "recovered yet: %s If this commit is the repair, make it without the watch.",
-               watch->harm);
-        error_set_app_tag(watch->err, WATCH_HARMFUL);
-        return REFUSED;
-    }
     struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
     terms.role = watch->terms ? TERMS_WATCHED_COMMIT : TERMS_WATCHED_EDIT;
+    terms.timeout = terms.confirmed ? MIN(terms.timeout, TRIAL_SECONDS) : TRIAL_SECONDS;
     terms.confirmed = true;
-    terms.timeout = TRIAL_SECONDS;
     terms.persist = NULL;
     const enum outcome outcome = running_change(watch->agent, &watch->maker, &watch->origin, &terms,
                                                 watch->nothing_new, watch->err);
     if (outcome != DONE)
         return outcome;
     watch->tried = true;
-    const enum decision_step step = observe(watch->agent, &trial);
-    if (step == DECISION_WAIT)
+    if (watch->terms && watch->terms->confirmed)
+        watch->limit = milliseconds_now() + (int64_t)watch->terms->timeout * 1000;
+    const enum ending ending = observe(watch->agent, &trial);
+    if (ending == ENDING_AGENT_STOPS)
         return fail(watch->err, TAG_RESOURCE_DENIED, NULL,
                     "The agent is stopping, so the commit is rolled back.");
-    return step == DECISION_DONE ? keep(watch, &trial) : roll_back(watch, &trial);
+    if (ending == ENDING_TAKEN_BACK)
+        return tell_taken_back(watch);
+    return ending == ENDING_KEEP ? keep(watch, &trial) : roll_back(watch, &trial);
 }
 
 /* The policy. */
@@ -277,13 +308,9 @@ static bool examine(struct watch *watch)
                                    &watch->scope);
     AUTO_FREE char *names = watch_join_keys(watch->scope.blind);
     watch->blind = names ? xformat("not watched: %s", names) : NULL;
-    watch->harm = is_risky ? confirmed_recall_harm(agent->confirmed, target) : NULL;
+    if (terms.accepts_loss)
+        json_object_update(watch->scope.exempt, watch->scope.given_up);
     return is_risky;
-}
-
-static enum outcome refuse_turn(struct error *err)
-{
-    return refuse(err, TAG_IN_USE, NULL, "The agent still watches another commit: try again.");
 }
 
 static enum outcome attempt(struct watch *watch)
@@ -297,7 +324,7 @@ static enum outcome attempt(struct watch *watch)
     if (is_risky) {
         watch->began = evidence_begin(watch->agent);
         if (!watch->began)
-            return refuse_turn(watch->err);
+            return refuse(watch->err, TAG_IN_USE, NULL, "The agent watches another commit.");
         outcome = try_change(watch);
         evidence_end(watch->agent);
         return outcome;
@@ -315,27 +342,29 @@ static bool is_in_use(const struct error *err)
     return (err->tag == TAG_IN_USE || err->tag == TAG_LOCK_DENIED) && !err->path;
 }
 
-enum outcome watch_change(struct agent *agent, const struct change_maker *maker,
-                          const struct origin *origin, const struct commit_terms *terms,
-                          bool nothing_new, struct error *err)
+static enum outcome change(struct agent *agent, const struct change_maker *maker,
+                           const struct origin *origin, const struct commit_terms *terms,
+                           bool nothing_new, struct error *err)
 {
-    const int64_t deadline = milliseconds_now() + WATCH_LIMIT_MS;
     for (;;) {
         const unsigned signs = evidence_count_signs(agent);
-        if (can_wait(origin) && !evidence_await_turn(agent, deadline))
-            return refuse_turn(err);
+        if (can_wait(origin) && turn_await(agent, origin, terms, err) != DONE)
+            return REFUSED;
         CLEANUP(error_clear) struct error error = {0};
-        struct watch watch = {agent, *maker, *origin, terms, nothing_new, .err = &error};
+        struct watch watch = {agent,       *maker, *origin,           terms,
+                              nothing_new, &error, .limit = INT64_MAX};
         const enum outcome outcome = attempt(&watch);
         watch_scope_clear(&watch.scope);
         free(watch.blind);
-        free(watch.harm);
         /* Another watch may begin at the same moment, here or on another member. */
         if (outcome == REFUSED && is_in_use(&error) && can_wait(origin) && !watch.tried &&
             evidence_count_signs(agent) != signs + watch.began)
             continue;
+        turn_end(origin);
         if (outcome != DONE && err)
             error_move(err, &error);
         return outcome;
     }
 }
+
+const struct running_watcher watch_commits = {change, turn_await, evidence_end_recovery};

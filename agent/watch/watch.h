@@ -11,12 +11,9 @@
 #define WATCH_HARMFUL "harmful"
 
 /**
- * Like running_change(), but with the settings of commit-policy, or the terms that override them.
- * Any change first waits for the end of another watch. Any thread except the core thread.
- * @return REFUSED with the tag WATCH_HARMFUL if the change was rolled back, now or just before.
+ * Makes each change like running_change(), but with the settings of commit-policy, or the terms
+ * that override them. A change that is rolled back is REFUSED with the tag WATCH_HARMFUL.
  */
-enum outcome watch_change(struct agent *agent, const struct change_maker *maker,
-                          const struct origin *origin, const struct commit_terms *terms,
-                          bool nothing_new, struct error *err);
+extern const struct running_watcher watch_commits;
 
 #endif

@@ -1,28 +1,44 @@
 #include "backends/ipvs/watched.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/ipvs/effects.h"
 #include "backends/ipvs/model/group.h"
 #include "base/string_match.h"
 
 /* The time in which director/silence.c notices that new clients get no replies. */
 #define SILENCE_MS 14000
 
+static bool is_added(const struct lyd_node *node)
+{
+    const struct lyd_meta *operation = lyd_find_meta(node->meta, NULL, "yang:operation");
+    return operation && !strcmp(lyd_get_meta_value(operation), "create");
+}
+
 static struct watch_need judge_server(const struct watch_setting *setting)
 {
     const struct lyd_node *node = setting->node;
     const char *name = LYD_NAME(node);
+    const uint64_t quorum = leaf_number(setting->entry, "health/quorum");
     /* With the weight 0, the last real server may be gone. A quorum is a sum of weights. */
     if (!strcmp(name, "weight") && !strcmp(LYD_NAME(lyd_parent(node)), "real-server") &&
-        !same_string(lyd_get_value(node), "0") && leaf_number(setting->entry, "health/quorum") <= 1)
+        !same_string(lyd_get_value(node), "0") && quorum <= 1)
         return (struct watch_need){.kind = NEED_NOTHING};
     if (!strcmp(name, "forwarding-method") || starts_with(name, "source-nat"))
         return (struct watch_need){.kind = NEED_WATCH, .effect_ms = SILENCE_MS};
     const struct lyd_node *health = child_node(setting->entry, "health");
     const bool is_checked = health && !leaf_is(health, "enabled", "false");
-    return (struct watch_need){.kind = is_checked || strcmp(name, "real-server") ? NEED_WATCH
-                                                                                 : NEED_REMARK};
+    const bool is_real = !strcmp(name, "real-server");
+    if (is_real && !is_checked)
+        return (struct watch_need){.kind = NEED_REMARK};
+    /* A check can pass on a path that serves no client. */
+    const bool is_unproven = (is_real && is_added(node)) || !strcmp(name, "local-real-server");
+    return (struct watch_need){.kind = is_unproven ? NEED_REMARK : NEED_WATCH,
+                               .remark = "the clients of ",
+                               .gives_up = child_node(setting->entry, "sorry-server") &&
+                                           ipvs_sum_weights(setting->entry) < MAX(quorum, 1)};
 }
 
 static struct watch_need judge_director(const struct watch_setting *setting)

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/cleanup_tree.h"
+#include "base/clock.h"
 #include "base/string_match.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/misspelt.h"
@@ -168,7 +169,7 @@ static enum outcome commit(struct session *session, const struct terms *terms, c
     return outcome;
 }
 
-/* Cancel this user's unconfirmed commit. root may cancel any user's. */
+/* Cancel this user's unconfirmed commit, or a watched one. root may cancel any user's. */
 static enum outcome cancel(struct session *session, const char *token, struct error *err)
 {
     static const char forced[] = "<cancel-commit xmlns=\"urn:ietf:params:xml:ns:netconf:base:1.0\">"
@@ -242,13 +243,24 @@ static void warn_of_rollback(struct session *session, const char *own_edit)
     }
 }
 
+/* Return the seconds that are left for a confirmation. A watch may have used some of them. */
+static unsigned find_rest(struct session *session, unsigned seconds)
+{
+    AUTO_TREE struct lyd_node *data = read_pending(session);
+    int64_t expires;
+    if (!clock_of_text(data_text(data, "unconfirmed-commit/expires"), &expires))
+        return seconds;
+    const int64_t rest = (expires - clock_now()) / 1000000000;
+    return rest >= 0 && rest + 2 < seconds ? (unsigned)rest : seconds;
+}
+
 /*
  * Print the result of a successful commit.
  * @param sync The state node group-sync, which lists the group members that have applied the
  *     commit. May be NULL.
  */
-static void print_commit(const struct company *company, const struct terms *terms, bool confirmed,
-                         const struct lyd_node *sync)
+static void print_commit(struct session *session, const struct company *company,
+                         const struct terms *terms, bool confirmed, const struct lyd_node *sync)
 {
     if (!terms->confirm && confirmed) {
         terminal_print(PLAIN, company->edited ? "Confirmed, and committed what was changed since.\n"
@@ -261,7 +273,7 @@ static void print_commit(const struct company *company, const struct terms *term
     }
     terminal_print(PLAIN, "Committed");
     if (terms->confirm)
-        terminal_print(PLAIN, " for %u seconds", terms->confirm);
+        terminal_print(PLAIN, " for %u seconds", find_rest(session, terms->confirm));
     group_print_holders(sync);
     if (terms->confirm)
         terminal_print(PLAIN, ". 'noria commit' keeps it; otherwise it is taken back");
@@ -344,9 +356,11 @@ enum status configure_commit(struct session *session, int argc, char **argv)
                          same_string(err.app_tag, "engine-not-restored");
     struct lyd_node *effects = changed ? read_effects(session) : NULL;
     if (outcome == DONE && terms.cancel)
-        terminal_print(PLAIN, "The commit was taken back.\n");
+        terminal_print(
+            PLAIN, "The commit was taken back.%s\n",
+            company.edited ? " The candidate still has changes; 'noria discard' drops them." : "");
     else if (outcome == DONE)
-        print_commit(&company, &terms, confirmed, data_sibling(effects, "group-sync"));
+        print_commit(session, &company, &terms, confirmed, data_sibling(effects, "group-sync"));
     else
         company_explain(session, &err);
     if (outcome == DONE && !terms.cancel && !confirmed && company.known &&

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "base/array.h"
 #include "base/cleanup_tree.h"
 #include "cli/configure/configure.h"
 #include "cli/configure/file_data.h"
@@ -144,6 +145,18 @@ static enum outcome make_edit(struct load *load, struct lyd_node **edit, struct 
     return DONE;
 }
 
+/* A file that is older than the guards turns them off without naming them. */
+static void warn_of_guards(const struct load *load)
+{
+    static const char *const guards[] = {"refuse-loss", "watch"};
+    const struct lyd_node *before = data_sibling(load->present, "commit-policy");
+    const struct lyd_node *after = data_sibling(load->draft.tree, "commit-policy");
+    for (size_t i = 0; i < COUNT(guards); i++)
+        if (data_is(before, guards[i], "true") && !data_is(after, guards[i], "true"))
+            terminal_error("the file lacks 'commit-policy %s true', so its commit turns that off",
+                           guards[i]);
+}
+
 enum status configure_load(struct session *session, int argc, char **argv)
 {
     struct error err = {0};
@@ -174,6 +187,8 @@ enum status configure_load(struct session *session, int argc, char **argv)
     if (status == STATUS_WELL && edit && company.others)
         terminal_error("the file has replaced what %s had changed and not committed",
                        company.others);
+    if (status == STATUS_WELL && replace)
+        warn_of_guards(&load);
     lyd_free_all(load.present);
     lyd_free_all(load.draft.tree);
     return status;

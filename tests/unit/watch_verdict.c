@@ -208,24 +208,6 @@ static void each_course_has_its_decision(void **state)
     }
 }
 
-static void a_harm_lasts_while_it_would_excuse_its_repetition(void **state)
-{
-    static const struct {
-        bool lasts;
-        struct world before;
-    } rows[] = {
-        {false},
-        {true, {{FAULT(WEB, "other")}}},
-        {true, {{ADVISORY}}},
-        {false, {{PARTIAL(WEB, "quorum"), FAULT(SHOP, "quorum")}, FAULT(WEB, "down")}},
-    };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        CLEANUP(watch_trial_clear)
-        struct watch_trial trial = {.before = write_evidence(&rows[i].before, WEB)};
-        assert_int_equal(watch_harm_lasts(&trial, "instance web on alpha: down"), rows[i].lasts);
-    }
-}
-
 static void a_rollback_has_taken_effect_when_no_fault_is_worse(void **state)
 {
     static const struct {
@@ -252,7 +234,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_course_has_its_decision),
-        cmocka_unit_test(a_rollback_has_taken_effect_when_no_fault_is_worse),
-        cmocka_unit_test(a_harm_lasts_while_it_would_excuse_its_repetition)};
+        cmocka_unit_test(a_rollback_has_taken_effect_when_no_fault_is_worse)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -161,7 +161,7 @@ void rpc_run_forwarded(struct session *session)
     bool asked = false, goes_on = true;
     while (goes_on) {
         const bool room = asked || link_has_room(session->link);
-        struct pollfd ready[] = {{.fd = session->link->far},
+        struct pollfd ready[] = {{.fd = session->link->far, .events = POLLRDHUP},
                                  {.fd = session->link->bell, .events = POLLIN},
                                  {.fd = room ? session->tunnel : -1, .events = POLLIN}};
         if ((poll(ready, 3, -1) < 0 && errno != EINTR) || ready[0].revents)

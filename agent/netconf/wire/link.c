@@ -230,6 +230,13 @@ void link_input_end(struct link *link)
     advance(link);
 }
 
+void link_abandon(struct link *link)
+{
+    link->abandoned = true;
+    if (link->greeted)
+        shutdown(link->near, SHUT_WR);
+}
+
 /* Take what the session has said. @return Whether it waits for another message. */
 static bool take(struct link *link)
 {

@@ -41,6 +41,7 @@ struct link {
     bool input_ended;     /**< The client sends no more. */
     bool hello_in_chunks; /**< The client's hello uses chunked framing. */
     bool greeted;         /**< The transport has seen that the hellos were exchanged. */
+    bool abandoned;       /**< The client has hung up. */
     bool gone;            /**< The session has hung up. */
     /* Guarded by the lock: */
     bool greeting;        /**< True until the NETCONF hellos have been exchanged. */
@@ -93,6 +94,9 @@ void link_input(struct link *link, const void *bytes, size_t length);
 
 /** Signal the end of the client's input. The link ends once all requests are answered. */
 void link_input_end(struct link *link);
+
+/** Signal that the client reads no more replies. link->far then reports POLLRDHUP. */
+void link_abandon(struct link *link);
 
 /**
  * Fetch the session's output. Call it when link->near is readable, or when link->wake is readable

@@ -127,7 +127,8 @@ static bool send_request(const struct relay *relay, const struct relayed *reques
               request->number);
     for (size_t i = 0; i < ASK_TEXTS && fits; i++)
         fits = ipc_add(&message, headers[i] ? header_of(request, headers[i]) : texts[i]);
-    message.files[0] = request->file;
+    message.files[0] = request->client->socket;
+    message.files[1] = request->file;
     errno = EMSGSIZE;
     const bool sent = fits && ipc_send(relay->agent, &message);
     explicit_bzero(message.texts, message.length);
