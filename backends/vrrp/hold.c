@@ -78,24 +78,19 @@ void vrrp_hold_begin_learning(struct vrrp_item *item)
     item->hold.master_priority = 0;
 }
 
-/* Return whether the table cannot be kept up at present. */
-static bool is_interrupted(const struct vrrp_hold_facts *facts)
-{
-    return facts->table == CONNECTION_TABLE_BEHIND || facts->table == CONNECTION_TABLE_SILENT;
-}
-
 /* Such a master gives its addresses only to a ready member. That helps more than a whole table. */
 static bool has_failed_master(const struct service_peers *peers)
 {
     return peers->not_ready && peers->serving > peers->ready_serving + peers->settling;
 }
 
-/* Silence proves that only if the master's agent is known to run. */
+/* The table cannot be kept up. Silence proves that only if the master's agent is known to run. */
 static bool is_behind(const struct vrrp_hold_facts *facts)
 {
-    return is_interrupted(facts) && !has_failed_master(&facts->peers) &&
+    return !has_failed_master(&facts->peers) &&
            (facts->table == CONNECTION_TABLE_BEHIND ||
-            (facts->peers.serving && facts->peers.present && !facts->peers.unknown));
+            (facts->table == CONNECTION_TABLE_SILENT && facts->peers.serving &&
+             facts->peers.present && !facts->peers.unknown));
 }
 
 /* The exchange of the table has its own limit for a master that answers. */

@@ -4,6 +4,7 @@
 #include "backends/vrrp/model/generate.h"
 
 #include <ifaddrs.h>
+#include <linux/netlink.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -13,8 +14,10 @@
 #include "backends/vrrp/model/generation.h"
 #include "backends/vrrp/model/id_space.h"
 #include "backends/vrrp/model/owners.h"
+#include "base/address_link.h"
 #include "base/ip_address.h"
 #include "base/string_match.h"
+#include "privilege/privilege.h"
 
 static bool is_written(const struct generation *generation, const struct lyd_node *instance)
 {
@@ -24,32 +27,33 @@ static bool is_written(const struct generation *generation, const struct lyd_nod
 
 /* Instances. */
 
-/* Return the name of this member's interface that has a peer's address, or NULL. */
-static const char *find_interface(const struct generation *generation, const struct lyd_node *peer)
+/* Return this member's address that equals a peer's, or NULL. */
+static const struct ifaddrs *find_own(const struct generation *generation,
+                                      const struct lyd_node *peer)
 {
     struct ip_address address;
     if (!generation->host.in_group || !ip_parse(leaf_value(peer, "address"), &address))
         return NULL;
     for (const struct ifaddrs *own = generation->host.addresses; own; own = own->ifa_next)
         if (ip_equal(ip_of_socket(own->ifa_addr), address))
-            return own->ifa_name;
+            return own;
     return NULL;
 }
 
 static bool is_own_peer(const struct generation *generation, const struct lyd_node *peer)
 {
-    return find_interface(generation, peer) ||
+    return find_own(generation, peer) ||
            (generation->host.in_group &&
             leaf_is(lyd_parent(peer), "source-address", leaf_value(peer, "address")));
 }
 
-/* An IPv4 address may have a label, such as eth0:1. */
 static bool is_on_own_interface(const struct generation *generation, const struct lyd_node *peer)
 {
-    const char *label = find_interface(generation, peer);
-    const char *interface = leaf_value(lyd_parent(peer), "interface");
-    const char *rest = label && interface ? after_prefix(label, interface) : NULL;
-    return rest && (!*rest || *rest == ':');
+    const struct ifaddrs *own = find_own(generation, peer);
+    char interface[IF_NAMESIZE];
+    if (own)
+        address_link_name(privilege_open_netlink(NULL, NETLINK_ROUTE, 0), own, interface);
+    return own && leaf_is(lyd_parent(peer), "interface", interface);
 }
 
 /* keepalived would send to the node itself, too. Without any peer it would use multicast. */
