@@ -276,9 +276,7 @@ static void judge(struct backend *backend, const struct snapshot *running,
     EACH_ENTRY(backend->schema, running, USER, entry) {
         const char *passwords = serves && snmp ? snmp_foreign_keys(entry->node, &snmp->id) : NULL;
         if (passwords)
-            judgement_add_for(judgement, LISTENER_KEYS_UNFIT, entry->node,
-                              "The SNMP user %s cannot log in, because a key was made for another "
-                              "node. Set its %s again.",
+            judgement_add_for(judgement, LISTENER_KEYS_UNFIT, entry->node, SNMP_FOREIGN_KEYS_FORMAT,
                               leaf_value(entry->node, "name"), passwords);
     }
 }

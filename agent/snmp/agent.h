@@ -20,6 +20,10 @@ enum outcome snmp_agent_start(struct agent *agent, struct error *err);
  */
 const char *snmp_agent_foreign_keys(const struct agent *agent, const struct lyd_node *user);
 
+/** The warning of keys of another node. It takes the user's name, and the settings to renew. */
+#define SNMP_FOREIGN_KEYS_FORMAT                                                                   \
+    "The SNMP user %s cannot log in, because a key was made for another node. Set its %s again."
+
 /** Stop the SNMP thread and free everything. Core thread. */
 void snmp_agent_stop(struct agent *agent);
 

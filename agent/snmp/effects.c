@@ -31,9 +31,7 @@ static void compare_users(struct preview *preview, const struct preview_change *
         const char *key = leaf_value(user, "auth/key");
         const char *passwords = snmp_agent_foreign_keys(preview->agent, user);
         if (passwords)
-            preview_add(preview, EFFECT_NONE, false, user,
-                        "The SNMP user %s cannot log in, because a key was made for another node. "
-                        "Set its %s again.",
+            preview_add(preview, EFFECT_NONE, false, user, SNMP_FOREIGN_KEYS_FORMAT,
                         leaf_value(user, "name"), passwords);
         else if (key && !leaf_is(changes[i].before, "auth/key", key) &&
                  !leaf_value(user, "auth/engine-id"))
