@@ -76,11 +76,15 @@ static bool fits(struct family *family, const struct statement *line, const char
 
 static void correct_lines(struct family *family, struct statement *block)
 {
-    for (struct statement **at = &block->child; *at;)
-        if (fits(family, *at, (*at)->words[0]))
+    for (struct statement **at = &block->child; *at;) {
+        char *address = (*at)->words[0];
+        if (!strcmp(block->words[0], "unicast_peer")) /* keepalived ignores a mask or a range. */
+            address[strcspn(address, "-/")] = '\0';
+        if (fits(family, *at, address))
             at = &(*at)->next;
         else
             statement_drop(at);
+    }
 }
 
 static bool has_address(const char *keyword)

@@ -269,6 +269,7 @@ SAME = {
         "global_defs {;script_user nobody-here;};" + router("notify /usr/bin/true"),
         ["script_user", "notify"]),
     "one VRID with other peers": (router(PEER(2)) + router(PEER(3), 2) + router("", 3), []),
+    "peer and source with a mask": (router(PEER("2/24") + ";unicast_src_ip 192.0.2.1/24"), []),
     "one VRID with other groups": (router() + router("mcast_dst_ip 224.0.0.20", 2), []),
     "one address thrice": (
         "static_ipaddress {;192.0.2.11 dev eth1;};" + router()
