@@ -1,5 +1,7 @@
 """SNMPv3's longer ciphers, and keys that were made for another node."""
 
+import re
+
 from pysnmp import hlapi
 
 from cli import noria
@@ -55,6 +57,28 @@ def test_the_default_cipher_is_stored_only_in_place_of_another(daemon):
         set_keys(daemon, "user ann", cipher=cipher)
         do(daemon, "commit")
     assert reads(daemon)
+
+
+def test_the_agent_takes_the_cipher_aes_of_earlier_clients(daemon):
+    """Those clients send the word as it is, since the agent's schema has a leaf 'protocol'."""
+    def send():
+        with daemon.session() as session:
+            session.set('<snmp-agent xmlns="urn:noria:yang:noria-agent"><user><name>ann</name>'
+                        '<privacy><protocol>aes</protocol></privacy></user></snmp-agent>')
+        return do(daemon, "config snmp-agent user")
+    set_keys(daemon, "user ann")
+    do(daemon, "commit")
+    assert "aes" not in send()
+    with daemon.session() as session:
+        keys = [re.findall("privacy-key[^>]*>([^<]+)", session.rpc(
+            '<localize-snmp-password xmlns="urn:noria:yang:noria-agent"><protocol>sha1</protocol>'
+            f'<privacy-protocol>{cipher}</privacy-protocol><password>{PRIVACY}</password>'
+            '</localize-snmp-password>')) for cipher in ("aes", "aes128")]
+    assert keys[0] and keys[0] == keys[1]
+    do(daemon, "delete snmp-agent user ann privacy")
+    do(daemon, "set snmp-agent user ann security-level auth-no-priv privacy protocol aes256")
+    do(daemon, "commit")
+    assert "aes128" in send()
 
 
 def test_traps_and_informs_use_a_longer_cipher(daemon, receivers):

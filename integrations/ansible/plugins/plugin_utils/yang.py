@@ -120,7 +120,8 @@ class Compiler:
         if typedef:
             result = self.type_of(typedef)
             result["typedefs"].append(typedef.argument)
-        names = [each.argument for each in statement.each("enum") + statement.each("bit")]
+        names = [each.argument for each in statement.each("enum") + statement.each("bit")
+                 if each.value("status") != "deprecated"]
         for base in statement.each("base"):
             names += self.identities(self.qualify(base))
         result["patterns"] += [each.argument for each in statement.each("pattern")
