@@ -33,10 +33,10 @@ json_t *group_read_interfaces(void)
     return json_object_size(interfaces) > INTERFACES_MAX ? json_null() : json_incref(interfaces);
 }
 
-const json_t *group_member_interfaces(struct group *group, uint32_t member)
+const json_t *group_member_report(struct group *group, uint32_t member, const char *key)
 {
     const struct group_peer *peer = group_peer(group, member);
-    return peer ? json_object_get(group_summary_of(peer), GROUP_INTERFACES) : NULL;
+    return peer ? json_object_get(group_summary_of(peer), key) : NULL;
 }
 
 const char *group_ring_address(const struct group *group, size_t link)

@@ -10,6 +10,9 @@ struct group;
 /** The key of the interfaces in a status message. */
 #define GROUP_INTERFACES "interfaces"
 
+/** The key of loose_references_list_local() in a status message. */
+#define GROUP_REFERENCES "references"
+
 /**
  * Return a new object that maps each interface of this node to an object whose keys are its
  * addresses. JSON's null stands for an object that is unknown or too large. Any thread.
@@ -17,10 +20,10 @@ struct group;
 json_t *group_read_interfaces(void);
 
 /**
- * Return what group_read_interfaces() recently gave on a member, borrowed. Return NULL if the
- * member is away, or runs an earlier version. Core thread.
+ * Return what a member has recently reported under one of the keys above, borrowed. Return NULL if
+ * the member is away, or runs an earlier version. Core thread.
  */
-const json_t *group_member_interfaces(struct group *group, uint32_t member);
+const json_t *group_member_report(struct group *group, uint32_t member, const char *key);
 
 /**
  * Return this node's address on a link of the ring, borrowed, or NULL if there is no such link.

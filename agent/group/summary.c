@@ -8,15 +8,19 @@
  *      "standbys": {"mail": "192.0.2.12"}, "rivals": {}, "addresses": {"192.0.2.80": true}}
  *
  * interfaces.h describes the key "interfaces", which 0.4.0 and earlier versions do not send.
+ * loose_references.h describes the key "references", which 0.6.0 and earlier versions do not send.
  * Earlier versions do not send "addresses". They have no "standbys", or true for a master's
  * address.
  */
 
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/loose_references.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/verdict.h"
 #include "agent/group/interfaces.h"
 #include "agent/group/judge.h"
+#include "agent/transaction/effective.h"
+#include "agent/transaction/gate.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
 #include "base/processor_time.h"
@@ -63,13 +67,15 @@ static json_t *judge_node(struct agent *agent)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
     const size_t servers = lookup_list(agent->schema, running, GROUP_SERVERS).count;
+    const struct sharing *sharing = transactions_view(agent->transactions)->sharing;
     struct verdict verdict;
     verdict_read(agent, &verdict);
-    return json_pack("{ss ss sI sI so* so*}", "verdict", verdict_status_name(verdict.status),
+    return json_pack("{ss ss sI sI so* so* so*}", "verdict", verdict_status_name(verdict.status),
                      "summary", verdict.summary, "alarms", count_alarms(agent), "virtual-servers",
                      (json_int_t)servers, GROUP_ADDRESSES,
                      group_bound_addresses(agent->schema, running), GROUP_INTERFACES,
-                     group_read_interfaces());
+                     group_read_interfaces(), GROUP_REFERENCES,
+                     loose_references_list_local(agent->schema, sharing, running));
 }
 
 static void judge(uv_work_t *work)

@@ -27,8 +27,8 @@ bool preview_lacks_interface(const struct preview *preview, const char *interfac
         return false;
     if (preview->member == preview->self)
         return !interface_exists(interface);
-    const json_t *interfaces =
-        group_member_interfaces(preview->agent->group, preview->members[preview->member].id);
+    const json_t *interfaces = group_member_report(
+        preview->agent->group, preview->members[preview->member].id, GROUP_INTERFACES);
     return json_is_object(interfaces) && !json_object_get(interfaces, interface);
 }
 
@@ -37,8 +37,8 @@ bool preview_lacks_address(const struct preview *preview, const char *address)
     json_auto_t *interfaces =
         preview->member == preview->self
             ? group_read_interfaces()
-            : json_deep_copy(group_member_interfaces(preview->agent->group,
-                                                     preview->members[preview->member].id));
+            : json_deep_copy(group_member_report(
+                  preview->agent->group, preview->members[preview->member].id, GROUP_INTERFACES));
     const char *name;
     json_t *addresses;
     json_object_foreach(interfaces, name, addresses)

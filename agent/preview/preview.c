@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/datastore/member_rows.h"
+#include "agent/group/interfaces.h"
 #include "agent/readiness/outage.h"
 #include "agent/readiness/readiness.h"
 #include "agent/steering/steering.h"
@@ -144,6 +145,41 @@ static enum outcome check_row(const struct entry *row, void *arg)
     return DONE;
 }
 
+/* Loose references. */
+
+/* Name each reference that a change breaks on another member. The commit checks this node's. */
+static void check_references(struct preview *preview, const struct change *change, size_t index)
+{
+    const struct group_member *member = &preview->members[index];
+    const struct unit_rules *rules = &preview->agent->schema->rules[change->unit->rank];
+    const json_t *lists = group_member_report(preview->agent->group, member->id, GROUP_REFERENCES);
+    const json_t *named = json_object_get(lists, change->unit->path);
+    if (transactions_view(preview->agent->transactions)
+            ->sharing->rules[change->unit->rank]
+            ->local ||
+        (!named && !rules->loose_count))
+        return;
+    const struct lyd_node *before = preview_node(preview, preview->before, change->before, index);
+    const struct lyd_node *after = preview_node(preview, preview->after, change->after, index);
+    const char *lost = before && !after ? lyd_get_value(lyd_child(before)) : NULL;
+    if (lost && json_object_get(named, lost))
+        preview_add(
+            preview, EFFECT_NONE, false, before,
+            "A %s of %s names the %s %s, which that member loses. Change that setting there.",
+            json_string_value(json_object_get(named, lost)), member->name, LYD_NAME(before), lost);
+    for (size_t i = 0; i < rules->loose_count; i++) {
+        const struct reference_rule *rule = &rules->loose[i];
+        const json_t *names = json_object_get(lists, rule->target->path);
+        const char *name = leaf_value(after, rule->leaf->name);
+        if (name && names && !json_object_get(names, name) &&
+            !leaf_is(before, rule->leaf->name, name))
+            preview_add(preview, EFFECT_NONE, false, after,
+                        "The %s %s names the %s %s, which %s lacks. Create it on that member.",
+                        LYD_NAME(after), lyd_get_value(lyd_child(after)), rule->target->list->name,
+                        name, member->name);
+    }
+}
+
 /* The engines. */
 
 static void ask_part(struct preview *preview, const struct preview_part *part)
@@ -193,6 +229,9 @@ void preview_begin(struct preview *preview, struct agent *agent, const struct sn
     for (size_t i = 0; i < preview->change_count; i++)
         if (preview->changes[i].after)
             member_rows_each(agent->schema, after, preview->changes[i].after, check_row, preview);
+    for (size_t member = 0; member < preview->member_count; member++)
+        for (size_t i = 0; member != preview->self && i < preview->change_count; i++)
+            check_references(preview, &preview->changes[i], member);
     for (size_t i = 0; (ops = backend_known(i)); i++) {
         for (const struct preview_part *part = ops->preview; part; part = part->next) {
             add_grouped(preview, part);

@@ -207,9 +207,9 @@ static bool leaves_out(struct preview *preview, const struct snapshot *snapshot,
         return false;
     const struct lyd_node *other =
         vrrp_instance_on(preview, snapshot, leaf_value(instance, "name"), member);
-    const json_t *addresses =
-        json_object_get(group_member_interfaces(preview->agent->group, preview->members[member].id),
-                        leaf_value_or(other, "interface", ""));
+    const json_t *addresses = json_object_get(
+        group_member_report(preview->agent->group, preview->members[member].id, GROUP_INTERFACES),
+        leaf_value_or(other, "interface", ""));
     CHILDREN(instance, "unicast-peer", peer) {
         const char *address = leaf_value(peer, "address");
         if (json_object_get(addresses, address) || leaf_is(other, "source-address", address))

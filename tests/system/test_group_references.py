@@ -20,6 +20,12 @@ def warns(member, text):
     wait_for(says, text, pause=0.2)
 
 
+def foresees(member, text):
+    """Another member's settings come with its next status message."""
+    wait_for(lambda: text in " ".join(member.do("validate").split()), text, pause=0.2)
+    assert text in " ".join(member.do("commit").split())
+
+
 def sees(member):
     return "STRING" in run(*member.node.prefix, "snmpget", "-v3", "-u", "ann", "-l", "authNoPriv",
                            "-a", "SHA-256", "-A", "12345678", "-t9", "-m", "", "127.0.0.1",
@@ -52,10 +58,28 @@ def test_a_node_joins_without_the_user_of_a_trap_target(group_factory):
     assert not sees(bravo)
 
 
+def test_the_committer_learns_what_another_member_will_lack(group_factory):
+    alpha, bravo = group_factory(2)
+    ann = "set snmp-agent user ann password 12345678 view traffic"
+    commit(alpha, "set snmp-agent view traffic include .1.3", "set snmp-agent view idle include .1",
+           ann, "set snmp-agent user bob password 12345678")
+    in_sync(alpha, bravo)
+    commit(bravo, ann)
+    alpha.do(*"rename snmp-agent view traffic all".split())
+    foresees(alpha, "A user of bravo names the view traffic, which that member loses.")
+    alpha.do(*"set snmp-agent target safe address 192.0.2.1 user bob".split())
+    foresees(alpha, "The target safe names the user bob, which bravo lacks.")
+    alpha.do(*"set snmp-agent target safe port 163".split())
+    alpha.do(*"set snmp-agent target other address 192.0.2.1 user ann".split())
+    alpha.do(*"delete snmp-agent view idle".split())
+    assert "names the" not in alpha.do("validate") + alpha.do("commit")
+
+
 def test_a_static_address_outlasts_its_track_group(tmp_path):
     with directors(tmp_path) as (alpha, bravo):
         alpha.commit(*instance("web", 51, ADDRESS), "set vrrp track-group front member web")
         bravo.commit("set vrrp static-address 10.9.9.9/32 interface eth0 track-group front")
-        alpha.commit("delete vrrp track-group front")
+        alpha.do(*"delete vrrp track-group front".split())
+        foresees(alpha, "A static-address of bravo names the track-group front")
         warns(bravo, "names the track-group front, which this node lacks.")
         assert b"10.9.9.9" in subprocess.check_output([*bravo.node.prefix, "ip", "address"])
