@@ -15,11 +15,17 @@
 #include <string.h>
 
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/orders/term.h"
+#include "agent/readiness/assess.h"
+#include "agent/steering/connection_sync.h"
 #include "agent/steering/internal.h"
 
 /* The first version that reports. */
 #define REPORTS_SINCE "0.3.0"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
+#define INSTANCES "/noria-vrrp:vrrp/instance"
 
 /* How often the connections and the members are looked at, while there is any drain. */
 #define LOOK_MS 1000
@@ -174,6 +180,74 @@ void progress_clear(struct group_progress *progress)
 
 /* Reading. */
 
+static bool has_finished(const struct progress_peer *peer, enum order_scope scope,
+                         const char *target, int64_t question)
+{
+    return peer->answered && peer->answered >= question &&
+           !json_object_get(json_object_get(peer->report, keys[scope]), target);
+}
+
+/* `instance` may be NULL. */
+static enum master_progress ask_master(const struct steering *steering, const char *instance,
+                                       const struct steering_record *record)
+{
+    const struct steering_key key = steering_record_key(record);
+    struct group *group = steering->agent->group;
+    enum master_progress found = MASTER_NONE;
+    char target[ORDER_TARGET_SIZE];
+    if (!instance ||
+        standing_get(steering->agent, STANDING_INSTANCE, instance, 0) == STANDING_MASTER)
+        return MASTER_NONE;
+    steering_target_of_key(&key, target);
+    for (size_t i = 0; i < steering->progress.peer_count; i++) {
+        const struct progress_peer *peer = &steering->progress.peers[i];
+        if (peer->heard && group_member_holds(group, peer->member.id, GROUP_MASTER, instance))
+            return has_finished(peer, ORDER_ON_REAL, target, record->question) ? MASTER_DRAINED
+                                                                               : MASTER_DRAINS;
+        /* After a boot, the kernel has no copies yet, and the master may not have reported. */
+        if (!record->question && !group_member_version(group, peer->member.id))
+            found = MASTER_DRAINS;
+    }
+    return found;
+}
+
+/*
+ * `listener` is a virtual server or one of its members. A firewall mark may match any address, so
+ * only the instance that the sync daemons follow counts for a mark.
+ */
+static const char *find_instance(const struct agent *agent, const struct lyd_node *listener)
+{
+    if (child_node(listener, "firewall-mark"))
+        return connection_sync_setup(agent->schema, agent->running, "main").followed;
+    EACH_ENTRY(agent->schema, agent->running, INSTANCES, instance)
+        if (leaf_flag(instance->node, "enabled") && assess_is_reached_by(listener, instance->node))
+            return leaf_value(instance->node, "name");
+    return NULL;
+}
+
+enum master_progress progress_of_master(const struct steering *steering,
+                                        const struct steering_key *key)
+{
+    const struct agent *agent = steering->agent;
+    const struct steering_record *record = steering_table_find(&steering->table, key);
+    const struct lyd_node *server =
+        lookup_node(agent->schema, agent->running, SERVERS, key->virtual_server);
+    enum master_progress least = MASTER_DRAINED;
+    /* A VRRP backup may serve in another namespace, by a route, or on a bound address. */
+    if (!server || strcmp(leaf_value_or(server, "director", "main"), "main") != 0 ||
+        assess_kind_of_server(server) != SERVICE_KINDS ||
+        record->order->kind != STEERING_ORDER_DRAIN)
+        return MASTER_NONE;
+    if (!child_node(server, "member") || child_node(server, "address") ||
+        child_node(server, "firewall-mark"))
+        least = ask_master(steering, find_instance(agent, server), record);
+    CHILDREN(server, "member", member) {
+        const enum master_progress one = ask_master(steering, find_instance(agent, member), record);
+        least = one < least ? one : least;
+    }
+    return least;
+}
+
 void progress_of_group(const struct steering *steering, enum order_scope scope, const char *target,
                        int64_t question, bool overdue, struct drain_progress *progress)
 {
@@ -185,7 +259,7 @@ void progress_of_group(const struct steering *steering, enum order_scope scope, 
             json_integer_value(json_object_get(json_object_get(peer->report, "cut"), target));
         if (peer->answered >= question && cut > progress->cut)
             progress->cut = cut;
-        if (!left && peer->answered && peer->answered >= question)
+        if (has_finished(peer, scope, target, question))
             continue;
         *(peer->heard ? &progress->draining : &progress->unheard) |= UINT32_C(1) << i;
         if (peer->heard || (peer->may_forward && !overdue))

@@ -6,6 +6,9 @@
  * node that is not heard holds a VRRP address, since only then may that member still forward
  * clients. A member of a release that does not report never keeps a drain from ending.
  *
+ * A standby has only copies of the master's connections, which may be missing or outlast them. So
+ * its drain ends with the master's (progress_of_master()).
+ *
  * Core thread, unless stated otherwise.
  */
 #ifndef NORIA_STEERING_PROGRESS_H
@@ -17,6 +20,7 @@
 #include "agent/steering/order_book.h"
 
 struct steering;
+struct steering_key;
 struct steering_record;
 
 /** What this node knows about another member's drains. */
@@ -80,6 +84,18 @@ void progress_of_group(const struct steering *steering, enum order_scope scope, 
 /** Return the group's progress of a real server's drain. Any thread, with steering->lock held. */
 struct drain_progress progress_of_real(const struct steering *steering,
                                        const struct steering_record *record);
+
+/** How far a drain has come on the VRRP masters of its virtual server, in ascending order. */
+enum master_progress {
+    MASTER_NONE,    /**< This node may forward clients, or no member reports as master. */
+    MASTER_DRAINS,  /**< A master still drains, or is not heard yet after a restart. */
+    MASTER_DRAINED, /**< Each master has finished. */
+};
+
+/** Return how far the masters have drained a real server. With MASTER_NONE, this node's count
+ * decides. The server must have an order. */
+enum master_progress progress_of_master(const struct steering *steering,
+                                        const struct steering_key *key);
 
 /** Add the leaves of the grouping drain-members. Any thread, with steering->lock held. */
 void progress_add_members(const struct steering *steering, const struct drain_progress *progress,

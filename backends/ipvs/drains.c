@@ -9,6 +9,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
 #include "agent/readiness/readiness.h"
+#include "agent/steering/progress.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/backup.h"
 #include "backends/ipvs/director/preset.h"
@@ -44,9 +45,10 @@ enum place {
 struct draining {
     char *virtual_server; /* owned */
     struct steering_row row;
-    bool moves_clients;   /* UDP flows and persistent clients are moved, and not waited for */
-    bool unties;          /* it needs expire_quiescent_template for that */
-    bool movable;         /* it has such clients */
+    bool moves_clients; /* UDP flows and persistent clients are moved, and not waited for */
+    bool unties;        /* it needs expire_quiescent_template for that */
+    bool movable;       /* it has such clients */
+    bool local; /* it runs on this node, whose sockets tell better than the master's count */
     uint64_t connections; /* in all services of its virtual server */
     uint64_t open;        /* the connections that a removal would cut */
     int error;            /* of the reading */
@@ -193,12 +195,16 @@ static void judge(struct ipvs_drains *drains, const struct draining *draining)
     steering_read(agent, &key, &now);
     if (!steering_drains(&now.order) || now.order.since != order->since)
         return; /* another order came meanwhile */
+    const enum master_progress master =
+        draining->local ? MASTER_NONE : progress_of_master(agent->steering, &key);
+    const bool counts = master == MASTER_NONE; /* A standby's copies are no connections. */
     if (!draining->error)
-        steering_set_connections(agent, &key, draining->connections);
-    if (!draining->error && !draining->connections && time - order->begun >= least)
+        steering_set_connections(agent, &key, counts ? draining->connections : 0);
+    if (master == MASTER_DRAINED ||
+        (counts && !draining->error && !draining->connections && time - order->begun >= least))
         steering_end_drain(agent, &key, false, 0);
     else if (order->due && time >= order->due)
-        steering_end_drain(agent, &key, true, draining->open);
+        steering_end_drain(agent, &key, true, counts ? draining->open : 0);
 }
 
 static void counted_all(uv_work_t *work, int status)
@@ -209,6 +215,7 @@ static void counted_all(uv_work_t *work, int status)
         struct draining *draining = &drains->draining[drains->counted[i].draining];
         draining->connections += drains->counted[i].open + drains->counted[i].awaited;
         draining->open += drains->counted[i].open;
+        draining->local |= drains->counted[i].place != ELSEWHERE;
         draining->movable |= drains->counted[i].movable;
         draining->error = draining->error ? draining->error : drains->counted[i].error;
         ipvs_engine_unref(drains->counted[i].engine);

@@ -58,13 +58,62 @@ def test_group_drain_ends_when_it_has_ended_on_all(site, target):
     held, = site.connect(1, SHARED)
     alpha.do("drain", *target)
     stays(lambda: not progress(alpha, host)[0] and not progress(alpha)[0], "the drain", 2, pause=0)
-    wait_for(lambda: progress(alpha, host) == (False, 1, ["bravo"], []), "bravo's connection")
+    wait_for(lambda: progress(alpha, host) == (False, 1, ["alpha", "bravo"], []),
+             "bravo's connection")
     assert kinds_of_drains(alpha) == ["real-server-draining"]
     held.close()
     assert alpha.noria("drain", *target, "--wait").status == 0
     assert progress(alpha, host) == (True, 0, [], [])
     assert kinds_of_drains(alpha) == ["real-server-drained"]
     alpha.do("resume", *target)
+
+
+def test_group_drain_of_a_standby_ends_with_the_masters(site):
+    """The standby counts a connection that the master lacks, as after a reset by the server."""
+    alpha, _ = site.directors
+    detour = f"ip route %s {SHARED}/32 via {alpha.address}"
+    alpha.node.ip(f"address add {SHARED}/32 dev lo")
+    shell(site.router, detour % "add")
+    copy, = site.connect(1, SHARED)
+    shell(site.router, detour % "delete")
+    alpha.node.ip(f"address delete {SHARED}/32 dev lo")
+    shell(site.router, "ip neigh flush all")
+    done = alpha.noria("drain", "web", REAL, "--timeout", "10s", "--wait")
+    copy.close()
+    alpha.do("resume", "web", REAL)
+    assert done.status == 0 and "cut" not in done.out + done.err
+
+
+def test_group_drain_goes_on_at_a_standby_that_starts_without_connections(site):
+    alpha, bravo = site.directors
+    held, = site.connect(1, SHARED)
+    alpha.do("drain", "web", REAL)
+    alpha.restart()
+    wait_until_whole(alpha, bravo)
+    waits = (False, 1, ["alpha", "bravo"], [])
+    wait_for(lambda: progress(alpha) == waits, "bravo's connection")
+    stays(lambda: progress(alpha) == waits, "the standby's drain", 3)
+    held.close()
+    wait_for(lambda: progress(alpha) == (True, 0, [], []), "the end")
+    alpha.do("resume", "web", REAL)
+
+
+def test_group_drain_waits_for_a_standby_that_serves_another_address(site):
+    alpha, _ = site.directors
+    routed = "203.0.113.81"
+    alpha.do("configure", text=f"set virtual-server own address {routed}:80 forwarding-method dr "
+             f"real-server {REAL}:80\ncommit\n")
+    for node in (alpha.node, site.reals[0]):
+        node.ip(f"address add {routed}/32 dev lo")
+    shell(site.router, f"ip route add {routed}/32 via {alpha.address}")
+    held, = site.connect(1, routed)
+    alpha.do("drain", "--host", REAL)
+    waits = (False, 1, ["alpha"], [])
+    wait_for(lambda: progress(alpha, host=True) == waits, "alpha's connection")
+    stays(lambda: progress(alpha, host=True) == waits, "alpha's drain", 2)
+    held.close()
+    alpha.do("resume", "--host", REAL)
+    alpha.do("configure", text="delete virtual-server own\ncommit\n")
 
 
 def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
@@ -78,5 +127,5 @@ def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
     wait_for(lambda: progress(alpha) == (True, 0, [], ["bravo"]), "the fail-over")
     bravo.start()
     wait_until_whole(alpha, bravo)
-    wait_for(lambda: progress(alpha) == (False, 1, ["bravo"], []), "bravo's report")
+    wait_for(lambda: not progress(alpha)[3], "bravo's report")
     alpha.do("resume", "web", REAL)
