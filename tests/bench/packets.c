@@ -1,12 +1,12 @@
 /*
  * Sends the clients' side of TCP connections to port 80 of 192.0.2.80, as Ethernet frames.
+ * Each line of input orders one load, which is sent without a pause:
  *
- *   packets INTERFACE connections|busy FIRST COUNT SECONDS
+ *   INTERFACE connections|busy FIRST COUNT
  *
  * 'connections' sends COUNT connections of seven packets, whose clients have the numbers from FIRST
- * on. 'busy' sends COUNT packets of a hundred open connections. The packets are spread over the
- * seconds. The program prints its processor time, which includes the kernel's forwarding. It ends
- * with its input.
+ * on. 'busy' sends COUNT packets of a hundred open connections. The packets must make whole bursts.
+ * The answer is a line with the load's processor time, which includes the kernel's forwarding.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -22,9 +22,8 @@
 #include <string.h>
 #include <time.h>
 
-#define BURST 70
+#define BURST 700
 #define BUSY_CLIENTS 100
-#define SECOND 1000000000L
 
 struct packet {
     struct iphdr ip;
@@ -59,32 +58,26 @@ static size_t make_packet(struct packet *packet, uint32_t client, uint8_t flags)
     return size;
 }
 
-static long read_clock(clockid_t clock)
+static double processor_time(void)
 {
     struct timespec time;
-    clock_gettime(clock, &time);
-    return time.tv_sec * SECOND + time.tv_nsec;
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
+    return (double)time.tv_sec + (double)time.tv_nsec / 1e9;
 }
 
-int main(int argc, char **argv)
+/* Return false if the kernel refuses a packet, or the packets make no whole bursts. */
+static bool send_load(int fd, const char *interface, bool is_busy, long first, long count)
 {
     static struct packet packets[BURST];
-    struct mmsghdr messages[BURST];
-    struct iovec vectors[BURST];
-    if (argc != 6)
-        return 2;
+    static struct mmsghdr messages[BURST];
+    static struct iovec vectors[BURST];
     struct sockaddr_ll director = {.sll_family = AF_PACKET,
                                    .sll_protocol = htons(ETHERTYPE_IP),
-                                   .sll_ifindex = (int)if_nametoindex(argv[1]),
+                                   .sll_ifindex = (int)if_nametoindex(interface),
                                    .sll_halen = ETH_ALEN,
                                    .sll_addr = {2, 0, 0, 0, 0, 1}};
-    const bool is_busy = !strcmp(argv[2], "busy");
-    const long first = atol(argv[3]), total = atol(argv[4]) * (is_busy ? 1 : (long)sizeof life);
-    const long pause = atol(argv[5]) * SECOND / (total / BURST);
-    const int fd = socket(AF_PACKET, SOCK_DGRAM, 0);
-    const long used = read_clock(CLOCK_PROCESS_CPUTIME_ID);
-    long due = read_clock(CLOCK_MONOTONIC);
-    for (long sent = 0; sent < total; due += pause) {
+    const long total = count * (is_busy ? 1 : (long)sizeof life);
+    for (long sent = 0; sent < total;) {
         for (int i = 0; i < BURST; i++, sent++) {
             const long client = is_busy ? sent % BUSY_CLIENTS : first + sent / (long)sizeof life;
             const uint8_t flags = is_busy ? TH_ACK | TH_PUSH : life[sent % sizeof life];
@@ -96,11 +89,22 @@ int main(int argc, char **argv)
                                                   .msg_iovlen = 1};
         }
         if (sendmmsg(fd, messages, BURST, 0) != BURST)
-            return 1;
-        clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME,
-                        &(struct timespec){due / SECOND, due % SECOND}, NULL);
+            return false;
     }
-    printf("%.9f\n", (double)(read_clock(CLOCK_PROCESS_CPUTIME_ID) - used) / SECOND);
-    fflush(stdout);
-    return getchar() != EOF;
+    return total % BURST == 0;
+}
+
+int main(void)
+{
+    const int fd = socket(AF_PACKET, SOCK_DGRAM, 0);
+    char interface[IF_NAMESIZE], load[16];
+    long first, count;
+    while (scanf("%15s %15s %ld %ld", interface, load, &first, &count) == 4) {
+        const double used = processor_time();
+        if (!send_load(fd, interface, !strcmp(load, "busy"), first, count))
+            return 1;
+        printf("%.9f\n", processor_time() - used);
+        fflush(stdout);
+    }
+    return 0;
 }
