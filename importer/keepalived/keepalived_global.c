@@ -30,49 +30,28 @@ static void take_timeouts(const struct reading *reading, const struct statement 
     }
 }
 
-static void set_daemon(const struct reading *reading, const struct statement *statement,
-                       const char *state)
+void keepalived_sync_daemon(struct import *import, const struct statement *statement,
+                            const char *instance)
 {
+    static const char *const roles[] = {"master", "backup"};
     static const char *const leaves[][2] = {{"id", "sync-id"},
                                             {"maxlen", "max-length"},
                                             {"port", "port"},
                                             {"ttl", "ttl"},
                                             {"group", "multicast-group"}};
-    struct import *import = reading->import;
-    struct lyd_node *main = service_main_director(import, statement->place);
-    struct lyd_node *above = import_container(import, statement->place, main, "sync-daemon");
-    struct lyd_node *node = import_container(import, statement->place, above, state);
-    for (size_t i = 2; i + 1 < statement->count; i++)
-        for (size_t j = 0; j < COUNT(leaves); j++)
-            if (!strcmp(statement->words[i], leaves[j][0]))
-                import_leaf(import, statement->place, node, leaves[j][1], statement->words[i + 1]);
-}
-
-void keepalived_sync_daemon(struct import *import, struct place place, const char *interface,
-                            const char *instance, const char *id)
-{
-    static const char *const roles[] = {"master", "backup"};
+    const struct place place = statement->place;
+    const char *interface = statement_argument(statement);
     struct lyd_node *main = service_main_director(import, place);
     struct lyd_node *above = import_container(import, place, main, "sync-daemon");
-    for (size_t i = 0; i < 2; i++) {
-        struct lyd_node *node = import_container(import, place, above, roles[i]);
-        import_leaf(import, place, node, "interface", interface);
-        if (id)
-            import_leaf(import, place, node, "sync-id", id);
+    for (size_t role = 0; role < COUNT(roles); role++) {
+        struct lyd_node *node = import_container(import, place, above, roles[role]);
+        import_leaf(import, place, node, "interface", interface ? interface : "");
+        for (size_t i = 2; i + 1 < statement->count; i++)
+            for (size_t j = 0; j < COUNT(leaves); j++)
+                if (!strcmp(statement->words[i], leaves[j][0]))
+                    import_leaf(import, place, node, leaves[j][1], statement->words[i + 1]);
     }
-    if (instance)
-        import_leaf(import, place, above, "noria-vrrp:vrrp-instance", instance);
-}
-
-/* The number of the instance that is followed, which is that of the daemons unless they have one.
- */
-static const char *id_of(const struct statement *all, const char *instance)
-{
-    for (const struct statement *one = all; one; one = one->next)
-        if (!strcmp(one->words[0], "vrrp_instance") && one->count > 1 &&
-            !strcmp(one->words[1], instance))
-            return statement_argument(statement_find(one->child, "virtual_router_id", NULL));
-    return NULL;
+    import_leaf(import, place, above, "noria-vrrp:vrrp-instance", instance);
 }
 
 /* 'INTERFACE [[inst] INSTANCE] [KEYWORD VALUE]...' */
@@ -88,10 +67,7 @@ static void take_daemon(const struct reading *reading, const struct statement *s
     else if (statement->count > 2 && statement->count % 2)
         given = statement->words[2];
     AUTO_FREE char *instance = given ? import_name(given) : NULL;
-    keepalived_sync_daemon(reading->import, statement->place, statement->words[1], instance,
-                           given ? id_of(reading->all, given) : NULL);
-    set_daemon(reading, statement, "master");
-    set_daemon(reading, statement, "backup");
+    keepalived_sync_daemon(reading->import, statement, instance);
 }
 
 /* 'KEYWORD PATH [USER [GROUP]]'. The reader's user gets the FIFO, which only its owner can open. */

@@ -12,6 +12,8 @@
 #include "importer/keepalived/keepalived_vrrp.h"
 #include "importer/service.h"
 
+#define MAIN_DAEMONS "/noria-director:directors/director[name='main']/sync-daemon"
+
 static void take_notify(const struct reading *reading, const struct statement *statement)
 {
     char leaf[32];
@@ -164,17 +166,13 @@ static void take_authentication(const struct reading *reading, const struct stat
 /* The sync daemons of the table, which follow this instance. */
 static void take_sync_daemon(const struct reading *reading, const struct statement *statement)
 {
-    const char *interface = statement_argument(statement);
-    const char *id = statement_argument(statement_find(reading->block, "virtual_router_id", NULL));
-    const char *name = lyd_get_value(import_find(reading->node, "name"));
     const struct lyd_node *main = service_main_director(reading->import, statement->place);
     if (import_find(import_find(main, "sync-daemon"), "master"))
         import_same(reading->import, statement->place,
                     "lvs_sync_daemon_interface: keepalived ignores it, as an earlier line has set "
                     "the sync daemon");
     else
-        keepalived_sync_daemon(reading->import, statement->place, interface ? interface : "", name,
-                               id);
+        keepalived_sync_daemon(reading->import, statement, leaf_value(reading->node, "name"));
 }
 
 /* 'garp_extra_if [all] SECONDS', in any order. */
@@ -289,6 +287,23 @@ static void choose_id_space(struct import *import, struct lyd_node *instance)
         import_number(import, import_place(instance), instance, "id-space", space);
 }
 
+/* If the sync daemons follow this instance, it keeps connections, and lends them its number. */
+static void keep_connections(struct import *import, struct lyd_node *instance)
+{
+    const char *id = leaf_value(instance, "virtual-router-id");
+    struct lyd_node *daemons = NULL;
+    lyd_find_path(instance, MAIN_DAEMONS, false, &daemons);
+    if (!leaf_is(daemons, "vrrp-instance", leaf_value(instance, "name")))
+        return;
+    const struct place place = import_place(daemons);
+    import_leaf(import, place, instance, "keep-connections",
+                leaf_value(daemons, "master/interface"));
+    if (import_find(import_find(daemons, "master"), "sync-id"))
+        return;
+    import_leaf(import, place, daemons, "master/sync-id", id);
+    import_leaf(import, place, daemons, "backup/sync-id", id);
+}
+
 static void take_instance(struct import *import, const struct statement *all,
                           const struct statement *globals, const struct statement *statement,
                           struct lyd_node *vrrp)
@@ -305,6 +320,7 @@ static void take_instance(struct import *import, const struct statement *all,
     keywords_take(&reading, instance_keywords);
     keepalived_mute_vrrp(import, all, statement, node);
     choose_id_space(import, node);
+    keep_connections(import, node);
 }
 
 /* Groups. */

@@ -271,6 +271,21 @@ def test_the_first_sync_daemon_counts(tmp_path):
     assert "eth1" not in done.stdout and "keepalived ignores it" in done.stderr
 
 
+@pytest.mark.parametrize("daemon, settings, kept, number", [
+    ("eth1 VI_1", "", ["eth1"], ["51"]),
+    ("eth1 inst VI_1 id 9", "", ["eth1"], ["9"]),
+    ("", "lvs_sync_daemon_interface eth1", ["eth1"], ["51"]),
+    ("eth1", "", [], [])])
+def test_the_instance_of_the_sync_daemons_keeps_connections(tmp_path, daemon, settings, kept,
+                                                            number):
+    file = tmp_path / "keepalived.conf"
+    file.write_text((daemon and f"global_defs {{\nlvs_sync_daemon {daemon}\n}}\n")
+                    + instance(settings))
+    done = run("keepalived", file)
+    assert re.findall("<keep-connections>(.*?)<", done.stdout) == kept
+    assert re.findall("<sync-id>(.*?)<", done.stdout) == 2 * number
+
+
 def test_what_some_version_obeys_is_a_difference():
     """keepalived 2.3.3 obeys each marked line, except those that stand for a later version."""
     text = r"""global_defs {
