@@ -32,7 +32,7 @@ enum connection_table_progress {
     CONNECTION_TABLE_PARTIAL, /**< The master could send only a part. The node goes on asking. */
     CONNECTION_TABLE_RECEIVED,
     CONNECTION_TABLE_SILENT, /**< The master is heard no more. Its agent may be stopped. */
-    CONNECTION_TABLE_BEHIND, /**< Connections are missing, and no copy has brought them in time. */
+    CONNECTION_TABLE_BEHIND, /**< The master has fallen silent before a whole copy. */
 };
 
 /** The part that exchanges the table. It carries out the functions below. */

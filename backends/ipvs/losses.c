@@ -15,6 +15,7 @@
 #include "backends/ipvs/kernel/tcp_sockets.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
+#include "backends/ipvs/sync/coverage.h"
 #include "backends/ipvs/sync/transfer.h"
 #include "base/array.h"
 #include "base/milliseconds.h"
@@ -36,6 +37,7 @@ enum loss {
     OWN_SOURCE,
     FIXED_SOURCE,
     LARGE_TABLE,
+    GAP,
     NO_SERVER,
     DNAT,
     IDLE,
@@ -55,6 +57,7 @@ static const struct {
     [LARGE_TABLE] =
         {"newest",
          "The table is too large to list, and the sync daemon holds its last few entries back."},
+    [GAP] = {"idle", "The table is too large to list, and the agent's record of it is incomplete."},
     [NO_SERVER] = {"open", "That port has no virtual server, so nothing drains it."},
     [DNAT] = {"open", "A DNAT rule, such as Docker's for a published port, keeps them from IPVS."},
     [IDLE] = {"idle", "IPVS has forgotten them: raise the director's 'timeouts tcp', or let the "
@@ -128,8 +131,9 @@ static void warn(struct survey *survey, const struct holder *holder, enum loss l
     char text[512];
     if (loss == NO_LOSS || (holder->standby && loss != IDLE))
         return;
+    const char *omission = loss == GAP ? sync_find_omission(&survey->settings) : NULL;
     snprintf(text, sizeof text, "The move may reset the %s connections of %s. %s",
-             texts[loss].connections, what, texts[loss].reason);
+             texts[loss].connections, what, omission ? omission : texts[loss].reason);
     move_add_loss(survey->found, holder->kind, holder->name, text);
 }
 
@@ -148,7 +152,9 @@ static enum loss judge_server(const struct survey *survey, const struct lyd_node
         return NO_ANSWER;
     if (translates)
         return FIXED_SOURCE;
-    return survey->entries > SYNC_SMALL_TABLE ? LARGE_TABLE : NO_LOSS;
+    if (survey->entries <= SYNC_SMALL_TABLE)
+        return NO_LOSS;
+    return survey->engine->has_gap || sync_find_omission(&survey->settings) ? GAP : LARGE_TABLE;
 }
 
 static void count_entries(struct survey *survey, const struct lyd_node *server,
@@ -156,8 +162,8 @@ static void count_entries(struct survey *survey, const struct lyd_node *server,
 {
     const struct ipvs_service *service = find_service(survey, id);
     for (size_t i = 0; service && i < service->count; i++)
-        survey->entries +=
-            (uint64_t)service->destinations[i].active + service->destinations[i].inactive;
+        survey->entries += (uint64_t)service->destinations[i].active +
+                           service->destinations[i].inactive + service->destinations[i].persistent;
 }
 
 static void look_at_service(struct survey *survey, const struct lyd_node *server,

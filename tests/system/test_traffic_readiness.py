@@ -1,4 +1,4 @@
-"""A standby is ready only while it has the master's connections, whatever happens to the sync."""
+"""A standby gets the master's connections, whatever happens to the sync."""
 
 import contextlib
 import struct
@@ -195,11 +195,34 @@ def cleared_standby(pair):
     run(*inside(pair.standby), "ipvsadm", "--clear")
 
 
+def imperfect_link(pair, *fault):
+    """The standby gets its first copy over that link, and stays ready while clients come."""
+    pair.start_master()
+    pair.connect(LARGE)
+    run("tc", "qdisc", "add", "dev", "sync2", "root", "netem", *fault)
+    with pair.flows.come_and_go(300):
+        pair.join(pair.standby)
+        pair.await_standby()
+        stays(lambda: not pair.learns(), "the readiness", 20, 0.5)
+
+
+def lossy_link(pair):
+    imperfect_link(pair, "loss", "3%")
+
+
+def doubling_link(pair):
+    imperfect_link(pair, "duplicate", "100%")
+
+
+def reordering_link(pair):
+    imperfect_link(pair, "delay", "1ms", "reorder", "50%")
+
+
 @pytest.mark.parametrize("situation", [
     four_ports, short_loss, new_address,
     *(pytest.param(each, marks=pytest.mark.release) for each in (
         restarted_daemon, silence_while_learning, removed_server, removal_on_the_standby_alone,
-        second_master, cleared_standby))],
+        second_master, cleared_standby, lossy_link, doubling_link, reordering_link))],
     ids=lambda situation: situation.__name__)
 def test_traffic_readiness_keeps_the_waiting_clients(nodes, bridge, waiting, situation):
     pair = Pair(nodes, bridge, waiting)

@@ -59,6 +59,10 @@ def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
     assert six[-3:] == ["1", "0", "1"], "a template and a flow"
     done = noria(standby.daemon, "fail-over")
     assert done.status == 0 and "the newest connections of p80" in done.out, done
+    wait_for(lambda: runs_daemon(standby, "backup"), "the move", pause=0.5)
+    commit(master, "set director main parameters sync-persist-mode 1\n")
+    done = noria(master.daemon, "fail-over")
+    assert "'sync-persist-mode' leaves connections out" in done.out, done
 
 
 @pytest.mark.release

@@ -1,8 +1,9 @@
 /*
  * The recorder's thread, on the loopback of a namespace. The test plays the sync daemons and the
- * other agent. Each datagram passes the tap, and then arrives at the channel.
+ * other agent, or lets the recorder confirm a transfer. Each datagram passes the tap, and then
+ * arrives at the channel.
  */
-#include "backends/ipvs/sync/recorder.h"
+#include "backends/ipvs/sync/transfer.c" /* for send_records(), which needs no IPVS */
 
 #include <arpa/inet.h>
 #include <sched.h>
@@ -76,22 +77,20 @@ static void send_connections(int port)
         assert_int_equal(send(masters[port], &datagram, size, 0), size);
 }
 
-/* Send a note, and wait until the recorder has passed one on. */
-static uint32_t exchange_notes(struct sync_note note, int pipe)
+/* Let the backup daemon read its socket. Return whether the recorder has passed a note on. */
+static bool has_read_note(int pipe, struct sync_note *note)
 {
     char datagram[SYNC_DATAGRAM_SIZE];
-    sync_send_whole_note(&backups[0], note);
-    for (int waited = 0; read(pipe, &note, sizeof note) != sizeof note; waited++, uv_sleep(1)) {
-        assert_true(waited < PATIENCE_MS);
-        while (recv(backups[0].fd, datagram, sizeof datagram, 0) > 0)
-            continue;
-    }
-    return note.kind;
+    while (recv(backups[0].fd, datagram, sizeof datagram, 0) > 0)
+        continue;
+    return read(pipe, note, sizeof *note) == sizeof *note;
 }
 
 static void tell_count(uint32_t count)
 {
-    exchange_notes((struct sync_note){SYNC_PRESENT, .count = count}, recorder->notes[0]);
+    struct sync_note note = {SYNC_PRESENT, .count = count};
+    sync_send_whole_note(&backups[0], note);
+    AWAIT(has_read_note(recorder->notes[0], &note));
 }
 
 static void the_tap_records_and_counts_each_port(void **state)
@@ -115,14 +114,52 @@ static void the_tap_records_and_counts_each_port(void **state)
     assert_false(sync_records_are_whole(recorder->records));
 }
 
-static void a_lost_batch_is_not_confirmed(void **state)
+/* A digit is a datagram of the batch, and 'E' its end. The recorder's receipts come back to it. */
+static void a_batch_is_confirmed_if_each_datagram_has_come(void **state)
 {
+    static const struct {
+        const char *arrivals;
+        enum sync_note_kind receipt;
+    } cases[] = {
+        {"012E", SYNC_TAKEN},    {"02E", SYNC_MISSED},   {"001122EE", SYNC_TAKEN},
+        {"0022EE", SYNC_MISSED}, {"10E2", SYNC_TAKEN},   {"012E012E", SYNC_TAKEN},
+        {"E012", SYNC_TAKEN},    {"0123E", SYNC_MISSED},
+    };
     recorder->receives = true;
-    for (uint32_t count = 1; count <= 2; count++) {
-        const struct sync_note last = {SYNC_BATCH_END, .to = recorder->channel.agent, count};
-        send_connections(-1);
-        assert_int_equal(exchange_notes(last, recorder->receipts[0]),
-                         count == 1 ? SYNC_TAKEN : SYNC_MISSED);
+    for (uint32_t i = 0; i < COUNT(cases); i++) {
+        struct sync_note note = {SYNC_BATCH_END, i + 1, .to = recorder->channel.agent, 3};
+        for (const char *arrival = cases[i].arrivals; *arrival; arrival++) {
+            clients = 1000 * i + PER_DATAGRAM * (uint32_t)(*arrival - '0');
+            if (*arrival == 'E')
+                sync_send_whole_note(&backups[0], note);
+            else
+                send_connections(-1);
+        }
+        AWAIT(has_read_note(recorder->receipts[0], &note));
+        assert_int_equal(note.token, i + 1);
+        assert_int_equal(note.kind, cases[i].receipt);
+    }
+}
+
+/* The recorder is the transfer's listener. Without a backup daemon, it confirms nothing. */
+static void a_copy_is_whole_only_with_the_receipts(void **state)
+{
+    const struct sync_entry entry = {.protocol = IPPROTO_UDP, .timeout = 100};
+    sync_records_put(recorder->records, &entry, SYNC_FROM_TABLE);
+    close(backups[0].fd);
+    for (int has_daemon = 0; has_daemon <= 1; has_daemon++) {
+        struct sync_transfer transfer = {.listener = recorder->channel.agent,
+                                         .deadline = INT64_MAX};
+        struct work work = {
+            &transfer,
+            recorder,
+            {&(struct ipvs_index){0}},
+            .batch_end = {SYNC_BATCH_END, 100 * has_daemon, .to = transfer.listener}};
+        if (has_daemon)
+            assert_int_equal(sync_channel_open(&backups[0], &settings, 1), 0);
+        sync_records_close_gaps(recorder->records, sync_records_begin_epoch(recorder->records));
+        assert_int_equal(send_records(&work), 0);
+        assert_int_equal(transfer.whole, has_daemon);
     }
 }
 
@@ -171,7 +208,8 @@ int main(void)
     const struct CMUnitTest skipped[] = {cmocka_unit_test(needs_a_namespace)};
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(the_tap_records_and_counts_each_port, begin, end),
-        cmocka_unit_test_setup_teardown(a_lost_batch_is_not_confirmed, begin, end),
+        cmocka_unit_test_setup_teardown(a_batch_is_confirmed_if_each_datagram_has_come, begin, end),
+        cmocka_unit_test_setup_teardown(a_copy_is_whole_only_with_the_receipts, begin, end),
         cmocka_unit_test_setup_teardown(a_count_shows_a_loss_on_any_port, begin, end),
         cmocka_unit_test_setup_teardown(a_full_socket_of_the_daemon_is_a_loss, begin, end),
     };

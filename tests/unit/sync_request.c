@@ -1,5 +1,5 @@
 /*
- * When a standby notices a loss, asks for the table, and stops being ready.
+ * When a standby notices a loss, asks for the table, and is ready.
  */
 #include "backends/ipvs/sync/request.h"
 
@@ -16,9 +16,9 @@
 
 /*
  * Each letter of `events` is a second: '.' has a note, '_' has none, 'd' has only a datagram of the
- * daemon, 'L' shows a loss, 'A' begins a request, 'S' says that the master is sending, 'W' ends a
- * whole copy, and 'P' a part. `progress` has the first letter of each result, in lower case while
- * no request is due.
+ * daemon, 'L' shows a loss, 'R' returns a real server, 'A' begins a request, 'S' says that the
+ * master is sending, 'W' ends a whole copy, and 'P' a part. `progress` has the first letter of each
+ * result, in lower case while no request is due.
  */
 static void each_sign_of_a_loss_renews_the_request(void **state)
 {
@@ -30,17 +30,19 @@ static void each_sign_of_a_loss_renews_the_request(void **state)
         const char *events, *progress;
     } cases[] = {
         {"A.SSW...............W..", "UUCCrrrrrrrrrrrrrrrRrrr"}, /* one more copy, and no third */
-        {"AS___________.W", "UCCCCCCCCCCCBCc"},                 /* silence confirms nothing */
+        {"AS___________.W", "UCCCCCCCCCCCBCr"},                 /* silence confirms nothing */
         {"AP___________.", "UpppppppppppbC"},
         {"AW___________.W", "UrrrrrrrrrrrsCr"},               /* the link has returned */
-        {"d______d______d______d", "uuuuuuusssssssssssssss"}, /* the master has no agent */
-        {"AW______d.W", "UrrrrrrrsCr"},
+        {"d______d______d______d", "uuuuuuuuuuuuuuuuuuuuuu"}, /* the master has no agent */
+        {"AW______d.W", "UrrrrrrrrUr"},
         {"AW____.", "Urrrrrr"},
-        {"AW......L.W", "UrrrrrrrCCr"},
-        {"AW.L...W", "UrrcccCr"}, /* a pause between two copies */
-        {"AW......L...........W", "UrrrrrrrCCCCCCCCCCCBr"},
-        {"AW......LP..........", "UrrrrrrrCppppppppppb"},
-        {"ASLW.....W", "UCCcccccCr"}, /* the copy may be older than the loss */
+        {"AW......L.W", "UrrrrrrrRRr"},
+        {"AW.L...W", "UrrrrrRr"}, /* a pause between two copies */
+        {"AW......L...........W", "UrrrrrrrRRRRRRRRRRRRr"},
+        {"AW......LP...............", "UrrrrrrrRrrrrrrrrrrrrrrrR"}, /* a part repairs no loss */
+        {"AW......RP...............", "UrrrrrrrRrrrrrrrrrrrrrrrr"}, /* a return is no loss */
+        {"ASLW.....W", "UCCrrrrrRr"}, /* the copy may be older than the loss */
+        {"ALLWLLLLLLLLLLLLWLL", "UCCrrrrrRRRRRRRRrrr"},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct sync_request request = {0};
@@ -49,9 +51,12 @@ static void each_sign_of_a_loss_renews_the_request(void **state)
             const char event = cases[i].events[second];
             const int64_t now = 1000 * (1 + (int64_t)second);
             const bool was_alone = !second || strchr("_d", cases[i].events[second - 1]);
+            request.wants_copy |= event == 'R';
+            if (sync_request_get_progress(&request, now) == CONNECTION_TABLE_SILENT && event == '.')
+                sync_request_begin(&request, now); /* VRRP has begun to learn again. */
             if (event != '_')
                 sync_request_hear(&request, now, event != 'd', event == 'L', now);
-            if (event == 'A' || (event == '.' && was_alone && request.lost_at))
+            if (event == 'A' || (event == '.' && was_alone && request.lacked_at))
                 sync_request_begin(&request, now);
             if (event == 'W' || event == 'P')
                 sync_request_end_copy(&request, event == 'W', now);
@@ -81,7 +86,7 @@ static void a_tally_reports_each_lasting_difference_once(void **state)
         const char *differences, *losses;
     } cases[] = {
         {"55555", "....."},     {"55777777", "...L...."}, {"556556", "......"},
-        {"5567899", "...L.L."}, {"554455", "......"},     {"54444455", ".......L"},
+        {"5567899", "...L.L."}, {"554555", "......"},     {"54444455", ".......L"},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct sync_tally tally = {.received = UINT32_MAX - 200};
@@ -131,6 +136,9 @@ static void the_kernel_s_values_decide_whether_the_record_is_whole(void **state)
         set_parameter(&held, "sync-qlen-max", "15000");
         set_parameter(&held, cases[i].name, cases[i].value);
         assert_int_equal(sync_find_coverage(&held, cases[i].mtu), cases[i].seconds);
+        const char *omission = sync_find_omission(&held);
+        assert_int_equal(!!omission, *cases[i].name && !cases[i].seconds);
+        assert_true(!omission || strstr(omission, cases[i].name));
     }
 }
 

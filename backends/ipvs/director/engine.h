@@ -88,6 +88,7 @@ struct ipvs_engine {
     _Atomic int64_t learnt_at;
     /** Until this time, another agent is known to hear the sync daemons' group. Any thread. */
     _Atomic int64_t peer_until;
+    atomic_bool has_gap; /**< The record of the connections may lack some. Any thread. */
     /** The node is about to become VRRP master, or has just done so. It runs both sync daemons. */
     bool overlaps;
     /** Is called after ipvs_engine_run(), with the results. May be NULL. */

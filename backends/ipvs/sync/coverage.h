@@ -7,6 +7,9 @@
 
 #include "backends/ipvs/model/settings.h"
 
+/** Return a static sentence about a parameter that leaves connections out, or NULL. */
+const char *sync_find_omission(const struct ipvs_settings *held);
+
 /**
  * Return the seconds within which each connection is reported again or expires, or 0 if the daemon
  * may leave connections out.

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "agent/datastore/lookup.h"
@@ -49,7 +48,6 @@ struct sync_exchange {
     uv_poll_t *poll;                /* for its notes */
     struct sync_survey survey;
     struct sync_removals removals;
-    size_t dropped;    /* removed destinations whose connections a master may still have */
     uint32_t coverage; /* from sync_find_coverage() */
     int64_t looked_at; /* when that was computed */
     int open_error;
@@ -59,7 +57,7 @@ struct sync_exchange {
     int64_t standby_until;     /* until then, another agent counts as asking */
 
     struct sync_request request;
-    uint32_t epoch; /* of the records, since the last copy or loss */
+    uint32_t epoch; /* of the records, since the request was sent */
 };
 
 static struct director_setup read_setup(const struct sync_exchange *exchange)
@@ -110,13 +108,11 @@ static void review_request(struct sync_exchange *exchange)
     struct sync_recorder *recorder = exchange->recorder;
     const int64_t now = milliseconds_now();
     if (recorder && is_standby(exchange)) {
-        const bool had_lost = request->lost_at;
+        const bool had_lost = request->lacked_at;
         sync_request_hear(request, recorder->heard_at, now < exchange->hears_until,
                           atomic_exchange(&recorder->has_lost, false), now);
-        if (request->lost_at && !had_lost)
+        if (request->lacked_at && !had_lost)
             log_info(AREA_IPVS, "connections of the master may have been missed; asking again");
-        if (request->lost_at && !request->is_sent)
-            exchange->epoch = sync_records_begin_epoch(recorder->records);
         sync_request_age(request, exchange->coverage, now);
     } else if (recorder) {
         /* A silence after a move counts from now. */
@@ -134,6 +130,8 @@ static void send_status(struct sync_exchange *exchange)
     const int64_t now = milliseconds_now();
     if (!exchange->recorder)
         return;
+    if (!exchange->request.is_sent)
+        exchange->epoch = sync_records_begin_epoch(exchange->recorder->records);
     const uint32_t sent = sync_tap_count(&exchange->recorder->tap);
     struct sync_note note = {.kind = SYNC_ALONE,
                              .token = exchange->request.token,
@@ -149,8 +147,6 @@ static void ask_for_table(void *self)
 {
     struct sync_exchange *exchange = self;
     sync_request_begin(&exchange->request, milliseconds_now());
-    if (exchange->recorder && !exchange->request.is_sent)
-        exchange->epoch = sync_records_begin_epoch(exchange->recorder->records);
     send_status(exchange);
 }
 
@@ -164,7 +160,6 @@ static void end_copy(struct sync_exchange *exchange, const struct sync_note *not
     if (whole && !exchange->masters)
         sync_records_close_gaps(records, exchange->epoch);
     sync_request_end_copy(&exchange->request, whole, now);
-    exchange->epoch = sync_records_begin_epoch(records);
 }
 
 static void answer_request(struct sync_exchange *exchange, const struct sync_note *note)
@@ -331,30 +326,21 @@ static void tell_recorder(const struct sync_exchange *exchange)
         sync_records_note_gap(recorder->records);
     recorder->receives = !follows || !exchange->masters || exchange->engine->overlaps;
     recorder->sends = exchange->masters;
+    exchange->engine->has_gap = !sync_records_are_whole(recorder->records);
 }
 
-static void drop_removed(struct sync_exchange *exchange)
-{
-    exchange->dropped += sync_removals_apply(&exchange->removals, exchange->recorder->records);
-}
-
-/* A real server may have failed on this node alone. Then the master has kept its connections. */
+/*
+ * A real server that returns may have been missing on this node alone. Then the master has kept its
+ * connections, and one copy brings them back.
+ */
 static void on_operations(void *arg, const struct ipvs_operations *operations)
 {
     struct sync_exchange *exchange = arg;
-    if (!exchange->recorder || !exchange->engine->reschedules)
+    if (!exchange->recorder || !exchange->engine->reschedules ||
+        !sync_removals_note(&exchange->removals, operations))
         return;
-    /* Another program has deleted a service or a real server, and so its connections. */
-    for (size_t i = 0; i < operations->count; i++)
-        if (operations->list[i].verb == IPVS_ADD && operations->list[i].undoes)
-            exchange->recorder->has_lost = true;
-    const size_t added = sync_removals_note(&exchange->removals, operations);
-    if (!added)
-        return;
-    drop_removed(exchange);
-    if (exchange->dropped)
-        exchange->recorder->has_lost = true;
-    exchange->dropped -= MIN(added, exchange->dropped);
+    sync_removals_apply(&exchange->removals, exchange->recorder->records);
+    exchange->request.wants_copy = true;
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -381,7 +367,7 @@ static void on_tick(uv_timer_t *timer)
     if (exchange->recorder && (!exchange->looked_at || now - exchange->looked_at >= LOOK_MS))
         look_at_kernel(exchange);
     if (exchange->recorder && now >= exchange->removals.due)
-        drop_removed(exchange);
+        sync_removals_apply(&exchange->removals, exchange->recorder->records);
     review_request(exchange);
     send_status(exchange);
 }

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
@@ -11,6 +12,7 @@
 #include "backends/ipvs/kernel/area.h"
 #include "backends/ipvs/sync/tally.h"
 #include "base/cleanup.h"
+#include "base/hash_table.h"
 #include "base/milliseconds.h"
 
 #define SWEEP_MS 20000
@@ -18,6 +20,9 @@
 
 /* After a packet, the tap wakes the thread no sooner than this. Its buffer lasts much longer. */
 #define REST_MS 100
+
+/* The end of a batch can overtake its datagrams. They are awaited for so long. */
+#define REORDER_MS 10
 
 /* So many inboxes of one socket are read before the other sockets have their turn. */
 #define FILLS_IN_A_ROW 64
@@ -36,6 +41,9 @@ struct work {
     uint32_t checked;      /* tally.received at the last look */
     uint64_t daemon_drops; /* at the end of the last batch */
     unsigned batch;        /* the datagrams that other agents have sent since then */
+    struct sync_note end;  /* the last end of a batch */
+    int64_t confirm_by;    /* when that end is answered at the latest, or 0 if it has been */
+    uint64_t seen[4096];   /* the hashes of other agents' last datagrams, each at its remainder */
     struct sync_inbox inbox;
 };
 
@@ -94,14 +102,18 @@ static void forget_daemon(struct work *work)
 }
 
 /* A batch counts if all its datagrams have come, and the backup daemon has read them. */
-static void confirm_batch(struct work *work, const struct sync_note *note)
+static void confirm_batch(struct work *work)
 {
     const struct sync_channel *channel = &work->recorder->channel;
     const struct sync_sockets sockets = sync_channel_await_daemon(channel);
-    const bool taken =
-        sockets.daemon && sockets.daemon_drops == work->daemon_drops && work->batch == note->count;
+    const bool taken = sockets.daemon && sockets.daemon_drops == work->daemon_drops &&
+                       work->batch == work->end.count;
+    if (!taken) /* The next try may have the same datagrams. */
+        memset(work->seen, 0, sizeof work->seen);
     work->daemon_drops = sockets.daemon_drops;
-    sync_send_note(channel, taken ? SYNC_TAKEN : SYNC_MISSED, note->token);
+    work->batch = 0;
+    work->confirm_by = 0;
+    sync_send_note(channel, taken ? SYNC_TAKEN : SYNC_MISSED, work->end.token);
 }
 
 /* Reading. */
@@ -110,9 +122,11 @@ static void take_note(struct work *work, const struct sync_note *note)
 {
     const struct sync_recorder *recorder = work->recorder;
     if (note->kind == SYNC_BATCH_END) {
-        if (note->to == recorder->channel.agent)
-            confirm_batch(work, note);
-        work->batch = 0;
+        if (note->to != recorder->channel.agent)
+            work->batch = 0;
+        else if (note->token != work->end.token) /* A link may double the note. */
+            work->confirm_by = work->now + REORDER_MS;
+        work->end = *note;
         return;
     }
     if (note->kind <= SYNC_ASK && note->count && note->count != SYNC_NO_MASTER &&
@@ -121,6 +135,14 @@ static void take_note(struct work *work, const struct sync_note *note)
     const bool is_receipt = note->kind == SYNC_TAKEN || note->kind == SYNC_MISSED;
     if (write(is_receipt ? recorder->receipts[1] : recorder->notes[1], note, sizeof *note) < 0)
         log_debug(AREA_IPVS, "a note of another director is dropped");
+}
+
+/* A link may double datagrams. The second one must not stand in for a lost one. */
+static void count_in_batch(struct work *work, const uint8_t *datagram, size_t size)
+{
+    const uint64_t hash = hash_bytes(0, datagram, size);
+    work->batch += work->seen[hash % COUNT(work->seen)] != hash;
+    work->seen[hash % COUNT(work->seen)] = hash;
 }
 
 static void take_datagram(struct work *work, size_t index)
@@ -140,7 +162,8 @@ static void take_datagram(struct work *work, size_t index)
         return;
     }
     work->tally.received += !from_agent;
-    work->batch += from_agent && recorder->receives;
+    if (from_agent && recorder->receives)
+        count_in_batch(work, datagram, size);
     if (recorder->receives)
         sync_records_put_datagram(recorder->records, datagram, size,
                                   from_agent ? SYNC_FROM_TABLE : SYNC_FROM_DAEMON);
@@ -174,7 +197,8 @@ static bool await_work(struct work *work)
 {
     const bool rests = work->fds[TAP].fd != work->recorder->tap.fd;
     const bool checks = work->checked != work->tally.received;
-    poll(work->fds, PORTS + work->ports, rests ? REST_MS : checks ? CHECK_MS : SWEEP_MS);
+    const int idle_ms = rests ? REST_MS : checks ? CHECK_MS : SWEEP_MS;
+    poll(work->fds, PORTS + work->ports, work->confirm_by ? REORDER_MS : idle_ms);
     work->now = milliseconds_now();
     return !work->fds[STOP].revents;
 }
@@ -201,6 +225,8 @@ static void run_recorder(void *arg)
         for (unsigned port = work->ports; port--;)
             if (work->fds[PORTS + port].revents)
                 read_port(work, port);
+        if (work->confirm_by && (work->batch >= work->end.count || work->now >= work->confirm_by))
+            confirm_batch(work);
         if (!recorder->receives) {
             forget_daemon(work);
         } else if (work->now - looked >= CHECK_MS &&

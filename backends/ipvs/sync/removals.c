@@ -19,12 +19,12 @@ static void add_removal(struct sync_removals *removals, const struct ipvs_servic
     removals->due = milliseconds_now() + SYNC_REPORT_MS;
 }
 
-size_t sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations)
+bool sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations)
 {
-    size_t added = 0;
+    bool added = false;
     for (size_t i = 0; i < operations->count; i++) {
         const struct ipvs_operation *operation = &operations->list[i];
-        added += operation->verb == IPVS_ADD && operation->destination;
+        added |= operation->verb == IPVS_ADD && operation->destination;
         if (operation->result || operation->verb != IPVS_DELETE)
             continue;
         if (operation->old_destination)
@@ -71,17 +71,16 @@ static bool is_removed(const struct sync_entry *entry, const void *arg)
     return false;
 }
 
-size_t sync_removals_apply(struct sync_removals *removals, struct sync_records *records)
+void sync_removals_apply(struct sync_removals *removals, struct sync_records *records)
 {
     if (!removals->count)
-        return 0;
+        return;
     qsort(removals->list, removals->count, sizeof *removals->list, compare_removals);
-    const size_t count = sync_records_drop(records, is_removed, removals) ? removals->count : 0;
+    const bool found = sync_records_drop(records, is_removed, removals);
     /* The records of a service for all ports look like those of its neighbour for one port. */
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; found && i < removals->count; i++)
         if (!removals->list[i].service.mark && !removals->list[i].service.port)
             sync_records_note_gap(records);
     free(removals->list);
     *removals = (struct sync_removals){0};
-    return count;
 }

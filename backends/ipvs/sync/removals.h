@@ -18,14 +18,11 @@ struct sync_removals {
 
 /**
  * Note the destinations that some finished operations have removed.
- * @return How many they have added. If any, call sync_removals_apply() at once.
+ * @return Whether they have added one. If so, call sync_removals_apply() at once.
  */
-size_t sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations);
+bool sync_removals_note(struct sync_removals *removals, const struct ipvs_operations *operations);
 
-/**
- * Drop the records of the noted destinations, and empty the list.
- * @return The number of those destinations, or 0 if none had a record.
- */
-size_t sync_removals_apply(struct sync_removals *removals, struct sync_records *records);
+/** Drop the records of the noted destinations, and empty the list. */
+void sync_removals_apply(struct sync_removals *removals, struct sync_records *records);
 
 #endif

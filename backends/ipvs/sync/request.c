@@ -10,17 +10,17 @@
  */
 #define NEXT_COPY_MS 15000
 
-/* The least pause between a whole copy and the request after a loss. */
+/* The least pause between a copy and the request after a loss. */
 #define REPAIR_PAUSE_MS 5000
 
-/* A loss or a silence that is over within this time does not change the status. */
+/* A silence that is over within this time does not change the status. */
 #define GRACE_MS 10000
 
 void sync_request_begin(struct sync_request *request, int64_t now)
 {
     if (request->has_whole) {
         request->token++;
-        request->is_sent = request->is_answered = request->has_lost_again = false;
+        request->is_sent = request->is_answered = false;
     }
     request->has_whole = request->has_part = false;
     request->lacked_at = request->due = now;
@@ -29,9 +29,8 @@ void sync_request_begin(struct sync_request *request, int64_t now)
 void sync_request_end(struct sync_request *request)
 {
     request->token += request->is_sent;
-    request->heard_at = request->lost_at = 0;
-    request->has_sign = false;
-    request->is_sent = request->is_answered = request->has_lost_again = false;
+    request->heard_at = 0;
+    request->is_sent = request->is_answered = request->has_lost = request->wants_copy = false;
 }
 
 bool sync_request_send(struct sync_request *request, int64_t now)
@@ -40,44 +39,32 @@ bool sync_request_send(struct sync_request *request, int64_t now)
     return request->is_sent;
 }
 
-static void note_loss(struct sync_request *request, int64_t now)
-{
-    const int64_t due = request->whole_at ? MAX(now, request->whole_at + REPAIR_PAUSE_MS) : now;
-    request->has_whole = false;
-    request->has_lost_again |= request->is_sent;
-    request->lacked_at = now;
-    if (!request->lost_at)
-        request->lost_at = now;
-    if (!request->due || (due < request->due && !request->has_part))
-        request->due = due;
-}
-
 void sync_request_hear(struct sync_request *request, int64_t heard_at, bool hears_agent,
                        bool has_lost, int64_t now)
 {
-    request->has_sign |=
+    const int64_t due = request->ended_at ? MAX(now, request->ended_at + REPAIR_PAUSE_MS) : now;
+    request->has_lost |=
         has_lost || (request->heard_at && heard_at - request->heard_at > SYNC_SILENCE_MS);
     request->heard_at = heard_at;
-    if (request->has_sign && hears_agent) {
-        request->has_sign = false;
-        note_loss(request, now);
-    }
+    request->is_answered |= request->has_lost && hears_agent;
+    if (!hears_agent || request->is_sent || !(request->has_lost || request->wants_copy))
+        return;
+    if (request->has_lost)
+        request->lacked_at = now;
+    request->due = request->due ? MIN(request->due, due) : due;
+    request->has_lost = request->wants_copy = false;
 }
 
 void sync_request_end_copy(struct sync_request *request, bool whole, int64_t now)
 {
-    const bool has_lost_again = request->has_lost_again;
+    if (whole)
+        request->lacked_at = 0;
     request->token++;
-    request->due = request->has_whole ? 0 : now + NEXT_COPY_MS;
-    request->is_sent = request->has_lost_again = false;
+    request->due = request->has_whole && !request->lacked_at ? 0 : now + NEXT_COPY_MS;
+    request->ended_at = now;
+    request->is_sent = false;
     request->has_whole |= whole;
     request->is_answered = request->has_part = !request->has_whole;
-    if (!whole)
-        return;
-    request->whole_at = now;
-    request->lost_at = 0;
-    if (has_lost_again)
-        note_loss(request, now);
 }
 
 void sync_request_age(struct sync_request *request, uint32_t coverage, int64_t now)
@@ -88,17 +75,15 @@ void sync_request_age(struct sync_request *request, uint32_t coverage, int64_t n
         return;
     request->has_whole = true;
     request->has_part = request->is_answered = false;
-    request->lost_at = 0;
+    request->lacked_at = 0;
 }
 
 enum connection_table_progress sync_request_get_progress(const struct sync_request *request,
                                                          int64_t now)
 {
-    const bool lacks = request->lost_at || (request->is_answered && !request->has_whole);
-    if (request->has_sign || (request->heard_at && now - request->heard_at > GRACE_MS))
+    const bool lacks = request->is_answered && !request->has_whole;
+    if (request->heard_at && now - request->heard_at > GRACE_MS)
         return lacks ? CONNECTION_TABLE_BEHIND : CONNECTION_TABLE_SILENT;
-    if (request->lost_at && now - request->lost_at > GRACE_MS)
-        return CONNECTION_TABLE_BEHIND;
     if (request->has_whole)
         return CONNECTION_TABLE_RECEIVED;
     if (request->has_part)

@@ -1,6 +1,7 @@
 /*
- * A standby's request for the master's table: when it is due, and what has come of it. Each sign of
- * a loss renews the request. Pure functions. Any thread. Times are in milliseconds.
+ * A standby's request for the master's table: when it is due, and what has come of it. A loss asks
+ * for the next copy, and leaves the last whole one valid. Pure functions. Any thread. Times are in
+ * milliseconds.
  */
 #ifndef NORIA_IPVS_SYNC_REQUEST_H
 #define NORIA_IPVS_SYNC_REQUEST_H
@@ -15,15 +16,14 @@
 /** A request. {0} with any token asks for nothing. */
 struct sync_request {
     uint32_t token;
-    int64_t due;         /**< When it is to be sent, or 0. */
-    int64_t whole_at;    /**< When the last whole copy ended, or 0. */
-    int64_t heard_at;    /**< When a master or its daemon was last heard, or 0. */
-    int64_t lacked_at;   /**< When the node last may have missed a connection. */
-    int64_t lost_at;     /**< Since when a loss has waited for a whole copy, or 0. */
-    bool is_sent;        /**< The copy for this token may have begun. */
-    bool is_answered;    /**< A master has answered since the last whole copy. The owner sets it. */
-    bool has_lost_again; /**< The copy for this token may be older than a loss. */
-    bool has_sign;       /**< A sign of a loss waits for an agent. */
+    int64_t due;       /**< When it is to be sent, or 0. */
+    int64_t ended_at;  /**< When the last copy ended, or 0. */
+    int64_t heard_at;  /**< When a master or its daemon was last heard, or 0. */
+    int64_t lacked_at; /**< When the node last may have missed a connection. A whole copy sets 0. */
+    bool is_sent;      /**< The copy for this token may have begun. */
+    bool is_answered;  /**< A master has answered since the last whole copy. The owner sets it. */
+    bool has_lost;     /**< A sign of a loss waits for the next request. */
+    bool wants_copy;   /**< One more copy is wanted, even if it is a part. The owner sets it. */
     bool has_part, has_whole;
 };
 
@@ -39,8 +39,7 @@ bool sync_request_send(struct sync_request *request, int64_t now);
 /**
  * Take what the recorder has noticed. The end of a silence is a sign of a loss, too.
  * @param heard_at When a master or its daemon was last heard.
- * @param hears_agent Whether notes come. Otherwise a sign waits, since nobody could repair the
- * loss.
+ * @param hears_agent Whether notes come. A sign waits for them, and for the end of a running copy.
  */
 void sync_request_hear(struct sync_request *request, int64_t heard_at, bool hears_agent,
                        bool has_lost, int64_t now);

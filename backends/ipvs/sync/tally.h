@@ -13,7 +13,7 @@ struct sync_tally {
     uint32_t received; /**< The owner counts each datagram of a master daemon. */
     uint32_t master;   /**< The agent of the last note. */
     uint32_t missing;  /**< The accepted difference between the two counts. */
-    int streak;        /**< The last notes in a row with a greater difference, or a lesser one. */
+    int32_t change;    /**< How far the difference at the last note was from that. */
 };
 
 /**

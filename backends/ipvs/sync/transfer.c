@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "backends/ipvs/kernel/area.h"
@@ -19,8 +20,11 @@
  */
 #define BATCH 500
 #define BATCH_PAUSE_MS 10
-#define RECEIPT_MS 500
+#define RECEIPT_MS 100 /* for the first try; each further one waits so much longer */
 #define TRIES 10
+
+/* Each further try has half the size, down to this. So it soon passes a link with losses. */
+#define LEAST_BATCH 60
 
 #define COMPARISON_MS 2000
 
@@ -124,10 +128,10 @@ static void compare_small_table(struct work *work)
 }
 
 /* Return whether the listener confirms the datagrams since the last call. */
-static bool await_receipt(struct work *work)
+static bool await_receipt(struct work *work, unsigned failures)
 {
     const struct sync_recorder *recorder = work->recorder;
-    const int64_t deadline = milliseconds_now() + RECEIPT_MS;
+    const int64_t deadline = milliseconds_now() + (int64_t)(failures + 1) * RECEIPT_MS;
     struct sync_note receipt;
     work->batch_end.token++;
     const struct sync_note_datagram end =
@@ -152,20 +156,25 @@ static int send_batch(struct work *work, size_t count)
     return error ? error : flush_datagram(work);
 }
 
-/* Send all records. A batch is read anew for each try, since its connections may have changed. */
+/*
+ * Send all records, and say whether that was a whole copy. A batch is read anew for each try, since
+ * its connections may have changed.
+ */
 static int send_records(struct work *work)
 {
+    struct sync_records *records = work->recorder->records;
+    const bool whole = sync_records_are_whole(records);
     const int64_t began = milliseconds_now();
-    size_t start = 0, end = 0, total = 0;
+    size_t start = 0, end = 0, total = 0, count;
     unsigned failures = 0;
-    for (size_t count;
-         (count = sync_records_read(work->recorder->records, &end, work->batch, BATCH));) {
+    while ((count = sync_records_read(records, &end, work->batch,
+                                      MAX(BATCH >> failures, LEAST_BATCH)))) {
         const int error = send_batch(work, count);
         if (error)
             return error;
         if (!work->batch_end.to) {
             uv_sleep(BATCH_PAUSE_MS);
-        } else if (!await_receipt(work)) {
+        } else if (!await_receipt(work, failures)) {
             uv_sleep(failures * BATCH_PAUSE_MS);
             if (++failures == TRIES)
                 work->batch_end.to = 0;
@@ -176,6 +185,7 @@ static int send_records(struct work *work)
         start = end;
         total += count;
     }
+    work->transfer->whole = whole && work->batch_end.to == work->transfer->listener;
     if (total)
         log_info(AREA_IPVS, "%zu connections were sent to the other directors in %" PRId64 " ms",
                  total, milliseconds_now() - began);
@@ -201,14 +211,12 @@ static int send_rounds(struct work *work)
     setvbuf(list, work->buffer, _IOFBF, sizeof work->buffer);
     work->list = list;
     compare_small_table(work);
-    const bool whole = sync_records_are_whole(work->recorder->records);
     sync_records_pin(work->recorder->records, true);
     int error = send_records(work);
     sync_records_pin(work->recorder->records, false);
     if (error)
         return error;
     int64_t began = milliseconds_now();
-    transfer->whole = whole && work->batch_end.to == transfer->listener;
     transfer->complete = true;
     uv_async_send(transfer->changed);
     while (!error && await_round(transfer, milliseconds_now() - began)) {
