@@ -7,13 +7,14 @@ import pytest
 
 from bridge_hosts import REAL
 from cli import noria
-from flows import IDLE_PORT, Flows, count_flows
+from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
 from netconf import stays, wait_for
 from test_failover_recipes import commit, inside, runs_daemon
 from test_failover_table import INSTANCE, WEB, fixture_waiting  # noqa: F401 - a fixture
 from test_readiness import ADDRESS, directors, instance, refusal
 from test_traffic_table import LARGE, PREFERRED, find_learning
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
+from vrrp import ADDRESS as VIRTUAL
 from vrrp import run
 
 pytestmark = pytest.mark.kernel
@@ -195,27 +196,30 @@ def cleared_standby(pair):
     run(*inside(pair.standby), "ipvsadm", "--clear")
 
 
-def imperfect_link(pair, *fault):
+def imperfect_link(pair, count, *fault):
     """The standby gets its first copy over that link, and stays ready while clients come."""
     pair.start_master()
-    pair.connect(LARGE)
+    for node in (pair.master, pair.standby):
+        commit(node, f"set virtual-server short address {VIRTUAL}:{SHORT_PORT} "
+                     f"forwarding-method dr real-server {REAL}:{SHORT_PORT}\n")
+    pair.connect(count)
     run("tc", "qdisc", "add", "dev", "sync2", "root", "netem", *fault)
-    with pair.flows.come_and_go(300):
+    with pair.flows.come_and_go(1000):
         pair.join(pair.standby)
         pair.await_standby()
         stays(lambda: not pair.learns(), "the readiness", 20, 0.5)
 
 
 def lossy_link(pair):
-    imperfect_link(pair, "loss", "3%")
+    imperfect_link(pair, 120000, "loss", "3%")
 
 
 def doubling_link(pair):
-    imperfect_link(pair, "duplicate", "100%")
+    imperfect_link(pair, LARGE, "duplicate", "100%")
 
 
 def reordering_link(pair):
-    imperfect_link(pair, "delay", "1ms", "reorder", "50%")
+    imperfect_link(pair, LARGE, "delay", "1ms", "reorder", "50%")
 
 
 @pytest.mark.parametrize("situation", [
