@@ -24,9 +24,9 @@ struct services_move {
     struct services_move *next;
 };
 
-static json_int_t claim_of(const json_t *report)
+static int64_t claim_of(const struct report *report)
 {
-    return json_integer_value(json_object_get(report, REPORT_CLAIM));
+    return report ? report->claim : 0;
 }
 
 /* Make a new claim for the first request, or end the claim if there is no request. */
@@ -34,11 +34,8 @@ static void renew_claim(struct services *services)
 {
     struct services_admission *admission = &services->admission;
     admission->stage = admission->moves ? CLAIM_SENT : CLAIM_NONE;
-    uv_mutex_lock(&services->lock);
-    json_object_set_new(services->own, REPORT_CLAIM,
-                        json_integer(admission->moves ? ++admission->claim : 0));
-    uv_mutex_unlock(&services->lock);
-    services_changed(services);
+    services_tell(services, REPORT_AT(REPORT_CLAIM),
+                  json_integer(admission->moves ? ++admission->claim : 0));
 }
 
 static void end_move(struct backend_call *call, enum outcome outcome)
@@ -60,8 +57,10 @@ void services_claim_delivered(struct services *services, const void *data, size_
 {
     if (services->admission.stage != CLAIM_SENT)
         return;
-    json_auto_t *report = json_loadb(data, size, 0, NULL);
-    if (claim_of(report) != services->admission.claim)
+    struct report *report = report_new(json_loadb(data, size, 0, NULL));
+    const int64_t claim = claim_of(report);
+    report_free(report);
+    if (claim != services->admission.claim)
         return;
     for (size_t i = 0; i < services->peer_count; i++)
         services->peers[i].earlier_claim = claim_of(services->peers[i].report);

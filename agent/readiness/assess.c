@@ -9,8 +9,10 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
 #include "agent/node/vrrp_addresses.h"
+#include "agent/readiness/fault_names.h"
 #include "agent/readiness/gateways.h"
 #include "agent/readiness/judge.h"
+#include "agent/readiness/report_format.h"
 #include "base/ip_address.h"
 #include "base/string_match.h"
 
@@ -22,6 +24,12 @@
 
 #define PATH_SIZE 256
 
+/* The faulty virtual servers of a VRRP instance, as in struct service_faults. */
+struct server_faults {
+    json_int_t count, bits, binding;
+    unsigned beside;
+};
+
 /*
  * The faults and operator overrides that keep an object from being ready for one kind of service.
  * All pointers are borrowed.
@@ -32,13 +40,14 @@ struct obstacles {
     const struct condition *worst, *order;
     const struct condition *outage; /* a critical fault, which need not affect readiness */
     const struct condition *start;  /* a check that has not passed since the start */
-    json_int_t failing, starting;   /* see "failing" and "starts" in report.h */
-    unsigned faulty;                /* how many objects are not ready */
+    json_int_t failing, starting;   /* see "failing" and "starts" in report_format.h */
+    const struct fault_names *names;
+    unsigned faulty; /* how many objects are not ready */
     /*
      * For a VRRP instance: `down` has the faults that make the instance "not ready". `unready` has
      * those faults, and also the ones that make it "not ready yet".
      */
-    struct service_faults down, unready;
+    struct server_faults down, unready;
     bool is_dead;    /* no client is served */
     bool has_server; /* at least one of the instance's virtual servers is not down */
 };
@@ -73,12 +82,14 @@ struct assessment {
     struct instance *instances;
     size_t instance_count;
     struct gateway_links links;
+    struct pool *pool;
+    size_t name_count;
     json_t *report;
     json_t *ready; /* The JSON value for "ready", which all ready services share. */
     bool settling, failed;
 };
 
-static void merge_faults(struct service_faults *into, struct service_faults other)
+static void merge_faults(struct server_faults *into, struct server_faults other)
 {
     into->count += other.count;
     into->bits |= other.bits;
@@ -86,8 +97,11 @@ static void merge_faults(struct service_faults *into, struct service_faults othe
     into->binding |= other.binding;
 }
 
-static void merge(struct obstacles *into, struct obstacles other)
+static void merge(const struct assessment *assessment, struct obstacles *into,
+                  struct obstacles other)
 {
+    into->names = fault_names_extend(
+        assessment->pool, (struct fault_names){.earlier = into->names, .added = other.names});
     if (other.readiness > into->readiness) {
         into->readiness = other.readiness;
         into->worst = other.worst;
@@ -143,15 +157,20 @@ static void add_condition(struct assessment *assessment, const struct condition 
     own.is_dead = own.outage && condition->outage;
     own.binding = condition->advisory ? READINESS_READY : own.readiness;
     own.start = condition->starting ? condition : NULL;
-    own.starting = own.start ? service_fault_bits(condition->resource) : 0;
+    own.starting = own.start ? (json_int_t)faults_hash(condition->resource) : 0;
     if (own.outage && own.readiness == READINESS_READY)
-        own.failing = service_fault_bits(condition->resource);
-    const int beside = BESIDE_ANY | (condition->advisory ? 0 : BESIDE_BINDING);
+        own.failing = (json_int_t)faults_hash(condition->resource);
+    if (own.starting || own.failing)
+        own.names = fault_names_extend(
+            assessment->pool,
+            (struct fault_names){condition->resource, .marks = (own.starting ? MARK_STARTING : 0) |
+                                                               (own.failing ? MARK_FAILING : 0)});
+    const unsigned beside = BESIDE_ANY | (condition->advisory ? 0 : BESIDE_BINDING);
     own.down.beside = own.readiness == READINESS_NOT ? beside : 0;
     own.unready.beside = own.readiness != READINESS_READY ? beside : 0;
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
         if (!services || services & SERVICE_BIT(kind))
-            merge(of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
+            merge(assessment, of_member ? &assessment->member[kind] : &object->by_kind[kind], own);
 }
 
 /*
@@ -197,7 +216,7 @@ static struct obstacles find_obstacles(const struct assessment *assessment, cons
     for (size_t i = 0; i < 2; i++) {
         const struct object *object = hash_table_find_text(&assessment->objects, paths[i]);
         if (object)
-            merge(&found, object->by_kind[kind]);
+            merge(assessment, &found, object->by_kind[kind]);
     }
     found.faulty = found.readiness == READINESS_NOT;
     return found;
@@ -229,7 +248,13 @@ static json_t *write_cause(const struct condition *fault, unsigned faulty, enum 
                         (faulty > 1 ? faulty : 0));
 }
 
-static void add_faults(json_t *entry, const struct service_faults *faults, bool has_server)
+static json_t *find_section(const struct assessment *assessment, const char *name,
+                            enum service_kind kind)
+{
+    return json_object_get(json_object_get(assessment->report, name), service_keys[kind]);
+}
+
+static void add_faults(json_t *entry, const struct server_faults *faults, bool has_server)
 {
     json_array_append_new(entry, json_pack("[IIbiI]", faults->count, faults->bits,
                                            faults->beside || !has_server, (int)faults->beside,
@@ -239,7 +264,7 @@ static void add_faults(json_t *entry, const struct service_faults *faults, bool 
 static void add_service(struct assessment *assessment, enum service_kind kind, const char *list,
                         const char *name, struct obstacles obstacles)
 {
-    merge(&obstacles, assessment->member[kind]);
+    merge(assessment, &obstacles, assessment->member[kind]);
     json_t *entry = obstacles.worst
                         ? json_pack("[io*]", (int)obstacles.readiness,
                                     write_reason(obstacles.worst, obstacles.faulty, list))
@@ -248,25 +273,28 @@ static void add_service(struct assessment *assessment, enum service_kind kind, c
         add_faults(entry, &obstacles.down, obstacles.has_server);
         add_faults(entry, &obstacles.unready, obstacles.has_server);
     }
-    if (json_object_set_new(report_part(assessment->report, REPORT_FITNESS, kind), name, entry))
+    if (json_object_set_new(find_section(assessment, REPORT_FITNESS, kind), name, entry))
         assessment->failed = true;
+    if (obstacles.names)
+        json_object_set_new(find_section(assessment, REPORT_NAMES, kind), name,
+                            fault_names_write(obstacles.names, &assessment->name_count));
     if (obstacles.worst)
-        json_object_set_new(report_part(assessment->report, REPORT_CAUSES, kind), name,
+        json_object_set_new(find_section(assessment, REPORT_CAUSES, kind), name,
                             write_cause(obstacles.worst, obstacles.faulty, kind));
     if (obstacles.binding != obstacles.readiness)
-        json_object_set_new(report_part(assessment->report, REPORT_BINDING, kind), name,
+        json_object_set_new(find_section(assessment, REPORT_BINDING, kind), name,
                             json_integer(obstacles.binding));
     if (obstacles.order)
-        json_object_set_new(report_part(assessment->report, REPORT_ORDERS, kind), name,
+        json_object_set_new(find_section(assessment, REPORT_ORDERS, kind), name,
                             json_string(obstacles.order->text));
     if (obstacles.outage)
-        json_object_set_new(report_part(assessment->report, REPORT_OUTAGES, kind), name,
+        json_object_set_new(find_section(assessment, REPORT_OUTAGES, kind), name,
                             write_reason(obstacles.outage, 0, list));
     if (obstacles.failing)
-        json_object_set_new(report_part(assessment->report, REPORT_FAILING, kind), name,
+        json_object_set_new(find_section(assessment, REPORT_FAILING, kind), name,
                             json_integer(obstacles.failing));
     if (obstacles.start)
-        json_object_set_new(report_part(assessment->report, REPORT_STARTS, kind), name,
+        json_object_set_new(find_section(assessment, REPORT_STARTS, kind), name,
                             json_pack("[sI]", obstacles.start->text, obstacles.starting));
     assessment->settling |= obstacles.readiness == READINESS_NOT_YET;
 }
@@ -285,7 +313,8 @@ static struct obstacles find_server_obstacles(const struct assessment *assessmen
 {
     struct obstacles found =
         find_obstacles(assessment, DIRECTORS, leaf_value_or(server, "director", "main"), kind);
-    merge(&found, find_obstacles(assessment, SERVERS, leaf_value(server, "name"), kind));
+    merge(assessment, &found,
+          find_obstacles(assessment, SERVERS, leaf_value(server, "name"), kind));
     found.faulty = found.readiness == READINESS_NOT;
     return found;
 }
@@ -329,14 +358,24 @@ static bool follows(const struct lyd_node *server, const struct lyd_node *instan
     return assess_is_reached_by(server, instance);
 }
 
-/* Record the virtual server `name` as the only faulty object in `obstacles`. */
-static void name_faults(struct obstacles *obstacles, const char *name)
+/* Record a virtual server as the only faulty object in `obstacles`. */
+static void name_faults(struct assessment *assessment, struct obstacles *obstacles,
+                        const struct lyd_node *server)
 {
-    obstacles->unready = (struct service_faults){.count = 1, .bits = service_fault_bits(name)};
-    if (obstacles->readiness == READINESS_NOT)
+    struct fault_names named = {leaf_value(server, "name"), MARK_UNREADY,
+                                .earlier = obstacles->names};
+    obstacles->unready =
+        (struct server_faults){.count = 1, .bits = (json_int_t)faults_hash(named.name)};
+    if (obstacles->readiness == READINESS_NOT) {
         obstacles->down = obstacles->unready;
-    if (obstacles->binding == READINESS_NOT)
+        named.marks |=
+            MARK_DOWN | (gateway_has_own_server(&assessment->links, server) ? 0 : MARK_REMOTE);
+    }
+    if (obstacles->binding == READINESS_NOT) {
         obstacles->down.binding = obstacles->down.bits;
+        named.marks |= MARK_BINDING;
+    }
+    obstacles->names = fault_names_extend(assessment->pool, named);
 }
 
 /*
@@ -375,9 +414,9 @@ static void assess_gateways(struct assessment *assessment, const struct lyd_node
             assessment->failed = true;
         struct obstacles obstacles = find_bound_obstacles(assessment, server);
         if (obstacles.worst)
-            name_faults(&obstacles, name);
+            name_faults(assessment, &obstacles, server);
         obstacles.has_server = obstacles.readiness != READINESS_NOT;
-        merge(&instance->obstacles, obstacles);
+        merge(assessment, &instance->obstacles, obstacles);
     }
 }
 
@@ -397,12 +436,12 @@ static void assess_server(struct assessment *assessment, const struct lyd_node *
     if (!obstacles.worst && !obstacles.outage)
         return;
     if (obstacles.worst)
-        name_faults(&obstacles, leaf_value(server, "name"));
+        name_faults(assessment, &obstacles, server);
     const char *leader = "";
     for (size_t i = 0; i < assessment->instance_count; i++) {
         if (!follows(server, assessment->instances[i].node))
             continue;
-        merge(&assessment->instances[i].obstacles, obstacles);
+        merge(assessment, &assessment->instances[i].obstacles, obstacles);
         leader = assessment->instances[i].name;
     }
     if (obstacles.is_dead)
@@ -438,7 +477,8 @@ static void assess_resource(struct assessment *assessment, const struct lyd_node
     add_service(assessment, SERVICE_VOLUME, RESOURCES, name,
                 find_obstacles(assessment, RESOURCES, name, SERVICE_VOLUME));
     if (instance)
-        merge(&instance->obstacles, find_obstacles(assessment, RESOURCES, name, SERVICE_INSTANCE));
+        merge(assessment, &instance->obstacles,
+              find_obstacles(assessment, RESOURCES, name, SERVICE_INSTANCE));
 }
 
 static void share_in_sync_group(struct assessment *assessment, const struct lyd_node *group)
@@ -447,7 +487,7 @@ static void share_in_sync_group(struct assessment *assessment, const struct lyd_
     CHILDREN(group, "member", member) {
         const struct instance *instance = find_instance(assessment, lyd_get_value(member));
         if (instance)
-            merge(&all, instance->obstacles);
+            merge(assessment, &all, instance->obstacles);
     }
     CHILDREN(group, "member", member) {
         const struct instance *instance = find_instance(assessment, lyd_get_value(member));
@@ -505,16 +545,19 @@ bool assess_has_services(const struct schema *schema, const struct snapshot *run
 json_t *assess_services(const struct schema *schema, const struct snapshot *running,
                         const struct findings *findings, bool *settling)
 {
+    CLEANUP(pool_clear) struct pool pool = {0};
     struct assessment assessment = {
+        .pool = &pool,
         .schema = schema,
         .running = running,
         .instances =
             xcalloc(lookup_list(schema, running, INSTANCES).count, sizeof(struct instance)),
-        .report = json_pack("{so so so so so so so s{} s{}}", REPORT_FITNESS, report_new_part(),
-                            REPORT_BINDING, report_new_part(), REPORT_ORDERS, report_new_part(),
-                            REPORT_OUTAGES, report_new_part(), REPORT_CAUSES, report_new_part(),
-                            REPORT_FAILING, report_new_part(), REPORT_STARTS, report_new_part(),
-                            REPORT_GATEWAYS, REPORT_DEAD),
+        .report =
+            json_pack("{so so so so so so so so s{} s{}}", REPORT_FITNESS, report_new_section(),
+                      REPORT_BINDING, report_new_section(), REPORT_ORDERS, report_new_section(),
+                      REPORT_OUTAGES, report_new_section(), REPORT_CAUSES, report_new_section(),
+                      REPORT_FAILING, report_new_section(), REPORT_STARTS, report_new_section(),
+                      REPORT_NAMES, report_new_section(), REPORT_GATEWAYS, REPORT_DEAD),
         .ready = json_pack("[i]", READINESS_READY)};
     if (findings)
         add_findings(&assessment, findings);

@@ -20,7 +20,8 @@ bool assess_has_services(const struct schema *schema, const struct snapshot *run
  * Assess whether this node is ready to serve each of its services.
  * @param findings The node's current faults and other conditions, or NULL if there are none.
  * @param[out] settling Whether any service is in the state READINESS_NOT_YET.
- * @return A JSON report with the keys "fitness" and "orders" (report.h), or NULL if out of memory.
+ * @return The sections of a report that conditions decide (report_format.h), or NULL if out of
+ * memory.
  */
 json_t *assess_services(const struct schema *schema, const struct snapshot *running,
                         const struct findings *findings, bool *settling);

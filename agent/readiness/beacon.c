@@ -49,13 +49,15 @@ static void add_service(struct sending *sending, enum service_kind kind, const c
  * Add to the outgoing beacon datagram each service of this kind that the node is ready to take
  * over. Return whether the node has any service of this kind, ready or not.
  */
-static bool add_services(struct sending *sending, const json_t *report, enum service_kind kind)
+static bool add_services(struct sending *sending, const struct report *report,
+                         enum service_kind kind)
 {
-    json_t *entry, *all = report_part(report, REPORT_FITNESS, kind);
-    const char *name;
-    json_object_foreach(all, name, entry)
-    {
+    const struct reported_services *all = report_services(report, kind);
+    bool any = false;
+    for (size_t i = 0; i < all->count; i++) {
+        const char *name = all->list[i]->name;
         const struct service_state state = report_state(report, kind, name);
+        any |= state.readiness != READINESS_UNKNOWN;
         if (state.readiness != READINESS_READY)
             continue;
         if (kind == SERVICE_ROUTE) /* the route's virtual server may also bind an address */
@@ -63,7 +65,7 @@ static bool add_services(struct sending *sending, const json_t *report, enum ser
         if (kind != SERVICE_ROUTE || state.serves)
             add_service(sending, kind, name);
     }
-    return json_object_size(all);
+    return any;
 }
 
 static void send_beacons(const struct services *services)

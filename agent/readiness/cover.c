@@ -28,11 +28,11 @@ static bool is_in_maintenance(const struct cover_facts *facts)
     return report_duty(facts->reports->members->report) == DUTY_MAINTENANCE;
 }
 
-static bool serves_well(const json_t *report, enum service_kind kind, const char *name)
+static bool serves_well(const struct report *report, enum service_kind kind, const char *name)
 {
     const struct service_state state = report_fitness(report, kind, name);
     return state.serves && state.readiness < READINESS_NOT &&
-           !json_object_get(report_part(report, REPORT_OUTAGES, kind), name);
+           !report_service(report, kind, name)->outage;
 }
 
 static bool covers_service(const struct cover_facts *facts, enum service_kind kind,
@@ -42,7 +42,7 @@ static bool covers_service(const struct cover_facts *facts, enum service_kind ki
     bool served = serves_well(facts->departed, kind, name);
     bool unheard = reports->away || reports->count == 1;
     for (size_t i = 0; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
+        const struct report *report = reports->members[i].report;
         const bool serves = report_fitness(report, kind, name).serves;
         if (serves && (i == 0 || !serves_well(report, kind, name)))
             return false;
@@ -74,11 +74,9 @@ static bool covers_target(const struct cover_facts *facts, const struct lyd_node
 
 static bool covers_gateways(const struct cover_facts *facts, const char *server)
 {
-    const json_t *instances =
-        json_object_get(json_object_get(facts->reports->members->report, REPORT_GATEWAYS), server);
-    for (size_t i = 0; i < json_array_size(instances); i++)
-        if (!covers_service(facts, SERVICE_INSTANCE,
-                            json_string_value(json_array_get(instances, i))))
+    const struct texts instances = report_gateways(facts->reports->members->report, server);
+    for (size_t i = 0; i < instances.count; i++)
+        if (!covers_service(facts, SERVICE_INSTANCE, instances.list[i]))
             return false;
     return true;
 }

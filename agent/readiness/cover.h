@@ -20,7 +20,7 @@ struct cover_facts {
     /** The agent has just started, so the others' reports may still be to come. */
     bool meeting;
     /** The last report of a member whose agent has just left, and may be restarting, or NULL. */
-    const json_t *departed;
+    const struct report *departed;
 };
 
 /**

@@ -1,5 +1,6 @@
 #include "agent/readiness/evidence.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -12,13 +13,6 @@
 #include "agent/transaction/confirmed.h"
 #include "base/milliseconds.h"
 
-/* More fields of the report: the request or the harm, the engines' findings, the trial, and an
- * enum evidence_haste. */
-#define WATCH "watch"
-#define OF_ENGINES "engine-evidence"
-#define UNCONFIRMED "unconfirmed"
-#define HASTE "haste"
-
 #define LOOK_MS 100
 
 /* Each member's findings. */
@@ -28,29 +22,11 @@ void evidence_add(json_t *findings, const char *cause, struct evidence_finding f
     const char *path = finding.object;
     AUTO_FREE char *object = xformat("%.*s", (int)strcspn(path, "]") + 1, path);
     AUTO_FREE char *key = xformat("%s %s", path, cause);
-    if (evidence_read_finding(json_object_get(findings, key)).weight < finding.weight)
+    const json_t *known = json_array_get(json_object_get(findings, key), 0);
+    if (!known || json_integer_value(known) < finding.weight)
         json_object_set_new(
             findings, key,
             json_pack("[issi]", (int)finding.weight, object, finding.text, (int)finding.end));
-}
-
-struct evidence_finding evidence_read_finding(json_t *entry)
-{
-    struct evidence_finding finding = {.end = json_integer_value(json_array_get(entry, 3))};
-    int weight = EVIDENCE_NONE;
-    if (json_unpack(entry, "[iss]", &weight, &finding.object, &finding.text) || weight < 0)
-        return (struct evidence_finding){EVIDENCE_NONE, "", "", END_UNKNOWN};
-    finding.weight = weight;
-    return finding;
-}
-
-struct served evidence_read_served(json_t *entry)
-{
-    struct served served = {0};
-    int kind = SERVICE_KINDS;
-    json_unpack(entry, "[isiI]", &kind, &served.name, &served.servers, &served.vacancy_ms);
-    served.kind = kind;
-    return served;
 }
 
 static bool concerns_watch(const struct condition *condition)
@@ -103,12 +79,13 @@ json_t *evidence_of_conditions(const struct findings *findings)
     return found;
 }
 
-static const json_t *find_watch(const struct reports *reports)
+/* Return the part of the first member that watches a commit. It is all zero if none does. */
+static struct reported_watch find_watch(const struct reports *reports)
 {
-    const json_t *watch = NULL;
-    for (size_t i = 0; i < reports->count && !watch; i++)
-        watch = json_object_get(reports->members[i].report, WATCH);
-    return watch;
+    for (size_t i = 0; i < reports->count; i++)
+        if (reports->members[i].report && reports->members[i].report->watch.asks)
+            return reports->members[i].report->watch;
+    return (struct reported_watch){0};
 }
 
 bool evidence_is_wanted(const struct agent *agent)
@@ -117,23 +94,24 @@ bool evidence_is_wanted(const struct agent *agent)
     if (!services)
         return false;
     uv_mutex_lock(&services->lock);
-    const bool wanted = find_watch(&services->reports);
+    const bool wanted = find_watch(&services->reports).asks;
     uv_mutex_unlock(&services->lock);
     return wanted;
 }
 
-void evidence_note_report(struct services *services, const json_t *report)
+void evidence_note_report(struct services *services, const struct report *report)
 {
-    const json_t *watch = json_object_get(report, WATCH);
-    atomic_fetch_add(&services->watch_signs, watch != NULL);
-    confirmed_note_harm(services->agent->confirmed, json_string_value(watch));
-    if (watch) /* The commit may come before the next review. */
-        confirmed_set_watched(services->agent->confirmed, true);
+    if (!report || !report->watch.asks)
+        return;
+    atomic_fetch_add(&services->watch_signs, 1);
+    confirmed_note_harm(services->agent->confirmed, report->watch.harm);
+    /* The commit may come before the next review. */
+    confirmed_set_watched(services->agent->confirmed, true);
 }
 
 static enum evidence_haste find_haste(struct services *services)
 {
-    if (!json_is_string(find_watch(&services->reports)))
+    if (!find_watch(&services->reports).harm)
         atomic_store(&services->ends_recovery, false);
     if (atomic_load(&services->hurried))
         return HASTE_ENDS_WATCH;
@@ -143,7 +121,7 @@ static enum evidence_haste find_haste(struct services *services)
 void evidence_review(struct services *services)
 {
     const enum evidence_haste haste = find_haste(services);
-    json_t *found = find_watch(&services->reports) ? json_object() : NULL;
+    json_t *found = find_watch(&services->reports).asks ? json_object() : NULL;
     const bool on_trial = found && confirmed_is_pending(services->agent->confirmed);
     for (const struct readiness_follower *at = services->followers; found && at; at = at->next)
         if (at->add_evidence)
@@ -153,9 +131,9 @@ void evidence_review(struct services *services)
         readiness_review(services->agent);
     }
     confirmed_set_watched(services->agent->confirmed, found != NULL);
-    services_put(services, services->own, OF_ENGINES, found);
-    services_put(services, services->own, HASTE, found && haste ? json_integer(haste) : NULL);
-    services_put(services, services->own, UNCONFIRMED, on_trial ? json_true() : NULL);
+    services_put(services, REPORT_AT(REPORT_ENGINE_EVIDENCE), found);
+    services_put(services, REPORT_AT(REPORT_HASTE), found && haste ? json_integer(haste) : NULL);
+    services_put(services, REPORT_AT(REPORT_UNCONFIRMED), on_trial ? json_true() : NULL);
 }
 
 /* The sum of all members. */
@@ -163,9 +141,9 @@ void evidence_review(struct services *services)
 /* A call from a commit's thread to the core thread. */
 struct visit {
     struct services *services;
-    json_t *watch; /* The new value of WATCH. */
+    json_t *watch; /* The new value of REPORT_WATCH. */
     bool asks;
-    json_t *evidence; /* The result. */
+    struct evidence *evidence; /* The result. */
     uv_sem_t done;
 };
 
@@ -188,50 +166,61 @@ static void count_servers(void *arg, enum service_kind kind, const char *name)
             return;
         count = sight & SIGHT_SERVED;
     }
-    AUTO_FREE char *object = xformat("%s[name='%s']", lists[kind], name);
-    const json_int_t vacancy_ms =
+    struct evidence *evidence = visit->evidence;
+    const int64_t vacancy_ms =
         service_is_stateful(kind) ? SERVICE_IDLE_MS : outage_critical_ms(services, kind, name);
-    json_object_set_new(json_object_get(visit->evidence, "services"), object,
-                        json_pack("[isiI]", (int)kind, name, (int)count, vacancy_ms));
+    ARRAY_APPEND(evidence->services, evidence->service_count, evidence->service_room,
+                 {pool_keep(&evidence->pool, xformat("%s[name='%s']", lists[kind], name)), kind,
+                  pool_keep(&evidence->pool, xstrdup(name)), (int)count, vacancy_ms});
 }
 
-/* Return a member's value in "members". */
-static json_t *collect_findings(const json_t *report)
+static int compare_served(const void *one, const void *other)
 {
-    if (report_duty(report) == DUTY_MAINTENANCE)
-        return json_null();
-    if (!json_is_object(json_object_get(report, REPORT_EVIDENCE)))
-        return json_false();
-    json_auto_t *found = json_copy(json_object_get(report, REPORT_EVIDENCE));
-    json_object_update(found, json_object_get(report, OF_ENGINES));
-    return json_deep_copy(found);
+    return strcmp(((const struct served *)one)->object, ((const struct served *)other)->object);
 }
 
 static void sum_up(struct visit *visit)
 {
     const struct services *services = visit->services;
-    const struct reports *reports = &services->reports;
-    json_t *members = json_object(), *sight;
-    const char *name;
-    bool unconfirmed = false;
-    json_int_t haste = HASTE_NONE;
-    for (size_t i = 0; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
-        unconfirmed |= i && json_object_get(report, UNCONFIRMED);
-        haste = MAX(haste, json_integer_value(json_object_get(report, HASTE)));
-        json_object_set_new(members, reports->members[i].name, collect_findings(report));
+    struct evidence *evidence = visit->evidence = xmalloc(sizeof(*evidence));
+    *evidence = (struct evidence){
+        services->reports, .fresh = services_have_answered(services, services->watch_question),
+        .pending = confirmed_is_pending(services->agent->confirmed)};
+    for (size_t i = 0; i < evidence->reports.count; i++) {
+        const struct report *report = services->reports.members[i].report;
+        evidence->reports.members[i].report = report_copy_findings(report);
+        evidence->unconfirmed |= i && report && report->watch.unconfirmed;
+        evidence->haste = MAX(evidence->haste, report ? report->watch.haste : HASTE_NONE);
     }
-    visit->evidence = json_pack(
-        "{sb so so sb sb}", "pending", confirmed_is_pending(services->agent->confirmed), "members",
-        members, "services", json_object(), "fresh",
-        services_have_answered(services, services->watch_question), UNCONFIRMED, unconfirmed);
-    json_object_set_new(visit->evidence, HASTE, json_integer(haste));
     for (enum service_kind kind = 0; kind < SERVICE_RESOURCE; kind++)
-        reports_each_service(reports, kind, count_servers, visit);
-    json_object_foreach(report_part(services->own, REPORT_SIGHTS, SERVICE_RESOURCE), name, sight)
-    {
-        count_servers(visit, SERVICE_RESOURCE, name);
-    }
+        reports_each_service(&services->reports, kind, count_servers, visit);
+    const struct reported_services *resources = report_services(services->own, SERVICE_RESOURCE);
+    for (size_t i = 0; i < resources->count; i++)
+        if (resources->list[i]->has_sight)
+            count_servers(visit, SERVICE_RESOURCE, resources->list[i]->name);
+    if (evidence->service_count)
+        qsort(evidence->services, evidence->service_count, sizeof(struct served), compare_served);
+}
+
+struct served evidence_find_served(const struct evidence *evidence, const char *object)
+{
+    const struct served none = {object, .kind = SERVICE_KINDS};
+    const struct served *found = evidence->service_count
+                                     ? bsearch(&none, evidence->services, evidence->service_count,
+                                               sizeof(none), compare_served)
+                                     : NULL;
+    return found ? *found : none;
+}
+
+void evidence_free(struct evidence **evidence)
+{
+    AUTO_FREE struct evidence *taken = TAKE(*evidence);
+    if (!taken)
+        return;
+    for (size_t i = 0; i < taken->reports.count; i++)
+        report_free((struct report *)taken->reports.members[i].report);
+    free(taken->services);
+    pool_clear(&taken->pool);
 }
 
 static void on_visit(void *arg)
@@ -239,10 +228,9 @@ static void on_visit(void *arg)
     struct visit *visit = arg;
     struct services *services = visit->services;
     const bool takes = json_is_true(visit->watch);
-    if (!takes || !json_object_get(services->own, WATCH))
-        services_put(services, services->own, WATCH, visit->watch);
-    confirmed_note_harm(services->agent->confirmed,
-                        json_string_value(json_object_get(services->own, WATCH)));
+    if (!takes || !services->own->watch.asks)
+        services_put(services, REPORT_AT(REPORT_WATCH), visit->watch);
+    confirmed_note_harm(services->agent->confirmed, services->own->watch.harm);
     if (visit->asks)
         services->watch_question = services_ask(services);
     if (takes)
@@ -252,7 +240,7 @@ static void on_visit(void *arg)
     uv_sem_post(&visit->done);
 }
 
-static json_t *visit_core(struct agent *agent, json_t *watch, bool asks)
+static struct evidence *visit_core(struct agent *agent, json_t *watch, bool asks)
 {
     struct visit visit = {.services = agent->services, .watch = watch, .asks = asks};
     uv_sem_init(&visit.done, 0);
@@ -264,7 +252,7 @@ static json_t *visit_core(struct agent *agent, json_t *watch, bool asks)
     return visit.evidence;
 }
 
-json_t *evidence_take(struct agent *agent, bool asks)
+struct evidence *evidence_take(struct agent *agent, bool asks)
 {
     return visit_core(agent, json_true(), asks);
 }
@@ -289,7 +277,7 @@ bool evidence_end_recovery(struct agent *agent)
 {
     struct services *services = agent->services;
     uv_mutex_lock(&services->lock);
-    const bool recovers = json_is_string(find_watch(&services->reports));
+    const bool recovers = find_watch(&services->reports).harm;
     uv_mutex_unlock(&services->lock);
     atomic_store(&services->ends_recovery, recovers);
     return recovers;

@@ -41,10 +41,10 @@ static void list_reports(struct services *services)
 }
 
 /* The engines of a peer go on serving while its agent restarts. The caller holds the lock. */
-static void note_departure(struct services *services, const struct services_peer *peer)
+static void note_departure(struct services *services, struct services_peer *peer)
 {
-    json_decref(services->departed);
-    services->departed = peer->hangs ? NULL : json_incref(peer->report);
+    report_free(services->departed);
+    services->departed = peer->hangs ? NULL : TAKE(peer->report);
     services->departed_at = milliseconds_now();
 }
 
@@ -59,12 +59,13 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
     uv_mutex_lock(&services->lock);
     services->reports = (struct reports){.members = {{.report = services->own}}};
     for (const struct group_member *member = members; member < members + count; member++) {
-        const struct services_peer *known = find_peer(services, member->id);
+        struct services_peer *known = find_peer(services, member->id);
         if (member->id == services->self) {
             memcpy(services->reports.members->name, member->name, sizeof(member->name));
         } else if (member->present) {
-            peers[kept] = known ? *known : (struct services_peer){.member = *member};
-            json_incref(peers[kept++].report);
+            peers[kept++] = known ? *known : (struct services_peer){.member = *member};
+            if (known)
+                known->report = NULL;
         } else {
             services->reports.away++;
             if (known)
@@ -72,7 +73,7 @@ static void on_changed(void *arg, const uint32_t *present, size_t present_count)
         }
     }
     for (size_t i = 0; i < services->peer_count; i++)
-        json_decref(services->peers[i].report);
+        report_free(services->peers[i].report);
     memcpy(services->peers, peers, kept * sizeof(*peers));
     services->peer_count = kept;
     list_reports(services);
@@ -96,10 +97,10 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
         peer->beats = *(const char *)data == HEARTBEAT_MORE;
         return;
     }
-    json_t *report = json_loadb(data, size, 0, NULL);
-    const json_int_t question = json_integer_value(json_object_get(report, "question"));
+    struct report *report = report_new(json_loadb(data, size, 0, NULL));
+    const int64_t question = report ? report->question : 0;
     uv_mutex_lock(&services->lock);
-    json_decref(peer->report);
+    report_free(peer->report);
     peer->report = report;
     list_reports(services);
     uv_mutex_unlock(&services->lock);
@@ -146,12 +147,12 @@ void services_send(struct services *services)
     services->unsent = services->peer_count;
     if (!services->peer_count || !services->assessor.ended)
         return;
-    json_t *message = json_copy(services->own), *answers = json_object();
+    json_t *message = report_encode(services->own), *answers = json_object();
     for (size_t i = 0; i < services->peer_count; i++)
         json_object_set_new(answers, services->peers[i].member.name,
                             json_integer(services->peers[i].answered));
-    json_object_set_new(message, "answers", answers);
-    json_object_set_new(message, "question", json_integer(services->asked));
+    json_object_set_new(message, REPORT_ANSWERS, answers);
+    json_object_set_new(message, REPORT_QUESTION, json_integer(services->asked));
     services->unsent = !group_send_json(services->agent->group, RING_READINESS, message);
 }
 
@@ -159,9 +160,11 @@ bool services_have_answered(const struct services *services, json_int_t question
 {
     const struct reports *reports = &services->reports;
     for (size_t i = 1; i < reports->count; i++) {
-        const json_t *answers = json_object_get(reports->members[i].report, "answers");
-        if (answers &&
-            json_integer_value(json_object_get(answers, reports->members->name)) < question)
+        const struct report *report = reports->members[i].report;
+        if (!report || !report->tells_answers)
+            continue;
+        const struct label *answer = labels_find(report->answers, reports->members->name);
+        if ((answer ? answer->number : 0) < question)
             return false;
     }
     return services->assessor.answered >= question;

@@ -53,6 +53,11 @@ static void add_subnet(struct gateway_links *links, const struct ifaddrs *link)
         ARRAY_APPEND(links->subnets, links->count, links->room, subnet);
 }
 
+static int compare_addresses(const void *one, const void *other)
+{
+    return memcmp(one, other, sizeof(struct ip_address));
+}
+
 static void read_links(struct gateway_links *links)
 {
     struct ifaddrs *all;
@@ -60,8 +65,12 @@ static void read_links(struct gateway_links *links)
     links->failed = getifaddrs(&all) != 0;
     if (links->failed)
         return;
-    for (const struct ifaddrs *link = all; link; link = link->ifa_next)
+    for (const struct ifaddrs *link = all; link; link = link->ifa_next) {
         add_subnet(links, link);
+        ARRAY_APPEND(links->own, links->own_count, links->own_room, ip_of_socket(link->ifa_addr));
+    }
+    if (links->own_count)
+        qsort(links->own, links->own_count, sizeof(*links->own), compare_addresses);
     freeifaddrs(all);
 }
 
@@ -105,8 +114,23 @@ bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
     return false;
 }
 
+bool gateway_has_own_server(struct gateway_links *links, const struct lyd_node *server)
+{
+    struct ip_address address;
+    if (!links->read)
+        read_links(links);
+    CHILDREN(server, "real-server", real)
+        if (ip_parse(leaf_value(real, "address"), &address) &&
+            ((address.family == AF_INET && address.octets[0] == IN_LOOPBACKNET) ||
+             (links->own_count &&
+              bsearch(&address, links->own, links->own_count, sizeof(address), compare_addresses))))
+            return true;
+    return false;
+}
+
 void gateway_links_clear(struct gateway_links *links)
 {
+    free(links->own);
     free(links->subnets);
     *links = (struct gateway_links){0};
 }

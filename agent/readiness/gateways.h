@@ -20,6 +20,8 @@ struct lyd_node;
 struct gateway_links {
     struct gateway_subnet *subnets; /**< Owned. */
     size_t count, room;
+    struct ip_address *own; /**< The node's addresses, sorted. Owned. */
+    size_t own_count, own_room;
     bool read;
     bool failed; /**< The interfaces could not be read, so the results are invalid. */
 };
@@ -30,6 +32,9 @@ struct gateway_links {
  */
 bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
                    const struct lyd_node *server);
+
+/** Whether a virtual server has a real server on this node, at any of its addresses. */
+bool gateway_has_own_server(struct gateway_links *links, const struct lyd_node *server);
 
 /** Free the cached subnets. */
 void gateway_links_clear(struct gateway_links *links);

@@ -9,7 +9,7 @@
 #include "agent/group/group.h"
 #include "agent/orders/orders.h"
 #include "agent/readiness/move_record.h"
-#include "agent/readiness/report.h"
+#include "agent/readiness/report_format.h"
 #include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
@@ -29,7 +29,7 @@ enum { HEARTBEAT_LAST = '0', HEARTBEAT_MORE = '1' };
  */
 struct services_peer {
     struct group_member member;
-    json_t *report; /**< The peer's last readiness report, or NULL. Holds one reference. */
+    struct report *report; /**< The peer's last readiness report, or NULL. Owned. */
     bool hangs;
     bool beats;            /**< The peer has promised another heartbeat. */
     unsigned silent_ticks; /**< One-second ticks since the peer's last message. */
@@ -79,16 +79,16 @@ struct services_assessor {
 struct services {
     struct agent *agent;
     int64_t started; /**< When the agent started, by milliseconds_now(). Any thread. */
-    /** Guards `reports` and all JSON values here, for readers on other threads. */
+    /** Guards `reports` and all reports here, for readers on other threads. */
     uv_mutex_t lock;
-    json_t *own; /**< This node's readiness report. Holds one reference. */
+    struct report *own; /**< This node's readiness report. Owned. */
     /** The readiness reports of all present members. It borrows `own` and the peers' reports. */
     struct reports reports;
     struct services_peer peers[GROUP_MEMBERS_MAX];
     size_t peer_count;
-    json_t *departed;    /**< The report of the peer that left last, or NULL. One reference. */
-    int64_t departed_at; /**< When that peer left, by milliseconds_now(). Guarded by `lock`. */
-    uint32_t self;       /**< This node's member id, or 0 if it is in no group. */
+    struct report *departed; /**< The report of the peer that left last, or NULL. Owned. */
+    int64_t departed_at;     /**< When that peer left, by milliseconds_now(). Guarded by `lock`. */
+    uint32_t self;           /**< This node's member id, or 0 if it is in no group. */
     /** The number of this node's last request that all members assess readiness again. */
     json_int_t asked;
 
@@ -211,17 +211,29 @@ void services_send_heartbeats(struct services *services);
 /* Functions of readiness.c. */
 
 /**
- * Set a key in a JSON object of this node's readiness report. If the value has changed, notify the
- * subscribers and the other members.
- * @param value The function takes over the reference. NULL removes the key.
+ * Set a value of this node's report, as report_put() does. If it is new, notify the subscribers and
+ * the other members, and return true.
  */
-void services_put(struct services *services, json_t *object, const char *key, json_t *value);
+bool services_tell(struct services *services, struct report_place place, json_t *value);
+
+/** Like services_tell(), and assess readiness again if the value is new. */
+void services_put(struct services *services, struct report_place place, json_t *value);
+
+/** Count the members that send no report, and whose status summary says that they serve. */
+unsigned services_count_silent_servers(const struct services *services, enum service_kind kind,
+                                       const char *name);
 
 /** Whether this node has heard no master of an instance for as long as an election takes. */
 bool services_hear_no_master(const struct services *services, const char *instance);
 
-/** Return the sum of the followers' find_spare_servers(). */
-uint64_t services_find_spare_servers(const struct services *services);
+/** Return the set of the names in a JSON array, which may be NULL. It lives in the pool. */
+struct faults services_copy_names(struct pool *pool, const json_t *names);
+
+/** Return the virtual servers of the followers' list_spare_servers(). They live in the pool. */
+struct faults services_find_spare_servers(const struct services *services, struct pool *pool);
+
+/** Whether a follower's are_own_servers_down() says so. */
+bool services_are_own_servers_down(const struct services *services);
 
 /**
  * Free the failover state (gate.h) of the services that no longer exist, or of all services if

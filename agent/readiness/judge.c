@@ -44,8 +44,7 @@ struct survey {
 static const char *find_outage(const struct reporter *member, enum service_kind kind,
                                const char *name)
 {
-    return json_string_value(
-        json_object_get(report_part(member->report, REPORT_OUTAGES, kind), name));
+    return report_service(member->report, kind, name)->outage;
 }
 
 static void add_for_service(struct survey *survey, int fault, enum service_kind kind,
@@ -150,11 +149,10 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
  */
 static void judge_duty(const struct reporter *member, struct judgement *judgement)
 {
-    const char *owner = "", *reason = "";
     char path[sizeof(READINESS_TOP) + GROUP_NAME_SIZE + 32] = READINESS_TOP;
     if (report_duty(member->report) != DUTY_MAINTENANCE)
         return;
-    json_unpack(member->report, "{s?s s?s}", "owner", &owner, "reason", &reason);
+    const char *owner = member->report->owner, *reason = member->report->reason;
     if (*member->name)
         snprintf(path, sizeof(path), READINESS_TOP "/status/member[name='%s']", member->name);
     judgement_add(judgement, MAINTENANCE, path,

@@ -70,9 +70,7 @@ void readiness_start(struct agent *agent)
     open_timer(services, &services->news);
     open_timer(services, &services->tick);
     open_timer(services, &services->assessor.timer);
-    services->own =
-        allocated(json_pack("{so s{}}", REPORT_SERVING, report_new_part(), REPORT_REMAINING));
-    json_object_set_new(services->own, REPORT_SIGHTS, json_object());
+    services->own = report_new(allocated(json_pack("{s{}}", REPORT_SIGHTS)));
     services->reports = (struct reports){.members = {{.report = services->own}}, .count = 1};
     services->commits = (struct transactions_follower){.ended = on_commit, .arg = agent};
     transactions_follow(agent->transactions, &services->commits);
@@ -91,12 +89,13 @@ void services_release(struct services *services)
     services_drop_gates(services, true);
     outages_drop(services, true);
     for (size_t i = 0; i < services->peer_count; i++)
-        json_decref(services->peers[i].report);
+        report_free(services->peers[i].report);
     json_decref(services->assessor.result);
     json_decref(services->moves.record);
     free(services->moves.services);
-    json_decref(services->departed);
-    json_decref(services->own);
+    pool_clear(&services->moves.pool);
+    report_free(services->departed);
+    report_free(services->own);
     uv_mutex_destroy(&services->assessor.running);
     uv_mutex_destroy(&services->lock);
     free(services);

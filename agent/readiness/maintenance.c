@@ -45,11 +45,11 @@ static bool hold(void *arg, const char *target, const struct order *order, enum 
     /* Forget earlier forced takeovers and automatic handovers. */
     if (order->kind != DUTY_IN_SERVICE)
         services_drop_gates(services, true);
+    json_auto_t *duty =
+        json_pack("{si so? so? sI}", "duty", (int)order->kind, "owner", json_string(order->owner),
+                  "reason", json_string(order->reason), "since", (json_int_t)order->since);
     uv_mutex_lock(&services->lock);
-    json_object_set_new(services->own, "duty", json_integer(order->kind));
-    json_object_set_new(services->own, "owner", json_string(order->owner));
-    json_object_set_new(services->own, "reason", json_string(order->reason));
-    json_object_set_new(services->own, "since", json_integer(order->since));
+    report_put_all(services->own, duty);
     uv_mutex_unlock(&services->lock);
     services_changed(services);
     sampler_hurry(services->agent->sampler);
@@ -119,12 +119,21 @@ static void answer_when_seen(void *arg)
     readiness_refresh(call->backend->agent, move_answer, call);
 }
 
+/* A repeated maintenance keeps what the first one has found. */
+static uint32_t find_marks(const struct services *services)
+{
+    const bool were_down = services->duty.kind == DUTY_MAINTENANCE
+                               ? services->duty.marks & READINESS_WERE_DOWN
+                               : services_are_own_servers_down(services);
+    return READINESS_DRAINS | (were_down ? READINESS_WERE_DOWN : 0);
+}
+
 static void change_duty(struct backend_call *call, enum duty duty, const char *kind)
 {
     json_auto_t *stranded = json_array();
     struct move_request request = {.call = call, .kind = kind, .stranded = stranded};
     enum outcome outcome = order_of_call(call, duty, &request.order);
-    request.order.marks = duty == DUTY_MAINTENANCE ? READINESS_DRAINS : 0;
+    request.order.marks = duty == DUTY_MAINTENANCE ? find_marks(call->backend->agent->services) : 0;
     if (outcome == DONE)
         outcome = move_check_duty(&request, stranded);
     if (outcome != DONE)

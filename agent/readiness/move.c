@@ -24,6 +24,11 @@ bool move_is(const json_t *record, const char *field, const char *value)
     return !strcmp(move_text(record, field), value);
 }
 
+bool move_has(const json_t *record, const char *flag)
+{
+    return json_is_true(json_object_get(record, flag));
+}
+
 void move_set_engine(struct agent *agent, enum service_kind kind, const struct move_engine *engine)
 {
     if (agent->services)
@@ -68,12 +73,8 @@ static void publish_record(struct services *services)
     json_auto_t *shown = json_copy(services->moves.record);
     json_object_del(shown, "orders");
     json_object_del(shown, "services");
-    if (!shown || json_equal(shown, json_object_get(services->own, REPORT_MOVE)))
-        return;
-    uv_mutex_lock(&services->lock);
-    json_object_set_new(services->own, REPORT_MOVE, json_deep_copy(shown));
-    uv_mutex_unlock(&services->lock);
-    services_changed(services);
+    if (shown)
+        services_tell(services, REPORT_AT(REPORT_MOVE), json_deep_copy(shown));
 }
 
 void move_publish(struct services *services)
@@ -146,7 +147,10 @@ void move_set_state(struct services *services, const char *state)
     const char *reason = move_text(record, "reason");
     json_object_set_new(record, "state", json_string(state));
     json_object_del(record, "recall");
+    json_object_del(record, "recall-volumes");
     json_object_del(record, "draining");
+    if (strcmp(state, "done") != 0)
+        json_object_del(record, "unserved");
     log_notice(AREA_GROUP, "the %s by %s is %s%s%s", move_text(record, "kind"),
                move_text(record, "owner"), state, *reason ? ": " : "", reason);
     struct lyd_node *notice = notice_new(services->agent, "noria-device-group", "planned-move");
@@ -236,7 +240,7 @@ static void renew_record(struct services *services, const struct move_request *r
     }
     json_decref(record);
     services->moves.record = allocated(json_pack("{sI s{} so}", "since", (json_int_t)clock_now(),
-                                                 "orders", "services", report_new_part()));
+                                                 "orders", "services", report_new_section()));
     json_object_set_new(services->moves.record, "owner", json_string(user));
 }
 
@@ -259,6 +263,8 @@ void move_begin(struct services *services, const struct move_request *request)
     json_object_set_new(record, "instance", json_string(instance));
     json_object_set_new(record, "forced", json_boolean(move_is_forced(request->call)));
     json_object_set_new(record, "boot", json_integer(orders_read_boot()));
+    if (!request->order.kind && !*instance && former.marks & READINESS_WERE_DOWN)
+        json_object_set_new(record, "were-down", json_true());
     move_note_warnings(record, request);
     move_note_services(services, request, former.kind != request->order.kind);
     move_list_services(services);
@@ -297,15 +303,4 @@ void move_instance(struct backend_call *call, const char *instance, const struct
                                          .instance = instance,
                                          .order = *order};
     move_give(call->backend->agent->services, &request, move_answer);
-}
-
-bool move_is_recalled(const struct agent *agent, const char *instance)
-{
-    for (size_t i = 1; agent->services && i < agent->services->reports.count; i++) {
-        const json_t *move =
-            json_object_get(agent->services->reports.members[i].report, REPORT_MOVE);
-        if (json_object_get(json_object_get(move, "recall"), instance))
-            return true;
-    }
-    return false;
 }

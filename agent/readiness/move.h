@@ -29,8 +29,10 @@ struct move_engine {
      * @param[out] what May get a clause that says what is missing.
      */
     struct answer (*watch)(void *arg, const struct move_query *query, struct text *what);
-    /** Return how long a service that was started may take to pass its checks. */
+    /** Return how long what the new node starts on itself may take to pass its checks. */
     int64_t (*start_ms)(void *arg, const char *name);
+    /** Return how long a member that has just recovered needs to get a service. */
+    int64_t (*election_ms)(void *arg, const char *name);
     /** Whether clients' traffic for a service still comes here. If so, `what` gets a clause. */
     bool (*drains)(void *arg, const char *name, struct text *what);
     void *arg;
@@ -99,8 +101,8 @@ enum outcome move_check_fail_over(struct agent *agent, const char *instance, str
 /** Give a VRRP instance a fail-over, or end it by ORDER_NONE, as a planned move. End the call. */
 void move_instance(struct backend_call *call, const char *instance, const struct order *order);
 
-/** Whether another member undoes its move, and waits to become master of an instance again. */
-bool move_is_recalled(const struct agent *agent, const char *instance);
+/** Whether another member undoes its move, and wants a VRRP instance or a volume back. */
+bool move_is_recalled(const struct agent *agent, enum service_kind kind, const char *name);
 
 /**
  * Whether an order on an instance or a director only repeats this member's maintenance or

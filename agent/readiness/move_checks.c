@@ -175,6 +175,27 @@ static enum outcome check_taking(const struct check *check, enum service_kind ki
     return readiness_check_taking(check->agent, kind, name, false, check->err);
 }
 
+/* The undo of another member's move may need this member. */
+static enum outcome check_open_moves(const struct check *check)
+{
+    const struct reports *reports = &check->agent->services->reports;
+    if (check->forced || check->duty == DUTY_IN_SERVICE ||
+        report_duty(reports->members->report) == DUTY_MAINTENANCE)
+        return DONE;
+    for (const struct reporter *member = reports->members + 1;
+         member < reports->members + reports->count; member++) {
+        if (!report_has_open_move(member->report) || !*member->report->move.unserved)
+            continue;
+        const struct reported_move *move = &member->report->move;
+        refuse(check->err, TAG_OPERATION_FAILED, NULL,
+               "The %s of %s is not done, and clients are unserved%s%s." NOTHING_MOVED, move->kind,
+               member->name, move->remaining.count ? ": " : "",
+               move->remaining.count ? move->remaining.list[0] : "");
+        return tag_refusal(check->err, true);
+    }
+    return DONE;
+}
+
 enum outcome move_check_duty(const struct move_request *request, json_t *stranded)
 {
     struct backend_call *call = request->call;
@@ -184,16 +205,14 @@ enum outcome move_check_duty(const struct move_request *request, json_t *strande
     if (check.forced && check.duty != DUTY_HANDED_OVER)
         return DONE;
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
-        json_t *entry, *own = report_part(services->own, REPORT_FITNESS, kind);
-        const char *name;
-        json_object_foreach(own, name, entry)
-        {
-            if ((check.duty == DUTY_IN_SERVICE ? check_taking(&check, kind, name)
-                                               : check_giving(&check, kind, name)) != DONE)
+        const struct reported_services *own = report_services(services->own, kind);
+        for (size_t i = 0; i < own->count; i++)
+            if (own->list[i]->state.readiness != READINESS_UNKNOWN &&
+                (check.duty == DUTY_IN_SERVICE ? check_taking : check_giving)(
+                    &check, kind, own->list[i]->name) != DONE)
                 return REFUSED;
-        }
     }
-    enum outcome outcome = DONE;
+    enum outcome outcome = check_open_moves(&check);
     for (const struct readiness_follower *at = services->followers; at; at = at->next)
         if (outcome == DONE && check.duty == DUTY_MAINTENANCE && at->check_maintenance)
             outcome = at->check_maintenance(at->arg, stranded, check.err);

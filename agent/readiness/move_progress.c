@@ -1,13 +1,10 @@
-/*
- * Gathers the evidence on each service of a planned move, from the members' readiness reports and
- * from the engines. service_evidence.c decides.
- */
+#include "agent/readiness/move_progress.h"
+
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "agent/readiness/internal.h"
 #include "agent/readiness/outage.h"
-#include "base/milliseconds.h"
 #include "base/string_match.h"
 
 /* The most clauses of services in "remaining". */
@@ -18,372 +15,525 @@
 
 /* The state of one look at all services. */
 struct look {
-    struct move_survey *survey;
-    int64_t now;
-    bool returns, arrived;
-    uint64_t spare; /* See readiness_follower.find_spare_servers. */
+    const struct move_facts *facts;
+    const struct reports *reports;
+    const struct report *own;
+    struct move_progress *progress;
+    bool busy; /* An engine still works on the move, within time limits of its own. */
+    /* The following fields are about the service that is being judged. */
+    struct moved_service *service;
+    enum moved_phase last_phase;
+    bool is_awaited; /* await_work() was called for it. */
 };
 
-/* Return a copy of a clause, which lives as long as the survey. */
-static const char *keep_clause(struct look *look, const char *text)
-{
-    json_t *clause = json_string(text);
-    return json_array_append_new(look->survey->clauses, clause) ? "a service"
-                                                                : json_string_value(clause);
-}
+/* Clauses and deadlines. */
 
-/* Return a clause about a service. `member` and `reason` may be empty. */
-static const char *describe(struct look *look, const struct moved_service *service,
-                            const char *verb, const char *member, const char *reason)
+/* Return a clause about the service. `member` and `reason` may be empty. */
+static const char *describe(struct look *look, const char *verb, const char *member,
+                            const char *reason)
 {
     const size_t length = strlen(reason) - ends_with(reason, ".");
-    AUTO_FREE char *text = xformat("%s %s %s%s%s%.*s", service_nouns[service->kind], service->name,
-                                   verb, member, length ? ": " : "", (int)length, reason);
-    return keep_clause(look, text);
+    return pool_keep(&look->progress->pool,
+                     xformat("%s %s %s%s%s%.*s", service_nouns[look->service->kind],
+                             look->service->name, verb, member, length ? ": " : "", (int)length,
+                             reason));
 }
 
 /* All routes of a director have the same clause. */
-static void add_remaining(struct look *look, const char *clause)
+static void add_remaining(struct move_progress *progress, const char *clause)
 {
-    json_t *remaining = look->survey->remaining;
-    const size_t count = json_array_size(remaining);
-    if (!same_string(json_string_value(json_array_get(remaining, count - 1)), clause))
-        json_array_append_new(remaining, json_string(clause));
+    const size_t count = progress->remaining_count;
+    if (!count || strcmp(progress->remaining[count - 1], clause) != 0)
+        ARRAY_APPEND(progress->remaining, progress->remaining_count, progress->remaining_room,
+                     clause);
 }
 
 /* Keep the move open for work that proves nothing, and whose slowness is no failure. */
 static struct answer await_work(struct look *look, bool *kind, const char *clause)
 {
-    if (!*kind || json_array_size(look->survey->remaining) < REMAINING_MAX)
-        add_remaining(look, clause);
-    *kind = true;
+    if (!*kind || look->progress->remaining_count < REMAINING_MAX)
+        add_remaining(look->progress, clause);
+    *kind = look->is_awaited = true;
     return (struct answer){0};
 }
 
 /* Return the deadline of a wait that has begun when the service entered this phase. */
-static int64_t find_deadline(const struct look *look, struct moved_service *service,
-                             enum moved_phase phase, int64_t limit)
+static int64_t find_deadline(struct look *look, enum moved_phase phase, int64_t limit)
 {
-    if (service->last_phase != phase)
-        service->since = look->now;
-    service->phase = phase;
-    return service->since + limit;
+    struct moved_clock *clock = &look->service->clock;
+    if (look->last_phase != phase)
+        clock->since = look->facts->now;
+    clock->phase = phase;
+    return clock->since + limit;
 }
 
-static struct answer await_idle(const struct look *look, struct moved_service *service,
-                                enum answer_state state, const char *reason)
+static struct answer await_idle(struct look *look, enum answer_state state, const char *reason)
 {
     const enum moved_phase phase = state == ANSWER_STOPPED ? PHASE_STOPPED : PHASE_UNKNOWN;
-    return (struct answer){state, FAULTS_VACANT,
-                           find_deadline(look, service, phase, SERVICE_IDLE_MS), reason};
+    return (struct answer){state, VACANT_SERVICE, find_deadline(look, phase, SERVICE_IDLE_MS),
+                           reason};
 }
 
-static struct answer ask_engine(struct look *look, const struct moved_service *service)
+/* The member that serves. */
+
+static const struct reported_service *find_on(const struct look *look, const struct report *report)
 {
-    CLEANUP(text_free) struct text what = {0};
-    struct answer answer = moved_ask_engine(service, look->returns, &what);
-    if (answer.state != ANSWER_WORKS)
-        answer.reason = keep_clause(look, text_string(&what));
-    return answer;
+    return report_service(report, look->service->kind, look->service->name);
 }
 
-static int64_t find_start_ms(const struct moved_service *service)
+static const struct reporter *find_taker(const struct look *look)
 {
-    const struct move_engine *engine = &service->services->moves.engines[service->kind];
-    return engine->start_ms ? engine->start_ms(engine->arg, service->name) : 0;
+    return reports_find_taker(look->reports, look->service->kind, look->service->name);
+}
+
+static unsigned find_sight(const struct look *look)
+{
+    return outage_merge_sights(look->reports, look->service->kind, look->service->name);
+}
+
+static struct service_peers count_peers(const struct look *look)
+{
+    const struct moved_service *service = look->service;
+    struct service_peers peers = reports_count_peers(look->reports, service->kind, service->name);
+    peers.serving += service->engine.silent_servers;
+    return peers;
+}
+
+/*
+ * Return what the report of a member that serves says. ANSWER_STARTING with the deadline 0 is for a
+ * check of something on that member itself, which the service's start may still cure.
+ */
+static struct answer read_answer(const struct look *look, const struct report *report)
+{
+    const struct reported_service *there = find_on(look, report);
+    const struct faults excused = look->service->excused;
+    const bool is_instance = look->service->kind == SERVICE_INSTANCE;
+    const bool has_failed = faults_exceed(there->faults, excused);
+    if (there->state.readiness == READINESS_NOT && has_failed) {
+        const bool is_local = there->faults.extent == FAULTS_SOME
+                                  ? !faults_exceed(there->remote, excused)
+                                  : there->state.binding != READINESS_NOT;
+        return (struct answer){is_instance && is_local ? ANSWER_STARTING : ANSWER_FAILED,
+                               there->faults, 0, there->state.reason};
+    }
+    if (there->state.readiness == READINESS_NOT_YET)
+        return (struct answer){ANSWER_STARTING, WHOLE_SERVICE, ENGINE_DECIDES, there->state.reason};
+    if (is_instance && there->unready.count &&
+        (there->unready.beside || faults_exceed(there->unready.servers, excused)))
+        return (struct answer){ANSWER_STARTING, WHOLE_SERVICE, ENGINE_DECIDES,
+                               "It has no result of all checks yet."};
+    if (there->start && faults_exceed(there->starting, excused))
+        return (struct answer){ANSWER_STARTING,
+                               faults_join(&look->progress->pool, there->faults, there->starting),
+                               0, there->start};
+    /* A report of 0.5.0 tells neither one failed check from another, nor a start from a failure. */
+    if (!has_failed || (!report->tells_starts && faults_any(excused)))
+        return (struct answer){.state = ANSWER_WORKS};
+    return (struct answer){is_instance || report->tells_starts ? ANSWER_FAILED : ANSWER_STARTING,
+                           there->faults, 0, there->outage ? there->outage : ""};
+}
+
+/* The report's reason is about its first fault, which may be an excused one. */
+static const char *explain(const struct look *look, const struct report *report, const char *reason)
+{
+    const struct faults down = find_on(look, report)->down.servers,
+                        excused = look->service->excused;
+    for (size_t i = 0; down.count > 1 && excused.count && i < down.count; i++)
+        if (!faults_have(excused, down.names[i]))
+            return pool_keep(
+                &look->progress->pool,
+                xformat("virtual-server %s is down: see 'noria servers' there", down.names[i]));
+    return reason;
+}
+
+static bool leads_volume(const struct look *look)
+{
+    for (size_t i = 0; look->service->kind == SERVICE_INSTANCE && i < look->facts->count; i++)
+        if (look->facts->services[i].kind == SERVICE_VOLUME &&
+            same_string(look->facts->services[i].engine.leader, look->service->name))
+            return true;
+    return false;
 }
 
 /* Return the answer of a member that serves. Only a first start gets the time of a start. */
-static struct answer ask_server(struct look *look, struct moved_service *service,
-                                const struct reporter *member)
+static struct answer ask_server(struct look *look, const struct reporter *member)
 {
-    struct answer answer =
-        report_answer(member->report, service->kind, service->name, service->excused);
-    if (answer.state == ANSWER_STARTING && !answer.deadline) {
-        const bool starts = !look->arrived || service->kind == SERVICE_VOLUME;
+    const struct moved_service *service = look->service;
+    struct answer answer = read_answer(look, member->report);
+    const bool is_checked = answer.state == ANSWER_STARTING && !answer.deadline;
+    const bool is_first = !look->facts->arrived || service->kind == SERVICE_VOLUME;
+    /* The volume tells whether it starts or has failed, so its instance only waits for it. */
+    if (is_first && leads_volume(look) &&
+        (is_checked ? !service->engine.start_ms
+                    : answer.state == ANSWER_FAILED &&
+                          find_on(look, member->report)->state.readiness != READINESS_NOT)) {
+        answer.state = ANSWER_STOPPED;
+        answer.deadline = find_deadline(look, PHASE_STOPPED, SERVICE_IDLE_MS);
+    } else if (is_checked) {
         answer.deadline =
-            find_deadline(look, service, PHASE_CHECKED, starts ? find_start_ms(service) : 0);
+            find_deadline(look, PHASE_CHECKED, is_first ? service->engine.start_ms : 0);
     }
-    const bool waits = answer.state == ANSWER_STARTING && look->now < answer.deadline;
     if (answer.state != ANSWER_WORKS)
-        answer.reason = describe(look, service, waits ? "is not ready yet on " : "fails on ",
-                                 member->name, answer.reason);
+        answer.reason = describe(
+            look, look->facts->now < answer.deadline ? "is not ready yet on " : "fails on ",
+            member->name, explain(look, member->report, answer.reason));
     return answer;
 }
 
 /* A service that leaves this node. */
 
 /* Return the answer for a service that has left this node, and that no member reports to serve. */
-static struct answer judge_vacancy(struct look *look, struct moved_service *service,
-                                   struct answer engine)
+static struct answer judge_vacancy(struct look *look)
 {
-    const struct services *services = service->services;
+    const struct moved_service *service = look->service;
     const enum service_kind kind = service->kind;
-    const struct service_peers peers = readiness_peers(services->agent, kind, service->name);
+    const struct service_peers peers = count_peers(look);
     const bool has_taker = peers.ready || peers.unready > peers.not_ready;
-    const unsigned sight = outage_merge_sights(&services->reports, kind, service->name);
-    const char *leader = moved_find_leader(service);
+    const bool was_dead = service->excused.extent == FAULTS_WHOLE;
+    struct answer way = service->engine.way;
     const char *vacant =
-        describe(look, service, peers.member ? "is not served by " : "is served by no other node",
+        describe(look, peers.member ? "is not served by " : "is served by no other node",
                  peers.member ? peers.member : "", peers.member ? peers.reason : "");
     if (!service->guarded)
         return kind == SERVICE_INSTANCE && service->served && has_taker &&
-                       look->now < engine.deadline
-                   ? await_work(look, &look->survey->busy, vacant)
+                       look->facts->now < way.deadline
+                   ? await_work(look, &look->busy, vacant)
                    : (struct answer){0};
-    if (engine.state != ANSWER_WORKS) {
-        engine.reason = *engine.reason ? engine.reason : vacant;
-        return engine;
+    if (way.state != ANSWER_WORKS) {
+        way.reason = *way.reason ? way.reason : vacant;
+        return way;
     }
     /* A node that sends no report serves, or no member has the service. */
     if (peers.unknown ? peers.serving : !(peers.ready + peers.unready + peers.away))
         return (struct answer){0};
-    const char *untold = describe(look, service, "is not confirmed by any member's agent", "", "");
+    const char *untold = describe(look, "is not confirmed by any member's agent", "", "");
     if (kind == SERVICE_INSTANCE || peers.unknown) {
-        struct answer unknown = await_idle(look, service, ANSWER_UNKNOWN, untold);
-        unknown.deadline = service->excused == FAULTS_WHOLE && !has_taker ? 0 : unknown.deadline;
+        struct answer unknown = await_idle(look, ANSWER_UNKNOWN, untold);
+        unknown.deadline = was_dead && !has_taker ? 0 : unknown.deadline;
         return unknown;
     }
     /* Only its agent knows whether the services of the new node have started. */
-    if (peers.away && service_is_stateful(kind) && sight & SIGHT_SERVED) {
-        struct answer unknown = await_idle(look, service, ANSWER_UNKNOWN, untold);
-        unknown.deadline += find_start_ms(service);
+    if (peers.away && service_is_stateful(kind) && find_sight(look) & SIGHT_SERVED) {
+        struct answer unknown = await_idle(look, ANSWER_UNKNOWN, untold);
+        unknown.deadline += service->engine.start_ms;
         return unknown;
     }
-    if (has_taker || service->excused == FAULTS_WHOLE || (leader && peers.away))
-        return await_idle(look, service, ANSWER_STOPPED, vacant);
-    return (struct answer){ANSWER_STOPPED, FAULTS_VACANT,
-                           find_deadline(look, service, PHASE_NO_TAKER, REJOIN_MS), vacant};
+    if (has_taker || was_dead || (service->engine.leader && peers.away))
+        return await_idle(look, ANSWER_STOPPED, vacant);
+    return (struct answer){ANSWER_STOPPED, VACANT_SERVICE,
+                           find_deadline(look, PHASE_NO_TAKER, REJOIN_MS), vacant};
 }
 
-static struct answer judge_leaving(struct look *look, struct moved_service *service)
+static struct answer judge_leaving(struct look *look)
 {
-    const struct services *services = service->services;
-    const struct move_engine *hooks = &services->moves.engines[service->kind];
-    struct answer engine = ask_engine(look, service);
-    if (service->kind == SERVICE_VOLUME && engine.state != ANSWER_WORKS)
-        return service->guarded ? engine : await_work(look, &look->survey->busy, engine.reason);
-    if (report_fitness(services->own, service->kind, service->name).serves) {
-        const bool is_due = service->kind == SERVICE_INSTANCE || moved_find_leader(service);
-        const char *stays = describe(look, service, "has not left", "", "");
-        return service->guarded && is_due ? await_idle(look, service, ANSWER_STOPPED, stays)
-                                          : await_work(look, &look->survey->busy, stays);
+    const struct moved_service *service = look->service;
+    const struct move_facts *facts = look->facts;
+    struct answer way = service->engine.way;
+    if (service->kind == SERVICE_VOLUME && way.state != ANSWER_WORKS)
+        return service->guarded ? way : await_work(look, &look->busy, way.reason);
+    if (find_on(look, look->own)->state.serves) {
+        const bool is_due = service->kind == SERVICE_INSTANCE || service->engine.leader;
+        const char *stays = describe(look, "has not left", "", "");
+        return service->guarded && is_due ? await_idle(look, ANSWER_STOPPED, stays)
+                                          : await_work(look, &look->busy, stays);
     }
-    const struct reporter *taker =
-        reports_find_taker(&services->reports, service->kind, service->name);
+    const struct reporter *taker = find_taker(look);
     if (!taker)
-        return judge_vacancy(look, service, engine);
+        return judge_vacancy(look);
     /* A member's own report of its role is no proof: clients may not reach that member. */
-    if (service->kind == SERVICE_INSTANCE && engine.state != ANSWER_WORKS) {
-        engine.reason = describe(look, service, "is not heard from ", taker->name, engine.reason);
+    if (service->kind == SERVICE_INSTANCE && way.state != ANSWER_WORKS) {
+        way.reason = describe(look, "is not heard from ", taker->name, way.reason);
         /*
-         * The operator may know that it is this node which clients cannot reach. Once the taker was
-         * heard, it may also be this node that has become deaf, as by work on its firewall.
+         * The operator may know that it is this node which clients cannot reach. This node may also
+         * be the deaf one after a boot, or after it has heard the taker.
          */
-        if (look->arrived || json_is_true(json_object_get(services->moves.record, "forced")))
-            engine.state = ANSWER_UNKNOWN;
-        return engine;
+        if (facts->forced || facts->rebooted || facts->arrived)
+            way.state = ANSWER_UNKNOWN;
+        return way;
     }
-    CLEANUP(text_free) struct text traffic = {0};
-    if (hooks->drains && hooks->drains(hooks->arg, service->name, &traffic))
-        await_work(look, &look->survey->drains, text_string(&traffic));
-    return ask_server(look, service, taker);
+    if (service->engine.traffic)
+        await_work(look, &look->progress->drains, service->engine.traffic);
+    return ask_server(look, taker);
 }
 
 /* A service that returns to this node. */
 
-/* Whether an instance has come back, and has left again because its volume could not follow. */
-static bool has_given_way(const struct moved_service *service)
+static struct answer judge_returning(struct look *look)
 {
-    const struct move_engine *engine = &service->services->moves.engines[service->kind];
-    return service->guarded && engine->gives_way && engine->gives_way(engine->arg, service->name);
-}
-
-static struct answer judge_returning(struct look *look, struct moved_service *service)
-{
-    const struct reports *reports = &service->services->reports;
-    const struct reporter *self = reports->members;
-    const struct service_state own = report_fitness(self->report, service->kind, service->name);
-    const struct reporter *other = reports_find_taker(reports, service->kind, service->name);
-    const char *leader = moved_find_leader(service);
+    const struct moved_service *service = look->service;
+    const struct reporter *self = look->reports->members, *other = find_taker(look);
+    const struct service_state own = find_on(look, look->own)->state;
+    const struct answer way = service->engine.way;
+    const char *leader = service->engine.leader;
     if (!service->guarded || own.readiness == READINESS_UNKNOWN)
         return (struct answer){0};
     if (own.serves && other && service->kind == SERVICE_INSTANCE)
-        return await_work(look, &look->survey->busy,
-                          describe(look, service, "has a second master, ", other->name, ""));
+        return await_work(look, &look->busy,
+                          describe(look, "has a second master, ", other->name, ""));
     if (own.serves)
-        return ask_server(look, service, self);
-    const char *unready = describe(look, service, "is not ready yet on ", self->name, own.reason);
+        return ask_server(look, self);
+    if (way.state == ANSWER_FAILED)
+        return way;
+    const char *unready = describe(look, "is not ready yet on ", self->name, own.reason);
     if (own.readiness == READINESS_NOT_YET || own.binding == READINESS_NOT_YET)
-        return await_work(look, &look->survey->busy, unready);
-    if (own.binding == READINESS_NOT &&
-        readiness_peers(service->services->agent, service->kind, service->name).ready)
-        return await_idle(look, service, ANSWER_UNKNOWN, unready);
+        return await_work(look, &look->busy, unready);
+    if (own.binding == READINESS_NOT && count_peers(look).ready)
+        return await_idle(look, ANSWER_UNKNOWN, unready);
     /* Between two actions of the cluster manager, a resource that moves just seems stopped. */
-    const unsigned sight = outage_merge_sights(reports, service->kind, service->name);
     if (service->kind == SERVICE_RESOURCE && own.readiness == READINESS_READY && !other &&
-        sight & SIGHT_DOWN)
-        return await_idle(look, service, ANSWER_UNKNOWN,
-                          describe(look, service, "runs on no node", "", ""));
-    const struct answer engine = ask_engine(look, service);
-    if (engine.state == ANSWER_UNKNOWN)
-        return await_idle(look, service, ANSWER_UNKNOWN, engine.reason);
-    if (engine.state != ANSWER_WORKS || !leader ||
-        !report_fitness(self->report, SERVICE_INSTANCE, leader).serves)
-        return engine;
-    return await_idle(look, service, other ? ANSWER_STOPPED : ANSWER_UNKNOWN,
-                      describe(look, service, "has not followed the VRRP instance ", leader, ""));
+        find_sight(look) & SIGHT_DOWN)
+        return await_idle(look, ANSWER_UNKNOWN, describe(look, "runs on no node", "", ""));
+    if (way.state == ANSWER_UNKNOWN)
+        return await_idle(look, ANSWER_UNKNOWN, way.reason);
+    if (way.state != ANSWER_WORKS || !leader ||
+        !report_fitness(look->own, SERVICE_INSTANCE, leader).serves)
+        return way;
+    return await_idle(look, other ? ANSWER_STOPPED : ANSWER_UNKNOWN,
+                      describe(look, "has not followed the VRRP instance ", leader, ""));
 }
 
-/* All services. */
+/* What an undo would bring. */
 
-/* Whether an undo would leave a volume on its new primary. A failed check moves no volume. */
-static bool would_stay(const struct moved_service *service)
+struct faults move_find_prospect(struct pool *pool, const struct reported_service *service,
+                                 enum service_kind kind, bool shared, struct faults spare)
 {
-    const struct reporter *taker =
-        reports_find_taker(&service->services->reports, service->kind, service->name);
-    return service->kind == SERVICE_VOLUME && !moved_find_leader(service) && taker &&
-           report_fitness(taker->report, service->kind, service->name).readiness != READINESS_NOT;
+    if ((shared ? service->state.readiness : service->state.binding) != READINESS_NOT)
+        return (struct faults){0};
+    if (kind == SERVICE_ROUTE || kind == SERVICE_ADDRESS)
+        return faults_have(spare, service->name) ? (struct faults){0} : WHOLE_SERVICE;
+    if (kind != SERVICE_INSTANCE || !service->down.count || service->down.beside & BESIDE_BINDING)
+        return WHOLE_SERVICE;
+    return faults_without(pool, service->down.servers, spare);
+}
+
+static bool is_fault_shared(const struct look *look)
+{
+    return reports_share_fault(look->reports, look->service->kind, look->service->name);
+}
+
+/* Whether an undo would leave a volume on its new primary. 0.6.0 gives none back. */
+static bool would_stay(const struct look *look)
+{
+    const struct reporter *taker = find_taker(look);
+    return look->service->kind == SERVICE_VOLUME && !look->service->engine.leader && taker &&
+           !taker->report->tells_names &&
+           find_on(look, taker->report)->state.readiness != READINESS_NOT;
 }
 
 /* Return what this node could not serve if its leaving were undone. */
-static uint64_t find_own_prospect(const struct look *look, const struct moved_service *service,
-                                  bool is_served)
+static struct faults find_own_prospect(const struct look *look, bool is_served)
 {
-    const struct move_engine *engine = &service->services->moves.engines[service->kind];
-    const struct reports *reports = &service->services->reports;
-    const enum service_kind kind = service->kind;
-    if ((engine->would_fail && engine->would_fail(engine->arg, service->name, is_served)) ||
-        would_stay(service))
-        return FAULTS_WHOLE;
-    if (report_fitness(reports->members->report, kind, service->name).serves)
-        return 0;
-    return report_prospect(reports->members->report, kind, service->name,
-                           reports_share_fault(reports, kind, service->name), look->spare);
+    const struct moved_service *service = look->service;
+    const struct reported_service *own = find_on(look, look->own);
+    if ((is_served ? service->engine.fails_beside_master : service->engine.fails_alone) ||
+        would_stay(look))
+        return WHOLE_SERVICE;
+    if (own->state.serves)
+        return (struct faults){0};
+    return move_find_prospect(&look->progress->pool, own, service->kind, is_fault_shared(look),
+                              look->facts->spare);
 }
 
-/* Return what no other member could serve if a take-back were undone. */
-static uint64_t find_peers_prospect(const struct moved_service *service)
+/* Return what the best other member could not serve if a take-back were undone. */
+static struct faults find_peers_prospect(const struct look *look)
 {
-    const struct reports *reports = &service->services->reports;
-    const enum service_kind kind = service->kind;
-    const bool shared = reports_share_fault(reports, kind, service->name);
-    uint64_t best = FAULTS_VACANT;
-    for (size_t i = 1; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
-        const struct service_state state = report_state(report, kind, service->name);
-        if (!state.ordered && state.readiness != READINESS_UNKNOWN)
-            best &= report_prospect(report, kind, service->name, shared, 0);
+    const struct moved_service *service = look->service;
+    struct faults best = VACANT_SERVICE;
+    for (size_t i = 1; i < look->reports->count; i++) {
+        const struct report *report = look->reports->members[i].report;
+        const struct service_state state = report_state(report, service->kind, service->name);
+        if (state.ordered || state.readiness == READINESS_UNKNOWN)
+            continue;
+        const struct faults prospect =
+            move_find_prospect(&look->progress->pool, find_on(look, report), service->kind,
+                               is_fault_shared(look), (struct faults){0});
+        best = faults_exceed(best, prospect) ? prospect : best;
     }
     return best;
 }
 
-static struct service_evidence gather(struct look *look, struct moved_service *service)
+/*
+ * A fault of both members may end on the old one first. The new one then gets an election's time.
+ * Before the move has arrived, the old member's own faults may come from the move itself.
+ */
+static void await_recovery(struct look *look, struct service_evidence *evidence)
 {
+    const struct engine_facts *engine = &look->service->engine;
+    struct moved_clock *clock = &look->service->clock;
+    const bool helps = service_evidence_would_help(evidence);
+    if (helps && clock->is_shared) {
+        clock->shared_until = look->facts->now;
+        look->progress->rechecks = true;
+    }
+    clock->is_shared = !helps && (look->facts->arrived || engine->fails_alone);
+    if (!helps || !clock->shared_until || evidence->now.state == ANSWER_UNKNOWN)
+        return;
+    evidence->now.deadline = MAX(evidence->now.deadline, clock->shared_until + engine->election_ms);
+    if (evidence->now.state == ANSWER_FAILED)
+        evidence->now.state = ANSWER_STOPPED;
+}
+
+/* All services. */
+
+bool moved_is_ordered_away(const struct report *report, const struct moved_service *service)
+{
+    const char *leader = service->engine.leader;
+    return report_state(report, service->kind, service->name).ordered ||
+           (leader && report_state(report, SERVICE_INSTANCE, leader).ordered);
+}
+
+static struct service_evidence gather(struct look *look)
+{
+    struct moved_service *service = look->service;
+    const bool returns = look->facts->returns;
     struct service_evidence evidence = {
-        .before = {.faults = service->guarded ? service->excused : FAULTS_VACANT}};
-    service->last_phase = service->phase;
-    service->phase = PHASE_NONE;
-    if (look->returns && has_given_way(service))
-        await_work(look, &look->survey->busy,
-                   describe(look, service, "has not come back", "",
+        .before = {.faults = service->guarded ? service->excused : VACANT_SERVICE}};
+    look->last_phase = service->clock.phase;
+    look->is_awaited = false;
+    service->clock.phase = PHASE_NONE;
+    /* The instance has come back, and has left again because its volume could not follow. */
+    if (returns && service->guarded && service->engine.gives_way)
+        await_work(look, &look->busy,
+                   describe(look, "has not come back", "",
                             "this node does not hear the primary, or cannot serve the volume"));
-    else if (moved_is_ordered_away(service) != look->returns)
-        evidence.now =
-            look->returns ? judge_returning(look, service) : judge_leaving(look, service);
-    if (!service_evidence_is_open(&evidence))
+    else if (moved_is_ordered_away(look->own, service) != returns)
+        evidence.now = returns ? judge_returning(look) : judge_leaving(look);
+    if (!service_evidence_is_open(&evidence)) {
+        service->clock.is_shared = false;
         return evidence;
+    }
     evidence.fallback.faults =
-        look->returns ? find_peers_prospect(service)
-                      : find_own_prospect(look, service, evidence.now.faults != FAULTS_VACANT);
+        returns ? find_peers_prospect(look)
+                : find_own_prospect(look, evidence.now.faults.extent != FAULTS_VACANT);
     /* Such a service is one virtual server. If that is down for all members, it is not served. */
     if ((service->kind == SERVICE_ROUTE || service->kind == SERVICE_ADDRESS) &&
-        evidence.fallback.faults &&
-        reports_share_fault(&service->services->reports, service->kind, service->name))
-        evidence.now.faults = evidence.fallback.faults = service_fault_bits(service->name);
-    if (json_array_size(look->survey->remaining) < REMAINING_MAX)
-        add_remaining(look, evidence.now.reason);
+        faults_any(evidence.fallback.faults) && is_fault_shared(look))
+        evidence.now.faults = evidence.fallback.faults =
+            (struct faults){.names = &service->name, .count = 1};
+    await_recovery(look, &evidence);
+    if (look->progress->remaining_count < REMAINING_MAX)
+        add_remaining(look->progress, evidence.now.reason);
     return evidence;
 }
 
-static void add_engines_work(struct look *look, const struct services *services)
+/* What the reports say of a service's clients. */
+enum clients {
+    CLIENTS_UNKNOWN, /* Or there are none, since an operator has stopped the service. */
+    CLIENTS_SERVED,
+    CLIENTS_PARTLY_SERVED, /* A new fault has ended a part of the service. */
+    CLIENTS_UNSERVED,
+};
+
+static enum clients judge_server(const struct look *look, const struct reported_service *there)
 {
-    struct move_survey *survey = look->survey;
-    json_t *entry, *work = json_object_get(services->own, REPORT_REMAINING);
-    const char *name;
-    json_object_foreach(work, name, entry)
-    {
-        if (services->duty.kind == DUTY_MAINTENANCE)
-            await_work(look, strcmp(name, READINESS_REAL_SERVERS) ? &survey->busy : &survey->drains,
-                       json_string_value(entry));
+    if (service_is_stateful(look->service->kind) && there->state.readiness == READINESS_NOT_YET)
+        return CLIENTS_UNSERVED;
+    if (there->faults.extent != FAULTS_SOME ||
+        (there->state.readiness == READINESS_NOT && there->down.others))
+        return CLIENTS_UNSERVED;
+    return faults_exceed(there->faults, look->service->excused) ||
+                   faults_exceed(there->starting, look->service->excused)
+               ? CLIENTS_PARTLY_SERVED
+               : CLIENTS_SERVED;
+}
+
+static enum clients judge_clients(const struct look *look)
+{
+    const struct service_peers peers = count_peers(look);
+    enum clients best = CLIENTS_UNKNOWN;
+    for (size_t i = 0; i < look->reports->count; i++) {
+        const struct reported_service *there = find_on(look, look->reports->members[i].report);
+        if (there->state.serves)
+            best = best ? MIN(best, judge_server(look, there)) : judge_server(look, there);
     }
-    if (!look->returns || json_is_true(json_object_get(services->moves.record, "forced")))
+    if (best || peers.away || peers.unknown)
+        return best;
+    if (service_is_stateful(look->service->kind))
+        return find_sight(look) & SIGHT_DOWN ? CLIENTS_UNSERVED : CLIENTS_UNKNOWN;
+    return find_on(look, look->own)->state.readiness == READINESS_UNKNOWN ? CLIENTS_UNKNOWN
+                                                                          : CLIENTS_UNSERVED;
+}
+
+static void add_engines_work(struct look *look)
+{
+    const struct labels work = look->own->remaining;
+    for (size_t i = 0; look->own->duty == DUTY_MAINTENANCE && i < work.count; i++)
+        await_work(look,
+                   strcmp(work.list[i].name, READINESS_REAL_SERVERS) ? &look->busy
+                                                                     : &look->progress->drains,
+                   work.list[i].text);
+    if (look->facts->returns && !look->facts->forced && look->facts->obstacle)
+        await_work(look, &look->busy, look->facts->obstacle);
+}
+
+static void decide(const struct look *look, const struct service_evidence *evidence)
+{
+    const struct move_facts *facts = look->facts;
+    struct move_progress *progress = look->progress;
+    const struct decision decision = service_evidence_decide(evidence, facts->count, facts->now);
+    progress->step = decision.step == DECISION_DONE && look->busy ? DECISION_WAIT : decision.step;
+    if (progress->step == DECISION_GO_BACK) {
+        progress->reason = decision.cause->reason;
+        progress->is_vacant = decision.cause->faults.extent == FAULTS_VACANT;
+    }
+    if (progress->step != DECISION_WAIT)
         return;
-    for (const struct readiness_follower *at = services->followers; at; at = at->next) {
-        const char *obstacle = at->find_return_obstacle ? at->find_return_obstacle(at->arg) : NULL;
-        if (obstacle)
-            await_work(look, &survey->busy, obstacle);
-    }
+    progress->waited = facts->waited ? facts->waited : facts->now;
+    if (facts->returns && facts->now - progress->waited >= MOVE_RETURN_MS)
+        progress->step = DECISION_DONE;
 }
 
-struct move_survey move_survey(struct services *services, int64_t now)
+/* What one look has found of all services together. */
+struct totals {
+    bool starts;   /* Some service starts or stops. */
+    bool may_come; /* Some service is within its time. */
+    bool has_lost; /* The move awaits a service that fails its clients. */
+    bool any_served, any_unserved;
+};
+
+static void add_to_totals(const struct look *look, const struct service_evidence *evidence,
+                          struct totals *totals)
 {
-    struct services_moves *moves = &services->moves;
-    struct move_survey survey = {.evidence = xcalloc(moves->count, sizeof(*survey.evidence)),
-                                 .remaining = json_array(),
-                                 .clauses = json_array()};
-    struct look look = {&survey, now, move_is(moves->record, "kind", MOVE_TAKE_BACK),
-                        json_object_get(moves->record, "arrived"),
-                        services_find_spare_servers(services)};
-    bool starts = false;
-    for (size_t i = 0; i < moves->count; i++) {
-        const struct answer *answer = &survey.evidence[i].now;
-        survey.evidence[i] = gather(&look, &moves->services[i]);
-        starts |= answer->state == ANSWER_STARTING && now < answer->deadline;
+    const bool is_open = service_evidence_is_open(evidence);
+    const bool is_in_time = look->facts->now < evidence->now.deadline;
+    const enum clients clients = judge_clients(look);
+    totals->starts |= evidence->now.state == ANSWER_STARTING && is_in_time;
+    totals->may_come |= is_open ? is_in_time : look->is_awaited;
+    totals->has_lost |= clients >= CLIENTS_PARTLY_SERVED && (is_open || look->is_awaited) &&
+                        look->service->excused.extent == FAULTS_SOME;
+    totals->any_served |= clients == CLIENTS_SERVED || clients == CLIENTS_PARTLY_SERVED;
+    totals->any_unserved |= clients == CLIENTS_UNSERVED;
+}
+
+struct move_progress move_progress_step(const struct move_facts *facts)
+{
+    struct move_progress progress = {0};
+    struct look look = {facts, facts->reports, facts->reports->members->report,
+                        .progress = &progress};
+    struct totals totals = {0};
+    AUTO_FREE struct service_evidence *evidence = xcalloc(facts->count, sizeof(*evidence));
+    for (size_t i = 0; i < facts->count; i++) {
+        look.service = &facts->services[i];
+        evidence[i] = gather(&look);
+        add_to_totals(&look, &evidence[i], &totals);
     }
-    add_engines_work(&look, services);
+    add_engines_work(&look);
     /* One service may wait for another that still stops or starts. */
-    for (size_t i = 0; (starts || survey.busy) && i < moves->count; i++)
-        if (moves->services[i].phase == PHASE_STOPPED)
-            moves->services[i].since = now;
-    return survey;
+    for (size_t i = 0; (totals.starts || look.busy) && i < facts->count; i++)
+        if (facts->services[i].clock.phase == PHASE_STOPPED)
+            facts->services[i].clock.since = facts->now;
+    decide(&look, evidence);
+    /* A service that was down before counts only if nothing else serves. */
+    if (!facts->forced && (totals.has_lost || (totals.any_unserved && !totals.any_served)))
+        progress.outage =
+            progress.step == DECISION_GO_BACK || (progress.step == DECISION_WAIT && totals.may_come)
+                ? MOVE_UNSERVED_FOR_NOW
+                : MOVE_UNSERVED;
+    return progress;
 }
 
-void move_survey_free(struct move_survey *survey)
+void move_progress_clear(struct move_progress *progress)
 {
-    free(survey->evidence);
-    json_decref(survey->remaining);
-    json_decref(survey->clauses);
-}
-
-/* After an undo. */
-
-struct move_survey move_recall_instances(const struct services *services)
-{
-    struct move_survey survey = {.remaining = json_array(), .clauses = json_array()};
-    struct look look = {.survey = &survey};
-    json_t *recall = json_object_get(services->moves.record, "recall");
-    for (size_t i = 0; i < services->moves.count; i++) {
-        const struct moved_service *service = &services->moves.services[i];
-        const char *name = service->name;
-        if (service->kind != SERVICE_INSTANCE)
-            continue;
-        struct service_state own = report_state(services->own, SERVICE_INSTANCE, name);
-        const uint64_t down = (uint64_t)report_down_bits(services->own, name);
-        if (down && !(down & ~service->excused) && !own.ordered)
-            own.readiness = READINESS_READY;
-        /* A new master that is cut off hears no advertisement, and would keep its volumes. */
-        const bool is_back =
-            own.serves && !reports_find_taker(&services->reports, SERVICE_INSTANCE, name);
-        if (is_back || own.readiness == READINESS_NOT)
-            json_object_del(recall, name);
-        if (is_back || !service->served)
-            continue;
-        if (own.readiness == READINESS_READY ||
-            (own.readiness == READINESS_NOT_YET && own.binding == READINESS_READY))
-            json_object_set_new(recall, name, json_true());
-        await_work(&look, &survey.busy,
-                   describe(&look, service, "has not come back", "", own.reason));
-    }
-    return survey;
+    free((void *)progress->remaining);
+    pool_clear(&progress->pool);
 }

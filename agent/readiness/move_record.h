@@ -5,17 +5,19 @@
  *
  *     {"kind": "maintenance", "state": "moving", "owner": "root", "since": NANOSECONDS,
  *      "instance": "web", "reason": "...", "warning": ["..."], "remaining": ["..."],
- *      "draining": false, "forced": false, "confirming": false, "recall": {"web": true},
- *      "arrived": true, "boot": 7, "orders": {"": [SINCE, FORMER_ORDER]},
- *      "services": {"vrrp-instance": {"web": [SERVED, GUARDED, EXCUSED]}}}
+ *      "unserved": "down", "draining": false, "forced": false, "confirming": false,
+ *      "recall": {"web": true}, "recall-volumes": {}, "arrived": true, "were-down": true, "boot":
+ * 7, "orders": {"": [SINCE, FORMER_ORDER]}, "services": {"vrrp-instance": {"web": [SERVED, GUARDED,
+ * FILTER, ["mail"], UNNAMED]}}}
  *
  * The fields up to "draining" are the leaves of the container "move" in the YANG model.
- * "arrived" exists once only the drains have remained. "boot" is orders_read_boot() at the request.
- * "confirming" is true while the members repeat all checks before the move is done. "recall"
- * exists while an undone move waits for its VRRP instances. "orders" has the orders that the move
- * has changed: the duty under "", and each fail-over under its instance. "services" has a struct
- * moved_service for each service; EXCUSED is -1 for all faults. The readiness report carries all
- * but the last two fields.
+ * "confirming" is true while the members repeat all checks before the move is done. The two recalls
+ * exist during an undo (move_recall.c). "arrived" exists once only the drains have remained.
+ * "were-down" is READINESS_WERE_DOWN of the maintenance that a take-back ends. "boot" is
+ * orders_read_boot() at the request. "orders" has the orders that the move has changed: the duty
+ * under "", and each fail-over under its instance. "services" has a struct moved_service for each
+ * service. FILTER is faults_filter() of its excused faults, or -1 for all faults. 0.6.0 omits the
+ * fields after it. The readiness report carries all but "orders" and "services".
  */
 #ifndef NORIA_READINESS_MOVE_RECORD_H
 #define NORIA_READINESS_MOVE_RECORD_H
@@ -23,6 +25,7 @@
 #include <jansson.h>
 
 #include "agent/readiness/move.h"
+#include "agent/readiness/move_progress.h"
 
 struct services;
 
@@ -31,26 +34,6 @@ struct services;
 #define MOVE_HAND_OVER "hand-over"
 #define MOVE_FAIL_OVER "fail-over"
 #define MOVE_TAKE_BACK "take-back"
-
-/** One service of a move. The pointers are borrowed. */
-struct moved_service {
-    const struct services *services;
-    enum service_kind kind;
-    const char *name;
-    bool served;      /**< This node served before the move. */
-    bool guarded;     /**< A failure of the service may undo the move. */
-    uint64_t excused; /**< The faults from before the move, as in answer.faults. */
-    /** What the service is awaited for at this look and at the last one, and since when. */
-    enum moved_phase {
-        PHASE_NONE,
-        PHASE_CHECKED,
-        PHASE_STOPPED,
-        PHASE_NO_TAKER,
-        PHASE_UNKNOWN
-    } phase,
-        last_phase;
-    int64_t since;
-};
 
 /** All that agent/readiness knows of planned moves. Times are by milliseconds_now(). */
 struct services_moves {
@@ -62,6 +45,7 @@ struct services_moves {
     /** The record's services. The array is owned, and the names are the record's. */
     struct moved_service *services;
     size_t count, room;
+    struct pool pool;    /**< Holds their excused faults. */
     int64_t awake_since; /**< The agent's start, or the end of its last stall during a move. */
     /** What move_watch.c remembers between two looks. A new request resets it. */
     struct move_clocks {
@@ -84,15 +68,6 @@ struct move_request {
     const json_t *stranded; /**< See readiness_follower.check_maintenance. May be NULL. */
 };
 
-/** The result of one look at all services of a move. End it by move_survey_free(). */
-struct move_survey {
-    struct service_evidence *evidence; /**< One for each of services_moves.services. */
-    bool busy;         /**< An engine still works on the move, within time limits of its own. */
-    bool drains;       /**< Clients' traffic is left. */
-    json_t *remaining; /**< An array of clauses for the user. */
-    json_t *clauses;   /**< Holds the reasons in `evidence`. */
-};
-
 /* Functions of move.c. */
 
 /** Load the record. */
@@ -103,6 +78,9 @@ const char *move_text(const json_t *record, const char *field);
 
 /** Whether a text field of a record has a value. The record may be NULL. */
 bool move_is(const json_t *record, const char *field, const char *value);
+
+/** Whether a flag of a record is true. The record may be NULL. */
+bool move_has(const json_t *record, const char *flag);
 
 /**
  * Begin a move, or add the request to the move that is under way in the same direction. The caller
@@ -147,29 +125,27 @@ void move_note_services(struct services *services, const struct move_request *re
 /** Fill services_moves.services from the record. Call it whenever the record's services change. */
 void move_list_services(struct services *services);
 
+/* Functions of move_engines.c. */
+
 /** Return the VRRP instance with which a volume or a bound address moves, or NULL. Borrowed. */
-const char *moved_find_leader(const struct moved_service *service);
+const char *move_find_leader(const struct services *services, enum service_kind kind,
+                             const char *name);
 
-/** Whether an order keeps a service, or its leader, off this node. */
-bool moved_is_ordered_away(const struct moved_service *service);
+/** Return the answer of move_engine.watch, or ANSWER_WORKS without one. Its reason is in the pool.
+ */
+struct answer move_ask_way(const struct services *services, const struct moved_service *service,
+                           bool returns, struct pool *pool);
 
-/** Return the answer of move_engine.watch, or ANSWER_WORKS if the engine has no such callback. */
-struct answer moved_ask_engine(const struct moved_service *service, bool returns,
-                               struct text *what);
+/** Ask the engines about each service of the move. The result may live in the pool. */
+struct move_facts move_gather_facts(struct services *services, int64_t now, struct pool *pool);
 
-/* Functions of move_progress.c. */
-
-/** Look how far the move has come. */
-struct move_survey move_survey(struct services *services, int64_t now);
+/* Functions of move_recall.c. */
 
 /**
- * Put the VRRP instances of an undone move that this node can take again into "recall".
- * @return A survey without evidence, which is busy until the instances have come back.
+ * Note in the record which services an undo wants back, and which of them remain.
+ * @return Whether the undo, which is `age_ms` old, still waits for them.
  */
-struct move_survey move_recall_instances(const struct services *services);
-
-/** Free what a survey owns. */
-void move_survey_free(struct move_survey *survey);
+bool move_recall(struct services *services, int64_t age_ms);
 
 /* Functions of move_watch.c. */
 

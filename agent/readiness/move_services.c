@@ -4,61 +4,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
 #include "base/string_match.h"
-
-#define RESOURCES "/noria-volume:volumes/resource"
 
 static json_t *services_of(const struct services *services, enum service_kind kind)
 {
     return json_object_get(json_object_get(services->moves.record, "services"), service_keys[kind]);
 }
 
-const char *moved_find_leader(const struct moved_service *service)
-{
-    const struct agent *agent = service->services->agent;
-    if (service->kind == SERVICE_ADDRESS)
-        return report_gateway(service->services->own, service->name);
-    if (service->kind != SERVICE_VOLUME)
-        return NULL;
-    return leaf_value(lookup_node(agent->schema, agent->running, RESOURCES, service->name),
-                      "vrrp-instance");
-}
-
-bool moved_is_ordered_away(const struct moved_service *service)
-{
-    const json_t *own = service->services->own;
-    const char *leader = moved_find_leader(service);
-    return report_state(own, service->kind, service->name).ordered ||
-           (leader && report_state(own, SERVICE_INSTANCE, leader).ordered);
-}
-
-struct answer moved_ask_engine(const struct moved_service *service, bool returns, struct text *what)
-{
-    const struct services_moves *moves = &service->services->moves;
-    const struct move_engine *engine = &moves->engines[service->kind];
-    const struct move_query query = {service->name, returns, moves->awake_since};
-    return engine->watch ? engine->watch(engine->arg, &query, what) : (struct answer){0};
-}
-
 /* Return the faults that clients have now. A fault of a third member excuses nothing. */
-static uint64_t find_old_faults(const struct moved_service *service)
+static struct faults find_old_faults(const struct reports *reports,
+                                     const struct moved_service *service)
 {
-    const struct reports *reports = &service->services->reports;
     const struct reporter *other =
         service->served ? NULL : reports_find_taker(reports, service->kind, service->name);
-    return report_faults((other ? other : reports->members)->report, service->kind, service->name);
+    return report_service((other ? other : reports->members)->report, service->kind, service->name)
+        ->faults;
 }
 
 /* Whether clients would be better off if this node took a failed service back. */
-static bool is_worth_guarding(const struct moved_service *service,
+static bool is_worth_guarding(const struct services *services, const struct moved_service *service,
                               const struct move_request *request)
 {
-    const struct services *services = service->services;
     const enum service_kind kind = service->kind;
     const bool has_taker = reports_find_taker(&services->reports, kind, service->name);
-    CLEANUP(text_free) struct text unused = {0};
+    CLEANUP(pool_clear) struct pool pool = {0};
     if (!move_sees_takers(services, kind, service->name))
         return false;
     /* This node is a second master, or cannot hear the master. */
@@ -66,18 +36,18 @@ static bool is_worth_guarding(const struct moved_service *service,
         (service->served || services_hear_no_master(services, service->name)))
         return false;
     if (service->served)
-        return moved_ask_engine(service, false, &unused).state != ANSWER_FAILED;
+        return move_ask_way(services, service, false, &pool).state != ANSWER_FAILED;
     if (report_fitness(services->own, kind, service->name).readiness == READINESS_NOT &&
-        report_faults(services->own, kind, service->name) & ~service->excused)
+        faults_exceed(report_service(services->own, kind, service->name)->faults, service->excused))
         return false;
-    if (kind != SERVICE_INSTANCE || moved_is_ordered_away(service))
+    if (kind != SERVICE_INSTANCE || moved_is_ordered_away(services->own, service))
         return same_string(service->name, request->instance) ||
                (!strcmp(request->kind, MOVE_MAINTENANCE) && has_taker);
     return true;
 }
 
-static bool is_guarded(const struct moved_service *service, const struct move_request *request,
-                       json_int_t stranded)
+static bool is_guarded(const struct services *services, const struct moved_service *service,
+                       const struct move_request *request, struct faults stranded)
 {
     const bool of_server = service->kind == SERVICE_ADDRESS || service->kind == SERVICE_ROUTE;
     /* Even a forced hand-over needs another member. */
@@ -86,49 +56,72 @@ static bool is_guarded(const struct moved_service *service, const struct move_re
                duty_withholds(DUTY_HANDED_OVER, service->kind);
     if (!strcmp(request->kind, MOVE_TAKE_BACK))
         return true;
-    if (of_server && !(service_fault_bits(service->name) & ~stranded))
+    if (of_server && faults_have(stranded, service->name))
         return false;
-    return is_worth_guarding(service, request);
+    return is_worth_guarding(services, service, request);
 }
 
 /* Whether only a member without an agent can take a service, so that no check will be told. */
-static bool has_only_silent_takers(const struct moved_service *service)
+static bool has_only_silent_takers(const struct services *services,
+                                   const struct moved_service *service)
 {
     const struct service_peers peers =
-        readiness_peers(service->services->agent, service->kind, service->name);
-    return service->kind == SERVICE_INSTANCE && !moved_is_ordered_away(service) &&
+        readiness_peers(services->agent, service->kind, service->name);
+    return service->kind == SERVICE_INSTANCE && !moved_is_ordered_away(services->own, service) &&
            (peers.away || peers.unknown) && !peers.ready && !peers.unready;
+}
+
+static json_t *pack_service(const struct moved_service *service)
+{
+    const struct faults excused = service->excused;
+    json_t *names = json_array();
+    for (size_t i = 0; i < excused.count; i++)
+        json_array_append_new(names, json_string(excused.names[i]));
+    return json_pack("[bbIoI]", service->served, service->guarded,
+                     excused.extent == FAULTS_SOME ? (json_int_t)faults_filter(excused) : -1, names,
+                     (json_int_t)excused.unnamed);
+}
+
+static struct moved_service unpack_service(struct pool *pool, json_t *entry)
+{
+    int served = 0, guarded = 0;
+    json_int_t filter = 0;
+    json_unpack(entry, "[bbI]", &served, &guarded, &filter);
+    const json_t *names = json_array_get(entry, 3);
+    struct faults excused = services_copy_names(pool, names);
+    excused.unnamed = (uint64_t)(names ? json_integer_value(json_array_get(entry, 4)) : filter);
+    return (struct moved_service){
+        .served = served, .guarded = guarded, .excused = filter < 0 ? WHOLE_SERVICE : excused};
 }
 
 void move_note_services(struct services *services, const struct move_request *request, bool changes)
 {
     const bool forced = move_is_forced(request->call);
     const bool returns = !strcmp(request->kind, MOVE_TAKE_BACK);
-    json_int_t stranded = 0;
-    for (size_t i = 0; i < json_array_size(request->stranded); i++)
-        stranded |= service_fault_bits(json_string_value(json_array_get(request->stranded, i)));
+    CLEANUP(pool_clear) struct pool pool = {0};
+    const struct faults stranded = services_copy_names(&pool, request->stranded);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
-        json_t *entry, *own = report_part(services->own, REPORT_FITNESS, kind);
-        const char *name;
+        const struct reported_services *all = report_services(services->own, kind);
         if (forced)
             json_object_clear(services_of(services, kind));
-        json_object_foreach(own, name, entry)
-        {
-            struct moved_service service = {
-                services, kind, name, report_fitness(services->own, kind, name).serves,
-                .excused = kind == SERVICE_INSTANCE
-                               ? (uint64_t)(stranded | report_down_bits(services->own, name))
-                               : 0};
-            if (json_object_get(services_of(services, kind), name) ||
-                (returns && !moved_is_ordered_away(&service)))
+        for (size_t i = 0; i < all->count; i++) {
+            const struct reported_service *own = all->list[i];
+            struct moved_service service = {kind, own->name, own->state.serves,
+                                            .engine.leader =
+                                                move_find_leader(services, kind, own->name)};
+            if (own->state.readiness == READINESS_UNKNOWN ||
+                json_object_get(services_of(services, kind), own->name) ||
+                (returns && !moved_is_ordered_away(services->own, &service)))
                 continue;
-            service.guarded = changes && is_guarded(&service, request, stranded);
-            const uint64_t old = service.excused | find_old_faults(&service);
-            const bool any = !service.guarded || forced || old == FAULTS_WHOLE ||
-                             has_only_silent_takers(&service);
-            json_object_set_new(services_of(services, kind), name,
-                                json_pack("[bbI]", service.served, service.guarded,
-                                          any ? (json_int_t)-1 : (json_int_t)old));
+            if (kind == SERVICE_INSTANCE)
+                service.excused = faults_join(&pool, stranded, own->down.servers);
+            service.guarded = changes && is_guarded(services, &service, request, stranded);
+            service.excused =
+                !service.guarded || forced || has_only_silent_takers(services, &service)
+                    ? WHOLE_SERVICE
+                    : faults_join(&pool, service.excused,
+                                  find_old_faults(&services->reports, &service));
+            json_object_set_new(services_of(services, kind), own->name, pack_service(&service));
         }
     }
 }
@@ -137,17 +130,15 @@ void move_list_services(struct services *services)
 {
     struct services_moves *moves = &services->moves;
     moves->count = 0;
+    pool_clear(&moves->pool);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
         json_t *entry;
         const char *name;
         json_object_foreach(services_of(services, kind), name, entry)
         {
-            int served = 0, guarded = 0;
-            json_int_t excused = 0;
-            json_unpack(entry, "[bbI]", &served, &guarded, &excused);
-            const struct moved_service service = {
-                services, kind,    name,
-                served,   guarded, .excused = excused < 0 ? FAULTS_WHOLE : (uint64_t)excused};
+            struct moved_service service = unpack_service(&moves->pool, entry);
+            service.kind = kind;
+            service.name = name;
             ARRAY_APPEND(moves->services, moves->count, moves->room, service);
         }
     }

@@ -64,6 +64,14 @@ static enum outcome add_warnings(const struct move_waiter *waiter)
     return DONE;
 }
 
+static enum outcome refuse_unserved(struct move_waiter *waiter)
+{
+    refuse(&waiter->call.error, TAG_OPERATION_FAILED, NULL,
+           "The member is in service again, but clients are unserved: 'noria group' says why.");
+    error_set_app_tag(&waiter->call.error, "unserved");
+    return REFUSED;
+}
+
 static void await_outcome(struct services *services, struct move_waiter *waiter)
 {
     const json_t *record = waiter->record;
@@ -74,8 +82,12 @@ static void await_outcome(struct services *services, struct move_waiter *waiter)
     }
     const bool goes_on = is_late && move_is_forced(&waiter->call) &&
                          json_is_true(json_object_get(record, "draining"));
-    answer(waiter, goes_on || move_is(record, "state", "done") ? add_warnings(waiter)
-                                                               : refuse_unfinished(waiter, ending));
+    if (!goes_on && !move_is(record, "state", "done"))
+        answer(waiter, refuse_unfinished(waiter, ending));
+    else if (move_is(record, "kind", MOVE_TAKE_BACK) && *move_text(record, "unserved"))
+        answer(waiter, refuse_unserved(waiter));
+    else
+        answer(waiter, add_warnings(waiter));
 }
 
 /* Return whether the request was repeated, which may have ended other calls. */

@@ -35,12 +35,12 @@ void move_add_loss(json_t *losses, enum service_kind kind, const char *name, con
 
 void move_set_losses(struct agent *agent, json_t *losses)
 {
-    services_put(agent->services, agent->services->own, REPORT_LOSSES, losses);
+    services_put(agent->services, REPORT_AT(REPORT_LOSSES), losses);
 }
 
 /* Return whether a request takes a service from the member that has this report. */
 static bool takes_from(const struct services *services, const struct move_request *request,
-                       const json_t *report, enum service_kind kind, const char *name)
+                       const struct report *report, enum service_kind kind, const char *name)
 {
     const struct move_engine *engine = &services->moves.engines[kind];
     if (request->instance &&
@@ -53,32 +53,30 @@ static bool takes_from(const struct services *services, const struct move_reques
 }
 
 static void add_losses(const struct services *services, const struct move_request *request,
-                       const json_t *report, json_t *warnings)
+                       const struct report *report, json_t *warnings)
 {
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
-        json_t *texts, *losses = report_part(report, REPORT_LOSSES, kind);
-        const char *name;
-        json_object_foreach(losses, name, texts)
-        {
-            if (!takes_from(services, request, report, kind, name))
+        const struct reported_services *all = report_services(report, kind);
+        for (size_t i = 0; i < all->count; i++) {
+            const struct texts losses = all->list[i]->losses;
+            if (!losses.count || !takes_from(services, request, report, kind, all->list[i]->name))
                 continue;
-            for (size_t i = 0; i < json_array_size(texts); i++)
-                add_warning(warnings, json_string_value(json_array_get(texts, i)));
+            for (size_t k = 0; k < losses.count; k++)
+                add_warning(warnings, losses.list[k]);
         }
     }
 }
 
 static void add_barred_resource(const struct services *services, json_t *warnings)
 {
-    json_t *entry, *resources = report_part(services->own, REPORT_FITNESS, SERVICE_RESOURCE);
-    const char *name;
-    json_object_foreach(resources, name, entry)
-    {
-        const struct service_state own = report_fitness(services->own, SERVICE_RESOURCE, name);
-        if (own.readiness != READINESS_NOT)
+    const struct reported_services *resources = report_services(services->own, SERVICE_RESOURCE);
+    for (size_t i = 0; i < resources->count; i++) {
+        const struct reported_service *own = resources->list[i];
+        if (own->state.readiness != READINESS_NOT)
             continue;
-        AUTO_FREE char *text = xformat("%s cannot run the cluster resource %s yet: %s",
-                                       services->reports.members->name, name, own.reason);
+        AUTO_FREE char *text =
+            xformat("%s cannot run the cluster resource %s yet: %s",
+                    services->reports.members->name, own->name, own->state.reason);
         add_warning(warnings, text);
         return;
     }

@@ -1,5 +1,5 @@
 /*
- * Looks at a planned move again and again, and finishes or undoes it as service_evidence.c decides.
+ * Looks at a planned move again and again, and finishes or undoes it as move_progress.c decides.
  */
 #include "agent/readiness/internal.h"
 #include "base/milliseconds.h"
@@ -9,12 +9,6 @@
 
 /* A longer pause between two looks means that the node has stalled, as for a snapshot. */
 #define STALL_MS 2000
-
-/* How long a take-back waits for the member. A later fault has nothing to do with the move. */
-#define RETURN_MS 600000
-
-/* How long an undone move waits for its VRRP instances to come back. */
-#define RECALL_MS 15000
 
 /* The time in which the engines report what they hold, after a restart or a stall. */
 #define RESUME_MS 3000
@@ -36,43 +30,45 @@ static bool is_confirmed(struct services *services, enum decision_step step)
 bool move_is_deciding(const struct reports *reports)
 {
     for (size_t i = 0; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
-        if (json_integer_value(json_object_get(report, REPORT_CLAIM)) ||
-            json_is_true(json_object_get(json_object_get(report, REPORT_MOVE), "confirming")))
+        const struct report *report = reports->members[i].report;
+        if (report && (report->claim || report->move.confirming))
             return true;
     }
     return false;
 }
 
-static struct decision decide(struct services_moves *moves, const struct move_survey *survey,
-                              int64_t now)
+static void note_progress(struct services_moves *moves, const struct move_progress *progress)
 {
-    struct decision decision = service_evidence_decide(survey->evidence, moves->count, now);
-    if (decision.step == DECISION_DONE && survey->busy)
-        decision.step = DECISION_WAIT;
-    if (decision.step != DECISION_WAIT || !moves->clocks.waited)
-        moves->clocks.waited = decision.step == DECISION_WAIT ? now : 0;
-    else if (move_is(moves->record, "kind", MOVE_TAKE_BACK) &&
-             now - moves->clocks.waited >= RETURN_MS)
-        decision.step = DECISION_DONE;
-    return decision;
+    static const char *const outages[] = {
+        [MOVE_UNSERVED_FOR_NOW] = "starting", [MOVE_UNSERVED] = "down"};
+    json_t *remaining = json_array();
+    for (size_t i = 0; i < progress->remaining_count; i++)
+        json_array_append_new(remaining, json_string(progress->remaining[i]));
+    json_object_set_new(moves->record, "remaining", remaining);
+    json_object_del(moves->record, "unserved");
+    if (progress->outage != MOVE_SERVED)
+        json_object_set_new(moves->record, "unserved", json_string(outages[progress->outage]));
+    moves->clocks.waited = progress->waited;
 }
 
 static void watch_services(struct services *services, int64_t now)
 {
     struct services_moves *moves = &services->moves;
     json_t *record = moves->record;
-    CLEANUP(move_survey_free) struct move_survey survey = move_survey(services, now);
-    const struct decision decision = decide(moves, &survey, now);
-    const bool drains = decision.step == DECISION_DONE && survey.drains;
-    json_object_set(record, "remaining", survey.remaining);
-    if (decision.step == DECISION_WAIT || (drains && json_object_get(record, "arrived"))) {
+    CLEANUP(pool_clear) struct pool pool = {0};
+    const struct move_facts facts = move_gather_facts(services, now, &pool);
+    CLEANUP(move_progress_clear) struct move_progress progress = move_progress_step(&facts);
+    const bool drains = progress.step == DECISION_DONE && progress.drains;
+    note_progress(moves, &progress);
+    if (progress.rechecks)
+        services_ask(services);
+    if (progress.step == DECISION_WAIT || (drains && facts.arrived)) {
         moves->clocks.question = 0;
-    } else if (decision.step == DECISION_GO_BACK) {
+    } else if (progress.step == DECISION_GO_BACK) {
         /* No check can tell more of a service that runs nowhere. */
-        if (decision.cause->faults == FAULTS_VACANT || is_confirmed(services, decision.step))
-            move_restore_orders(services, decision.cause->reason);
-    } else if (is_confirmed(services, decision.step)) {
+        if (progress.is_vacant || is_confirmed(services, progress.step))
+            move_restore_orders(services, progress.reason);
+    } else if (is_confirmed(services, progress.step)) {
         if (!drains) {
             move_set_state(services, "done");
             return;
@@ -80,11 +76,9 @@ static void watch_services(struct services *services, int64_t now)
         json_object_set_new(record, "arrived", json_true());
         move_store_record(services);
     }
-    json_object_set_new(record, "draining",
-                        json_boolean(drains && json_object_get(record, "arrived")));
+    json_object_set_new(record, "draining", json_boolean(drains && move_has(record, "arrived")));
 }
 
-/* Without preemption, the new master gives an instance back only if it is told to. */
 static void watch_undoing(struct services *services)
 {
     struct services_moves *moves = &services->moves;
@@ -93,11 +87,8 @@ static void watch_undoing(struct services *services)
         if (moves->clocks.resumed)
             move_restore_orders(services, move_text(moves->record, "reason"));
         moves->clocks.undone = milliseconds_now();
-        json_object_set_new(moves->record, "recall", json_object());
     }
-    CLEANUP(move_survey_free) struct move_survey survey = move_recall_instances(services);
-    json_object_set(moves->record, "remaining", survey.remaining);
-    if (!survey.busy || milliseconds_now() - moves->clocks.undone >= RECALL_MS)
+    if (!move_recall(services, milliseconds_now() - moves->clocks.undone))
         move_set_state(services, "undone");
 }
 

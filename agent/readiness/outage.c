@@ -76,12 +76,12 @@ static struct sights read_sights(const struct reports *reports, enum service_kin
 {
     struct sights sights = {.all = reports->away ? 0 : ~0U};
     for (size_t i = 0; i < reports->count; i++) {
-        const json_t *part = report_part(reports->members[i].report, REPORT_SIGHTS, kind);
-        const json_t *entry = json_object_get(part, name);
-        const unsigned sight = (unsigned)json_integer_value(entry);
+        const struct report *report = reports->members[i].report;
+        const struct reported_service *service = report_service(report, kind, name);
+        const unsigned sight = service->sight;
         sights.own = i ? sights.own : sight;
         sights.some |= sight;
-        if (!i || entry || !part)
+        if (!i || service->has_sight || !report_services(report, kind)->tells_sights)
             sights.all &= sight;
     }
     return sights;
@@ -141,14 +141,12 @@ static unsigned see_server(const struct reports *reports, enum service_kind kind
 }
 
 /* A member of 0.4.0 tells neither sights nor moves, but only since when it is off duty. */
-static bool is_in_move(const json_t *report)
+static bool is_in_move(const struct report *report)
 {
-    if (json_object_get(report, REPORT_SIGHTS))
-        return report_is_moving(report) ||
-               json_is_true(report_part(report, REPORT_MOVING, SERVICE_RESOURCE));
-    return report_duty(report) != DUTY_IN_SERVICE &&
-           json_integer_value(json_object_get(report, "since")) / 1000000 + PLANNED_MS >
-               clock_now() / 1000000;
+    if (report->tells_sights)
+        return report_is_moving(report) || report->cluster_moves;
+    return report->duty != DUTY_IN_SERVICE &&
+           report->since / 1000000 + PLANNED_MS > clock_now() / 1000000;
 }
 
 /* Return how much longer than usual the election of an instance takes, which may be NULL. */
@@ -238,16 +236,17 @@ void outages_review(struct services *services)
     const bool awaits_port = services_await_port(services);
     review.facts.planned = awaits_port && services->reports.away;
     for (size_t i = 0; i < services->reports.count; i++) {
-        const json_t *report = services->reports.members[i].report;
+        const struct report *report = services->reports.members[i].report;
         review.facts.planned |= report ? is_in_move(report) : awaits_port;
     }
     /* Outside a group, readiness withholds no address and no route. */
     for (enum service_kind kind = SERVICE_ROUTE; services->self && kind <= SERVICE_ADDRESS; kind++)
         reports_each_service(&services->reports, kind, review_service, &review);
     for (enum service_kind kind = SERVICE_VOLUME; kind <= SERVICE_RESOURCE; kind++) {
-        json_t *sights = report_part(services->own, REPORT_SIGHTS, kind);
-        for (void *at = json_object_iter(sights); at; at = json_object_iter_next(sights, at))
-            review_service(&review, kind, json_object_iter_key(at));
+        const struct reported_services *seen = report_services(services->own, kind);
+        for (size_t i = 0; i < seen->count; i++)
+            if (seen->list[i]->has_sight)
+                review_service(&review, kind, seen->list[i]->name);
     }
     EACH_ENTRY(agent->schema, agent->running, INSTANCES, entry) {
         review.facts.election_ms = find_election_ms(entry->node);

@@ -73,17 +73,21 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
             reports_count_peers(&services->reports, kind, renamed->former);
         peers = former.ready_serving ? former : peers;
     }
-    /*
-     * A peer that runs an earlier release sends no readiness report. So look up in its status
-     * summary whether it is VRRP master or DRBD primary.
-     */
-    const bool has_role = agent->group && (kind == SERVICE_INSTANCE || kind == SERVICE_VOLUME);
-    for (size_t i = 0; has_role && i < services->peer_count; i++)
-        peers.serving +=
-            !services->peers[i].report &&
-            group_member_holds(agent->group, services->peers[i].member.id,
-                               kind == SERVICE_VOLUME ? GROUP_PRIMARY : GROUP_MASTER, name);
+    peers.serving += services_count_silent_servers(services, kind, name);
     return peers;
+}
+
+unsigned services_count_silent_servers(const struct services *services, enum service_kind kind,
+                                       const char *name)
+{
+    struct group *group = services->agent->group;
+    const bool has_role = group && (kind == SERVICE_INSTANCE || kind == SERVICE_VOLUME);
+    unsigned count = 0;
+    for (size_t i = 0; has_role && i < services->peer_count; i++)
+        count += !services->peers[i].report &&
+                 group_member_holds(group, services->peers[i].member.id,
+                                    kind == SERVICE_VOLUME ? GROUP_PRIMARY : GROUP_MASTER, name);
+    return count;
 }
 
 bool readiness_has_gateway(const struct agent *agent, const char *server)
@@ -144,11 +148,11 @@ void services_drop_gates(struct services *services, bool all)
 {
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
         struct hash_table *gates = &services->gates[kind];
-        const json_t *kept = all ? NULL : report_part(services->own, REPORT_FITNESS, kind);
         for (struct named_gate *next, *named = hash_table_next(gates, NULL); named; named = next) {
             next = hash_table_next(gates, named);
-            if (json_object_get(kept, named->name) ||
-                (!all && find_renamed(services, kind, named->name)))
+            if (!all &&
+                (report_fitness(services->own, kind, named->name).readiness != READINESS_UNKNOWN ||
+                 find_renamed(services, kind, named->name)))
                 continue;
             hash_table_remove(gates, &named->link);
             free(named->former);
@@ -255,12 +259,32 @@ enum outcome readiness_check_giving(struct agent *agent, enum service_kind kind,
     return REFUSED;
 }
 
-uint64_t services_find_spare_servers(const struct services *services)
+struct faults services_copy_names(struct pool *pool, const json_t *names)
 {
-    uint64_t spare = 0;
+    const size_t count = json_array_size(names);
+    const char **copies = (const char **)pool_take(pool, count, sizeof(*copies));
+    for (size_t i = 0; i < count; i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        copies[i] = pool_keep(pool, xstrdup(name ? name : ""));
+    }
+    return faults_of(copies, count);
+}
+
+struct faults services_find_spare_servers(const struct services *services, struct pool *pool)
+{
+    json_auto_t *names = json_array();
     for (const struct readiness_follower *one = services->followers; one; one = one->next)
-        spare |= one->find_spare_servers ? one->find_spare_servers(one->arg) : 0;
-    return spare;
+        if (one->list_spare_servers)
+            one->list_spare_servers(one->arg, names);
+    return services_copy_names(pool, names);
+}
+
+bool services_are_own_servers_down(const struct services *services)
+{
+    for (const struct readiness_follower *one = services->followers; one; one = one->next)
+        if (one->are_own_servers_down && one->are_own_servers_down(one->arg))
+            return true;
+    return false;
 }
 
 bool services_hear_no_master(const struct services *services, const char *instance)
@@ -287,8 +311,10 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
         (!peers.ready_serving && reports_share_fault(&services->reports, kind, name)))
         return DONE;
     /* The end of a maintenance also ends the drain of this member's real servers. */
+    CLEANUP(pool_clear) struct pool pool = {0};
     if (own.binding == READINESS_NOT &&
-        !report_prospect(services->own, kind, name, true, services_find_spare_servers(services)))
+        !faults_any(move_find_prospect(&pool, report_service(services->own, kind, name), kind, true,
+                                       services_find_spare_servers(services, &pool))))
         return DONE;
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "%s is not ready for %s %s: %s Nothing was moved; --force overrides this.",
@@ -303,59 +329,52 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
 bool readiness_doubts_server(const struct readiness_question *question, const char *server)
 {
     for (size_t i = 0; i < question->reports->count; i++) {
-        const json_t *report = question->reports->members[i].report;
+        const struct report *report = question->reports->members[i].report;
         if (report_fitness(report, SERVICE_ROUTE, server).readiness == READINESS_NOT ||
             report_fitness(report, SERVICE_ADDRESS, server).readiness == READINESS_NOT)
             return true;
     }
-    return !(service_fault_bits(server) & ~question->down_bits);
+    return faults_have(*question->down, server);
 }
 
-void services_put(struct services *services, json_t *object, const char *key, json_t *value)
+bool services_tell(struct services *services, struct report_place place, json_t *value)
 {
-    const json_t *before = json_object_get(object, key);
-    if (value == before || json_equal(value, before)) {
-        json_decref(value);
-        return;
-    }
     uv_mutex_lock(&services->lock);
-    if (value)
-        json_object_set_new(object, key, value);
-    else
-        json_object_del(object, key);
+    const bool is_new = report_put(services->own, place, value);
     uv_mutex_unlock(&services->lock);
-    services_changed(services);
-    readiness_review(services->agent);
+    if (is_new)
+        services_changed(services);
+    return is_new;
+}
+
+void services_put(struct services *services, struct report_place place, json_t *value)
+{
+    if (!services)
+        json_decref(value);
+    else if (services_tell(services, place, value))
+        readiness_review(services->agent);
 }
 
 void readiness_set_serving(struct agent *agent, enum service_kind kind, const char *name,
                            bool serves)
 {
-    if (agent->services)
-        services_put(agent->services, report_part(agent->services->own, REPORT_SERVING, kind), name,
-                     serves ? json_true() : NULL);
+    services_put(agent->services, REPORT_AT(REPORT_SERVING, service_keys[kind], name),
+                 serves ? json_true() : NULL);
 }
 
 void readiness_set_sights(struct agent *agent, enum service_kind kind, json_t *sights)
 {
-    if (agent->services)
-        services_put(agent->services, json_object_get(agent->services->own, REPORT_SIGHTS),
-                     service_keys[kind], json_incref(sights));
-    json_decref(sights);
+    services_put(agent->services, REPORT_AT(REPORT_SIGHTS, service_keys[kind]), sights);
 }
 
 void readiness_set_cluster(struct agent *agent, json_t *parts)
 {
-    if (agent->services)
-        services_put(agent->services, agent->services->own, REPORT_CLUSTER, json_incref(parts));
-    json_decref(parts);
+    services_put(agent->services, REPORT_AT(REPORT_CLUSTER), parts);
 }
 
 void readiness_set_remaining(struct agent *agent, const char *engine, const char *what)
 {
-    if (agent->services)
-        services_put(agent->services, json_object_get(agent->services->own, REPORT_REMAINING),
-                     engine, json_string(what));
+    services_put(agent->services, REPORT_AT(REPORT_REMAINING, engine), json_string(what));
 }
 
 void readiness_follow(struct agent *agent, struct readiness_follower *follower)
@@ -379,9 +398,8 @@ void readiness_unfollow(struct agent *agent, struct readiness_follower *follower
 
 void readiness_set_ordered_entries(struct agent *agent, uint64_t bits)
 {
-    if (agent->services)
-        services_put(agent->services, agent->services->own, REPORT_ORDERED,
-                     bits ? json_integer((json_int_t)bits) : NULL);
+    services_put(agent->services, REPORT_AT(REPORT_ORDERED),
+                 bits ? json_integer((json_int_t)bits) : NULL);
 }
 
 uint64_t readiness_ordered_entries(const struct agent *agent)
@@ -392,8 +410,8 @@ uint64_t readiness_ordered_entries(const struct agent *agent)
         return 0;
     uv_mutex_lock(&services->lock);
     for (size_t i = 0; i < services->reports.count; i++)
-        bits |= (uint64_t)json_integer_value(
-            json_object_get(services->reports.members[i].report, REPORT_ORDERED));
+        bits |=
+            services->reports.members[i].report ? services->reports.members[i].report->ordered : 0;
     uv_mutex_unlock(&services->lock);
     return bits;
 }
@@ -403,5 +421,5 @@ bool readiness_may_serve(uint64_t ordered, const struct lyd_node *entry)
     if (!leaf_is(entry, "enabled", "false"))
         return true;
     AUTO_FREE char *path = ordered ? allocated(lyd_path(entry, LYD_PATH_STD, NULL, 0)) : NULL;
-    return path && !((uint64_t)service_fault_bits(path) & ~ordered);
+    return path && !(faults_hash(path) & ~ordered);
 }

@@ -22,6 +22,7 @@
 
 struct agent;
 struct backend_call;
+struct faults;
 struct lyd_node;
 struct order;
 struct reports;
@@ -151,6 +152,9 @@ bool readiness_in_maintenance(const struct agent *agent);
  */
 #define READINESS_DRAINS 1
 
+/** A further mark: those real servers were down before, so a take-back does not wait for them. */
+#define READINESS_WERE_DOWN 2
+
 /**
  * Return the operator's order that has put this member into maintenance or handed its services
  * over, or NULL if the member is in service. The order is borrowed.
@@ -174,7 +178,7 @@ bool readiness_member_has_told(struct agent *agent, const char *member);
 /**
  * Tell the members which entries have an order that decides in place of their leaf "enabled", as
  * under a cluster manager.
- * @param bits The union of service_fault_bits() of the entries' paths.
+ * @param bits The union of faults_hash() of the entries' paths.
  */
 void readiness_set_ordered_entries(struct agent *agent, uint64_t bits);
 
@@ -204,7 +208,7 @@ struct readiness_question {
     bool decides_move;
     /* The next two fields are private to agent/readiness. */
     const struct reports *reports;
-    int64_t down_bits;
+    const struct faults *down;
 };
 
 /** Whether some member may have reported that a virtual server is down. */
@@ -234,10 +238,12 @@ struct readiness_follower {
      * NULL. */
     const char *(*find_return_obstacle)(void *arg);
     /**
-     * Return service_fault_bits() of the virtual servers that are down only because this member's
+     * Add to a JSON array the names of the virtual servers that are down only because this member's
      * maintenance drains their real servers. May be NULL.
      */
-    uint64_t (*find_spare_servers)(void *arg);
+    void (*list_spare_servers)(void *arg, json_t *names);
+    /** Whether this member has real servers of its own, and all of them are down. May be NULL. */
+    bool (*are_own_servers_down)(void *arg);
     /** Called often while a commit is watched, to add findings by evidence_add(). May be NULL. */
     void (*add_evidence)(void *arg, json_t *findings);
     void *arg;

@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "base/string_match.h"
-
 const char *const service_keys[] = {[SERVICE_INSTANCE] = "vrrp-instance",
                                     [SERVICE_ROUTE] = "route",
                                     [SERVICE_ADDRESS] = "address",
@@ -25,35 +23,36 @@ uint64_t service_hash(enum service_kind kind, const char *name)
     return hash;
 }
 
-json_int_t service_fault_bits(const char *server)
+const struct label *labels_find(struct labels labels, const char *name)
 {
-    uint64_t hash = service_hash(SERVICE_INSTANCE, server);
-    json_int_t bits = 0;
-    for (int i = 0; i < 3; i++, hash /= 63)
-        bits |= (json_int_t)1 << hash % 63;
-    return bits;
+    for (size_t i = 0; i < labels.count; i++)
+        if (!strcmp(labels.list[i].name, name))
+            return &labels.list[i];
+    return NULL;
 }
 
-json_t *report_new_part(void)
+const struct reported_services *report_services(const struct report *report, enum service_kind kind)
 {
-    json_t *part = json_object();
-    for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++)
-        if (json_object_set_new(part, service_keys[kind], json_object()))
-            out_of_memory();
-    return part;
+    static const struct reported_services none;
+    return report ? &report->services[kind] : &none;
 }
 
-json_t *report_part(const json_t *report, const char *part, enum service_kind kind)
+const struct reported_service *report_service(const struct report *report, enum service_kind kind,
+                                              const char *name)
 {
-    if (kind == SERVICE_RESOURCE && strcmp(part, REPORT_SIGHTS) != 0)
-        return json_object_get(json_object_get(report, REPORT_CLUSTER), part);
-    return json_object_get(json_object_get(report, part), service_keys[kind]);
+    static const struct reported_service none = {
+        .name = "",
+        .state = {READINESS_UNKNOWN, "", .binding = READINESS_UNKNOWN},
+        .down.others = true,
+        .unready.others = true};
+    const struct reported_service *found =
+        hash_table_find_text(&report_services(report, kind)->table, name);
+    return found ? found : &none;
 }
 
-enum duty report_duty(const json_t *report)
+enum duty report_duty(const struct report *report)
 {
-    const json_int_t duty = json_integer_value(json_object_get(report, "duty"));
-    return duty == DUTY_IN_SERVICE || duty == DUTY_HANDED_OVER ? (enum duty)duty : DUTY_MAINTENANCE;
+    return report ? report->duty : DUTY_IN_SERVICE;
 }
 
 bool duty_withholds(enum duty duty, enum service_kind kind)
@@ -62,37 +61,26 @@ bool duty_withholds(enum duty duty, enum service_kind kind)
            (duty == DUTY_HANDED_OVER && (kind == SERVICE_INSTANCE || kind == SERVICE_ROUTE));
 }
 
-struct service_state report_fitness(const json_t *report, enum service_kind kind, const char *name)
+struct service_state report_fitness(const struct report *report, enum service_kind kind,
+                                    const char *name)
 {
-    const json_t *entry = json_object_get(report_part(report, REPORT_FITNESS, kind), name);
-    const json_t *number = json_array_get(entry, 0);
-    const json_int_t value = json_is_integer(number) ? json_integer_value(number) : -1;
-    const char *reason = json_string_value(json_array_get(entry, 1));
-    const json_t *binding = json_object_get(report_part(report, REPORT_BINDING, kind), name);
-    const enum readiness readiness =
-        value >= 0 && value <= READINESS_NOT ? (enum readiness)value : READINESS_UNKNOWN;
-    return (struct service_state){
-        .readiness = readiness,
-        .binding = binding ? (enum readiness)json_integer_value(binding) : readiness,
-        .reason = reason ? reason : "",
-        .serves = json_object_get(report_part(report, REPORT_SERVING, kind), name)};
+    return report_service(report, kind, name)->state;
 }
 
-bool report_tells(const json_t *report, enum service_kind kind, const char *name)
+bool report_tells(const struct report *report, enum service_kind kind, const char *name)
 {
-    if (kind != SERVICE_RESOURCE ||
-        report_fitness(report, kind, name).readiness != READINESS_UNKNOWN)
-        return report;
-    return json_object_get(report, REPORT_SIGHTS) &&
-           !json_object_get(report_part(report, REPORT_SIGHTS, kind), name);
+    const struct reported_service *service = report_service(report, kind, name);
+    return report && (kind != SERVICE_RESOURCE || service->state.readiness != READINESS_UNKNOWN ||
+                      (report->tells_sights && !service->has_sight));
 }
 
-struct service_state report_state(const json_t *report, enum service_kind kind, const char *name)
+struct service_state report_state(const struct report *report, enum service_kind kind,
+                                  const char *name)
 {
-    const struct service_state state = report_fitness(report, kind, name);
+    const struct reported_service *service = report_service(report, kind, name);
+    const struct service_state state = service->state;
     const enum duty duty = report_duty(report);
-    const char *order =
-        json_string_value(json_object_get(report_part(report, REPORT_ORDERS, kind), name));
+    const char *order = service->order;
     if (duty_withholds(duty, kind))
         order = duty == DUTY_MAINTENANCE ? "It is in maintenance." : "It has handed over.";
     if (!order || state.readiness == READINESS_UNKNOWN)
@@ -101,24 +89,24 @@ struct service_state report_state(const json_t *report, enum service_kind kind, 
                                   .binding = READINESS_NOT};
 }
 
-static const json_t *gateways_of(const json_t *report, const char *server)
+struct texts report_gateways(const struct report *report, const char *server)
 {
-    return json_object_get(json_object_get(report, REPORT_GATEWAYS), server);
+    const struct texts gateways = report_service(report, SERVICE_ADDRESS, server)->gateways;
+    return gateways.count ? gateways : report_service(report, SERVICE_ROUTE, server)->gateways;
 }
 
-const char *report_gateway(const json_t *report, const char *server)
+const char *report_gateway(const struct report *report, const char *server)
 {
-    return json_string_value(json_array_get(gateways_of(report, server), 0));
+    const struct texts instances = report_gateways(report, server);
+    return instances.count ? instances.list[0] : NULL;
 }
 
-bool report_has_gateway(const json_t *report, const char *server)
+bool report_has_gateway(const struct report *report, const char *server)
 {
-    const json_t *instances = gateways_of(report, server);
-    for (size_t i = 0; i < json_array_size(instances); i++) {
-        const char *name = json_string_value(json_array_get(instances, i));
-        if (name && report_fitness(report, SERVICE_INSTANCE, name).serves)
+    const struct texts instances = report_gateways(report, server);
+    for (size_t i = 0; i < instances.count; i++)
+        if (report_fitness(report, SERVICE_INSTANCE, instances.list[i]).serves)
             return true;
-    }
     return false;
 }
 
@@ -150,15 +138,15 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
 
 bool reports_share_fault(const struct reports *reports, enum service_kind kind, const char *name)
 {
-    const json_t *own = reports->members->report;
-    const json_t *cause = json_object_get(report_part(own, REPORT_CAUSES, kind), name);
-    for (size_t i = 1; cause && i < reports->count; i++) {
-        const json_t *causes = report_part(reports->members[i].report, REPORT_CAUSES, kind);
-        const struct service_state state = report_state(reports->members[i].report, kind, name);
+    const struct reported_service *own = report_service(reports->members->report, kind, name);
+    for (size_t i = 1; own->has_cause && i < reports->count; i++) {
+        const struct report *report = reports->members[i].report;
+        const struct reported_service *other = report_service(report, kind, name);
         /* A report of 0.4.0 has only the text. A reworded text errs towards a refusal. */
-        if (!state.ordered &&
-            (causes ? json_equal(cause, json_object_get(causes, name))
-                    : !strcmp(state.reason, report_fitness(own, kind, name).reason)))
+        if (!report_state(report, kind, name).ordered &&
+            (report_services(report, kind)->tells_causes
+                 ? other->has_cause && other->cause == own->cause
+                 : !strcmp(other->state.reason, own->state.reason)))
             return true;
     }
     return false;
@@ -169,22 +157,17 @@ bool reports_share_fault(const struct reports *reports, enum service_kind kind, 
  * ready yet" are included unless the member already serves, because they only keep a member from
  * starting.
  */
-static struct service_faults read_faults(const json_t *report, const char *instance, bool serves)
+static struct service_faults read_faults(const struct report *report, const char *instance,
+                                         bool serves)
 {
-    json_t *entry =
-        json_object_get(report_part(report, REPORT_FITNESS, SERVICE_INSTANCE), instance);
-    json_t *array = json_array_get(entry, serves ? 2 : 3);
-    struct service_faults faults;
-    if (json_unpack(array, "[IIb]", &faults.count, &faults.bits, &faults.others))
-        return (struct service_faults){.others = true};
-    faults.beside = json_integer_value(json_array_get(array, 3));
-    faults.binding = json_integer_value(json_array_get(array, 4));
-    return faults;
+    const struct reported_service *service = report_service(report, SERVICE_INSTANCE, instance);
+    return serves ? service->down : service->unready;
 }
 
 static bool is_subset(const struct service_faults *faults, const struct service_faults *of)
 {
-    return !faults->others && faults->count <= of->count && !(faults->bits & ~of->bits);
+    return !faults->others && faults->count <= of->count &&
+           !faults_exceed(faults->servers, of->servers);
 }
 
 bool reports_excuse_shared_faults(const struct reports *reports, const char *instance,
@@ -194,7 +177,7 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
         read_faults(reports->members->report, instance, own->serves);
     unsigned equals = 0;
     for (size_t i = 1; faults.count && i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
+        const struct report *report = reports->members[i].report;
         const struct service_state state = report_state(report, SERVICE_INSTANCE, instance);
         const struct service_faults other = read_faults(report, instance, state.serves);
         if (state.readiness != READINESS_NOT || state.ordered || !is_subset(&other, &faults))
@@ -212,25 +195,38 @@ bool reports_excuse_shared_faults(const struct reports *reports, const char *ins
 
 bool reports_excuse_master(const struct reports *reports, const char *instance)
 {
-    const struct service_faults own = read_faults(reports->members->report, instance, true);
-    bool is_shared = own.bits != own.binding && !(own.beside & BESIDE_BINDING);
+    const struct reported_service *own =
+        report_service(reports->members->report, SERVICE_INSTANCE, instance);
+    bool is_shared =
+        faults_exceed(own->down.servers, own->binding) && !(own->down.beside & BESIDE_BINDING);
     for (size_t i = 1; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
+        const struct report *report = reports->members[i].report;
         const struct service_state state = report_state(report, SERVICE_INSTANCE, instance);
         if (!state.ordered && state.readiness != READINESS_UNKNOWN)
-            is_shared &= !(own.binding & ~report_down_bits(report, instance));
+            is_shared &= !faults_exceed(own->binding, read_faults(report, instance, true).servers);
     }
     return is_shared;
 }
 
-bool report_is_moving(const json_t *report)
+bool report_has_open_move(const struct report *report)
 {
-    const json_t *move = json_object_get(report, REPORT_MOVE);
-    return same_string(json_string_value(json_object_get(move, "state")), "moving") &&
-           !json_is_true(json_object_get(move, "draining"));
+    return report && !strcmp(report->move.state, "moving");
 }
 
-static bool could_take_over(const json_t *report, enum service_kind kind, const char *name)
+bool report_is_moving(const struct report *report)
+{
+    return report_has_open_move(report) && !report->move.draining;
+}
+
+/* A virtual server with an advisory fault does not count beside others that work. */
+static bool fails_clients(const struct report *report, enum service_kind kind, const char *name)
+{
+    const struct reported_service *service = report_service(report, kind, name);
+    return service->state.binding == READINESS_NOT ||
+           (service->state.readiness == READINESS_NOT && service->down.others);
+}
+
+static bool could_take_over(const struct report *report, enum service_kind kind, const char *name)
 {
     const struct service_state state = report_state(report, kind, name);
     if (state.ordered || state.readiness == READINESS_UNKNOWN)
@@ -248,8 +244,9 @@ bool reports_rely_on_node(const struct reports *reports, enum service_kind kind,
     for (size_t i = 1; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         if (state.serves && !state.ordered)
-            return state.binding == READINESS_NOT && own.readiness == READINESS_READY &&
-                   kind != SERVICE_ROUTE && kind != SERVICE_RESOURCE &&
+            return fails_clients(reports->members[i].report, kind, name) &&
+                   own.readiness == READINESS_READY && kind != SERVICE_ROUTE &&
+                   kind != SERVICE_RESOURCE &&
                    report_duty(reports->members->report) != DUTY_MAINTENANCE;
         /* A volume or a cluster resource that nobody gives away may be meant to rest. */
         is_vacant |= state.ordered && (!service_is_stateful(kind) || state.serves ||
@@ -258,105 +255,33 @@ bool reports_rely_on_node(const struct reports *reports, enum service_kind kind,
     return is_vacant && could_take_over(reports->members->report, kind, name);
 }
 
-bool report_is_sound(const json_t *report, const char *instance)
+bool report_is_sound(const struct report *report, const char *instance)
 {
     return report_fitness(report, SERVICE_INSTANCE, instance).readiness == READINESS_READY ||
            !read_faults(report, instance, false).others;
 }
 
-json_int_t report_down_bits(const json_t *report, const char *instance)
+struct faults reports_join_down(const struct reports *reports, struct pool *pool)
 {
-    return read_faults(report, instance, true).bits;
-}
-
-json_int_t reports_down_bits(const struct reports *reports)
-{
-    json_int_t bits = 0;
+    struct faults down = {0};
     for (size_t i = 0; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
-        json_t *entry, *instances = report_part(report, REPORT_FITNESS, SERVICE_INSTANCE);
-        const char *name;
-        json_object_foreach(instances, name, entry)
-        {
-            bits |= report_down_bits(report, name);
-        }
+        const struct reported_services *instances =
+            report_services(reports->members[i].report, SERVICE_INSTANCE);
+        for (size_t k = 0; k < instances->count; k++)
+            down = faults_join(pool, down, instances->list[k]->down.servers);
     }
-    return bits;
-}
-
-static const char *find_text(const json_t *report, const char *part, enum service_kind kind,
-                             const char *name)
-{
-    return json_string_value(json_object_get(report_part(report, part, kind), name));
-}
-
-uint64_t report_faults(const json_t *report, enum service_kind kind, const char *name)
-{
-    const uint64_t failing = (uint64_t)json_integer_value(
-        json_object_get(report_part(report, REPORT_FAILING, kind), name));
-    if (report_fitness(report, kind, name).readiness != READINESS_NOT)
-        return !failing && find_text(report, REPORT_OUTAGES, kind, name) ? FAULTS_WHOLE : failing;
-    const struct service_faults down = read_faults(report, name, true);
-    return kind == SERVICE_INSTANCE && down.count && !down.beside ? (uint64_t)down.bits | failing
-                                                                  : FAULTS_WHOLE;
-}
-
-struct answer report_answer(const json_t *report, enum service_kind kind, const char *name,
-                            uint64_t excused)
-{
-    const struct service_state state = report_fitness(report, kind, name);
-    const uint64_t faults = report_faults(report, kind, name);
-    const bool is_instance = kind == SERVICE_INSTANCE;
-    /* The role of master may start what a virtual server or a tracked script checks. */
-    if (state.readiness == READINESS_NOT && faults & ~excused)
-        return (struct answer){is_instance &&
-                                       (faults != FAULTS_WHOLE || state.binding != READINESS_NOT)
-                                   ? ANSWER_STARTING
-                                   : ANSWER_FAILED,
-                               faults, 0, state.reason};
-    if (state.readiness == READINESS_NOT_YET)
-        return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, ENGINE_DECIDES, state.reason};
-    const struct service_faults unready = read_faults(report, name, false);
-    if (is_instance && unready.count && (unready.beside || (uint64_t)unready.bits & ~excused))
-        return (struct answer){ANSWER_STARTING, FAULTS_WHOLE, ENGINE_DECIDES,
-                               "It has no result of all checks yet."};
-    const json_t *start = json_object_get(report_part(report, REPORT_STARTS, kind), name);
-    const uint64_t starting = (uint64_t)json_integer_value(json_array_get(start, 1));
-    if (starting & ~excused)
-        return (struct answer){ANSWER_STARTING, faults | starting, 0,
-                               json_string_value(json_array_get(start, 0))};
-    /* A report of 0.5.0 tells neither one failed check from another, nor a start from a failure. */
-    const bool is_vague = !json_object_get(report, REPORT_STARTS);
-    if (!(faults & ~excused) || (is_vague && excused))
-        return (struct answer){.state = ANSWER_WORKS};
-    return (struct answer){is_instance || is_vague ? ANSWER_STARTING : ANSWER_FAILED, faults, 0,
-                           find_text(report, REPORT_OUTAGES, kind, name)};
-}
-
-uint64_t report_prospect(const json_t *report, enum service_kind kind, const char *name,
-                         bool shared, uint64_t spare)
-{
-    const struct service_state state = report_fitness(report, kind, name);
-    const struct service_faults down = read_faults(report, name, true);
-    if ((shared ? state.readiness : state.binding) != READINESS_NOT)
-        return 0;
-    if (kind == SERVICE_ROUTE || kind == SERVICE_ADDRESS)
-        return (uint64_t)service_fault_bits(name) & ~spare ? FAULTS_WHOLE : 0;
-    if (kind != SERVICE_INSTANCE || !down.count || down.beside & BESIDE_BINDING)
-        return FAULTS_WHOLE;
-    return (uint64_t)down.bits & ~spare;
+    return down;
 }
 
 bool reports_have_dead_server(const struct reports *reports, const char *server)
 {
     bool on_all = !reports->away;
     for (size_t i = 0; i < reports->count; i++) {
-        const json_t *report = reports->members[i].report;
-        const char *instance =
-            json_string_value(json_object_get(json_object_get(report, REPORT_DEAD), server));
-        if (instance && report_fitness(report, SERVICE_INSTANCE, instance).serves)
+        const struct report *report = reports->members[i].report;
+        const struct label *dead = report ? labels_find(report->dead, server) : NULL;
+        if (dead && report_fitness(report, SERVICE_INSTANCE, dead->text).serves)
             return true;
-        on_all &= instance != NULL;
+        on_all &= dead != NULL;
     }
     return on_all;
 }
@@ -380,7 +305,7 @@ static bool is_named_before(const struct reports *reports, size_t member, enum s
                             const char *name)
 {
     for (size_t i = 0; i < member; i++)
-        if (json_object_get(report_part(reports->members[i].report, REPORT_FITNESS, kind), name))
+        if (report_fitness(reports->members[i].report, kind, name).readiness != READINESS_UNKNOWN)
             return true;
     return false;
 }
@@ -390,12 +315,10 @@ void reports_each_service(const struct reports *reports, enum service_kind kind,
                           void *arg)
 {
     for (size_t i = 0; i < reports->count; i++) {
-        json_t *entry, *services = report_part(reports->members[i].report, REPORT_FITNESS, kind);
-        const char *name;
-        json_object_foreach(services, name, entry)
-        {
-            if (!is_named_before(reports, i, kind, name))
-                visit(arg, kind, name);
-        }
+        const struct reported_services *all = report_services(reports->members[i].report, kind);
+        for (size_t k = 0; k < all->count; k++)
+            if (all->list[k]->state.readiness != READINESS_UNKNOWN &&
+                !is_named_before(reports, i, kind, all->list[k]->name))
+                visit(arg, kind, all->list[k]->name);
     }
 }

@@ -173,7 +173,7 @@ static void on_assessed(uv_work_t *work, int status)
     }
     if (assessor->differs) {
         uv_mutex_lock(&services->lock);
-        json_object_update(services->own, assessor->result);
+        report_put_all(services->own, assessor->result);
         uv_mutex_unlock(&services->lock);
         services_drop_gates(services, false);
     }
@@ -190,9 +190,11 @@ static void on_assessed(uv_work_t *work, int status)
 /* Have the backends repeat their old observations. Return whether all of them are fresh now. */
 static bool refresh_observations(const struct services *services)
 {
-    const struct readiness_question question = {
-        services->assessor.questioned, move_is_deciding(&services->reports), &services->reports,
-        reports_down_bits(&services->reports)};
+    CLEANUP(pool_clear) struct pool pool = {0};
+    const struct faults down = reports_join_down(&services->reports, &pool);
+    const struct readiness_question question = {services->assessor.questioned,
+                                                move_is_deciding(&services->reports),
+                                                &services->reports, &down};
     bool fresh = true;
     for (const struct readiness_follower *at = services->followers; at; at = at->next)
         if (at->refresh && !at->refresh(at->arg, &question))

@@ -2,19 +2,25 @@
 
 bool service_evidence_is_open(const struct service_evidence *service)
 {
-    return service->now.state != ANSWER_WORKS && service->now.faults & ~service->before.faults;
+    return service->now.state != ANSWER_WORKS &&
+           faults_exceed(service->now.faults, service->before.faults);
 }
 
 static enum decision_step judge_failure(const struct service_evidence *service)
 {
-    const uint64_t here = service->now.faults & ~service->before.faults;
-    const uint64_t there = service->fallback.faults & ~service->before.faults;
-    if (there && (service->fallback.faults & FAULTS_WHOLE) == FAULTS_WHOLE)
+    const struct faults old = service->before.faults;
+    const struct faults here = service->now.faults, there = service->fallback.faults;
+    if (there.extent != FAULTS_SOME && faults_exceed(there, old))
         return DECISION_WAIT;
     /* A virtual server that is down in both places is no fault of the change. */
-    if (!(here & ~there))
+    if (!faults_exceed_both(here, old, there))
         return DECISION_DONE;
-    return there & ~here ? DECISION_WAIT : DECISION_GO_BACK;
+    return faults_exceed_both(there, old, here) ? DECISION_WAIT : DECISION_GO_BACK;
+}
+
+bool service_evidence_would_help(const struct service_evidence *service)
+{
+    return judge_failure(service) == DECISION_GO_BACK;
 }
 
 static enum decision_step judge_service(const struct service_evidence *service, int64_t now)
@@ -33,7 +39,7 @@ struct decision service_evidence_decide(const struct service_evidence *services,
     for (const struct service_evidence *service = services; service < services + count; service++) {
         const struct answer *answer = &service->now;
         const enum decision_step step = judge_service(service, now);
-        if (step == DECISION_GO_BACK && answer->faults == FAULTS_VACANT)
+        if (step == DECISION_GO_BACK && answer->faults.extent == FAULTS_VACANT)
             return (struct decision){step, answer};
         if (step == DECISION_GO_BACK && !failure)
             failure = answer;

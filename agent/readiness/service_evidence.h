@@ -9,15 +9,7 @@
 #ifndef NORIA_READINESS_SERVICE_EVIDENCE_H
 #define NORIA_READINESS_SERVICE_EVIDENCE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-/** The value of answer.faults for a whole service. Fewer of these bits name its parts. */
-#define FAULTS_WHOLE ((uint64_t)INT64_MAX)
-
-/** The value of answer.faults for a service that no node runs. That is worse than any fault. */
-#define FAULTS_VACANT UINT64_MAX
+#include "agent/readiness/faults.h"
 
 /** The deadline of a wait that its engine ends, as by the timeout of a start. */
 #define ENGINE_DECIDES INT64_MAX
@@ -34,7 +26,7 @@ struct answer {
         ANSWER_STOPPED, /**< Nothing is under way. That is a failure at the deadline. */
         ANSWER_UNKNOWN, /**< Nothing has failed, but a proof lacks. The deadline ends the wait. */
     } state;
-    uint64_t faults; /**< What has failed or is not proven, as by service_fault_bits(). */
+    struct faults faults; /**< What has failed or is not proven. */
     int64_t deadline;
     const char *reason; /**< Says what lacks. Borrowed; may be NULL. */
 };
@@ -56,6 +48,9 @@ struct decision {
 
 /** Whether a service lacks more than it did before. The user is to be told of such a service. */
 bool service_evidence_is_open(const struct service_evidence *service);
+
+/** Whether an open service would do better if the change were undone. */
+bool service_evidence_would_help(const struct service_evidence *service);
 
 /** Decide about a change from the evidence of all its services. */
 struct decision service_evidence_decide(const struct service_evidence *services, size_t count,

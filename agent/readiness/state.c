@@ -29,60 +29,67 @@ struct listing {
     size_t listed, omitted;
 };
 
-static void add_remaining(struct lyd_node *maintenance, const json_t *report)
+static void add_texts(struct lyd_node *parent, const char *name, struct texts texts)
 {
-    const enum duty duty = report_duty(report);
+    for (size_t i = 0; i < texts.count; i++)
+        state_add(parent, name, texts.list[i]);
+}
+
+static void add_nonempty(struct lyd_node *parent, const char *name, const char *text)
+{
+    state_add(parent, name, *text ? text : NULL);
+}
+
+static void add_remaining(struct lyd_node *maintenance, const struct report *report)
+{
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
-        json_t *served = report_part(report, REPORT_SERVING, kind);
+        const struct reported_services *all = &report->services[kind];
+        const char *first = NULL;
+        size_t served = 0;
         char text[256], more[48] = "";
-        if (!json_object_size(served) || !duty_withholds(duty, kind))
+        for (size_t i = 0; duty_withholds(report->duty, kind) && i < all->count; i++)
+            if (all->list[i]->state.serves && !served++)
+                first = all->list[i]->name;
+        if (!first)
             continue;
-        if (json_object_size(served) > 1)
-            snprintf(more, sizeof(more), " and %zu more", json_object_size(served) - 1);
-        snprintf(text, sizeof(text), "%s %.128s%s", service_nouns[kind],
-                 json_object_iter_key(json_object_iter(served)), more);
+        if (served > 1)
+            snprintf(more, sizeof(more), " and %zu more", served - 1);
+        snprintf(text, sizeof(text), "%s %.128s%s", service_nouns[kind], first, more);
         state_add(maintenance, "remaining", text);
     }
-    json_t *what,
-        *all = duty == DUTY_MAINTENANCE ? json_object_get(report, REPORT_REMAINING) : NULL;
-    const char *engine;
-    json_object_foreach(all, engine, what)
-    {
-        state_add(maintenance, "remaining", json_string_value(what));
-    }
+    for (size_t i = 0; report->duty == DUTY_MAINTENANCE && i < report->remaining.count; i++)
+        state_add(maintenance, "remaining", report->remaining.list[i].text);
 }
 
-static void add_move(struct lyd_node *node, const json_t *record)
+static void add_move(struct lyd_node *node, const struct reported_move *record)
 {
-    static const char *const texts[] = {"kind", "state", "instance", "owner", "reason"};
-    const json_t *remaining = json_object_get(record, "remaining");
-    if (!record)
-        return;
     struct lyd_node *move = state_add_container(node, "move");
-    for (size_t i = 0; i < COUNT(texts); i++)
-        state_add(move, texts[i],
-                  *move_text(record, texts[i]) ? move_text(record, texts[i]) : NULL);
-    move_show_warnings(move, json_object_get(record, "warning"));
-    state_add_time(move, "since", json_integer_value(json_object_get(record, "since")));
-    state_add_flag(move, "draining", json_is_true(json_object_get(record, "draining")));
-    for (size_t i = 0; i < json_array_size(remaining); i++)
-        state_add(move, "remaining", json_string_value(json_array_get(remaining, i)));
+    add_nonempty(move, "kind", record->kind);
+    add_nonempty(move, "state", record->state);
+    add_nonempty(move, "instance", record->instance);
+    add_nonempty(move, "owner", record->owner);
+    add_nonempty(move, "reason", record->reason);
+    add_nonempty(move, "unserved", record->unserved);
+    add_texts(move, "warning", record->warnings);
+    state_add_time(move, "since", record->since);
+    state_add_flag(move, "draining", record->draining);
+    add_texts(move, "remaining", record->remaining);
 }
 
-static void add_duty(struct lyd_node *node, const json_t *report)
+static void add_duty(struct lyd_node *node, const struct report *report)
 {
     static const char *const names[] = {"in-service", "handed-over", "maintenance"};
     if (!node || !report)
         return;
-    state_add(node, "duty", names[report_duty(report)]);
-    add_move(node, json_object_get(report, REPORT_MOVE));
-    if (report_duty(report) == DUTY_IN_SERVICE)
+    state_add(node, "duty", names[report->duty]);
+    if (report->move.exists)
+        add_move(node, &report->move);
+    if (report->duty == DUTY_IN_SERVICE)
         return;
     struct lyd_node *maintenance = state_add_container(node, "maintenance");
-    const char *reason = json_string_value(json_object_get(report, "reason"));
-    state_add(maintenance, "owner", json_string_value(json_object_get(report, "owner")));
-    state_add(maintenance, "reason", reason && *reason ? reason : NULL);
-    state_add_time(maintenance, "since", json_integer_value(json_object_get(report, "since")));
+    state_add(maintenance, "owner", report->owner);
+    add_nonempty(maintenance, "reason", report->reason);
+    state_add_time(maintenance, "since", report->since);
     add_remaining(maintenance, report);
 }
 
@@ -93,9 +100,8 @@ static const char *find_state(const struct reports *reports, enum service_kind k
     for (size_t i = 0; i < reports->count; i++) {
         const struct service_state state = report_state(reports->members[i].report, kind, name);
         serving += state.serves;
-        const json_t *outages = report_part(reports->members[i].report, REPORT_OUTAGES, kind);
         failing += state.serves && ((state.readiness == READINESS_NOT && !state.ordered) ||
-                                    json_object_get(outages, name));
+                                    report_service(reports->members[i].report, kind, name)->outage);
         ready += state.readiness == READINESS_READY;
         standbys += state.readiness == READINESS_READY && !state.serves;
         unknown += !report_tells(reports->members[i].report, kind, name);
@@ -204,7 +210,7 @@ static enum outcome read_duty(struct backend *backend, const struct snapshot *ru
         return DONE;
     uv_mutex_lock(&services->lock);
     const enum duty duty = report_duty(services->own);
-    const int64_t since = json_integer_value(json_object_get(services->own, "since"));
+    const int64_t since = services->own->since;
     uv_mutex_unlock(&services->lock);
     row[0] = metric_whole(duty);
     row[1] = duty == DUTY_IN_SERVICE ? 0 : metric_age(clock_now(), since);

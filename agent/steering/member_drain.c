@@ -9,7 +9,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
-#include "agent/readiness/report.h"
+#include "agent/readiness/readiness.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "base/clock.h"
@@ -166,8 +166,7 @@ static enum outcome check_maintenance(void *arg, json_t *stranded, struct error 
     return DONE;
 }
 
-/* A patch that has broken the node's own service must not end as a success. */
-static const char *find_return_obstacle(void *arg)
+static bool are_own_servers_down(void *arg)
 {
     const struct member_drain *drain = arg;
     struct agent *agent = drain->steering->agent;
@@ -181,11 +180,11 @@ static const char *find_return_obstacle(void *arg)
             struct steering_server known;
             steering_read(agent, &key, &known);
             if (known.verdict.health == STEERING_UP)
-                return NULL;
+                return false;
             any_down |=
                 known.verdict.health == STEERING_DOWN && known.order.kind == STEERING_ORDER_NONE;
         }
-    return any_down ? "all real servers on this member are down" : NULL;
+    return any_down;
 }
 
 /* Giving and ending the orders. */
@@ -209,13 +208,13 @@ static bool is_spare(struct steering *steering, const char *server, const struct
            known.verdict.health != STEERING_DOWN && !leaf_is(real, "enabled", "false");
 }
 
-static uint64_t find_spare_servers(void *arg)
+static void list_spare_servers(void *arg, json_t *names)
 {
     const struct member_drain *drain = arg;
     struct agent *agent = drain->steering->agent;
-    uint64_t spare = 0, elsewhere;
+    uint64_t elsewhere;
     if (!json_object_size(drain->hosts))
-        return 0;
+        return;
     EACH_ENTRY(agent->schema, agent->running, SERVERS, entry) {
         const char *name = leaf_value(entry->node, "name");
         bool has_spare = false;
@@ -224,9 +223,9 @@ static uint64_t find_spare_servers(void *arg)
         if (!has_spare || !has_real_server_elsewhere(entry->node, drain->hosts))
             continue;
         needs_hosts(agent, entry->node, drain->hosts, &elsewhere);
-        spare |= is_enough(entry->node, elsewhere) ? 0 : (uint64_t)service_fault_bits(name);
+        if (!is_enough(entry->node, elsewhere))
+            json_array_append_new(names, json_string(name));
     }
-    return spare;
 }
 
 static void begin_drains(const struct member_drain *drain, const struct order *duty)
@@ -400,8 +399,8 @@ void member_drain_open(struct steering *steering)
     *drain = (struct member_drain){.steering = steering,
                                    .duty = {.changed = on_duty,
                                             .check_maintenance = check_maintenance,
-                                            .find_return_obstacle = find_return_obstacle,
-                                            .find_spare_servers = find_spare_servers,
+                                            .are_own_servers_down = are_own_servers_down,
+                                            .list_spare_servers = list_spare_servers,
                                             .arg = drain},
                                    .commits = {.ended = on_commit, .arg = drain},
                                    .look = timer_new(&steering->agent->loop, drain)};

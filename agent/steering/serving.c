@@ -9,7 +9,8 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
-#include "agent/readiness/report.h"
+#include "agent/readiness/faults.h"
+#include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
 #include "base/array.h"
@@ -200,7 +201,7 @@ static void tell_ordered(const struct serving *serving)
     uint64_t bits = 0;
     for (const struct target *one = NULL; (one = hash_table_next(&serving->targets, one));) {
         AUTO_FREE char *path = xformat(UNIT "[name='%s']", one->name);
-        bits |= (uint64_t)service_fault_bits(path);
+        bits |= faults_hash(path);
     }
     readiness_set_ordered_entries(serving->steering->agent, bits);
 }

@@ -4,8 +4,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "agent/readiness/evidence.h"
-#include "agent/readiness/report.h"
 #include "base/path_name.h"
 #include "base/string_match.h"
 
@@ -18,7 +16,7 @@
 /* One look at the evidence. */
 struct look {
     struct watch_trial *trial;
-    const json_t *now;
+    const struct evidence *now;
     int64_t age_ms;
     /* One for each open service. The old configuration had none of their faults. */
     struct service_evidence *services;
@@ -43,60 +41,107 @@ static void add_answer(struct look *look, const char *object, enum answer_state 
 {
     json_array_append_new(look->labels, json_pack("[so]", object, allocated(reason)));
     ARRAY_APPEND(look->services, look->count, look->room,
-                 {.now = {state, FAULTS_WHOLE, deadline, json_string_value(reason)}});
+                 {.now = {state, WHOLE_SERVICE, deadline, json_string_value(reason)}});
     look->starts |= state == ANSWER_STARTING;
 }
 
-static struct served find_served(const json_t *evidence, const char *object)
+/* Return the path that an object had before the commit. */
+static const char *find_former(const struct watch_trial *trial, const char *object)
 {
-    return evidence_read_served(json_object_get(json_object_get(evidence, "services"), object));
+    const char *former = json_string_value(json_object_get(trial->former, object));
+    return former ? former : object;
+}
+
+static struct served find_served_before(const struct watch_trial *trial, const char *object)
+{
+    return evidence_find_served(trial->before, find_former(trial, object));
 }
 
 /* The findings of each member. */
 
-/* Return a new object with the greatest weight of each object's findings. */
-static json_t *weigh_objects(json_t *findings)
+static const struct reporter *find_member(const struct evidence *evidence, const char *name)
 {
-    json_t *entry, *weights = json_object();
-    const char *key;
-    json_object_foreach(findings, key, entry)
-    {
-        const struct evidence_finding finding = evidence_read_finding(entry);
-        if (finding.weight > json_integer_value(json_object_get(weights, finding.object)))
-            json_object_set_new(weights, finding.object, json_integer(finding.weight));
-    }
-    return weights;
+    for (size_t i = 0; i < evidence->reports.count; i++)
+        if (!strcmp(evidence->reports.members[i].name, name))
+            return &evidence->reports.members[i];
+    return NULL;
+}
+
+static bool tells_findings(const struct reporter *member)
+{
+    return member && member->report && member->report->watch.has_findings &&
+           member->report->duty != DUTY_MAINTENANCE;
+}
+
+/* The findings of one object on one member. */
+struct findings_of {
+    const struct reported_finding *first, *end;
+};
+
+static int compare_object(const void *object, const void *finding)
+{
+    return strcmp(object, ((const struct reported_finding *)finding)->finding.object);
+}
+
+static struct findings_of find_findings(const struct reporter *member, const char *object)
+{
+    if (!tells_findings(member) || !member->report->watch.finding_count)
+        return (struct findings_of){0};
+    const struct reported_finding *all = member->report->watch.findings;
+    const size_t count = member->report->watch.finding_count;
+    const size_t first = array_lower_bound(object, all, count, sizeof(*all), compare_object);
+    size_t end = first;
+    while (end < count && !compare_object(object, &all[end]))
+        end++;
+    return (struct findings_of){all + first, all + end};
+}
+
+/* Return the greatest weight of an object's findings. EVIDENCE_PENDING also stands for none. */
+static enum evidence_weight weigh(struct findings_of findings)
+{
+    enum evidence_weight weight = EVIDENCE_PENDING;
+    for (const struct reported_finding *at = findings.first; at != findings.end; at++)
+        weight = MAX(weight, at->finding.weight);
+    return weight;
+}
+
+/* Whether an object has a finding like one of another member, or of its former name. */
+static bool has_same(struct findings_of findings, const struct reported_finding *like)
+{
+    const char *cause = after_prefix(like->key, like->finding.object);
+    for (const struct reported_finding *at = findings.first; at != findings.end; at++)
+        if (same_string(after_prefix(at->key, at->finding.object), cause))
+            return true;
+    return false;
 }
 
 /* The conditions of a cluster's resources are below its status, where the scope has no paths. */
 static bool is_new_resource(const struct look *look, const char *object)
 {
-    return find_served(look->now, object).kind == SERVICE_RESOURCE &&
-           !find_served(look->trial->before, object).servers;
+    return evidence_find_served(look->now, object).kind == SERVICE_RESOURCE &&
+           !find_served_before(look->trial, object).servers;
 }
 
 /* A member that returns during the watch gets the commit only afterwards, and so does not count. */
-static bool is_on_all_members(const struct look *look, const char *key)
+static bool is_on_all_members(const struct look *look, const struct reported_finding *found)
 {
-    json_t *findings, *members = json_object_get(look->now, "members");
-    const char *member;
-    json_object_foreach(members, member, findings)
-    {
-        if (json_object_get(json_object_get(look->trial->before, "members"), member) &&
-            !json_is_null(findings) && !json_object_get(findings, key))
+    for (size_t i = 0; i < look->now->reports.count; i++) {
+        const struct reporter *member = &look->now->reports.members[i];
+        if (find_member(look->trial->before, member->name) &&
+            report_duty(member->report) != DUTY_MAINTENANCE &&
+            !has_same(find_findings(member, found->finding.object), found))
             return false;
     }
     return true;
 }
 
-/* Whether the commit can have caused a finding. `older` is the same finding before the commit. */
-static bool is_new(const struct look *look, struct evidence_finding finding,
-                   struct evidence_finding older)
+/* Whether the commit can have caused a finding. `is_older` says that it was there before. */
+static bool is_new(const struct look *look, struct evidence_finding finding, bool is_older)
 {
     const struct watch_scope *scope = look->trial->scope;
     if (!watch_scope_covers(scope, finding.object) || is_new_resource(look, finding.object))
         return false;
-    return older.weight == EVIDENCE_NONE ||
+    return !is_older ||
            (finding.weight == EVIDENCE_AWAITED && json_object_get(scope->changed, finding.object));
 }
 
@@ -104,41 +149,40 @@ static bool is_new(const struct look *look, struct evidence_finding finding,
  * Whether an object had not worked yet before the commit, and the commit leaves it alone. Its first
  * checks may end in a fault at any moment. `old` is the greatest weight of its former findings.
  */
-static bool was_unproven(const struct look *look, const char *object, json_int_t old)
+static bool was_unproven(const struct look *look, const char *object, enum evidence_weight old)
 {
     return (old == EVIDENCE_AWAITED || old == EVIDENCE_PARTIAL) &&
            !json_object_get(look->trial->scope->changed, object) &&
-           !find_served(look->trial->before, object).servers;
+           !find_served_before(look->trial, object).servers;
 }
 
 static bool may_restart(const struct look *look, struct evidence_finding finding)
 {
     return finding.weight == EVIDENCE_FAULT &&
-           find_served(look->now, finding.object).kind == SERVICE_INSTANCE;
+           evidence_find_served(look->now, finding.object).kind == SERVICE_INSTANCE;
 }
 
-static void add_member(struct look *look, const char *member, json_t *before, json_t *now)
+static void add_member(struct look *look, const struct reporter *before, const struct reporter *now)
 {
-    json_auto_t *old_weights = weigh_objects(before);
-    json_auto_t *weights = weigh_objects(now);
-    json_t *entry;
-    const char *key;
-    json_object_foreach(now, key, entry)
-    {
-        const struct evidence_finding finding = evidence_read_finding(entry);
-        const json_int_t old = json_integer_value(json_object_get(old_weights, finding.object));
-        if (finding.weight == EVIDENCE_NONE || old >= EVIDENCE_FAULT ||
-            was_unproven(look, finding.object, old) ||
-            !is_new(look, finding, evidence_read_finding(json_object_get(before, key))) ||
-            (finding.weight == EVIDENCE_ADVISORY && !is_on_all_members(look, key)))
+    const char *member = *now->name ? now->name : "this node";
+    for (size_t i = 0; i < now->report->watch.finding_count; i++) {
+        const struct reported_finding *found = &now->report->watch.findings[i];
+        const struct evidence_finding finding = found->finding;
+        struct findings_of older = find_findings(before, find_former(look->trial, finding.object));
+        if (older.first == older.end)
+            older = find_findings(before, finding.object);
+        const enum evidence_weight old = weigh(older);
+        if (old >= EVIDENCE_FAULT || was_unproven(look, finding.object, old) ||
+            !is_new(look, finding, has_same(older, found)) ||
+            (finding.weight == EVIDENCE_ADVISORY && !is_on_all_members(look, found)))
             continue;
         AUTO_FREE char *name = path_name(finding.object, true);
-        AUTO_FREE char *place = xformat("%s %s", member, key);
-        json_t *reason = json_sprintf("%s on %s: %s", name, *member ? member : "this node",
+        AUTO_FREE char *place = xformat("%s %s", member, found->key);
+        json_t *reason = json_sprintf("%s on %s: %s", name, member,
                                       *finding.text ? finding.text : "A result is missing.");
         /* The retry of a start that has failed holds no rollback up. */
         const bool has_failed =
-            json_integer_value(json_object_get(weights, finding.object)) == EVIDENCE_FAULT && !old;
+            weigh(find_findings(now, finding.object)) == EVIDENCE_FAULT && old == EVIDENCE_PENDING;
         /* The repair of a weighted script passes through the fault state. */
         if (finding.weight > EVIDENCE_AWAITED && old == EVIDENCE_ADVISORY)
             add_answer(look, finding.object, ANSWER_STOPPED, look->trial->scope->effect_ms, reason);
@@ -158,21 +202,20 @@ static void add_member(struct look *look, const char *member, json_t *before, js
 
 static void add_members(struct look *look)
 {
-    json_t *before, *members = json_object_get(look->trial->before, "members");
-    const char *key;
-    json_object_foreach(members, key, before)
-    {
-        json_t *now = json_object_get(json_object_get(look->now, "members"), key);
-        const char *member = *key ? key : "this node";
-        if (json_is_null(before) || json_is_null(now))
+    for (size_t i = 0; i < look->trial->before->reports.count; i++) {
+        const struct reporter *before = &look->trial->before->reports.members[i];
+        const struct reporter *now = find_member(look->now, before->name);
+        const char *member = *before->name ? before->name : "this node";
+        if (report_duty(before->report) == DUTY_MAINTENANCE ||
+            (now && report_duty(now->report) == DUTY_MAINTENANCE))
             continue;
         if (!now)
             add_answer(look, "", ANSWER_FAILED, 0,
                        json_sprintf("%s has left the ring. If that had another cause, commit "
                                     "again.",
                                     member));
-        else if (json_is_object(before) && json_is_object(now))
-            add_member(look, key, before, now);
+        else if (tells_findings(before) && tells_findings(now))
+            add_member(look, before, now);
         else
             add_answer(look, "", ANSWER_UNKNOWN, 0,
                        json_sprintf("%s has not reported its faults.", member));
@@ -183,12 +226,10 @@ static void add_members(struct look *look)
 
 static void add_services(struct look *look)
 {
-    json_t *entry, *services = json_object_get(look->now, "services");
-    const char *object;
-    json_object_foreach(services, object, entry)
-    {
-        const struct served now = evidence_read_served(entry);
-        const struct served before = find_served(look->trial->before, object);
+    for (size_t i = 0; i < look->now->service_count; i++) {
+        const struct served now = look->now->services[i];
+        const char *object = now.object;
+        const struct served before = find_served_before(look->trial, object);
         if (!watch_scope_covers(look->trial->scope, object))
             continue;
         AUTO_FREE char *key = xformat("%d %s", now.servers > 0, object);
@@ -236,7 +277,8 @@ static enum decision_step decide(const struct look *look)
     return DECISION_DONE;
 }
 
-enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int64_t age_ms)
+enum decision_step watch_judge(struct watch_trial *trial, const struct evidence *now,
+                               int64_t age_ms)
 {
     struct look look = {trial, now, age_ms, .labels = json_array(), .since = json_object()};
     free(TAKE(trial->object));
@@ -251,56 +293,29 @@ enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int
     return step;
 }
 
-/* Repeat the findings of renamed objects under their new paths. A key begins with the path. */
-static void follow_renames(const json_t *renamed, json_t *findings)
+struct watch_trial watch_trial_begin(const struct watch_scope *scope, struct evidence *before)
 {
-    json_auto_t *copies = json_object();
-    json_t *entry;
-    const char *key;
-    json_object_foreach(findings, key, entry)
+    json_t *new, *former = json_object();
+    const char *old;
+    json_object_foreach(scope->renamed, old, new)
     {
-        const char *old = evidence_read_finding(entry).object;
-        const char *new = json_string_value(json_object_get(renamed, old));
-        if (!new || !starts_with(key, old))
+        json_object_set_new(former, json_string_value(new), json_string(old));
+    }
+    return (struct watch_trial){.scope = scope, .before = before, .former = former};
+}
+
+bool watch_has_recovered(const struct watch_trial *trial, const struct evidence *now)
+{
+    for (const struct reporter *member = now->reports.members;
+         member < now->reports.members + now->reports.count; member++) {
+        const struct reporter *before = find_member(trial->before, member->name);
+        if (!tells_findings(before) || !tells_findings(member))
             continue;
-        AUTO_FREE char *new_key = xformat("%s%s", new, key + strlen(old));
-        json_t *copy = json_copy(entry);
-        json_array_set_new(copy, 1, json_string(new));
-        json_object_set_new(copies, new_key, copy);
-    }
-    json_object_update(findings, copies);
-}
-
-struct watch_trial watch_trial_begin(const struct watch_scope *scope, json_t *before)
-{
-    json_t *value, *members = json_object_get(before, "members");
-    json_t *services = json_object_get(before, "services");
-    const char *key;
-    json_object_foreach(members, key, value)
-    {
-        follow_renames(scope->renamed, value);
-    }
-    json_object_foreach(scope->renamed, key, value)
-    {
-        json_object_set(services, json_string_value(value), json_object_get(services, key));
-    }
-    return (struct watch_trial){.scope = scope, .before = before};
-}
-
-bool watch_has_recovered(const struct watch_trial *trial, const json_t *now)
-{
-    json_t *before, *weight, *members = json_object_get(trial->before, "members");
-    const char *member, *object;
-    json_object_foreach(members, member, before)
-    {
-        json_auto_t *old = weigh_objects(before);
-        json_auto_t *weights =
-            weigh_objects(json_object_get(json_object_get(now, "members"), member));
-        json_object_foreach(weights, object, weight)
-        {
-            if (json_is_object(before) && watch_scope_covers(trial->scope, object) &&
-                json_integer_value(weight) >
-                    MAX(json_integer_value(json_object_get(old, object)), EVIDENCE_AWAITED))
+        for (size_t i = 0; i < member->report->watch.finding_count; i++) {
+            const struct evidence_finding finding = member->report->watch.findings[i].finding;
+            if (watch_scope_covers(trial->scope, finding.object) &&
+                finding.weight >
+                    MAX(weigh(find_findings(before, finding.object)), EVIDENCE_AWAITED))
                 return false;
         }
     }
@@ -309,7 +324,8 @@ bool watch_has_recovered(const struct watch_trial *trial, const json_t *now)
 
 void watch_trial_clear(struct watch_trial *trial)
 {
-    json_decref(trial->before);
+    evidence_free(&trial->before);
+    json_decref(trial->former);
     json_decref(trial->since);
     free(trial->object);
     free(trial->text);

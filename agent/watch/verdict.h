@@ -5,7 +5,7 @@
 #ifndef NORIA_WATCH_VERDICT_H
 #define NORIA_WATCH_VERDICT_H
 
-#include "agent/readiness/service_evidence.h"
+#include "agent/readiness/evidence.h"
 #include "agent/watch/scope.h"
 
 /** The last limit of a watch. What is still open then was not seen, and the commit stays. */
@@ -14,23 +14,25 @@
 /** The state of one watch. It owns all but `scope`. */
 struct watch_trial {
     const struct watch_scope *scope;
-    json_t *before; /**< The evidence before the commit, also under the new names. */
-    json_t *since;  /**< For each open answer, the age of the watch when it first had that state. */
+    struct evidence *before; /**< The evidence before the commit. */
+    json_t *former;          /**< For the new path of each renamed object, the old path. */
+    json_t *since; /**< For each open answer, the age of the watch when it first had that state. */
     /** With DECISION_GO_BACK, the path of the harmed object or "". */
     char *object;
     /** With DECISION_GO_BACK, the harm. With DECISION_DONE, what was not seen, or NULL. */
     char *text;
 };
 
-/** Begin a watch. It takes over the reference to `before`, and borrows the scope. */
-struct watch_trial watch_trial_begin(const struct watch_scope *scope, json_t *before);
+/** Begin a watch. It takes `before` over, and borrows the scope. */
+struct watch_trial watch_trial_begin(const struct watch_scope *scope, struct evidence *before);
 
 /** Compare the present evidence with that from before the commit, which is `age_ms` old. */
-enum decision_step watch_judge(struct watch_trial *trial, const json_t *now, int64_t age_ms);
+enum decision_step watch_judge(struct watch_trial *trial, const struct evidence *now,
+                               int64_t age_ms);
 
 /** Whether no object in the scope has a worse fault in the evidence `now` than before the commit.
  */
-bool watch_has_recovered(const struct watch_trial *trial, const json_t *now);
+bool watch_has_recovered(const struct watch_trial *trial, const struct evidence *now);
 
 /** Free what a watch owns. */
 void watch_trial_clear(struct watch_trial *trial);

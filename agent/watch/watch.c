@@ -44,23 +44,27 @@ struct watch {
 
 /* The watch itself. */
 
-/* Ask the members, and return the evidence when `field` has a value, or after ANSWER_MS. */
-static json_t *await_evidence(struct agent *agent, const char *field, bool value)
+/* What await_evidence() waits for. */
+enum awaited { AWAIT_ANSWERS, AWAIT_OWN_ROLLBACK, AWAIT_ALL_ROLLBACKS };
+
+static bool has_come(const struct evidence *evidence, enum awaited awaited)
+{
+    if (awaited == AWAIT_ANSWERS)
+        return evidence->fresh;
+    return awaited == AWAIT_OWN_ROLLBACK ? !evidence->pending : !evidence->unconfirmed;
+}
+
+/* Ask the members, and return the evidence when it has what is awaited, or after ANSWER_MS. */
+static struct evidence *await_evidence(struct agent *agent, enum awaited awaited)
 {
     const int64_t deadline = milliseconds_now() + ANSWER_MS;
-    json_t *evidence = evidence_take(agent, true);
-    while (evidence && json_is_true(json_object_get(evidence, field)) != value &&
-           milliseconds_now() < deadline) {
-        json_decref(evidence);
+    struct evidence *evidence = evidence_take(agent, true);
+    while (evidence && !has_come(evidence, awaited) && milliseconds_now() < deadline) {
+        evidence_free(&evidence);
         poll(NULL, 0, LOOK_MS);
         evidence = evidence_take(agent, false);
     }
     return evidence;
-}
-
-static bool has_haste(const json_t *evidence, enum evidence_haste haste)
-{
-    return json_integer_value(json_object_get(evidence, "haste")) >= haste;
 }
 
 /* How a watch has ended. */
@@ -80,12 +84,12 @@ static enum ending observe(struct agent *agent, struct watch_trial *trial)
     for (enum decision_step step = DECISION_WAIT;; poll(NULL, 0, LOOK_MS)) {
         const int64_t now = milliseconds_now();
         const bool asks = step == DECISION_DONE && !asked;
-        json_auto_t *evidence = evidence_take(agent, asks);
-        if (!evidence)
+        AUTO_EVIDENCE struct evidence *evidence = evidence_take(agent, asks);
+        if (!evidence || !trial->before)
             return ENDING_AGENT_STOPS;
-        if (!json_is_true(json_object_get(evidence, "pending")))
+        if (!evidence->pending)
             return ENDING_TAKEN_BACK;
-        const bool is_last = has_haste(evidence, HASTE_ENDS_WATCH);
+        const bool is_last = evidence->haste >= HASTE_ENDS_WATCH;
         step = watch_judge(trial, evidence, is_last ? WATCH_LIMIT_MS : now - began);
         if (step == DECISION_GO_BACK)
             return ENDING_HARM;
@@ -93,7 +97,7 @@ static enum ending observe(struct agent *agent, struct watch_trial *trial)
             asked = step == DECISION_DONE ? now : 0;
         if (is_last)
             return keep_unseen(trial, "the rest, since a commit without a watch has come");
-        if (asked && json_is_true(json_object_get(evidence, "fresh")))
+        if (asked && evidence->fresh)
             return ENDING_KEEP;
         if (asked && now - asked >= ANSWER_MS)
             return keep_unseen(trial, "a fresh report of each member");
@@ -139,9 +143,9 @@ static void await_recovery(const struct watch *watch, const struct watch_trial *
     watch_scope_find(agent->schema, tried, restored, readiness_ordered_entries(agent), &back);
     const int64_t end = milliseconds_now() + MIN(back.effect_ms + ANSWER_MS, WATCH_LIMIT_MS);
     for (bool asks = true; milliseconds_now() < MIN(end, watch->limit); poll(NULL, 0, LOOK_MS)) {
-        json_auto_t *now =
-            asks ? await_evidence(agent, "fresh", true) : evidence_take(agent, false);
-        if (!now || has_haste(now, HASTE_ENDS_RECOVERY))
+        AUTO_EVIDENCE struct evidence *now =
+            asks ? await_evidence(agent, AWAIT_ANSWERS) : evidence_take(agent, false);
+        if (!now || now->haste != HASTE_NONE)
             return;
         const bool has_recovered = watch_has_recovered(trial, now);
         if (has_recovered && asks)
@@ -155,13 +159,13 @@ static bool take_back(const struct watch *watch, struct error *err)
 {
     if (datastore_cancel_commit(watch->agent, &watch->origin, NULL, true, err) == DONE)
         return true;
-    json_auto_t *evidence = await_evidence(watch->agent, "pending", false);
-    return json_is_false(json_object_get(evidence, "pending"));
+    AUTO_EVIDENCE struct evidence *evidence = await_evidence(watch->agent, AWAIT_OWN_ROLLBACK);
+    return evidence && !evidence->pending;
 }
 
 static enum outcome roll_back(const struct watch *watch, const struct watch_trial *trial)
 {
-    const bool follows = json_is_true(json_object_get(trial->before, "pending"));
+    const bool follows = trial->before->pending;
     const char *path;
     AUTO_FREE char *settings = watch_scope_name_settings(&watch->scope, trial->object, &path);
     AUTO_FREE char *reason = xformat(
@@ -176,15 +180,13 @@ static enum outcome roll_back(const struct watch *watch, const struct watch_tria
                     "The commit has made a service worse: %s Its rollback has failed: %s", reason,
                     error_message(&failure));
     }
-    json_auto_t *last = await_evidence(watch->agent, "unconfirmed", false);
+    AUTO_EVIDENCE struct evidence *last = await_evidence(watch->agent, AWAIT_ALL_ROLLBACKS);
     notify(watch, "rolled-back", reason, NULL);
     await_recovery(watch, trial, tried);
     evidence_tell_harm(watch->agent, ""); /* A member of 0.6.0 would refuse the same commit. */
     refuse(watch->err, TAG_OPERATION_FAILED, path,
            "The commit was rolled back, because it made a service worse: %s%s", reason,
-           json_is_true(json_object_get(last, "unconfirmed"))
-               ? " Another member is still rolling back."
-               : "");
+           last && last->unconfirmed ? " Another member is still rolling back." : "");
     error_set_app_tag(watch->err, WATCH_HARMFUL);
     return REFUSED;
 }
@@ -228,7 +230,7 @@ static enum outcome try_change(struct watch *watch)
 {
     CLEANUP(watch_trial_clear)
     struct watch_trial trial =
-        watch_trial_begin(&watch->scope, await_evidence(watch->agent, "fresh", true));
+        watch_trial_begin(&watch->scope, await_evidence(watch->agent, AWAIT_ANSWERS));
     struct commit_terms terms = watch->terms ? *watch->terms : (struct commit_terms){0};
     terms.role = watch->terms ? TERMS_WATCHED_COMMIT : TERMS_WATCHED_EDIT;
     terms.timeout = terms.confirmed ? MIN(terms.timeout, TRIAL_SECONDS) : TRIAL_SECONDS;

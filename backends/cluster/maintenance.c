@@ -196,7 +196,7 @@ struct answer cluster_watch_move(void *arg, const struct move_query *query, stru
     if (!moving)
         return (struct answer){.state = ANSWER_WORKS};
     text_printf(what, "the cluster resource %s is starting or stopping", moving->name);
-    return (struct answer){ANSWER_STARTING, FAULTS_VACANT, ENGINE_DECIDES, NULL};
+    return (struct answer){ANSWER_STARTING, VACANT_SERVICE, ENGINE_DECIDES, NULL};
 }
 
 const char *cluster_maintenance_find_obstacle(void *arg)

@@ -12,6 +12,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
 #include "agent/group/group.h"
+#include "agent/readiness/report_format.h"
 #include "agent/replica/peers.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/judge.h"

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/readiness/report_format.h"
 #include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/paths.h"
 #include "backends/cluster/order_result.h"

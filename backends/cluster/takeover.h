@@ -20,9 +20,9 @@ enum standing_takeover cluster_takeover_find(const struct cluster_facts *facts,
 void cluster_takeover_publish(struct agent *agent, const struct cluster_facts *facts);
 
 /**
- * Return a new REPORT_CLUSTER (agent/readiness/report.h) for the resources in facts->sights. While
- * the cluster manager runs, it lacks the resources that need not move to another member: those that
- * are bound to one node, and all if the cluster has a node outside the group.
+ * Return a new REPORT_CLUSTER (agent/readiness/report_format.h) for the resources in facts->sights.
+ * While the cluster manager runs, it lacks the resources that need not move to another member:
+ * those that are bound to one node, and all if the cluster has a node outside the group.
  */
 json_t *cluster_takeover_report(const struct cluster_facts *facts);
 

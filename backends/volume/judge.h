@@ -31,6 +31,8 @@ enum volume_work {
     WORK_SEEKS_HEIR = 64, /**< The node gives up its role, and another node should take it. */
     WORK_GAVE_UP = 128,   /**< See yield_state.gave_up. */
     WORK_STARTS = 256,    /**< The node is primary, and has yet to start a service. */
+    WORK_RETRIES = 512,   /**< A demotion has failed, and gets a further try. */
+    WORK_STUCK = 1024,    /**< Its last try has failed, too. */
 };
 
 /**

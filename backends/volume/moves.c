@@ -15,16 +15,26 @@
 /* How long after its time a further try may begin. A cluster manager makes none. */
 #define TRY_MS 1000
 
-/* Return the node that is stopping a volume's services or unmounting it, or NULL. */
-static const char *find_giver(const struct volume *volume, const struct volume_runtime *runtime)
+/* Return the peer whose note on a volume has one of the bits `work`, or NULL. */
+static const char *find_working(const struct volume *volume, const char *name, unsigned work)
 {
-    CHILDREN(volume_node_of(volume, runtime->name), "node", node) {
+    CHILDREN(volume_node_of(volume, name), "node", node) {
         const char *member = leaf_value(node, "name");
-        if (readiness_member_note(volume->backend->agent, member, SERVICE_VOLUME, runtime->name) &
-            WORK_RELEASE)
+        if (readiness_member_note(volume->backend->agent, member, SERVICE_VOLUME, name) & work)
             return member;
     }
-    return runtime->releasing ? volume->node : NULL;
+    return NULL;
+}
+
+unsigned volume_find_failed_release(const struct volume *volume,
+                                    const struct volume_runtime *runtime)
+{
+    if (!runtime->release_failed || !runtime->faults[VOLUME_FAULT_ROLE] ||
+        !drbd_is_primary(drbd_resource_find(&volume->table, runtime->name)))
+        return 0;
+    const bool is_due =
+        runtime->releasing || uv_now(volume->backend->loop) < runtime->move_again + TRY_MS;
+    return runtime->attempts < RELEASE_TRIES && is_due ? WORK_RETRIES : WORK_STUCK;
 }
 
 struct answer volume_watch_move(void *arg, const struct move_query *query, struct text *what)
@@ -34,19 +44,22 @@ struct answer volume_watch_move(void *arg, const struct move_query *query, struc
     const struct volume_runtime *runtime = volume_runtime_find(volume, name);
     if (!runtime)
         return (struct answer){.state = ANSWER_WORKS};
-    const char *why = runtime->faults[VOLUME_FAULT_ROLE], *giver = find_giver(volume, runtime);
-    if (runtime->release_failed && why &&
-        drbd_is_primary(drbd_resource_find(&volume->table, name))) {
+    const unsigned failure = volume_find_failed_release(volume, runtime);
+    const char *why = runtime->faults[VOLUME_FAULT_ROLE];
+    const char *stuck = find_working(volume, name, WORK_STUCK);
+    const char *giver = find_working(volume, name, WORK_RELEASE | WORK_RETRIES);
+    if (failure)
         text_printf(what, "on %s: %s cannot be released: %.*s", volume->node, name,
                     (int)(strlen(why) - ends_with(why, ".")), why);
-        return (struct answer){
-            runtime->attempts < RELEASE_TRIES ? ANSWER_STARTING : ANSWER_FAILED, FAULTS_VACANT,
-            runtime->releasing ? ENGINE_DECIDES : (int64_t)runtime->move_again + TRY_MS, NULL};
-    }
-    if (!giver)
+    else if (stuck)
+        text_printf(what, "%s cannot release the volume %s: 'noria' there says why", stuck, name);
+    else if (giver || runtime->releasing)
+        text_printf(what, "%s still releases the volume %s", giver ? giver : volume->node, name);
+    else
         return (struct answer){.state = ANSWER_WORKS};
-    text_printf(what, "%s still releases the volume %s", giver, name);
-    return (struct answer){ANSWER_STARTING, FAULTS_VACANT, ENGINE_DECIDES, NULL};
+    const bool has_failed = failure ? failure == WORK_STUCK : stuck != NULL;
+    return (struct answer){has_failed ? ANSWER_FAILED : ANSWER_STARTING, VACANT_SERVICE,
+                           has_failed ? 0 : ENGINE_DECIDES, NULL};
 }
 
 /* The start of a unit may end long before its database listens, so the start's timeout counts. */

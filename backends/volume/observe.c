@@ -10,6 +10,7 @@
 #include "agent/readiness/notes.h"
 #include "backends/volume/judge.h"
 #include "backends/volume/judge_kinds.h"
+#include "backends/volume/moves.h"
 #include "backends/volume/use/mounts.h"
 #include "base/clock.h"
 
@@ -84,6 +85,7 @@ void volume_tell_work(struct volume *volume, struct volume_runtime *runtime)
     }
     readiness_set_note(volume->backend->agent, SERVICE_VOLUME, runtime->name,
                        work[runtime->told_order] | (releases ? WORK_RELEASE : 0) |
+                           volume_find_failed_release(volume, runtime) |
                            (claims_newest(volume, runtime) ? WORK_AHEAD : 0) |
                            (runtime->yield.gave_up ? WORK_GAVE_UP : 0) |
                            (starts_services(volume, runtime) ? WORK_STARTS : 0) |

@@ -9,6 +9,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
+#include "agent/readiness/move.h"
 #include "agent/readiness/notes.h"
 #include "backends/volume/judge.h"
 #include "backends/volume/volume.h"
@@ -82,6 +83,7 @@ struct volume_facts volume_gather(const struct volume *volume, const struct volu
             readiness_member_note(agent, leaf_value(peer, "name"), SERVICE_VOLUME, runtime->name);
     facts.member_ahead = notes & WORK_AHEAD;
     facts.member_gave_up = notes & WORK_GAVE_UP;
+    facts.recalled = move_is_recalled(agent, SERVICE_VOLUME, runtime->name);
     facts.heir_sought = notes & WORK_SEEKS_HEIR;
     if (child_node(node, "vrrp-instance"))
         add_instance(volume, leaf_value(node, "vrrp-instance"), &facts);

@@ -92,8 +92,8 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
                     leaf_value(node, "interface"), item->name);
         const int64_t since = MAX(MAX(item->proven_at, item->changed_at), awake_since);
         if (is_unplugged && now - since >= SLOW_PORT_MS)
-            return (struct answer){ANSWER_UNKNOWN, FAULTS_VACANT, now, NULL};
-        return (struct answer){ANSWER_STARTING, FAULTS_VACANT, item->link_lost_at + SLOW_PORT_MS,
+            return (struct answer){ANSWER_UNKNOWN, VACANT_SERVICE, now, NULL};
+        return (struct answer){ANSWER_STARTING, VACANT_SERVICE, item->link_lost_at + SLOW_PORT_MS,
                                NULL};
     }
     /* Only a state dump shows whether a script has failed here, too (vrrp_would_fail()). */
@@ -107,7 +107,8 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
         readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).ready;
     const int64_t first =
         item->changed_at + (may_restart ? 2 * (int64_t)vrrp_interval_ms(node) : 0);
-    return (struct answer){ANSWER_STARTING, FAULTS_VACANT, MAX(first, awake_since) + down_ms, NULL};
+    return (struct answer){ANSWER_STARTING, VACANT_SERVICE, MAX(first, awake_since) + down_ms,
+                           NULL};
 }
 
 static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item,
@@ -151,10 +152,24 @@ int64_t vrrp_start_ms(void *arg, const char *name)
     EACH_IN_SYNC_GROUP(instance, item) {
         const struct lyd_node *node =
             find_node(vrrp, item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
-        starts |= leaf_value(node, "notify-master") || leaf_value(node, "notify-any") ||
-                  (!item->group && vrrp_has_volume(agent->schema, agent->running, item->name));
+        starts |= leaf_value(node, "notify-master") || leaf_value(node, "notify-any");
     }
     return starts ? NOTIFY_START_MS : 0;
+}
+
+int64_t vrrp_election_ms(void *arg, const char *name)
+{
+    const struct lyd_node *node = find_node(arg, VRRP_INSTANCE, name);
+    return vrrp_down_ms(node) + 2 * (int64_t)vrrp_interval_ms(node);
+}
+
+static bool leads_volume(const struct vrrp *vrrp, const struct vrrp_item *instance)
+{
+    const struct agent *agent = vrrp->backend->agent;
+    EACH_IN_SYNC_GROUP(instance, item)
+        if (!item->group && vrrp_has_volume(agent->schema, agent->running, item->name))
+            return true;
+    return false;
 }
 
 /* A script with a weight may fail only because the service that it checks runs on the master. */
@@ -162,6 +177,7 @@ bool vrrp_would_fail(void *arg, const char *name, bool is_served)
 {
     struct vrrp *vrrp = arg;
     const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
-    return item && (item->has_tracked_fault ||
-                    (item->has_tracked_failure && is_served && !vrrp_start_ms(vrrp, name)));
+    return item &&
+           (item->has_tracked_fault || (item->has_tracked_failure && is_served &&
+                                        !vrrp_start_ms(vrrp, name) && !leads_volume(vrrp, item)));
 }

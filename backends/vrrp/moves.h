@@ -13,11 +13,11 @@ int64_t vrrp_down_ms(const struct lyd_node *node);
 /** The callback move_engine.watch for instances. `arg` is the struct vrrp. */
 struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct text *what);
 
-/**
- * The callback move_engine.start_ms for instances. It is 0 unless the role of master starts
- * something, by a notify command or a volume.
- */
+/** The callback move_engine.start_ms for instances. It is 0 without a notify command or a FIFO. */
 int64_t vrrp_start_ms(void *arg, const char *name);
+
+/** The callback move_engine.election_ms. */
+int64_t vrrp_election_ms(void *arg, const char *name);
 
 /** The callback move_engine.would_fail. */
 bool vrrp_would_fail(void *arg, const char *name, bool is_served);

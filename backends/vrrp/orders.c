@@ -128,7 +128,7 @@ void vrrp_orders_write(struct vrrp *vrrp)
 /* The addresses stay with the only current data. */
 static bool is_recalled(const struct vrrp *vrrp, const char *name)
 {
-    return move_is_recalled(vrrp->backend->agent, name) &&
+    return move_is_recalled(vrrp->backend->agent, SERVICE_INSTANCE, name) &&
            !standing_get(vrrp->backend->agent, STANDING_PEER_BEHIND, name, 0);
 }
 
@@ -283,6 +283,7 @@ void vrrp_orders_open(struct vrrp *vrrp)
     move_set_engine(vrrp->backend->agent, SERVICE_INSTANCE,
                     &(struct move_engine){.watch = vrrp_watch_move,
                                           .start_ms = vrrp_start_ms,
+                                          .election_ms = vrrp_election_ms,
                                           .arg = vrrp,
                                           .orders = vrrp->orders,
                                           .prepare = connection_table_send,

@@ -101,7 +101,11 @@ static void wait_for_move(struct session *session, const struct duty_request *re
         const char *remaining = text_string(&look->remaining);
         const int64_t passed = milliseconds_now() - began;
         const bool lasts = passed > TAKE_OVER_MS || data_is(look->move, "draining", "true");
-        if (lasts && (double)passed > request->seconds * 1000 && !data_find(look->move, "reason"))
+        /* A take-back is no success before its clients are served. */
+        const bool is_due =
+            request->verb != DUTY_TAKE_BACK || !data_is(look->move, "unserved", "starting");
+        if (lasts && is_due && (double)passed > request->seconds * 1000 &&
+            !data_find(look->move, "reason"))
             return;
         if (lasts && *remaining && strncmp(told, remaining, sizeof(told) - 1) != 0) {
             terminal_print(PLAIN, "Waiting for: %s.\n", remaining);
@@ -201,7 +205,10 @@ static enum status take_back(struct session *session, const struct duty_request 
         terminal_print(look.moving ? WARNING : PLAIN, "Not all is back yet. %sWhat remains: %s.\n",
                        look.moving ? "The take-back is not done yet, and goes on. " : "",
                        text_string(&look.remaining));
-    return STATUS_WELL;
+    if (!data_find(look.move, "unserved"))
+        return STATUS_WELL;
+    terminal_error("clients are unserved: 'noria group' says why");
+    return STATUS_WARNING;
 }
 
 static enum status move(const struct session *session, const struct duty_request *request)

@@ -8,6 +8,7 @@
 #include "agent/group/pieces.h"
 #include "agent/group/token.h"
 #include "agent/readiness/judge.h"
+#include "agent/readiness/report_format.h"
 #include "agent/steering/order_book.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -62,13 +63,13 @@ static void read_orders(const uint8_t *data, size_t size)
 
 static void read_report(const uint8_t *data, size_t size)
 {
-    json_t *report = json_loadb((const char *)data, size, 0, NULL);
+    struct report *report = report_new(json_loadb((const char *)data, size, 0, NULL));
     const struct reports reports = {.members = {{"alpha", report}, {"bravo", report}}, .count = 2};
     struct judgement judgement = {.table = &readiness_conditions};
     reports_count_peers(&reports, SERVICE_INSTANCE, "web");
     readiness_judge(&reports, &judgement);
     judgement_free(&judgement);
-    json_decref(report);
+    report_free(report);
 }
 
 /* The judge reads what the members have said. This node has no modules and no configuration. */

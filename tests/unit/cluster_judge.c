@@ -10,6 +10,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/readiness/report_format.h"
 #include "agent/steering/internal.h"
 #include "backends/cluster/heartbeat/status.h"
 #include "backends/cluster/judge.h"
@@ -80,9 +81,11 @@ static const char *judge(struct cluster_state *state, const char *configuration)
                                         .elects = state && state->quorate != CLUSTER_UNTOLD};
     struct judgement judgement = {.table = &cluster_conditions};
     cluster_judge(&facts, &judgement);
-    json_auto_t *report = json_pack("{so}", REPORT_CLUSTER, cluster_takeover_report(&facts));
+    struct report *report =
+        report_new(json_pack("{so}", REPORT_CLUSTER, cluster_takeover_report(&facts)));
     const struct service_state db = report_state(report, SERVICE_RESOURCE, "db");
     readiness = "ryn?o"[db.ordered ? 4 : db.readiness];
+    report_free(report);
     sight = json_integer_value(json_object_get(facts.sights, "db"));
     json_decref(facts.sights);
     snprintf(first_text, sizeof(first_text), "%s",

@@ -2,6 +2,7 @@
  * The outage clock, and the sight of a whole group.
  */
 #include "agent/readiness/outage.h"
+#include "agent/readiness/report_format.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -75,10 +76,11 @@ static void an_outage_lasts_until_somebody_serves(void **state)
     }
 }
 
-static json_t *report_with(int sight)
+static struct report *report_with(int sight)
 {
-    return sight < 0 ? json_object()
-                     : json_pack("{s{s{si}}}", REPORT_SIGHTS, "cluster-resource", "db", sight);
+    return report_new(
+        sight < 0 ? json_object()
+                  : json_pack("{s{s{si}}}", REPORT_SIGHTS, "cluster-resource", "db", sight));
 }
 
 static void a_member_without_its_cluster_asks_the_others(void **state)
@@ -92,9 +94,11 @@ static void a_member_without_its_cluster_asks_the_others(void **state)
         {STOPPED, SIGHT_DOUBT, .away = 1}, {RELEASED, SIGHT_DOUBT},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
-        json_auto_t *own = report_with(STOPPED), *other = report_with(cases[i].other);
+        struct report *own = report_with(STOPPED), *other = report_with(cases[i].other);
         const struct reports reports = {{{"alpha", own}, {"bravo", other}}, 2, cases[i].away};
         assert_int_equal(outage_merge_sights(&reports, SERVICE_RESOURCE, "db"), cases[i].expected);
+        report_free(own);
+        report_free(other);
     }
 }
 

@@ -8,6 +8,7 @@
 #include "agent/readiness/cover.h"
 #include "agent/readiness/gate.h"
 #include "agent/readiness/judge.h"
+#include "agent/readiness/report_format.h"
 #include "backends/vrrp/hold.h"
 #include "tests/unit/given_judgement.h"
 
@@ -40,7 +41,7 @@ static const struct condition_kind kinds[] = {
     [ORDERED] = {"ordered", .nature = CONDITION_ORDERED, .readiness = READINESS_NOT},
 };
 
-static char letter_of(const json_t *report, enum service_kind kind, const char *name)
+static char letter_of(const struct report *report, enum service_kind kind, const char *name)
 {
     const struct service_state state = report_state(report, kind, name);
     return "ryn?o"[state.ordered ? 4 : state.readiness];
@@ -72,14 +73,14 @@ static void a_condition_counts_for_the_services_that_need_its_object(void **stat
         struct findings findings = {.agent = &agent, .own = {.table = &table}};
         bool settling;
         judgement_add(&findings.own, cases[i].kind, cases[i].resource, "It is so.");
-        json_t *report = assess_services(schema, running, &findings, &settling);
+        struct report *report = report_new(assess_services(schema, running, &findings, &settling));
         const char found[] = {letter_of(report, SERVICE_INSTANCE, "a"),
                               letter_of(report, SERVICE_INSTANCE, "b"),
                               letter_of(report, SERVICE_INSTANCE, "c"),
                               letter_of(report, SERVICE_ROUTE, "web"), '\0'};
         assert_string_equal(found, cases[i].expected);
         assert_int_equal(settling, cases[i].kind == WAITS);
-        json_decref(report);
+        report_free(report);
         judgement_free(&findings.own);
     }
     snapshot_unref(running);
@@ -107,17 +108,19 @@ static json_t *report_with(const struct snapshot *running, const char *faults, b
 static void members_share_a_fault_whatever_its_words(void **state)
 {
     AUTO_SNAPSHOT struct snapshot *running = given_snapshot(NULL, configuration);
-    json_auto_t *own = report_with(running, "nrr", true),
-                *same = report_with(running, "nrr", false),
-                *other = report_with(running, "rnr", false), *released = json_deep_copy(same);
-    json_array_set_new(json_object_get(report_part(same, REPORT_FITNESS, SERVICE_INSTANCE), "a"), 1,
-                       json_string("In other words."));
+    struct report *own = report_new(report_with(running, "nrr", true));
+    json_t *same = report_with(running, "nrr", false), *released = json_deep_copy(same);
+    json_t *other = report_with(running, "rnr", false), *const peers[] = {same, released, other};
+    json_t *instances = json_object_get(json_object_get(same, REPORT_FITNESS), "vrrp-instance");
+    json_array_set_new(json_object_get(instances, "a"), 1, json_string("In other words."));
     json_object_del(released, REPORT_CAUSES);
-    json_t *const peers[] = {same, released, other};
-    for (size_t i = 0; i < 3; i++) {
-        const struct reports reports = {{{"alpha", own}, {"bravo", peers[i]}}, 2};
-        assert_int_equal(reports_share_fault(&reports, SERVICE_INSTANCE, "a"), peers[i] != other);
+    for (size_t i = 0; i < COUNT(peers); i++) {
+        struct report *peer = report_new(peers[i]);
+        const struct reports reports = {{{"alpha", own}, {"bravo", peer}}, 2};
+        assert_int_equal(reports_share_fault(&reports, SERVICE_INSTANCE, "a"), i != 2);
+        report_free(peer);
     }
+    report_free(own);
 }
 
 static void a_virtual_server_that_is_down_for_both_does_not_count(void **state)
@@ -132,15 +135,15 @@ static void a_virtual_server_that_is_down_for_both_does_not_count(void **state)
     };
     struct snapshot *running = given_snapshot(NULL, configuration);
     for (size_t i = 0; i < COUNT(cases); i++) {
-        json_t *own = report_with(running, cases[i].own, false);
-        json_t *master = report_with(running, cases[i].master, true);
+        struct report *own = report_new(report_with(running, cases[i].own, false));
+        struct report *master = report_new(report_with(running, cases[i].master, true));
         const struct reports reports = {{{"alpha", own}, {"bravo", master}}, 2};
         struct gate_facts facts = {SERVICE_INSTANCE, report_fitness(own, SERVICE_INSTANCE, "a"),
                                    reports_count_peers(&reports, SERVICE_INSTANCE, "a"), true, 1};
         reports_excuse_shared_faults(&reports, "a", &facts.own, &facts.peers);
         assert_int_equal(gate_allows(&(struct gate){0}, &facts), cases[i].preempts);
-        json_decref(own);
-        json_decref(master);
+        report_free(own);
+        report_free(master);
     }
     snapshot_unref(running);
 }
@@ -224,16 +227,17 @@ static void only_a_fault_of_the_standby_is_a_warning(void **state)
         {"{}", ""},
         {"an earlier version", ""},
     };
-    json_t *own = json_loads(FIT(0) ",\"serving\":{\"volume\":{\"web\":true}}}", 0, NULL);
+    struct report *own =
+        report_new(json_loads(FIT(0) ",\"serving\":{\"volume\":{\"web\":true}}}", 0, NULL));
     for (size_t i = 0; i < COUNT(cases); i++) {
-        json_t *other = json_loads(cases[i][0], 0, NULL);
+        struct report *other = report_new(json_loads(cases[i][0], 0, NULL));
         struct judgement judgement = {.table = &readiness_conditions};
         readiness_judge(&(struct reports){{{"alpha", own}, {"bravo", other}}, 2}, &judgement);
         assert_string_equal(judgement_kinds(&judgement), cases[i][1]);
         judgement_free(&judgement);
-        json_decref(other);
+        report_free(other);
     }
-    json_decref(own);
+    report_free(own);
 }
 
 /* @return The seconds for which a backup is held, while it hears a master; 100 at most. */
@@ -252,13 +256,13 @@ static int seconds_held(struct vrrp_hold hold, struct vrrp_hold_facts facts, int
 #define SERVES ",'serving':{'route':{'web':true}}"
 #define FAILS ",'outages':{'route':{'web':'It is full.'}}"
 
-static json_t *parse_report(const char *quoted)
+static struct report *parse_report(const char *quoted)
 {
     char text[256];
     snprintf(text, sizeof(text), "%s}", quoted);
     for (char *at = text; (at = strchr(at, '\''));)
         *at = '"';
-    return json_loads(text, 0, NULL);
+    return report_new(json_loads(text, 0, NULL));
 }
 
 static void a_service_that_fails_its_clients_is_critical_on_each_member(void **state)
@@ -270,13 +274,13 @@ static void a_service_that_fails_its_clients_is_critical_on_each_member(void **s
         {ROUTE(0), ROUTE(0), ""},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
-        json_t *own = parse_report(cases[i][0]), *other = parse_report(cases[i][1]);
+        struct report *own = parse_report(cases[i][0]), *other = parse_report(cases[i][1]);
         struct judgement judgement = {.table = &readiness_conditions};
         readiness_judge(&(struct reports){{{"alpha", own}, {"bravo", other}}, 2}, &judgement);
         assert_string_equal(judgement_kinds(&judgement), cases[i][2]);
         judgement_free(&judgement);
-        json_decref(own);
-        json_decref(other);
+        report_free(own);
+        report_free(other);
     }
 }
 
@@ -306,7 +310,8 @@ static void a_fault_is_lowered_only_while_another_member_serves_well(void **stat
         {&kinds[BROKEN], SERVER("web"), RESTS, WORKS FAILS, COVER_NONE, true},
         {&kinds[BROKEN], SERVER("web"), RESTS, ALL_FIT(2) ALL_SERVED, COVER_NONE},
         {&kinds[BROKEN], SERVER("web"), RESTS, ALL_FIT(0) SERVES, COVER_NONE, true},
-        {&kinds[BROKEN], SERVER("web"), RESTS ",'gateways':{'web':['b']}", WORKS, COVER_NONE},
+        {&kinds[BROKEN], SERVER("web"),
+         RESTS ",'fitness':{'route':{'web':[0]}},'gateways':{'web':['b']}", WORKS, COVER_NONE},
         {&kinds[BROKEN], SERVER("web"), RESTS, "no report", COVER_NONE},
         {&kinds[BROKEN], SERVER("web"), RESTS, "no report", COVER_NOTE, true},
         {&kinds[BROKEN], SERVER("web"), "{", "no report", COVER_WARNING, .departed = WORKS},
@@ -325,17 +330,17 @@ static void a_fault_is_lowered_only_while_another_member_serves_well(void **stat
     };
     struct snapshot *running = given_snapshot(NULL, configuration);
     for (size_t i = 0; i < COUNT(cases); i++) {
-        json_t *own = parse_report(cases[i].own), *other = parse_report(cases[i].other);
+        struct report *own = parse_report(cases[i].own), *other = parse_report(cases[i].other);
         const struct reports reports = {{{"alpha", own}, {"bravo", other}}, 2};
-        json_t *departed = cases[i].departed ? parse_report(cases[i].departed) : NULL;
+        struct report *departed = cases[i].departed ? parse_report(cases[i].departed) : NULL;
         const struct cover_facts facts = {schema,   running,          running,
                                           &reports, cases[i].meeting, departed};
         const struct condition fault = {cases[i].kind, ALARM_CRITICAL,
                                         .resource = (char *)cases[i].resource};
         assert_int_equal(cover_find(&facts, &fault), cases[i].expected);
-        json_decref(departed);
-        json_decref(own);
-        json_decref(other);
+        report_free(departed);
+        report_free(own);
+        report_free(other);
     }
     snapshot_unref(running);
 }

@@ -115,7 +115,7 @@ static void each_change_has_its_scope(void **state)
         AUTO_SNAPSHOT struct snapshot *before =
             cases[i].first ? given_snapshot(base, cases[i].first) : snapshot_ref(base);
         AUTO_SNAPSHOT struct snapshot *after = given_snapshot(before, cases[i].edit);
-        const uint64_t ordered = cases[i].ordered ? (uint64_t)service_fault_bits(PATH("web")) : 0;
+        const uint64_t ordered = cases[i].ordered ? faults_hash(PATH("web")) : 0;
         CLEANUP(watch_scope_clear) struct watch_scope scope = {0};
         print_message("%s\n", cases[i].name);
         assert_int_equal(watch_scope_find(schema, before, after, ordered, &scope),

@@ -7,7 +7,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "agent/readiness/evidence.h"
+#include "agent/readiness/report_format.h"
 
 #include <cmocka.h>
 
@@ -163,25 +163,30 @@ static const struct {
      {.presence = SILENT}},
 };
 
-static json_t *write_findings(const struct evidence_finding *findings, size_t count)
+static struct report *write_report(const struct evidence_finding *findings, size_t count,
+                                   enum duty duty)
 {
     json_t *all = json_object();
     for (size_t i = 0; i < count && findings[i].object; i++)
         evidence_add(all, findings[i].text, findings[i]);
-    return all;
+    return report_new(json_pack("{si so}", "duty", (int)duty, REPORT_EVIDENCE, all));
 }
 
 /* @param instance The path that the instance has at that time. */
-static json_t *write_evidence(const struct world *world, const char *instance)
+static struct evidence *write_evidence(const struct world *world, const char *instance)
 {
-    json_t *bravo = world->presence == PRESENT          ? write_findings(&world->bravo, 1)
-                    : world->presence == IN_MAINTENANCE ? json_null()
-                    : world->presence == SILENT         ? json_false()
-                                                        : NULL;
-    return json_pack("{s{so so*} s{s[isii] s[isii]}}", "members", "alpha",
-                     write_findings(world->alpha, COUNT(world->alpha)), "bravo", bravo, "services",
-                     instance, SERVICE_INSTANCE, "web", 1 + world->more_masters, 10000, DB,
-                     SERVICE_RESOURCE, "db", 1 + world->more_databases, SERVICE_IDLE_MS);
+    const enum duty duty = world->presence == IN_MAINTENANCE ? DUTY_MAINTENANCE : DUTY_IN_SERVICE;
+    const bool reports = world->presence != ABSENT && world->presence != SILENT;
+    struct evidence *evidence = xcalloc(1, sizeof(*evidence));
+    evidence->reports = (struct reports){
+        {{"alpha", write_report(world->alpha, COUNT(world->alpha), DUTY_IN_SERVICE)},
+         {"bravo", reports ? write_report(&world->bravo, 1, duty) : NULL}},
+        world->presence == ABSENT ? 1 : 2};
+    ARRAY_APPEND(evidence->services, evidence->service_count, evidence->service_room,
+                 {DB, SERVICE_RESOURCE, "db", 1 + world->more_databases, SERVICE_IDLE_MS});
+    ARRAY_APPEND(evidence->services, evidence->service_count, evidence->service_room,
+                 {instance, SERVICE_INSTANCE, "web", 1 + world->more_masters, 10000});
+    return evidence;
 }
 
 static void each_course_has_its_decision(void **state)
@@ -198,7 +203,8 @@ static void each_course_has_its_decision(void **state)
         int64_t second = -1;
         while (step == DECISION_WAIT && second++ < LIMIT_S) {
             const bool has_turned = cases[i].turn_s && second >= cases[i].turn_s;
-            json_auto_t *now = write_evidence(has_turned ? &cases[i].later : &cases[i].now, WEB);
+            AUTO_EVIDENCE struct evidence *now =
+                write_evidence(has_turned ? &cases[i].later : &cases[i].now, WEB);
             step = watch_judge(&trial, now, second * 1000);
         }
         print_message("%s\n", cases[i].name);
@@ -225,7 +231,7 @@ static void a_rollback_has_taken_effect_when_no_fault_is_worse(void **state)
     for (size_t i = 0; i < COUNT(rows); i++) {
         CLEANUP(watch_trial_clear)
         struct watch_trial trial = {&scope, .before = write_evidence(&rows[i].before, WEB)};
-        json_auto_t *now = write_evidence(&rows[i].now, WEB);
+        AUTO_EVIDENCE struct evidence *now = write_evidence(&rows[i].now, WEB);
         assert_int_equal(watch_has_recovered(&trial, now), rows[i].has_recovered);
     }
 }

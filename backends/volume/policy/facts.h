@@ -72,6 +72,7 @@ struct volume_facts {
     /** Another member has given the resource up because its services failed (`yield_state`). */
     bool member_gave_up;
     bool maintenance;
+    bool recalled; /**< Another member undoes its move, because the services have failed here. */
     /**
      * Another member wants to give up the primary role, and asks for a node to take it over (see
      * `succession_state.seeks_heir`).

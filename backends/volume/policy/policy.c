@@ -121,7 +121,7 @@ enum volume_score policy_score(const struct volume_facts *facts)
     if (fitness == VOLUME_UNFIT ||
         (!facts->primary && policy_obstacle(&in_service) != OBSTACLE_NONE))
         return SCORE_NONE;
-    if (facts->failing)
+    if (facts->failing || facts->recalled)
         return SCORE_FAILING;
     if (fitness == VOLUME_BORROWS)
         return SCORE_BORROWS;
@@ -336,6 +336,8 @@ static bool has_cause_to_leave(const struct succession_state *state,
         return true;
     if (!facts->members.ready)
         return false;
+    if (facts->recalled && facts->peers.current)
+        return true;
     /*
      * After a disk failure, step down only if the agent or a cluster manager controls what uses the
      * volume (`managed`). Programs that use the bare device cannot be moved, and they keep working
@@ -372,5 +374,5 @@ void policy_succession_step(struct succession_state *state, const struct volume_
     }
     state->seeks_heir = facts->now < state->heir_until;
     state->takes = fit && !facts->primary && !facts->members.serving && !facts->maintenance &&
-                   (state->resumes || facts->heir_sought);
+                   !facts->recalled && (state->resumes || facts->heir_sought);
 }

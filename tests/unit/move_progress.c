@@ -1,0 +1,544 @@
+/*
+ * What a planned move decides from the members' reports and the engines' facts, and when.
+ *
+ * alpha judges. Each case is played second by second, until the move is done or goes back.
+ */
+#include "agent/readiness/move_progress.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include "agent/readiness/outage.h"
+#include "tests/unit/given_report.h"
+
+#include <cmocka.h>
+
+#define BEGIN_MS 1000000
+#define LIMIT_S 700 /* A move that still waits then has the result DECISION_WAIT. */
+#define ELECTION_S 6
+#define HOOK_MS 90000
+
+/* All facts at one time. A deadline is in seconds from the move's begin. */
+struct world {
+    struct member alpha, bravo;
+    struct engine_facts engine, second_engine;
+    const char *obstacle;
+};
+
+struct play {
+    const char *name;
+    enum decision_step step;
+    int second;       /* when the step falls */
+    const char *text; /* a part of the reason or of what remains, or NULL if nothing remains */
+    enum service_kind kind;
+    struct world now;
+    int turn_s; /* If not 0, `later` holds from this second. */
+    struct world later;
+    bool forced, arrived, rebooted, unguarded, was_dead, drains;
+    bool has_volume; /* The second service is a volume that follows the first. */
+    const char *excused[3], *spare;
+    enum move_outage outage; /* at the last second */
+};
+
+#define SERVES {.serves = true}
+#define BROKEN {.serves = true, .readiness = READINESS_NOT}
+#define UNFIT {.readiness = READINESS_NOT}
+#define STARTS {.serves = true, .readiness = READINESS_NOT_YET}
+#define DOWN(...)                                                                                  \
+    {                                                                                              \
+        .serves = true, .readiness = READINESS_NOT, .down = { __VA_ARGS__ }                        \
+    }
+#define DOWN_HERE(...)                                                                             \
+    {                                                                                              \
+        .readiness = READINESS_NOT, .down = { __VA_ARGS__ }                                        \
+    }
+#define SCRIPT_FAILS {.serves = true, .advisory = true, .readiness = READINESS_NOT}
+#define WRONG_ROLE {.serves = true, .failing = "role"}
+#define UNCHECKED {.serves = true, .starting = "check"}
+#define RESTS {.duty = DUTY_MAINTENANCE}
+
+#define UNHEARD(SECONDS) .way = {ANSWER_STARTING, {FAULTS_VACANT}, SECONDS}
+#define RELEASING .way = {ANSWER_STARTING, {FAULTS_VACANT}, ENGINE_DECIDES, "still releases"}
+#define STUCK .way = {ANSWER_FAILED, {FAULTS_VACANT}, 0, "cannot release"}
+#define TRACKED_FAULT .fails_alone = true, .fails_beside_master = true
+
+#define INSTANCE SERVICE_INSTANCE
+#define VOLUME SERVICE_VOLUME
+#define DONE_AT DECISION_DONE
+#define BACK_AT DECISION_GO_BACK
+#define STAYS_OPEN DECISION_WAIT, LIMIT_S
+#define SOON .outage = MOVE_UNSERVED_FOR_NOW
+#define UNSERVED .outage = MOVE_UNSERVED
+
+static const struct play leaving[] = {
+    {"a healthy move", DONE_AT, 0, NULL, INSTANCE, {RESTS, {SERVES}}},
+    {"an election",
+     DONE_AT,
+     3,
+     NULL,
+     INSTANCE,
+     {RESTS, .engine = {UNHEARD(4)}},
+     3,
+     {RESTS, {SERVES}}},
+    {"no master comes",
+     BACK_AT,
+     4,
+     "no other node",
+     INSTANCE,
+     {RESTS, .engine = {UNHEARD(4)}},
+     SOON},
+    {"a blocked port",
+     BACK_AT,
+     4,
+     "not heard from bravo",
+     INSTANCE,
+     {RESTS, {SERVES}, {UNHEARD(4)}}},
+    {"silence after a boot",
+     DONE_AT,
+     4,
+     "not heard",
+     INSTANCE,
+     {RESTS, {SERVES}, {UNHEARD(4)}},
+     .rebooted = true},
+    {"silence in a drain",
+     DONE_AT,
+     4,
+     "not heard",
+     INSTANCE,
+     {RESTS, {SERVES}, {UNHEARD(4)}},
+     .arrived = true},
+    {"no master after a boot",
+     BACK_AT,
+     4,
+     "no other node",
+     INSTANCE,
+     {RESTS, .engine = {UNHEARD(4)}},
+     .rebooted = true,
+     SOON},
+    {"a master that has an order to leave",
+     BACK_AT,
+     4,
+     "not served by bravo",
+     INSTANCE,
+     {RESTS, {SERVES, .duty = DUTY_MAINTENANCE}, {UNHEARD(4)}}},
+    {"a primary that has an order to leave",
+     BACK_AT,
+     4,
+     "not served by bravo",
+     VOLUME,
+     {RESTS, {SERVES, .duty = DUTY_MAINTENANCE}}},
+    {"an instance that does not leave",
+     BACK_AT,
+     30,
+     "has not left",
+     INSTANCE,
+     {{SERVES, .duty = DUTY_MAINTENANCE}}},
+    {"a master without an agent",
+     DONE_AT,
+     30,
+     "not confirmed",
+     INSTANCE,
+     {RESTS, {.version = AWAY}}},
+    {"a master of 0.3.0",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {RESTS, {.version = NO_REPORT}, {.silent_servers = 1}}},
+    {"a forced move",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {RESTS, {BROKEN}},
+     .forced = true,
+     .unguarded = true},
+    {"traffic is left",
+     DONE_AT,
+     0,
+     "packets",
+     SERVICE_ROUTE,
+     {RESTS, {SERVES}, {.traffic = "packets"}},
+     .drains = true},
+    {"jobs are left",
+     STAYS_OPEN,
+     "work",
+     INSTANCE,
+     {{.duty = DUTY_MAINTENANCE, .remaining = "compute"}, {SERVES}}},
+
+    {"a broken master", BACK_AT, 0, "fails on bravo", INSTANCE, {RESTS, {BROKEN}}, SOON},
+    {"it was dead before",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {RESTS, {BROKEN}},
+     .was_dead = true,
+     UNSERVED},
+    {"both are broken",
+     STAYS_OPEN,
+     "fails on",
+     INSTANCE,
+     {{UNFIT, .duty = DUTY_MAINTENANCE}, {BROKEN}},
+     UNSERVED},
+    {"an old fault", DONE_AT, 0, NULL, INSTANCE, {RESTS, {DOWN("old")}}, .excused = {"old"}},
+    {"an old fault on 0.6.0",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {RESTS, {DOWN("old"), .version = V06}},
+     .excused = {"old"}},
+    {"a new fault on 0.6.0",
+     BACK_AT,
+     0,
+     "fails on",
+     INSTANCE,
+     {RESTS, {DOWN("old", "web"), .version = V06}},
+     .excused = {"old"},
+     SOON},
+    {"a new fault whose hash is among the old ones",
+     BACK_AT,
+     0,
+     "virtual-server web is",
+     INSTANCE,
+     {RESTS, {DOWN("web-old", "web-stage", "web")}},
+     .excused = {"web-old", "web-stage"},
+     SOON},
+    {"a shared minor fault",
+     DONE_AT,
+     0,
+     "fails on",
+     INSTANCE,
+     {{DOWN_HERE("minor"), .duty = DUTY_MAINTENANCE}, {DOWN("minor")}},
+     UNSERVED},
+    {"the drain is all that keeps it down here",
+     BACK_AT,
+     0,
+     "fails on",
+     INSTANCE,
+     {{DOWN_HERE("web"), .duty = DUTY_MAINTENANCE}, {DOWN("web")}},
+     .spare = "web",
+     SOON},
+    {"a first check", DONE_AT, 50, NULL, INSTANCE, {RESTS, {STARTS}}, 50, {RESTS, {SERVES}}},
+
+    {"a hook, and remote real servers",
+     BACK_AT,
+     0,
+     "fails on",
+     INSTANCE,
+     {RESTS, {DOWN("web")}, {.start_ms = HOOK_MS}},
+     SOON},
+    {"a hook, and an own real server",
+     BACK_AT,
+     90,
+     "fails on",
+     INSTANCE,
+     {RESTS, {DOWN("+web")}, {.start_ms = HOOK_MS}},
+     SOON},
+    {"a hook, and a member of 0.6.0",
+     BACK_AT,
+     90,
+     "fails on",
+     INSTANCE,
+     {RESTS, {DOWN("web"), .version = V06}, {.start_ms = HOOK_MS}},
+     SOON},
+    {"a hook that starts a script's service",
+     DONE_AT,
+     40,
+     NULL,
+     INSTANCE,
+     {RESTS, {SCRIPT_FAILS}, {.start_ms = HOOK_MS}},
+     40,
+     {RESTS, {SERVES}}},
+    {"an own real server without a hook",
+     BACK_AT,
+     0,
+     "fails on",
+     INSTANCE,
+     {RESTS, {DOWN("+web")}},
+     SOON},
+    {"a fault in a drain is no start",
+     BACK_AT,
+     0,
+     "fails on",
+     INSTANCE,
+     {RESTS, {DOWN("+web")}, {.start_ms = HOOK_MS}},
+     .arrived = true,
+     SOON},
+
+    {"a shared gateway returns",
+     BACK_AT,
+     20 + ELECTION_S,
+     "no other node",
+     INSTANCE,
+     {RESTS, .engine = {UNHEARD(0), TRACKED_FAULT}},
+     20,
+     {RESTS, .engine = {UNHEARD(0)}},
+     .arrived = true,
+     SOON},
+    {"a shared real server returns here first",
+     BACK_AT,
+     20 + ELECTION_S,
+     "fails on",
+     INSTANCE,
+     {{DOWN_HERE("mail"), .duty = DUTY_MAINTENANCE, .remaining = "compute"}, {DOWN("mail")}},
+     20,
+     {RESTS, {DOWN("mail")}},
+     .arrived = true,
+     SOON},
+
+    {"a slow release",
+     DONE_AT,
+     200,
+     NULL,
+     VOLUME,
+     {{SERVES, .duty = DUTY_MAINTENANCE}, .engine = {RELEASING}},
+     200,
+     {RESTS, {SERVES}}},
+    {"a failed release",
+     BACK_AT,
+     0,
+     "cannot release",
+     VOLUME,
+     {{SERVES, .duty = DUTY_MAINTENANCE}, .engine = {STUCK}}},
+    {"a volume that nobody takes", BACK_AT, 30, "no other node", VOLUME, {RESTS}},
+    {"a volume that nobody can take", BACK_AT, 4, "not served by bravo", VOLUME, {RESTS, {UNFIT}}},
+    {"a service that does not start", BACK_AT, 0, "fails on", VOLUME, {RESTS, {BROKEN}}, SOON},
+    {"a check that never passes",
+     BACK_AT,
+     60,
+     "fails on",
+     VOLUME,
+     {RESTS, {UNCHECKED}, {.start_ms = 60000}},
+     SOON},
+    {"that, on 0.6.0, which gives no volume back",
+     STAYS_OPEN,
+     "fails on",
+     VOLUME,
+     {RESTS, {UNCHECKED, .version = V06}, {.start_ms = 60000}},
+     UNSERVED},
+    {"that, and old data here",
+     STAYS_OPEN,
+     "fails on",
+     VOLUME,
+     {{UNFIT, .duty = DUTY_MAINTENANCE}, {UNCHECKED}, {.start_ms = 60000}},
+     UNSERVED},
+    {"a check that failed before",
+     DONE_AT,
+     0,
+     NULL,
+     VOLUME,
+     {RESTS, {UNCHECKED}},
+     .excused = {"check"}},
+    {"a critical fault on 0.5.0 may be a start",
+     DONE_AT,
+     20,
+     NULL,
+     VOLUME,
+     {RESTS, {WRONG_ROLE, .version = V05}, {.start_ms = 60000}},
+     20,
+     {RESTS, {SERVES}}},
+    {"an instance waits for its volume",
+     DONE_AT,
+     100,
+     NULL,
+     INSTANCE,
+     {RESTS, {DOWN("+db"), STARTS}},
+     100,
+     {RESTS, {SERVES, SERVES}},
+     .has_volume = true},
+    {"a failed volume ends that wait",
+     BACK_AT,
+     0,
+     "volume s1 fails",
+     INSTANCE,
+     {RESTS, {DOWN("+db"), BROKEN}},
+     .has_volume = true,
+     SOON},
+    {"a resource that stays stopped",
+     BACK_AT,
+     30,
+     "no other node",
+     SERVICE_RESOURCE,
+     {{{.sight = SIGHT_DOWN}, .duty = DUTY_MAINTENANCE}},
+     SOON},
+};
+
+static const struct play returning[] = {
+    {"a healthy take-back", DONE_AT, 0, NULL, INSTANCE, {{SERVES}}},
+    {"no preemption", DONE_AT, 0, NULL, INSTANCE, {.bravo = {SERVES}}},
+    {"two masters", DONE_AT, 5, NULL, INSTANCE, {{SERVES}, {SERVES}}, 5, {{SERVES}}},
+    {"it fails here", BACK_AT, 0, "fails on alpha", INSTANCE, {{BROKEN}}, SOON},
+    {"it fails on both",
+     DONE_AT,
+     MOVE_RETURN_MS / 1000,
+     "fails on",
+     INSTANCE,
+     {{BROKEN}, {UNFIT}},
+     UNSERVED},
+    {"it was dead, and is all there is",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {{BROKEN}, {UNFIT}},
+     .was_dead = true,
+     UNSERVED},
+    {"a minor fault from before",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {{DOWN("minor")}, {DOWN_HERE("minor")}},
+     .excused = {"minor"}},
+    {"the member stays unready, and the peer serves",
+     DONE_AT,
+     MOVE_RETURN_MS / 1000,
+     "not ready yet",
+     INSTANCE,
+     {{{.readiness = READINESS_NOT_YET}}, {SERVES}}},
+    {"an own real server is down",
+     DONE_AT,
+     70,
+     NULL,
+     INSTANCE,
+     {{SERVES}, .obstacle = "down"},
+     70,
+     {{SERVES}}},
+    {"the peer cannot release the volume",
+     BACK_AT,
+     12,
+     "cannot release",
+     INSTANCE,
+     {{WRONG_ROLE}, {.second = SERVES}, .second_engine = {RELEASING}},
+     12,
+     {{WRONG_ROLE}, {.second = SERVES}, .second_engine = {STUCK}},
+     .has_volume = true,
+     SOON},
+    {"a peer of 0.6.0 does not tell that",
+     BACK_AT,
+     30,
+     "has not followed",
+     INSTANCE,
+     {{WRONG_ROLE}, {.second = SERVES, .version = V06}},
+     .has_volume = true,
+     SOON},
+    {"a slow release",
+     DONE_AT,
+     200,
+     NULL,
+     INSTANCE,
+     {{WRONG_ROLE}, {.second = SERVES}, .second_engine = {RELEASING}},
+     200,
+     {{SERVES, SERVES}},
+     .has_volume = true},
+    {"a deaf database",
+     BACK_AT,
+     90,
+     "volume s1 fails",
+     INSTANCE,
+     {{SERVES, UNCHECKED}, .second_engine = {.start_ms = 90000}},
+     .has_volume = true,
+     SOON},
+};
+
+/* Playing. */
+
+static struct engine_facts complete(struct engine_facts engine, const char *leader)
+{
+    if (engine.way.deadline != ENGINE_DECIDES)
+        engine.way.deadline = BEGIN_MS + engine.way.deadline * 1000;
+    engine.way.reason = engine.way.reason ? engine.way.reason : "";
+    engine.election_ms = ELECTION_S * INT64_C(1000);
+    engine.leader = leader;
+    return engine;
+}
+
+static bool has_text(const struct move_progress *progress, const char *text)
+{
+    if (progress->step == DECISION_GO_BACK)
+        return text && strstr(progress->reason, text);
+    for (size_t i = 0; text && i < progress->remaining_count; i++)
+        if (strstr(progress->remaining[i], text))
+            return true;
+    return !text && !progress->remaining_count;
+}
+
+/* Return whether the case has ended. */
+static bool look(const struct play *play, struct move_facts *facts, int second)
+{
+    const struct world *world = play->turn_s && second >= play->turn_s ? &play->later : &play->now;
+    const bool is_away = world->bravo.version == AWAY;
+    struct report *own = write_report(play->kind, play->has_volume, &world->alpha),
+                  *peer = write_report(play->kind, play->has_volume, &world->bravo);
+    const struct reports reports = {{{"alpha", own}, {"bravo", peer}}, 2 - is_away, is_away};
+    facts->reports = &reports;
+    facts->now = BEGIN_MS + second * INT64_C(1000);
+    facts->obstacle = world->obstacle;
+    facts->services[0].engine = complete(world->engine, NULL);
+    facts->services[1].engine = complete(world->second_engine, "s0");
+    CLEANUP(move_progress_clear) struct move_progress progress = move_progress_step(facts);
+    const bool has_ended = progress.step != DECISION_WAIT || second == LIMIT_S;
+    facts->waited = progress.waited;
+    facts->reports = NULL;
+    if (has_ended && (progress.step != play->step || second != play->second ||
+                      !has_text(&progress, play->text) || progress.outage != play->outage ||
+                      progress.drains != play->drains)) {
+        print_error("%s: step %d at %d s, outage %d: %s\n", play->name, (int)progress.step, second,
+                    (int)progress.outage,
+                    progress.reason            ? progress.reason
+                    : progress.remaining_count ? *progress.remaining
+                                               : "");
+        facts->count = 0;
+    }
+    report_free(own);
+    report_free(peer);
+    return has_ended;
+}
+
+static void play_all(const struct play *plays, size_t count, bool returns)
+{
+    size_t wrong = 0;
+    for (const struct play *play = plays; play < plays + count; play++) {
+        size_t excused = 0;
+        while (play->excused[excused])
+            excused++;
+        struct moved_service services[] = {{play->kind,
+                                            "s0",
+                                            !returns,
+                                            !play->unguarded,
+                                            {play->was_dead, play->excused, excused}},
+                                           {VOLUME, "s1", !returns, !play->unguarded}};
+        struct move_facts facts = {.services = services,
+                                   .count = 1 + play->has_volume,
+                                   .returns = returns,
+                                   .forced = play->forced,
+                                   .arrived = play->arrived,
+                                   .rebooted = play->rebooted,
+                                   .spare = {.names = &play->spare, .count = play->spare != NULL}};
+        for (int second = 0; !look(play, &facts, second);)
+            second++;
+        wrong += !facts.count;
+    }
+    assert_int_equal(wrong, 0);
+}
+
+static void each_leaving_has_its_decision(void **state)
+{
+    assert_false(faults_hash("web") & ~(faults_hash("web-old") | faults_hash("web-stage")));
+    play_all(leaving, COUNT(leaving), false);
+}
+
+static void each_return_has_its_decision(void **state)
+{
+    play_all(returning, COUNT(returning), true);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(each_leaving_has_its_decision),
+                                       cmocka_unit_test(each_return_has_its_decision)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
