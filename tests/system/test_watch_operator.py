@@ -15,9 +15,11 @@ import cli
 from daemon import USER, free_port, make_user, nacm
 from netconf import AGENT, RpcError, real, server, servers, wait_for
 from restconf import DATA, JSON, REAL, VS, WEB, Server, basic
+from test_ansible_config import Node as Play
 from test_readiness import fixture_pair  # noqa: F401 (a fixture)
 from test_watch_slips import HISTORY, commit, is_on_trial
 
+GROUP = "urn:noria:yang:noria-device-group"
 SOON = 8  # seconds; each wait here would last a minute or more
 WATCH = f'<watch xmlns="{HISTORY}">true</watch>'
 SLOW_SCRIPT = ("set vrrp script proxy command /usr/bin/true interval 2000 fall 3",
@@ -125,8 +127,13 @@ def leave_by_ssh(node):
                      "netconf")
 
 
+def leave_by_subsystem(node):
+    leave_by_program(node, cli.NORIA, "--socket", node.socket, "--subsystem")
+
+
 @pytest.mark.sanitized
-@pytest.mark.parametrize("leave", [leave_by_socket, leave_by_restconf, leave_by_ssh])
+@pytest.mark.parametrize("leave", [leave_by_socket, leave_by_restconf, leave_by_ssh,
+                                   leave_by_subsystem])
 def test_watch_drops_the_request_of_a_client_that_has_gone(node, leave):
     with node.watching() as watched, node.session() as later:
         leave(node)
@@ -216,6 +223,38 @@ def test_watch_ends_by_the_operator_of_another_member(pair):
             assert (error.result(SOON) is None) == is_kept
         assert ("test -d" in alpha.do("config")) == is_kept
     assert "not seen: " in bravo.do("history", COLUMNS="400")
+
+
+def test_watch_of_a_playbook_is_cancelled_in_spite_of_its_lock(pair):
+    alpha, bravo = pair
+    alpha.commit(*SLOW_SCRIPT)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        for member in pair:
+            task = pool.submit(Play(alpha).apply, "vrrp: {script: [{name: proxy, command: "
+                               "/usr/bin/test -d /}]}", watched=True)
+            wait_for(lambda: is_on_trial(bravo), "the trial")
+            member.do("commit", "--cancel")
+            assert "cancelled" in str(task.exception(SOON))
+            wait_for(lambda: not any(map(is_on_trial, pair)), "the rollback")
+    assert "test -d" not in bravo.do("config")
+
+
+def test_watch_drops_the_request_of_a_forwarded_client_that_has_gone(pair):
+    alpha, bravo = pair
+    alpha.commit(*SLOW_SCRIPT)
+    with concurrent.futures.ThreadPoolExecutor() as pool, bravo.session() as later:
+        error = pool.submit(commit, alpha, "set vrrp script proxy command '/usr/bin/test -d /'")
+        wait_for(lambda: is_on_trial(bravo), "the trial")
+        with alpha.session() as gone:
+            gone.rpc(f'<forward-session xmlns="{GROUP}"><member>bravo</member></forward-session>')
+            gone.request(set_weight(9))
+            time.sleep(0.3)
+        later.request("<lock><target><running/></target></lock>")
+        time.sleep(0.3)
+        alpha.do("commit", "--cancel")
+        assert "cancelled" in error.result(SOON)
+        later.reply()
+    assert "weight 9" not in bravo.do("config")
 
 
 def test_watch_awaits_no_recovery_against_the_operator(pair):

@@ -7,11 +7,13 @@ import pytest
 import rig
 import slips
 from group import Namespaces
+from netconf import wait_for
 from test_readiness import ADDRESS, directors
 from test_readiness_directors import set_forwarding
 
 WEB, VRRP, SCRIPT = "set virtual-server web", "set vrrp instance web", "set vrrp script proxy"
 CHECK, REALS = f"{WEB} health check page", ["198.51.100.21:80", "198.51.100.22:80"]
+SPARE = "198.51.100.23:80"
 INSTANCE = [f"{VRRP} interface eth0 vrid 51 virtual-address {ADDRESS}/24",
             "set --member alpha vrrp instance web priority 150"]
 
@@ -83,6 +85,7 @@ DIRECTOR_SLIPS = {
     "weight-below-the-quorum": f"{WEB} real-server {REALS[0]} weight 9; {WEB} health quorum 5; "
                                f"{VRRP} track-virtual-server web => "
                                f"{WEB} real-server {REALS[0]} weight 1",
+    "url-of-one-server": f"{WEB} real-server {SPARE} => {CHECK} http url /health?only=.21",
     "check-that-hangs": f"{CHECK} timeout 20 http url /health?hang",
 }
 DIRECTOR_HARMLESS = {
@@ -105,6 +108,7 @@ DIRECTOR_HARMLESS = {
 }
 
 # The first request with 'lose' in its URL gets an error, and none with 'hang' gets an answer.
+# A URL with 'only' works on the address whose end it names.
 HTTP = """
 import contextlib, socket
 listener = socket.create_server(("", 80))
@@ -117,6 +121,7 @@ while True:
             hanging.append(client.dup())
             continue
         works = line.startswith(b"GET /health") and (b"lose" not in line or line in seen)
+        works &= b"only" not in line or client.getsockname()[0][-3:].encode() in line
         seen.add(line)
         client.sendall(b"HTTP/1.0 %d x\\r\\n\\r\\n" % (200 if works else 503))
 """
@@ -152,8 +157,8 @@ def fixture_balancers(tmp_path_factory):
         real = Namespaces("real")
         alpha.switch.ip(f"link add real type veth peer name eth0 netns {real.holder.pid}",
                         "link set real master switch1 up")
-        real.ip(*(f"address add {each[:-3]}/24 dev eth0" for each in REALS), "link set eth0 up",
-                "route add default via 198.51.100.100")
+        real.ip(*(f"address add {each[:-3]}/24 dev eth0" for each in (*REALS, SPARE)),
+                "link set eth0 up", "route add default via 198.51.100.100")
         set_forwarding(alpha, 1)
         set_forwarding(bravo, 1)
         with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", HTTP]) as service:
@@ -199,6 +204,23 @@ def test_a_slip_on_directors(balancers, lines):
 @rows(DIRECTOR_HARMLESS)
 def test_a_harmless_change_on_directors(balancers, lines):
     slips.check_harmless(*balancers, lines)
+
+
+@pytest.mark.kernel
+@pytest.mark.release
+def test_the_standby_takes_the_repair_of_a_method_that_serves_nobody(balancers):
+    operator, is_served = balancers
+    wait_for(is_served, "the service", 60, 0.2)
+    for line in (slips.POLICY, DIRECTOR_SLIPS["method"], slips.UNGUARDED,
+                 f"{WEB} forwarding-method nat"):
+        slips.must(operator, line)
+    try:
+        wait_for(lambda: not is_served() and "Loss" not in slips.must(operator, "validate"),
+                 "the outage", 40, 0.2)
+        slips.must(operator, "commit")
+        wait_for(is_served, "the repaired service", slips.LONGEST_GAP, 0.2)
+    finally:
+        slips.must(operator, slips.UNGUARDED)
 
 
 @pytest.mark.release
