@@ -5,6 +5,7 @@ import contextlib
 import json
 import re
 import shlex
+import signal
 import socket
 import subprocess
 import time
@@ -275,11 +276,23 @@ def test_watch_awaits_no_recovery_against_the_operator(pair):
 
 
 def test_watch_keeps_no_commit_before_each_member_has_answered(pair):
-    alpha, _ = pair
+    alpha, bravo = pair
     alpha.commit("set virtual-server web health delay-before-retry 100ms")
-    for port in range(81, 87):
+    for port in range(81, 84):
         assert "on bravo" in commit(
             alpha, f"set --member bravo virtual-server web health check port connect-port {port}")
+    # A silent member holds up a watch that has seen all else, so a cancel still acts.
+    with concurrent.futures.ThreadPoolExecutor() as pool, alpha.session() as operator:
+        error = pool.submit(commit, alpha,
+                            "set --member alpha vrrp instance web gratuitous-arp delay 3")
+        wait_for(lambda: all(map(is_on_trial, pair)), "the trial")
+        time.sleep(0.3)  # for its first reports
+        bravo.process.send_signal(signal.SIGSTOP)
+        time.sleep(6)  # The watch takes under 5 s, and then waits 5 s for the answers.
+        operator.request("<cancel-commit/>")
+        time.sleep(0.2)
+        bravo.process.send_signal(signal.SIGCONT)
+        assert "cancelled" in str(error.result())
 
 
 @pytest.fixture(name="four")
