@@ -304,7 +304,8 @@ def fixture_four(node):
             return stack.enter_context(socket.create_server((f"127.0.0.{number}", port)))
         listeners = [listen(number, old) for number in range(1, 5)]
         for number in range(1, 5):
-            node.do(f"set virtual-server shop address 192.0.2.3:80 real-server 127.0.0.{number}:{old}")
+            node.do("set virtual-server shop address 192.0.2.3:80 "
+                    f"real-server 127.0.0.{number}:{old}")
         node.do("set virtual-server shop health delay-loop 1h delay-before-retry 300ms retry 0 "
                 "check port tcp")
         node.do("commit")
