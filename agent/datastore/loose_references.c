@@ -55,28 +55,6 @@ void loose_references_find(const struct schema *schema, const struct snapshot *s
     find_for(schema, snapshot, NULL, found, arg);
 }
 
-json_t *loose_references_list_local(const struct schema *schema, const struct sharing *sharing,
-                                    const struct snapshot *snapshot)
-{
-    json_t *lists = json_object();
-    for (const struct unit *unit = schema->units; unit < schema->units + schema->unit_count; unit++)
-        for (size_t i = 0; i < schema->rules[unit->rank].loose_count; i++) {
-            const struct reference_rule *rule = &schema->rules[unit->rank].loose[i];
-            const bool is_local = sharing->rules[rule->target->rank]->local;
-            if (!json_object_get(lists, rule->target->path))
-                json_object_set_new(lists, rule->target->path, json_object());
-            json_t *names = json_object_get(lists, rule->target->path);
-            EACH_ENTRY(schema, snapshot, is_local ? rule->target->path : unit->path, entry) {
-                const char *name = is_local ? lyd_get_value(lyd_child(entry->node))
-                                            : leaf_value(entry->node, rule->leaf->name);
-                if (name)
-                    json_object_set_new(
-                        names, name, is_local ? json_true() : json_string(LYD_NAME(entry->node)));
-            }
-        }
-    return lists;
-}
-
 struct check {
     const struct schema *schema;
     const struct snapshot *before;

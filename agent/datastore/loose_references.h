@@ -11,9 +11,7 @@
 #ifndef NORIA_DATASTORE_LOOSE_REFERENCES_H
 #define NORIA_DATASTORE_LOOSE_REFERENCES_H
 
-#include <jansson.h>
-
-#include "agent/core/sharing.h"
+#include "agent/datastore/snapshot.h"
 
 /** A reference whose target is missing. All pointers are borrowed. */
 struct dangling_reference {
@@ -35,13 +33,5 @@ void loose_references_find(const struct schema *schema, const struct snapshot *s
 enum outcome loose_references_check(const struct schema *schema, const struct snapshot *before,
                                     const struct snapshot *after, const char *member,
                                     struct error *err);
-
-/**
- * Return a new object with this node's local ends of the loose references. Its keys are the paths
- * of the target lists. A local list maps the name of each of its entries to true. A shared list
- * maps each name that a local entry refers to, to that entry's kind, such as "user".
- */
-json_t *loose_references_list_local(const struct schema *schema, const struct sharing *sharing,
-                                    const struct snapshot *snapshot);
 
 #endif

@@ -10,7 +10,7 @@ struct group;
 /** The key of the interfaces in a status message. */
 #define GROUP_INTERFACES "interfaces"
 
-/** The key of loose_references_list_local() in a status message. */
+/** The key of a member's ends of the loose references in a status message (summary.c). */
 #define GROUP_REFERENCES "references"
 
 /**

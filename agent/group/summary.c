@@ -8,13 +8,13 @@
  *      "standbys": {"mail": "192.0.2.12"}, "rivals": {}, "addresses": {"192.0.2.80": true}}
  *
  * interfaces.h describes the key "interfaces", which 0.4.0 and earlier versions do not send.
- * loose_references.h describes the key "references", which 0.6.0 and earlier versions do not send.
+ * list_references() describes the key "references", which 0.6.0 and earlier versions do not send.
  * Earlier versions do not send "addresses". They have no "standbys", or true for a master's
  * address.
  */
 
+#include "agent/core/sharing.h"
 #include "agent/datastore/lookup.h"
-#include "agent/datastore/loose_references.h"
 #include "agent/event/alarm_list.h"
 #include "agent/event/verdict.h"
 #include "agent/group/interfaces.h"
@@ -63,6 +63,33 @@ static json_int_t count_alarms(struct agent *agent)
     return active;
 }
 
+/*
+ * Return a new object with this node's local ends of the loose references. Its keys are the paths
+ * of the target lists. A local list maps the name of each of its entries to true. A shared list
+ * maps each name that a local entry refers to, to that entry's kind, such as "user".
+ */
+static json_t *list_references(const struct schema *schema, const struct sharing *sharing,
+                               const struct snapshot *snapshot)
+{
+    json_t *lists = json_object();
+    for (const struct unit *unit = schema->units; unit < schema->units + schema->unit_count; unit++)
+        for (size_t i = 0; i < schema->rules[unit->rank].loose_count; i++) {
+            const struct reference_rule *rule = &schema->rules[unit->rank].loose[i];
+            const bool is_local = sharing->rules[rule->target->rank]->local;
+            if (!json_object_get(lists, rule->target->path))
+                json_object_set_new(lists, rule->target->path, json_object());
+            json_t *names = json_object_get(lists, rule->target->path);
+            EACH_ENTRY(schema, snapshot, is_local ? rule->target->path : unit->path, entry) {
+                const char *name = is_local ? lyd_get_value(lyd_child(entry->node))
+                                            : leaf_value(entry->node, rule->leaf->name);
+                if (name)
+                    json_object_set_new(
+                        names, name, is_local ? json_true() : json_string(LYD_NAME(entry->node)));
+            }
+        }
+    return lists;
+}
+
 static json_t *judge_node(struct agent *agent)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
@@ -75,7 +102,7 @@ static json_t *judge_node(struct agent *agent)
                      (json_int_t)servers, GROUP_ADDRESSES,
                      group_bound_addresses(agent->schema, running), GROUP_INTERFACES,
                      group_read_interfaces(), GROUP_REFERENCES,
-                     loose_references_list_local(agent->schema, sharing, running));
+                     list_references(agent->schema, sharing, running));
 }
 
 static void judge(uv_work_t *work)
