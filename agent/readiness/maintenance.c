@@ -136,7 +136,9 @@ static void change_duty(struct backend_call *call, enum duty duty, const char *k
     request.order.marks = duty == DUTY_MAINTENANCE ? find_marks(call->backend->agent->services) : 0;
     if (outcome == DONE)
         outcome = move_check_duty(&request, stranded);
-    if (outcome != DONE)
+    if (outcome == REFUSED && !leaf_flag(call->request, "dry-run"))
+        move_refuse(call, kind, NULL);
+    else if (outcome != DONE)
         call_done(call, outcome);
     else
         move_give(call->backend->agent->services, &request, answer_when_seen);

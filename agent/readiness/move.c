@@ -13,6 +13,9 @@
 
 #define RECORD_MAX ((size_t)16 << 20)
 
+/* A client repeats a request within this time while a member is not ready yet. */
+#define REPEATED_MS 3000
+
 const char *move_text(const json_t *record, const char *field)
 {
     const char *text = json_string_value(json_object_get(record, field));
@@ -158,6 +161,27 @@ void move_set_state(struct services *services, const char *state)
         notice_add_nonempty(notice, leaves[i], move_text(record, leaves[i]));
     event_emit(services->agent, notice);
     move_store_record(services);
+}
+
+/* The event has no state, and no type of its own: the command of 0.6.0 fails on an unknown one. */
+void move_refuse(struct backend_call *call, const char *kind, const char *instance)
+{
+    struct agent *agent = call->backend->agent;
+    struct services_moves *moves = &agent->services->moves;
+    const char *user = call->origin->user, *reason = error_message(&call->error);
+    const uint64_t hash = hash_text(hash_text(0, kind), reason);
+    if (hash != moves->refusal || milliseconds_now() - moves->refused_at > REPEATED_MS) {
+        log_notice(AREA_GROUP, "the %s by %s is refused: %s", kind, user, reason);
+        struct lyd_node *notice = notice_new(agent, "noria-device-group", "planned-move");
+        notice_add(notice, "kind", kind);
+        notice_add(notice, "instance", instance);
+        notice_add(notice, "owner", user);
+        notice_add(notice, "reason", reason);
+        event_emit(agent, notice);
+    }
+    moves->refusal = hash;
+    moves->refused_at = milliseconds_now();
+    call_done(call, REFUSED);
 }
 
 /* The orders of a move. */

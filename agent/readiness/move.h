@@ -98,6 +98,13 @@ enum outcome move_check_service(struct agent *agent, enum service_kind kind, con
  */
 enum outcome move_check_fail_over(struct agent *agent, const char *instance, struct error *err);
 
+/**
+ * End the call of a move with REFUSED, and report its error as an event.
+ * @param kind A value of the leaf "kind" of a move.
+ * @param instance May be NULL.
+ */
+void move_refuse(struct backend_call *call, const char *kind, const char *instance);
+
 /** Give a VRRP instance a fail-over, or end it by ORDER_NONE, as a planned move. End the call. */
 void move_instance(struct backend_call *call, const char *instance, const struct order *order);
 

@@ -45,7 +45,9 @@ struct services_moves {
     /** The record's services. The array is owned, and the names are the record's. */
     struct moved_service *services;
     size_t count, room;
-    struct pool pool;    /**< Holds their excused faults. */
+    struct pool pool; /**< Holds their excused faults. */
+    uint64_t refusal; /**< A hash of the last refusal, so that its repetitions are not logged. */
+    int64_t refused_at;
     int64_t awake_since; /**< The agent's start, or the end of its last stall during a move. */
     /** What move_watch.c remembers between two looks. A new request resets it. */
     struct move_clocks {

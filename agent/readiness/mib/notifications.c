@@ -4,8 +4,8 @@ const struct snmp_notification readiness_notifications[] = {
     {15,
      "noria-device-group",
      "planned-move",
-     NULL,
-     NULL,
+     "state", /* A refusal has none. */
+     "!",
      {{NORIA_ORDER_KIND, KIND_STRING, "kind", NULL},
       {NORIA_MOVE_STATE, KIND_STRING, "state", NULL},
       {NORIA_USER, KIND_STRING, "owner", NULL},
