@@ -204,6 +204,8 @@ enum outcome move_check_duty(const struct move_request *request, json_t *strande
     const struct services *services = check.agent->services;
     if (check.forced && check.duty != DUTY_HANDED_OVER)
         return DONE;
+    if (check_open_moves(&check) != DONE)
+        return REFUSED;
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
         const struct reported_services *own = report_services(services->own, kind);
         for (size_t i = 0; i < own->count; i++)
@@ -212,7 +214,7 @@ enum outcome move_check_duty(const struct move_request *request, json_t *strande
                     &check, kind, own->list[i]->name) != DONE)
                 return REFUSED;
     }
-    enum outcome outcome = check_open_moves(&check);
+    enum outcome outcome = DONE;
     for (const struct readiness_follower *at = services->followers; at; at = at->next)
         if (outcome == DONE && check.duty == DUTY_MAINTENANCE && at->check_maintenance)
             outcome = at->check_maintenance(at->arg, stranded, check.err);

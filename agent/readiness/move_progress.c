@@ -428,11 +428,13 @@ static enum clients judge_server(const struct look *look, const struct reported_
 {
     if (service_is_stateful(look->service->kind) && there->state.readiness == READINESS_NOT_YET)
         return CLIENTS_UNSERVED;
-    if (there->faults.extent != FAULTS_SOME ||
-        (there->state.readiness == READINESS_NOT && there->down.others))
+    const struct faults excused = look->service->excused;
+    const bool is_whole = there->faults.extent != FAULTS_SOME ||
+                          (there->state.readiness == READINESS_NOT && there->down.others);
+    /* An earlier fault that is not critical, such as a script with a weight, proves no outage. */
+    if (is_whole && (there->outage || faults_exceed(there->faults, excused)))
         return CLIENTS_UNSERVED;
-    return faults_exceed(there->faults, look->service->excused) ||
-                   faults_exceed(there->starting, look->service->excused)
+    return faults_exceed(there->faults, excused) || faults_exceed(there->starting, excused)
                ? CLIENTS_PARTLY_SERVED
                : CLIENTS_SERVED;
 }

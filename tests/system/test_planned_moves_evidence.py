@@ -146,6 +146,72 @@ def test_a_script_that_fails_on_both_members_undoes_nothing(pair, tmp_path, weig
     stays_in_maintenance(alpha, 6)
 
 
+def test_the_return_of_a_shared_gateway_undoes_nothing(pair, tmp_path):
+    alpha, bravo = pair
+    alpha.commit(f"set vrrp script uplink command '/usr/bin/test ! -e {tmp_path}/down' interval 1",
+                 "set vrrp instance web track-script uplink")
+    alpha.comes_to_serve()
+    bravo.wait_until("ready", alpha)
+    begin_drain(alpha, bravo)
+    (tmp_path / "down").touch()
+    bravo.wait_until("not-ready", alpha)
+    stays_in_maintenance(alpha, 5)
+    (tmp_path / "down").unlink()
+    bravo.comes_to_serve()
+    stays_in_maintenance(alpha, 2)
+
+
+def test_the_names_of_other_faults_excuse_no_dead_service(pair):
+    """A Bloom filter of the two other names would hold the name web."""
+    alpha, bravo = pair
+    alpha.commit("set virtual-server web health ha-suspend true", *(
+        line.replace("minor", name).replace(f"{ADDRESS}:81", f"{ADDRESS}:{port}") for line in MINOR
+        for name, port in (("web-old", 81), ("web-stage", 82))))
+    wait_for(lambda: all(one.log().count("the quorum of web-") == 2 for one in pair), "the faults")
+    bravo.stop_service()
+    assert "virtual-server web is down" in by_netconf(alpha, MAINTENANCE)
+    alpha.comes_to_serve()
+
+
+def test_the_next_maintenance_waits_while_a_take_back_leaves_clients_unserved(pair):
+    alpha, bravo = pair
+    alpha.commit("set virtual-server web health ha-suspend true",
+                 "set vrrp instance web notify-master /usr/bin/true")
+    assert by_netconf(alpha, MAINTENANCE) is None
+    alpha.stop_service()
+    alpha.do("call", "end-maintenance")
+    wait_for_leaf(bravo, "member[name='alpha']/move/unserved", "starting")
+    assert "clients are unserved" in refusal(bravo, "call", "begin-maintenance")
+    assert "maintenance by root was refused" in bravo.do("log", COLUMNS="400")
+    alpha.start_service()
+    wait_for_leaf(alpha, "move/state", "done")
+    bravo.stop_service()
+    alpha.stop_service()
+    wait_for(lambda: "quorum-lost" in alpha.alarms(), "the outage", pause=0.2)
+    assert by_netconf(bravo, MAINTENANCE, force=True) is None
+    assert "clients are unserved" in refusal(bravo, "group", "take-back")
+
+
+def test_the_only_ready_member_stays_while_the_script_of_the_master_fails(pair):
+    alpha, bravo = pair
+    alpha.commit("set vrrp script load command /usr/bin/true interval 1",
+                 "set --member alpha vrrp script load command /usr/bin/false",
+                 "set vrrp instance web track-script load weight -20")
+    alpha.wait_until("not-ready", bravo)
+    assert "alpha is not ready" in by_netconf(bravo, MAINTENANCE)
+
+
+def test_a_take_back_awaits_no_own_real_server_that_was_down_before(pair):
+    alpha, _ = pair
+    alpha.commit(f"set virtual-server replica address {ADDRESS}:81 real-server 192.0.2.1:81",
+                 "set virtual-server replica real-server 192.0.2.2:81",
+                 "set virtual-server replica health delay-loop 300ms retry 0 check port tcp")
+    wait_for(lambda: "quorum of replica is lost" in alpha.log(), "the checks")
+    alpha.do("call", "begin-maintenance")
+    wait_for_leaf(alpha, "move/draining", "true")
+    assert by_netconf(alpha, TAKE_BACK, seconds=20) is None
+
+
 def test_the_fault_of_a_third_member_excuses_nothing(tmp_path):
     with directors(tmp_path, count=3) as (alpha, bravo, charlie):
         alpha.start_service()

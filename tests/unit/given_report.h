@@ -52,6 +52,8 @@ static void write_service(json_t *report, enum service_kind kind, const char *na
         put(report, REPORT_SERVING, kind, name, json_true());
     if (says->advisory)
         put(report, REPORT_BINDING, kind, name, json_integer(READINESS_READY));
+    if (says->readiness == READINESS_NOT && !says->advisory)
+        put(report, REPORT_OUTAGES, kind, name, json_string("It fails."));
     if (says->sight)
         put(report, REPORT_SIGHTS, kind, name, json_integer(says->sight));
     if (says->failing) {
