@@ -70,7 +70,8 @@ def fixture_started(tmp_path_factory):
 
 @pytest.fixture(name="node")
 def fixture_node(started):
-    started.do("discard")
+    for line in ("discard", "set commit-policy refuse-loss false watch false", "commit"):
+        started.do(line)
     started.reset()
     with started.session() as session:
         session.edit(f'<netconf-server xmlns="{AGENT}">{started.user}</netconf-server>' + nacm(
