@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/readiness/outage.h"
+
 enum { NO_STANDBY, STANDBY_LATE, FAILING, OUTAGE, STRANDED, MAINTENANCE };
 enum { UNSERVED = MAINTENANCE + 1, NO_MASTER, NO_PRIMARY, VOLUME_STOPPED, RESOURCE_STOPPED };
 
@@ -134,6 +136,11 @@ static void survey_service(void *arg, enum service_kind kind, const char *name)
             member = reporter;
         }
     }
+    /* A cluster has conditions of its own for a node that joins, or whose manager is down. */
+    if (kind == SERVICE_RESOURCE &&
+        !(served && member && best.readiness == READINESS_NOT &&
+          report_service(member->report, kind, name)->sight & SIGHT_SERVED))
+        return;
     if (served && member && best.readiness != READINESS_READY)
         add_for_service(survey, best.readiness == READINESS_NOT ? NO_STANDBY : STANDBY_LATE, kind,
                         name, member);
@@ -163,8 +170,7 @@ static void judge_duty(const struct reporter *member, struct judgement *judgemen
 void readiness_judge(const struct reports *reports, struct judgement *judgement)
 {
     struct survey survey = {.reports = reports, .judgement = judgement};
-    /* A cluster has conditions of its own for a node that cannot take resources. */
-    for (enum service_kind kind = 0; *reports->members->name && kind < SERVICE_RESOURCE; kind++)
+    for (enum service_kind kind = 0; *reports->members->name && kind < SERVICE_KINDS; kind++)
         reports_each_service(reports, kind, survey_service, &survey);
     for (size_t i = 0; i < reports->count; i++)
         judge_duty(&reports->members[i], judgement);

@@ -11,19 +11,6 @@ bool move_is_forced(const struct backend_call *call)
     return leaf_flag(call->request, "force") || leaf_value(call->request, "confirm");
 }
 
-bool move_sees_takers(const struct services *services, enum service_kind kind, const char *name)
-{
-    const struct reports *reports = &services->reports;
-    if (kind != SERVICE_RESOURCE)
-        return true;
-    for (size_t i = 1; i < reports->count; i++)
-        if (!report_tells(reports->members[i].report, kind, name))
-            return false;
-    /* No other member lists a new resource until its agent has read the cluster's state. */
-    const struct service_peers peers = reports_count_peers(reports, kind, name);
-    return !peers.away && (peers.ready || peers.unready);
-}
-
 /* Return why a member must not get a service, whatever readiness it reports. Or return NULL. */
 static const char *find_doubt(const struct services *services, const struct services_peer *peer,
                               enum service_kind kind, const char *name)
@@ -143,7 +130,8 @@ static enum outcome check_giving(const struct check *check, enum service_kind ki
 {
     const struct services *services = check->agent->services;
     if (!reports_rely_on_node(&services->reports, kind, name) ||
-        !move_sees_takers(services, kind, name))
+        !move_sees_takers(&services->reports, kind, name) ||
+        move_may_stop(&services->reports, kind, name))
         return DONE;
     if (!duty_withholds(check->duty, kind)) {
         if (check->forced || kind != SERVICE_ADDRESS || !report_has_gateway(services->own, name) ||

@@ -182,6 +182,26 @@ static struct answer ask_server(struct look *look, const struct reporter *member
 
 /* A service that leaves this node. */
 
+bool move_sees_takers(const struct reports *reports, enum service_kind kind, const char *name)
+{
+    if (kind != SERVICE_RESOURCE)
+        return true;
+    for (size_t i = 1; i < reports->count; i++)
+        if (!report_tells(reports->members[i].report, kind, name))
+            return false;
+    /* No other member lists a new resource until its agent has read the cluster's state. */
+    const struct service_peers peers = reports_count_peers(reports, kind, name);
+    return !peers.away && (peers.ready || peers.unready);
+}
+
+bool move_may_stop(const struct reports *reports, enum service_kind kind, const char *name)
+{
+    for (size_t i = 0; kind == SERVICE_RESOURCE && i < reports->count; i++)
+        if (report_service(reports->members[i].report, kind, name)->losses.count)
+            return true;
+    return false;
+}
+
 /* Return the answer for a service that has left this node, and that no member reports to serve. */
 static struct answer judge_vacancy(struct look *look)
 {
@@ -203,6 +223,11 @@ static struct answer judge_vacancy(struct look *look)
         way.reason = *way.reason ? way.reason : vacant;
         return way;
     }
+    /* The cluster manager also sees the nodes that do not report. */
+    if (!move_sees_takers(look->reports, kind, service->name))
+        return find_on(look, look->own)->sight & SIGHT_SERVED
+                   ? (struct answer){0}
+                   : await_idle(look, ANSWER_STOPPED, vacant);
     /* A node that sends no report serves, or no member has the service. */
     if (peers.unknown ? peers.serving : !(peers.ready + peers.unready + peers.away))
         return (struct answer){0};

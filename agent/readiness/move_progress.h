@@ -82,6 +82,15 @@ struct move_progress move_progress_step(const struct move_facts *facts);
 /** Free what a result owns. */
 void move_progress_clear(struct move_progress *progress);
 
+/**
+ * Whether the reports would show who takes a service over. A cluster resource may go to a node
+ * that does not report it, such as a member of 0.4.0.
+ */
+bool move_sees_takers(const struct reports *reports, enum service_kind kind, const char *name);
+
+/** Whether a cluster resource is bound to its node, so that a move only warns of its stop. */
+bool move_may_stop(const struct reports *reports, enum service_kind kind, const char *name);
+
 /** Whether an order keeps a service, or its leader, off the member with this report. */
 bool moved_is_ordered_away(const struct report *report, const struct moved_service *service);
 

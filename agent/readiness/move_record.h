@@ -182,12 +182,6 @@ void move_answer_dry_run(const struct move_request *request);
 /* Functions of move_checks.c. */
 
 /**
- * Whether the reports would show who takes a service over. A cluster resource may go to a node
- * that does not report it, such as a member of 0.4.0.
- */
-bool move_sees_takers(const struct services *services, enum service_kind kind, const char *name);
-
-/**
  * Check whether this member may take the duty of a request, and set request->call->error if not.
  * @param[out] stranded A JSON array; see readiness_follower.check_maintenance.
  */

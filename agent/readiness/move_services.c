@@ -29,7 +29,7 @@ static bool is_worth_guarding(const struct services *services, const struct move
     const enum service_kind kind = service->kind;
     const bool has_taker = reports_find_taker(&services->reports, kind, service->name);
     CLEANUP(pool_clear) struct pool pool = {0};
-    if (!move_sees_takers(services, kind, service->name))
+    if (move_may_stop(&services->reports, kind, service->name))
         return false;
     /* This node is a second master, or cannot hear the master. */
     if (kind == SERVICE_INSTANCE && has_taker &&

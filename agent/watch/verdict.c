@@ -162,6 +162,12 @@ static bool may_restart(const struct look *look, struct evidence_finding finding
            evidence_find_served(look->now, finding.object).kind == SERVICE_INSTANCE;
 }
 
+/* The cluster manager orders its starts, so no other start can cure a resource that has failed. */
+static bool is_final(const struct reported_finding *found)
+{
+    return found->finding.weight == EVIDENCE_FAULT && strstr(found->key, "cluster-resource-failed");
+}
+
 static void add_member(struct look *look, const struct reporter *before, const struct reporter *now)
 {
     const char *member = *now->name ? now->name : "this node";
@@ -197,6 +203,8 @@ static void add_member(struct look *look, const struct reporter *before, const s
                        finding.end == END_UNKNOWN ? find_since(look, place) + SERVICE_IDLE_MS
                                                   : ENGINE_DECIDES,
                        reason);
+        if (is_final(found))
+            look->services[look->count - 1].now.faults = VACANT_SERVICE;
     }
 }
 

@@ -45,7 +45,7 @@ struct look {
 
 /*
  * The nodes that could run a resource, counted by their availability. Nodes that a constraint
- * excludes are not counted.
+ * excludes are not counted. A node that a rule excludes at present is lost.
  */
 struct hosts {
     size_t usable, joining, ordered_out, lost;
@@ -298,10 +298,12 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
          * count as an operator's wish to keep the resource stopped.
          */
         const bool stopped = node->state == CLUSTER_NODE_OFFLINE && node->planned && !node->fenced;
-        if (node->remote || stopped || (ban && !ban->ordered))
+        if (node->remote || stopped || (ban && !ban->ordered && !ban->by_rule))
             continue;
-        if (ban || (resting && !node->unfit && !node->fenced)) {
+        if ((ban && ban->ordered) || (resting && !node->unfit && !node->fenced)) {
             hosts.ordered_out++;
+        } else if (ban) {
+            hosts.lost++;
         } else if (node->state == CLUSTER_NODE_ONLINE && !node->unfit) {
             hosts.usable++;
             if (!place || place->state == CLUSTER_RESOURCE_STOPPED)

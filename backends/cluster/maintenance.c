@@ -3,9 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/core/agent.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/judge_resources.h"
 #include "backends/cluster/model/area.h"
+#include "backends/cluster/takeover.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
 
@@ -127,6 +129,17 @@ static void report_remaining(const struct cluster *cluster, const struct cluster
                             *text && readiness_in_maintenance(agent) ? text : NULL);
 }
 
+static void note_rules(struct cluster *cluster, const struct cluster_node *local)
+{
+    const struct cluster_state *state = cluster->state;
+    size_t count = 0;
+    for (size_t i = 0; local && i < state->ban_count; i++)
+        count += state->bans[i].by_rule && !strcmp(state->bans[i].node, local->name);
+    if (count < cluster->maintenance.ruled_out)
+        cluster->maintenance.readmitted = milliseconds_now();
+    cluster->maintenance.ruled_out = count;
+}
+
 void cluster_maintenance_follow(void *arg)
 {
     struct cluster *cluster = arg;
@@ -139,6 +152,7 @@ void cluster_maintenance_follow(void *arg)
         has_taker |= !node->local && node->state == CLUSTER_NODE_ONLINE;
     }
     report_remaining(cluster, local, has_taker);
+    note_rules(cluster, local);
     /*
      * pacemaker's standby persists, but Heartbeat's does not. With pacemaker, wait for a
      * coordinator, because the CIB may be stale without one. With Heartbeat, wait for another node
@@ -155,6 +169,24 @@ void cluster_maintenance_follow(void *arg)
         give(cluster, local->name, true);
 }
 
+static enum outcome check_resources(const struct cluster *cluster, struct error *err)
+{
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(cluster->backend->agent);
+    const char *stuck =
+        cluster_takeover_find_stuck(&(struct cluster_facts){.schema = cluster->backend->schema,
+                                                            .configuration = running,
+                                                            .state = cluster->state,
+                                                            .elects = !cluster->engine->by_files});
+    if (!stuck)
+        return DONE;
+    refuse(err, TAG_OPERATION_FAILED, NULL,
+           "No other node could run the cluster resource %s: a ban, a rule or a failure keeps it "
+           "away. Nothing was moved; --force overrides this.",
+           stuck);
+    error_set_app_tag(err, "not-ready");
+    return REFUSED;
+}
+
 enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error *err)
 {
     const struct cluster *cluster = arg;
@@ -167,7 +199,7 @@ enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error
         const struct cluster_node *node = &state->nodes[i];
         if (!node->local && node->state != CLUSTER_NODE_OFFLINE &&
             node->state != CLUSTER_NODE_UNCLEAN)
-            return DONE;
+            return check_resources(cluster, err);
     }
     refuse(err, TAG_OPERATION_FAILED, NULL,
            "The cluster runs on no other node, so the resources of %s cannot move. "
@@ -207,8 +239,10 @@ const char *cluster_maintenance_find_obstacle(void *arg)
         cluster_manager_runs(cluster) ? cluster_node_local(state) : NULL;
     if (!local)
         return NULL;
-    /* The manager needs a moment after the standby to begin its moves. */
+    /* The manager needs a moment after the standby, or after a rule's ban, to begin its moves. */
     if (has_own_order(cluster, local->name) || milliseconds_now() < cluster->maintenance.again)
         return "the cluster's node is not online yet";
-    return find_changing(state) ? "resources of the cluster are moving" : NULL;
+    return find_changing(state) || milliseconds_now() < cluster->maintenance.readmitted + AGAIN_MS
+               ? "resources of the cluster are moving"
+               : NULL;
 }

@@ -23,6 +23,8 @@ struct cluster_maintenance {
     bool busy;
     /** The earliest time to repeat the same command, on the clock of milliseconds_now(). */
     int64_t again;
+    size_t ruled_out;   /**< How many bans of rules this node had in the last state. */
+    int64_t readmitted; /**< When that number last fell, on the same clock. */
 };
 
 /**
@@ -35,6 +37,7 @@ void cluster_maintenance_follow(void *arg);
 /**
  * Refuse a maintenance if this node runs resources and all other nodes of the cluster are away.
  * A node that is joining or in standby may be online soon, so the maintenance waits for that node.
+ * Also refuse if a resource would stop. That covers the nodes that send no readiness report.
  * @param arg The struct cluster.
  */
 enum outcome cluster_maintenance_check(void *arg, json_t *stranded, struct error *err);

@@ -21,9 +21,16 @@ void cluster_takeover_publish(struct agent *agent, const struct cluster_facts *f
 
 /**
  * Return a new REPORT_CLUSTER (agent/readiness/report_format.h) for the resources in facts->sights.
- * While the cluster manager runs, it lacks the resources that need not move to another member:
- * those that are bound to one node, and all if the cluster has a node outside the group.
+ * Each resource that runs here is in it, with a loss unless it is known to be allowed elsewhere.
+ * Another resource is left out if an opt-in cluster is not known to allow it here. It is also left
+ * out if it cannot run here, while a node outside the group may be its standby.
  */
 json_t *cluster_takeover_report(const struct cluster_facts *facts);
+
+/**
+ * Return the name of a resource that runs here, and that a fault or an order keeps off all other
+ * nodes that are online. Or return NULL. The name is borrowed from the state. A pure function.
+ */
+const char *cluster_takeover_find_stuck(const struct cluster_facts *facts);
 
 #endif

@@ -225,6 +225,34 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     wait_for_online(first, second)
 
 
+def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
+    first, second, _ = members
+
+    def reach(node):
+        first.node.run("crm_attribute", "-N", node, "-n", "reach", "-v", "1", "-l", "reboot")
+
+    def rule(name, expression):
+        return (f"set cluster resource {name} provider pacemaker type Dummy",
+                f"set cluster location {name}-place resource {name}",
+                f"set cluster location {name}-place rule away score -INFINITY",
+                f"set cluster location {name}-place rule away expression one {expression}")
+    reach("node-1")
+    first.commit(*rule("ruled", "attribute reach operation not_defined"),
+                 *rule("pinned", "attribute '#uname' operation ne value node-1"))
+    wait_for(lambda: "rule keeps ruled" in second.noria("group").out
+             and look(first, "resource", "ruled", "state") == "started", "the reason")
+    refused = first.noria("group", "maintenance")
+    assert refused.status == 1 and "rule keeps ruled" in " ".join(refused.err.split())
+    reach("node-2")
+    wait_for(lambda: "rule keeps" not in first.noria("group").out, "the standby")
+    done = first.noria("group", "maintenance")
+    assert done.status == 0 and "pinned will stop" in " ".join((done.out + done.err).split())
+    assert look(second, "resource", "ruled", "state") == "started"
+    first.do("group", "take-back")
+    first.commit(*(f"delete cluster {part}" for name in ("ruled", "pinned")
+                   for part in (f"location {name}-place", f"resource {name}")))
+
+
 def test_a_take_back_ends_only_when_a_returning_resource_runs(members):
     """pacemaker hides this start, so the resource seems stopped, as between two actions."""
     first, second, _ = members

@@ -25,6 +25,8 @@ static bool first_is_outage;     /* of the last judgement */
 static bool first_waits;         /* for a delay, as no fault; of the last judgement */
 static json_int_t sight;         /* of the resource db, in the last judgement */
 static char readiness;           /* for db: ready, not yet, not, no service (?) or ordered */
+static const char *reason_of_db; /* of that readiness: "", "rule" or "agent" */
+static bool db_may_stop, db_is_stuck;
 static bool outsiders, resting;  /* the next judgement's facts; node b rests */
 static const char *volumes = ""; /* that are configured beside the cluster */
 
@@ -85,6 +87,11 @@ static const char *judge(struct cluster_state *state, const char *configuration)
         report_new(json_pack("{so}", REPORT_CLUSTER, cluster_takeover_report(&facts)));
     const struct service_state db = report_state(report, SERVICE_RESOURCE, "db");
     readiness = "ryn?o"[db.ordered ? 4 : db.readiness];
+    reason_of_db = strstr(db.reason, "rule")             ? "rule"
+                   : strstr(db.reason, "resource agent") ? "agent"
+                                                         : "";
+    db_may_stop = report_service(report, SERVICE_RESOURCE, "db")->losses.count;
+    db_is_stuck = state && cluster_takeover_find_stuck(&facts);
     report_free(report);
     sight = json_integer_value(json_object_get(facts.sights, "db"));
     json_decref(facts.sights);
@@ -122,6 +129,8 @@ static struct cluster_state *state_of(struct scene scene)
     cluster_node(state, "a")->member = CLUSTER_YES;
     cluster_node(state, "b")->member = CLUSTER_YES;
     status_add(result, state);
+    for (size_t i = 0; i < state->ban_count; i++)
+        state->bans[i].by_rule = !strcmp(state->bans[i].id, "rule");
     lyd_free_all(result);
     return state;
 }
@@ -522,14 +531,25 @@ static char readiness_of_b(struct scene scene, enum cluster_service manager)
     struct cluster_state *state = state_of(scene);
     cluster_node(state, "b")->local = true;
     state->manager = manager;
-    judge(state, CONFIGURED("resource", "db"));
+    judge(state, OR(scene.configuration, CONFIGURED("resource", "db")));
     return readiness;
 }
 
-static void a_resource_that_can_move_between_members_is_a_service(void **state)
+#define PROBED_ON(NODE, LATER)                                                                     \
+    "<node name='" NODE                                                                            \
+    "'><resource_history id='db'><operation_history task='probe' rc='5'/>" LATER                   \
+    "</resource_history></node>"
+#define PREFERS(NODE)                                                                              \
+    CONFIGURED("resource", "db")                                                                   \
+    "<location><name>there</name><resource>db</resource><node>" NODE                               \
+    "</node><score>100</score></location>"
+#define OPT_IN .options = "symmetric-cluster='false'"
+
+static void each_resource_but_a_fencing_device_is_a_service(void **state)
 {
     static const struct {
         char expected;
+        const char *reason;
         bool resting, outsiders;
         struct scene scene;
     } cases[] = {
@@ -538,20 +558,70 @@ static void a_resource_that_can_move_between_members_is_a_service(void **state)
         {'o', .scene = {.b = "online='true' standby='true'"}},
         {'r', .scene = {.b = "online='true' standby='true'"}, .resting = true},
         {'o', .scene = {.bans = BAN("cli-ban", "db", "b", "")}},
-        {'?', .scene = {.bans = BAN("never", "db", "b", "")}},
+        {'o', .scene = {.bans = BAN("never", "db", "b", "")}},
+        {'r',
+         .scene = {.configuration = PREFERS("b"), .bans = BAN("less", "db", "b", "weight='-50'")}},
+        {'n', "rule", .scene = {.bans = BAN("rule", "db", "b", "")}},
+        {'r', .scene = {.bans = BAN("rule", "db", "b", ""), .b = "online='true' standby='true'"},
+         .resting = true},
+        {'n', "agent", .scene = {.history = PROBED_ON("b", "")}},
+        {'r', .scene = {.history = PROBED_ON("b", "<operation_history task='stop' rc='0'/>")}},
+        {'o', .scene = {.history = PROBED_ON("b", ""), .bans = BAN("never", "db", "b", "")}},
+        {'r', .scene = {OPT_IN, .configuration = PREFERS("b")}},
+        {'?', .scene = {OPT_IN}},
         {'?',
          .scene = {.resources = "<resource id='db' resource_agent='stonith:x' role='Stopped'/>"}},
-        {'?', .outsiders = true},
+        {'r', .outsiders = true},
+        {'?', .outsiders = true, .scene = {.bans = BAN("rule", "db", "b", "")}},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         resting = cases[i].resting;
         outsiders = cases[i].outsiders;
         assert_int_equal(readiness_of_b(cases[i].scene, CLUSTER_SERVICE_RUNNING),
                          cases[i].expected);
-        assert_int_equal(readiness_of_b(cases[i].scene, CLUSTER_SERVICE_STOPPED), 'n');
+        assert_string_equal(reason_of_db, OR(cases[i].reason, ""));
+        /* A cluster manager that is stopped reports nothing. */
+        assert_int_equal(readiness_of_b((struct scene){0}, CLUSTER_SERVICE_STOPPED), 'n');
         assert_int_equal(sight, outsiders ? SIGHT_DOUBT : SIGHT_DOUBT | SIGHT_UNABLE);
     }
     resting = outsiders = false;
+}
+
+static void a_running_resource_can_move_or_has_a_loss(void **state)
+{
+    static const struct {
+        bool may_stop, is_stuck;
+        struct scene scene;
+    } cases[] = {
+        {false, false},
+        {true, false, {.bans = BAN("never", "db", "a", "")}},
+        {false, true, {.bans = BAN("rule", "db", "a", "")}},
+        {false, true, {.bans = BAN("cli-ban", "db", "a", "")}},
+        {false, true, {.history = PROBED_ON("a", "")}},
+        {true, false, {OPT_IN}},
+        {false, false, {OPT_IN, .configuration = PREFERS("a")}},
+        {false, false, {.resources = CLONE(DB("Started", "a") DB("Started", "b"))}},
+        {false,
+         true,
+         {.resources = CLONE(STOPPED("db") DB("Started", "b")), .history = PROBED_ON("a", "")}},
+        {true,
+         false,
+         {.resources =
+              "<bundle id='all'><replica id='0'>" DB("Started", "b") "</replica></bundle>"}},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct scene scene = cases[i].scene;
+        scene.resources = OR(scene.resources, DB("Started", "b"));
+        if (readiness_of_b(scene, CLUSTER_SERVICE_RUNNING) != 'r' ||
+            db_may_stop != cases[i].may_stop || db_is_stuck != cases[i].is_stuck)
+            fail_msg("case %zu", i);
+    }
+    /* The standby of b explains no stop while only a rule keeps the resource off a. */
+    judge(state_of((struct scene){.resources = STOPPED("db"),
+                                  .bans = BAN("rule", "db", "a", ""),
+                                  .b = "online='true' standby='true'"}),
+          NULL);
+    assert_int_equal(sight, SIGHT_DOWN);
 }
 
 int main(void)
@@ -569,7 +639,8 @@ int main(void)
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),
-        cmocka_unit_test(a_resource_that_can_move_between_members_is_a_service),
+        cmocka_unit_test(each_resource_but_a_fencing_device_is_a_service),
+        cmocka_unit_test(a_running_resource_can_move_or_has_a_loss),
         cmocka_unit_test(an_old_failure_is_no_alarm_in_a_move),
         cmocka_unit_test(judge_calls_what_follows_from_an_order_ordered),
         cmocka_unit_test(judge_calls_only_an_active_heartbeat_well),

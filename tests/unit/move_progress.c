@@ -364,6 +364,20 @@ static const struct play leaving[] = {
      SERVICE_RESOURCE,
      {{{.sight = SIGHT_DOWN}, .duty = DUTY_MAINTENANCE}},
      SOON},
+    {"a resource that stays stopped, and that the peer does not report",
+     BACK_AT,
+     30,
+     "no other node",
+     SERVICE_RESOURCE,
+     {{{.sight = SIGHT_DOWN}, .duty = DUTY_MAINTENANCE},
+      {{.readiness = READINESS_UNKNOWN, .sight = SIGHT_DOWN}}},
+     SOON},
+    {"a resource that runs on a node without an agent",
+     DONE_AT,
+     0,
+     NULL,
+     SERVICE_RESOURCE,
+     {{{.sight = SIGHT_SERVED}, .duty = DUTY_MAINTENANCE}, {.version = AWAY}}},
 };
 
 static const struct play returning[] = {

@@ -88,6 +88,8 @@ struct cluster_place {
     uint32_t fail_count;
     uint32_t fail_limit; /**< The count that keeps the resource off the node. 0 if not reported. */
     const char *last_failure; /**< A YANG date-and-time, or NULL. */
+    /** A static string that says what a probe has found to be lacking on the node, or NULL. */
+    const char *lack;
 };
 
 /** A primitive resource, as opposed to a container such as a group or a clone. */
@@ -99,6 +101,7 @@ struct cluster_resource {
     bool disabled, managed, failed, blocked, orphaned;
     bool demoted;       /**< An operator has requested that the resource have no primary. */
     bool twice;         /**< One instance runs on several nodes. */
+    bool replica;       /**< The resource is a part of a bundle's replica. */
     uint32_t instances; /**< How many instances the resource manager may run. 0 if not reported. */
     struct cluster_place *places;
     size_t place_count, place_room;
@@ -112,12 +115,18 @@ struct cluster_failure {
     const char *time;            /**< A YANG date-and-time, or NULL. */
 };
 
+/** The score INFINITY of a constraint. */
+#define CLUSTER_INFINITY 1000000
+
 /** A location constraint that keeps a resource, a group or a clone off a node. */
 struct cluster_ban {
     const char *resource, *node;
     bool primary_only; /**< The resource may run on the node, but not as the primary. */
     bool ordered;      /**< The constraint comes from an operator's ban or move. */
     bool by_drbd;      /**< DRBD's handler has added the constraint, as the node's data are old. */
+    bool by_rule;      /**< The ban is the present result of a rule, as on a node's attribute. */
+    const char *id;    /**< Of the constraint, or of its rule. May be NULL. */
+    long score;        /**< Negative. A higher preference for the node outweighs a finite score. */
 };
 
 /** A fencing attempt. Every field except target may be NULL. */

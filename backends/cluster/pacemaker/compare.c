@@ -72,10 +72,31 @@ static void note_entry(void *arg, const struct entry *entry, const char *setting
         snprintf(comparison->text + length, sizeof(comparison->text) - length, " (%s)", setting);
 }
 
+/* Whether a rule's result can change. Attributes such as #uname only name nodes. */
+static bool can_change(const xmlNode *rule)
+{
+    CIB_EACH(part, cib_resolve(rule))
+        if (xml_is(part, "rule") ? can_change(part) : *xml_value_or(part, "attribute", "") != '#')
+            return true;
+    return xml_value(cib_resolve(rule), "score-attribute");
+}
+
+static json_t *list_changing_rules(const struct cib *cib)
+{
+    json_t *rules = json_object();
+    CIB_EACH(constraint, xml_find(cib->configuration, "constraints"))
+        CIB_EACH(rule, constraint)
+            if (xml_is(rule, "rule") && can_change(rule))
+                json_object_set_new(rules, cib_id(cib_resolve(rule)), json_true());
+    return rules;
+}
+
 static enum outcome compare_cib(void *arg, struct cib *cib, struct error *err)
 {
     struct comparison *comparison = arg;
     struct metadata *metadata = &comparison->live->metadata;
+    json_decref(comparison->rules);
+    comparison->rules = list_changing_rules(cib);
     cib_find_gaps(cib, comparison->schema, comparison->check.wanted, metadata,
                   comparison->begun - METADATA_MS, comparison->check.gaps);
     if (*metadata->missing.text)
@@ -98,6 +119,8 @@ static void on_done(void *arg, enum outcome outcome, bool unsure, struct error *
     snapshot_unref((struct snapshot *)comparison->check.wanted);
     if (!comparison->live || !comparison->live->ended)
         comparison->check.done(comparison->check.arg, outcome, comparison->text, err);
+    else
+        json_decref(TAKE(comparison->rules));
 }
 
 void compare_begin(struct comparison *comparison, const struct schema *schema,

@@ -9,6 +9,8 @@
 #ifndef NORIA_CLUSTER_PACEMAKER_COMPARE_H
 #define NORIA_CLUSTER_PACEMAKER_COMPARE_H
 
+#include <jansson.h>
+
 #include "backends/cluster/model/engine.h"
 #include "backends/cluster/pacemaker/live.h"
 
@@ -21,6 +23,11 @@ struct comparison {
     size_t count;               /**< The number of differences. */
     char text[768];             /**< The names of the first few differences. */
     bool watchdog;              /**< The most recently read CIB uses watchdog fencing. */
+    /**
+     * An object whose keys are the IDs of the locations' rules with a result that can change, or
+     * NULL if no CIB was read. The request's done() takes the reference.
+     */
+    json_t *rules;
     /**
      * The earliest expiry of an operator's time-limited stop, standby or maintenance in the CIB, in
      * seconds since 1970, or 0.

@@ -105,6 +105,7 @@ struct pacemaker {
     /** The caller's request for the running comparison of the CIB with the configuration. */
     struct cluster_check check;
     bool by_watchdog; /**< The latest check of the CIB found that watchdog fencing is configured. */
+    json_t *rules;    /**< The latest value of comparison.rules, or NULL. */
     bool missing;     /**< The latest query found that crm_mon is not installed. */
     bool sample;      /**< corosync runs the sample cluster of its package. */
     bool quorate;     /**< The cluster has quorum and a coordinator. */
@@ -132,6 +133,12 @@ static void publish_state(struct pacemaker *pacemaker)
         state->engine = pacemaker_engine.name;
     if (state->membership == CLUSTER_SERVICE_RUNNING) {
         status_add(pacemaker->result, state);
+        /* crm_mon does not tell the result of a rule from a lasting ban. */
+        for (size_t i = 0; i < state->ban_count; i++) {
+            struct cluster_ban *ban = &state->bans[i];
+            ban->by_rule =
+                !ban->ordered && !ban->by_drbd && json_object_get(pacemaker->rules, ban->id);
+        }
         state->manager_missing = pacemaker->missing;
         /* crm_mon does not report watchdog fencing. */
         if (state->fencing == CLUSTER_NO && pacemaker->by_watchdog)
@@ -567,6 +574,13 @@ static void end_overdue(struct pacemaker *pacemaker)
 static void on_compared(void *arg, enum outcome outcome, const char *differences, struct error *err)
 {
     struct pacemaker *pacemaker = arg;
+    json_auto_t *rules = TAKE(pacemaker->comparison.rules);
+    if (rules && !json_equal(rules, pacemaker->rules)) {
+        if (json_object_size(rules) || json_object_size(pacemaker->rules))
+            ask_in(pacemaker, 0);
+        json_decref(pacemaker->rules);
+        pacemaker->rules = TAKE(rules);
+    }
     pacemaker->check.done(pacemaker->check.arg, outcome, differences, err);
     end_overdue(pacemaker);
     if (pacemaker->by_watchdog == pacemaker->comparison.watchdog)
@@ -610,6 +624,7 @@ static void on_membership_closed(void *arg)
     pacemaker->host->closed(pacemaker->host);
     forget(pacemaker);
     nodes_undo_clear(&pacemaker->undo);
+    json_decref(pacemaker->rules);
     free(pacemaker);
 }
 

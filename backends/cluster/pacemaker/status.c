@@ -4,6 +4,7 @@
 #include "backends/cluster/pacemaker/status.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
@@ -142,6 +143,7 @@ static void add_resource(const struct lyd_node *element, const char *member_of, 
         resource->agent = cluster_text(state, document_attribute(element, "resource_agent"));
         resource->member_of = cluster_text(state, member_of);
         resource->managed = true;
+        resource->replica = !strcmp(document_name(lyd_parent(element)), "replica");
     }
     enum cluster_resource_state found = resource_state(element);
     resource->state = found > resource->state ? found : resource->state;
@@ -185,12 +187,26 @@ static void add_resources(const struct lyd_node *container, const char *member_o
     }
 }
 
+/* The exit statuses for which crm_mon does not list a probe as failed. */
+enum { INVALID_PARAMETER = 2, NOT_INSTALLED = 5 };
+
+/* pacemaker keeps a resource off a node after such a probe, but counts no failure. */
+static const char *find_lack(const struct lyd_node *resource_history)
+{
+    const struct lyd_node *first = lyd_child(resource_history), *last = first ? first->prev : NULL;
+    const uint32_t code = has(last, "task", "probe") ? document_number(last, "rc") : 0;
+    return code == NOT_INSTALLED       ? "its resource agent, or a program that the agent needs"
+           : code == INVALID_PARAMETER ? "something that its parameters name"
+                                       : NULL;
+}
+
 static void add_history(const struct lyd_node *history, struct cluster_state *state)
 {
     DOCUMENT_EACH(node, history) {
         DOCUMENT_EACH(element, node) {
             uint32_t count = document_number(element, "fail-count");
-            if (!count)
+            const char *lack = find_lack(element);
+            if (!count && !lack)
                 continue;
             struct cluster_resource *resource = (struct cluster_resource *)cluster_resource_find(
                 state, document_attribute(element, "id"));
@@ -198,6 +214,7 @@ static void add_history(const struct lyd_node *history, struct cluster_state *st
                 resource ? cluster_place(state, resource, document_attribute(node, "name")) : NULL;
             if (!place)
                 continue;
+            place->lack = lack;
             place->fail_count = count;
             place->fail_limit = document_number(element, "migration-threshold");
             place->last_failure = time_of(state, document_attribute(element, "last-failure"));
@@ -223,9 +240,6 @@ static void add_failures(const struct lyd_node *failures, struct cluster_state *
         ARRAY_APPEND(state->failures, state->failure_count, state->failure_room, failure);
     }
 }
-
-/* The exit statuses for which crm_mon does not list a probe as failed. */
-enum { INVALID_PARAMETER = 2, NOT_INSTALLED = 5 };
 
 /*
  * Search a node's history for a probe of the resource that exited with INVALID_PARAMETER or
@@ -311,9 +325,15 @@ static void add_bans(const struct lyd_node *bans, struct cluster_state *state)
         const char *node = cluster_text(state, document_attribute(element, "node"));
         if (!id || !resource || !node)
             continue;
-        const struct cluster_ban ban = {resource, node,
+        const char *score = document_attribute(element, "weight");
+        const struct cluster_ban ban = {resource,
+                                        node,
                                         says_either(element, "promoted-only", "master_only"),
-                                        starts_with(id, "cli-"), starts_with(id, "drbd-fence-")};
+                                        starts_with(id, "cli-"),
+                                        starts_with(id, "drbd-fence-"),
+                                        .id = cluster_text(state, id),
+                                        .score =
+                                            score ? strtol(score, NULL, 10) : -CLUSTER_INFINITY};
         ARRAY_APPEND(state->bans, state->ban_count, state->ban_room, ban);
     }
 }
