@@ -232,10 +232,10 @@ def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
         first.node.run("crm_attribute", "-N", node, "-n", "reach", "-v", "1", "-l", "reboot")
 
     def rule(name, expression):
+        away = f"set cluster location {name}-place rule {name}-away"
         return (f"set cluster resource {name} provider pacemaker type Dummy",
                 f"set cluster location {name}-place resource {name}",
-                f"set cluster location {name}-place rule away score -INFINITY",
-                f"set cluster location {name}-place rule away expression one {expression}")
+                f"{away} score -INFINITY", f"{away} expression {name}-test {expression}")
     reach("node-1")
     first.commit(*rule("ruled", "attribute reach operation not_defined"),
                  *rule("pinned", "attribute '#uname' operation ne value node-1"))
@@ -251,6 +251,24 @@ def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
     first.do("group", "take-back")
     first.commit(*(f"delete cluster {part}" for name in ("ruled", "pinned")
                    for part in (f"location {name}-place", f"resource {name}")))
+
+
+def test_a_standby_without_the_resource_agent_is_not_ready(members):
+    first, second, _ = members
+    agents = "/usr/lib/ocf/resource.d/pacemaker"
+    first.commit("set cluster resource lone provider pacemaker type Dummy",
+                 "set cluster location lone-1 resource lone node node-1 score 500")
+    wait_for(lambda: look(first, "resource", "lone", "state") == "started", "the resource")
+    second.node.run("mount", "-t", "tmpfs", "empty", agents)
+    try:
+        second.node.run("crm_resource", "--refresh", "-r", "lone", "-N", "node-2")
+        wait_for(lambda: "lone lacks its resource agent" in " ".join(
+            first.noria("alarms").out.split()), "the alarm", 40, pause=0.5)
+    finally:
+        second.node.run("umount", agents)
+    first.do("call", "cluster", "resource", "lone", "cleanup")
+    wait_for(lambda: "lacks" not in first.noria("group").out, "the repair")
+    first.commit("delete cluster location lone-1", "delete cluster resource lone")
 
 
 def test_a_take_back_ends_only_when_a_returning_resource_runs(members):

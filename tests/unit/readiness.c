@@ -284,6 +284,29 @@ static void a_service_that_fails_its_clients_is_critical_on_each_member(void **s
     }
 }
 
+#define DB(READINESS, MORE) "{'cluster':{'fitness':{'db':[" #READINESS "]}" MORE "}"
+#define SEES_DB ",'sights':{'cluster-resource':{'db':1}}"
+
+static void a_resource_lacks_a_standby_only_by_a_fault_of_its_own(void **state)
+{
+    static const char *const cases[][2] = {
+        {DB(2, "") SEES_DB, "group-no-standby"},
+        {DB(2, ""), ""}, /* the cluster manager is down */
+        {DB(1, "") SEES_DB, ""},
+        {DB(0, ",'orders':{'db':'It is pinned.'}") SEES_DB, ""},
+    };
+    struct report *own = parse_report(DB(0, ",'serving':{'db':true}"));
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct report *other = parse_report(cases[i][0]);
+        struct judgement judgement = {.table = &readiness_conditions};
+        readiness_judge(&(struct reports){{{"alpha", own}, {"bravo", other}}, 2}, &judgement);
+        assert_string_equal(judgement_kinds(&judgement), cases[i][1]);
+        judgement_free(&judgement);
+        report_free(other);
+    }
+    report_free(own);
+}
+
 #define ALL_FIT(READINESS)                                                                         \
     "{'fitness':{'route':{'web':[0]},'vrrp-instance':{'a':[" #READINESS "],'c':[0]}}"
 #define ALL_SERVED ",'serving':{'route':{'web':true},'vrrp-instance':{'a':true,'c':true}}"
@@ -516,6 +539,7 @@ int main(void)
         cmocka_unit_test(a_node_that_yields_again_waits_longer),
         cmocka_unit_test(a_node_yields_only_on_fresh_results),
         cmocka_unit_test(only_a_fault_of_the_standby_is_a_warning),
+        cmocka_unit_test(a_resource_lacks_a_standby_only_by_a_fault_of_its_own),
         cmocka_unit_test(a_service_that_fails_its_clients_is_critical_on_each_member),
         cmocka_unit_test(a_fault_is_lowered_only_while_another_member_serves_well),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
