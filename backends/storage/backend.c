@@ -10,6 +10,7 @@
 #include <sys/utsname.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
 #include "backends/storage/judge.h"
 #include "backends/storage/metrics.h"
 #include "backends/storage/mib/tables.h"
@@ -29,6 +30,32 @@ static void free_storage(struct storage *storage)
     free(storage->usages);
     free(storage->waits);
     free(storage);
+}
+
+/* Refuse a maintenance while only this node has a file system that other nodes are to mount. */
+static enum outcome check_maintenance(void *arg, json_t *stranded, struct error *err)
+{
+    const struct storage *storage = arg;
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(storage->backend->agent);
+    EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
+        AUTO_GROUP struct storage_group *group = storage_group_read(storage, running, entry->node);
+        for (size_t i = 0; i < group->volume_count; i++) {
+            const struct storage_volume *volume = &group->volumes[i];
+            struct kernel_members mounters;
+            if (volume->activation != STORAGE_SHARED || !*volume->lock_table ||
+                kernel_count_nodes() < volume->without + 2 ||
+                !kernel_members_read(volume->lock_table, &mounters) || mounters.count > 1)
+                continue;
+            refuse(err, TAG_OPERATION_FAILED, NULL,
+                   "No other node has mounted %s/%s: 'noria storage' there says why. Nothing was "
+                   "moved; --force overrides this.",
+                   group->name, volume->name);
+            /* A node that has just booted mounts soon. */
+            error_set_app_tag(err, "not-ready-yet");
+            return REFUSED;
+        }
+    }
+    return DONE;
 }
 
 /*
@@ -58,6 +85,9 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     storage->follower =
         (struct transactions_follower){.ended = storage_transaction_ended, .arg = storage};
     transactions_follow(backend->agent->transactions, &storage->follower);
+    storage->readiness =
+        (struct readiness_follower){.check_maintenance = check_maintenance, .arg = storage};
+    readiness_follow(backend->agent, &storage->readiness);
     backend_report_up(backend);
     return DONE;
 }
@@ -67,6 +97,7 @@ static void stop(struct backend *backend)
 {
     struct storage *storage = backend->data;
     transactions_unfollow(backend->agent->transactions, &storage->follower);
+    readiness_unfollow(backend->agent, &storage->readiness);
     storage_worker_end(storage);
     storage_watch_end(storage);
     /* Clear the flag `ending`, since it would abort the programs that storage_leave() runs. */

@@ -16,6 +16,7 @@
 
 #include "agent/core/backend.h"
 #include "agent/orders/orders.h"
+#include "agent/readiness/readiness.h"
 #include "agent/transaction/transaction.h"
 #include "backends/storage/lvm/commands.h"
 #include "backends/storage/model/area.h"
@@ -108,6 +109,7 @@ struct storage {
     /** The number of records in `cleanups` whose unmounts must be retried. */
     atomic_uint cleanups_due;
     struct transactions_follower follower;
+    struct readiness_follower readiness;
     bool unconfirmed; /**< An unconfirmed commit has changed storage. Core thread. */
     /**
      * The finished jobs whose done() has not been called yet. Only the worker thread uses this
