@@ -137,7 +137,8 @@ class Member(Daemon):
     def cut(self, link=None):
         """Take the node off the bridge, or off one of them; its interface stays up."""
         links = range(len(self.addresses)) if link is None else [link]
-        self.switch.ip(*(f"link set {self.port(each)} nomaster" for each in links))
+        # Outside the bridge, a port would answer ARP for the switch's own addresses.
+        self.switch.ip(*(f"link set {self.port(each)} nomaster arp off" for each in links))
 
     def mend(self):
         self.switch.ip(*(f"link set {self.port(link)} master switch{link}"
