@@ -91,6 +91,9 @@ def test_a_return_behind_slow_switch_ports_costs_no_traffic(folder, monkeypatch,
     ("wlc", "power-loss", 3.6, {"young": 4}, None),
     ("wlc", "power-loss", 3.6, {"waiting": 8}, "the recipe loses connections (waiting)"),
     ("wlc", "patch", 0, {"young": 4}, "the recipe loses connections (young)"),
+    ("production", "power-return", 0.5, {"sticky": 1}, None),
+    ("production", "power-return", 0.5, {"idle": 1}, "the recipe loses connections (idle)"),
+    ("production", "patch", 0, {"sticky": 1}, "the recipe loses connections (sticky)"),
     ("proxies", "patch", 0.2, {}, None),
     ("proxies", "patch", 0.3, {}, "planned work leaves clients unserved for over 0.2 s")])
 def test_an_equally_bad_keepalived_excuses_no_broken_promise(kind, event, unserved, lost, breach):

@@ -24,6 +24,7 @@ class Event:
     only_noria: bool = False
     planned: bool = False  # the operator moves the work
     quiet: bool = False  # other planned work, which must not raise an alarm either
+    two_masters: bool = False  # until the first advertisement passes a port that has opened
     from_last_release: bool = False  # the pair is built with it, in a rig of its own
 
 
@@ -75,7 +76,7 @@ def cable(pair):
         pair.alpha.set_cable(True)
 
 
-@event("nat proxies production")
+@event("nat proxies production", two_masters=True)
 def power_return(pair):
     """alpha boots behind slow ports. The clients have connected while it was off."""
     pair.alpha.switch_off()
@@ -84,7 +85,7 @@ def power_return(pair):
         pair.alpha.switch_on()
 
 
-@event("nat proxies production")
+@event("nat proxies production", two_masters=True)
 def cable_return(pair):
     """alpha's cables return to slow ports. The clients have connected while they were pulled."""
     for link in LINKS:

@@ -21,6 +21,8 @@ def find_broken_promises(own, kind, event):
     broken = []
     # After a fault, only a hash finds the real server of a connection that was not copied yet.
     excused = set() if event.planned or kind.scheduler == "mh" else {"young"}
+    # A second master hears the first only after up to one interval, and may get a client before.
+    excused |= {"sticky"} if event.two_masters else set()
     if sorts := own["lost_by_sort"].keys() - excused:
         broken.append(f"the recipe loses connections ({', '.join(sorted(sorts))})")
     if event.planned and own["unserved"] > PLANNED_GAP:
