@@ -59,8 +59,11 @@ struct move_engine {
 /** Add a warning of what a service's move would cost to the JSON object `losses`. Any thread. */
 void move_add_loss(json_t *losses, enum service_kind kind, const char *name, const char *text);
 
-/** Replace this node's warnings by those of move_add_loss(). It takes the reference. */
-void move_set_losses(struct agent *agent, json_t *losses);
+/**
+ * Replace this node's warnings by those of move_add_loss(). It takes both references.
+ * @param down Has the same form, with the name of each real server that this node finds down.
+ */
+void move_set_losses(struct agent *agent, json_t *losses, json_t *down);
 
 /** Register the engine of a kind of service. The struct is copied. NULL removes the engine. */
 void move_set_engine(struct agent *agent, enum service_kind kind, const struct move_engine *engine);

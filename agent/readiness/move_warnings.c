@@ -3,6 +3,7 @@
  * a take-back can warn of the connections that another member has.
  */
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/core/state.h"
 #include "agent/readiness/internal.h"
@@ -33,8 +34,9 @@ void move_add_loss(json_t *losses, enum service_kind kind, const char *name, con
     add_warning(json_object_get(part, name), text);
 }
 
-void move_set_losses(struct agent *agent, json_t *losses)
+void move_set_losses(struct agent *agent, json_t *losses, json_t *down)
 {
+    services_put(agent->services, REPORT_AT(REPORT_DOWN_REAL_SERVERS), down);
     services_put(agent->services, REPORT_AT(REPORT_LOSSES), losses);
 }
 
@@ -52,6 +54,40 @@ static bool takes_from(const struct services *services, const struct move_reques
            (request->instance || duty_withholds(request->order.kind, kind));
 }
 
+static bool has_text(struct texts texts, const char *text)
+{
+    for (size_t i = 0; i < texts.count; i++)
+        if (!strcmp(texts.list[i], text))
+            return true;
+    return false;
+}
+
+/* Warn of each real server that works for the member that serves, but not for a successor. */
+static void add_down_servers(const struct reports *reports, const struct move_request *request,
+                             enum service_kind kind, const struct reported_service *served,
+                             json_t *warnings)
+{
+    const bool returns = !strcmp(request->kind, MOVE_TAKE_BACK);
+    /* A list that was cut short does not tell which real servers work. */
+    if (!served->state.serves || served->down_real_servers.count > WARNINGS_MAX)
+        return;
+    for (size_t i = returns ? 0 : 1; i < (returns ? 1 : reports->count); i++) {
+        const struct reporter *member = &reports->members[i];
+        const struct texts down =
+            report_service(member->report, kind, served->name)->down_real_servers;
+        if (!returns && report_state(member->report, kind, served->name).ordered)
+            continue;
+        for (size_t k = 0; k < MIN(down.count, WARNINGS_MAX); k++) {
+            if (has_text(served->down_real_servers, down.list[k]))
+                continue;
+            AUTO_FREE char *text = xformat("The move may reset the connections of the real server "
+                                           "%s. %s finds it down: see 'noria servers' there.",
+                                           down.list[k], member->name);
+            add_warning(warnings, text);
+        }
+    }
+}
+
 static void add_losses(const struct services *services, const struct move_request *request,
                        const struct report *report, json_t *warnings)
 {
@@ -59,10 +95,12 @@ static void add_losses(const struct services *services, const struct move_reques
         const struct reported_services *all = report_services(report, kind);
         for (size_t i = 0; i < all->count; i++) {
             const struct texts losses = all->list[i]->losses;
-            if (!losses.count || !takes_from(services, request, report, kind, all->list[i]->name))
+            if (!takes_from(services, request, report, kind, all->list[i]->name))
                 continue;
             for (size_t k = 0; k < losses.count; k++)
                 add_warning(warnings, losses.list[k]);
+            if (report->tells_names)
+                add_down_servers(&services->reports, request, kind, all->list[i], warnings);
         }
     }
 }

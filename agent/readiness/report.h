@@ -59,10 +59,11 @@ struct reported_service {
     struct faults remote;  /**< Those that are known to have no real server on this member. */
     int64_t cause;         /**< Equal on two members if they have the same fault. */
     bool has_cause, has_sight;
-    unsigned sight;        /**< See outage.h. */
-    unsigned note;         /**< See notes.h. */
-    struct texts gateways; /**< See gateways.h. */
-    struct texts losses;   /**< The warnings for a move, as of the last question. */
+    unsigned sight;                 /**< See outage.h. */
+    unsigned note;                  /**< See notes.h. */
+    struct texts gateways;          /**< See gateways.h. */
+    struct texts losses;            /**< The warnings for a move, as of the last question. */
+    struct texts down_real_servers; /**< Their names, as of the last question. */
 };
 
 /** The services of one kind, in the order of the configuration. */

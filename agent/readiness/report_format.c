@@ -146,6 +146,7 @@ static void read_service(struct entry_of of)
         service->has_sight = find_entry(of, REPORT_SIGHTS);
         service->sight = (unsigned)json_integer_value(find_entry(of, REPORT_SIGHTS));
         service->losses = read_texts(pool, find_entry(of, REPORT_LOSSES));
+        service->down_real_servers = read_texts(pool, find_entry(of, REPORT_DOWN_REAL_SERVERS));
         service->gateways = read_texts(
             pool, json_object_get(json_object_get(of.report->json, REPORT_GATEWAYS), of.name));
         read_all_faults(of, fitness, service);
@@ -304,7 +305,8 @@ void report_free(struct report *report)
 /* A change of one service costs the same however many services there are. */
 static void read_again(struct report *report, struct report_place place)
 {
-    static const char *const of_services[] = {REPORT_SIGHTS, REPORT_CLUSTER, REPORT_LOSSES, NULL};
+    static const char *const of_services[] = {REPORT_SIGHTS, REPORT_CLUSTER, REPORT_LOSSES,
+                                              REPORT_DOWN_REAL_SERVERS, NULL};
     for (enum service_kind kind = 0; place.keys[2] && kind < SERVICE_KINDS; kind++)
         if (!strcmp(place.keys[1], service_keys[kind]))
             read_service((struct entry_of){report, kind, place.keys[2]});

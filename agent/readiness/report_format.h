@@ -20,6 +20,7 @@
  * "failing"   the bits of the critical faults that do not affect readiness; not in 0.5.0
  * "starts"    [text, bits] of the checks that have not passed since the start; not in 0.5.0
  * "names"     an enum fault_mark for the name of each fault; not in 0.6.0
+ * "down-real-servers"   the names of the real servers that the member finds down; not in 0.6.0
  * "serving", "sights", "notes", "losses"   as in struct reported_service
  *
  * Bits are faults_filter(). They count only for a service without "names". The sections of the
@@ -37,6 +38,7 @@
 
 #define REPORT_BINDING "binding"
 #define REPORT_CAUSES "causes"
+#define REPORT_DOWN_REAL_SERVERS "down-real-servers"
 #define REPORT_FAILING "failing"
 #define REPORT_FITNESS "fitness"
 #define REPORT_LOSSES "losses"

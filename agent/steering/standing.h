@@ -45,6 +45,13 @@ struct agent;
  * data, and otherwise 0.
  */
 #define STANDING_PEER_BEHIND "vrrp-peer-behind"
+/** Changes each second while a second master has an address of the instance on another link. */
+#define STANDING_CONTESTED "vrrp-contested"
+/**
+ * The director's answer to each such change: a counter of the clients' packets to the instance's
+ * virtual servers. It may wrap. 0 means unknown.
+ */
+#define STANDING_CLIENT_PACKETS "vrrp-client-packets"
 
 /**
  * This node's role in a VRRP instance or in a replicated resource. For a resource, STANDING_MASTER

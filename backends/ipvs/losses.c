@@ -1,5 +1,6 @@
 #include "backends/ipvs/losses.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "agent/node/vrrp_addresses.h"
 #include "agent/readiness/move.h"
 #include "agent/steering/standing.h"
+#include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/kernel/prefixes.h"
@@ -71,6 +73,7 @@ struct holder {
     enum service_kind kind;
     const char *name; /* Points into survey.running. */
     bool standby;     /* Another node is the VRRP master. */
+    uint64_t packets; /* What the clients have sent to its virtual servers. */
 };
 
 /* One look at the node. It owns all that it points to. */
@@ -90,11 +93,13 @@ struct survey {
     json_t *own_addresses;
     bool unties;   /* A maintenance would turn expire_quiescent_template on. */
     json_t *found; /* For move_set_losses(). */
+    json_t *down;  /* The same. */
 };
 
 struct ipvs_losses {
     struct ipvs_directors *directors;
     struct readiness_follower follower;
+    struct standing_follower standing;
     uv_work_t work;
     struct survey *survey; /* The helper thread's, or NULL. */
     uint64_t began;        /* When the last survey began, by uv_hrtime(). */
@@ -107,7 +112,7 @@ static int compare_addresses(const void *a, const void *b)
     return memcmp(a, b, sizeof(struct ip_address));
 }
 
-static const struct holder *find_holder(const struct survey *survey, struct ip_address address)
+static struct holder *find_holder(const struct survey *survey, struct ip_address address)
 {
     return bsearch(&address, survey->holders, survey->count, sizeof *survey->holders,
                    compare_addresses);
@@ -170,8 +175,10 @@ static void look_at_service(struct survey *survey, const struct lyd_node *server
                             const struct ipvs_service_id *id)
 {
     const struct ipvs_service *service = find_service(survey, id);
-    const struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
+    struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
     bool busy = false;
+    if (service && holder)
+        holder->packets += service->statistics.in_packets;
     for (size_t i = 0; service && i < service->count; i++) {
         const struct ipvs_destination *real = &service->destinations[i];
         const struct ip_address address = ip_of_octets(real->id.family, real->id.address);
@@ -181,6 +188,26 @@ static void look_at_service(struct survey *survey, const struct lyd_node *server
     }
     if (busy && holder && holder->kind == SERVICE_INSTANCE)
         warn(survey, holder, judge_server(survey, server), leaf_value(server, "name"));
+}
+
+/* A new master resets the connections of a real server that it finds down. */
+static void look_at_health(struct survey *survey, const struct lyd_node *server,
+                           const struct ipvs_service_id *id)
+{
+    const struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
+    if (!holder)
+        return;
+    CHILDREN(server, "real-server", real) {
+        const struct steering_key key = {leaf_value(server, "name"), leaf_value(real, "address"),
+                                         (uint16_t)leaf_number(real, "port")};
+        struct steering_server state;
+        steering_read(survey->engine->backend->agent, &key, &state);
+        if (state.verdict.health != STEERING_DOWN)
+            continue;
+        AUTO_FREE char *text =
+            xformat("%s port %u of %s", key.address, (unsigned)key.port, key.virtual_server);
+        move_add_loss(survey->down, holder->kind, holder->name, text);
+    }
 }
 
 static void add_own_address(struct survey *survey, const struct lyd_node *server,
@@ -303,6 +330,7 @@ static void run_survey(uv_work_t *work)
     if (!survey->count)
         return;
     qsort(survey->holders, survey->count, sizeof *survey->holders, compare_addresses);
+    each_service(survey, look_at_health);
     int error = survey->has_ipvs ? read_ipvs(survey) : 0;
     if (!error) {
         error = ipvs_list_tcp_sockets(SOCKETS_MS, look_at_connection, survey);
@@ -319,11 +347,27 @@ static void run_survey(uv_work_t *work)
 
 /* Beginning and ending a survey. */
 
+static void tell_packets(struct agent *agent, const struct survey *survey)
+{
+    EACH_ENTRY(agent->schema, survey->running, INSTANCES, instance) {
+        const char *name = leaf_value(instance->node, "name");
+        uint64_t sum = 0;
+        if (!standing_get(agent, STANDING_CONTESTED, name, 0))
+            continue;
+        for (size_t i = 0; i < survey->count; i++)
+            if (survey->holders[i].kind == SERVICE_INSTANCE &&
+                !strcmp(survey->holders[i].name, name))
+                sum += survey->holders[i].packets;
+        standing_set(agent, STANDING_CLIENT_PACKETS, name, (int)(sum % INT_MAX));
+    }
+}
+
 static void end_survey(uv_work_t *work, int status)
 {
     struct ipvs_losses *losses = work->data;
     AUTO_FREE struct survey *survey = TAKE(losses->survey);
-    move_set_losses(losses->directors->backend->agent, survey->found);
+    move_set_losses(losses->directors->backend->agent, survey->found, survey->down);
+    tell_packets(losses->directors->backend->agent, survey);
     ipvs_prefixes_clear(&survey->nat_servers);
     ipvs_settings_clear(&survey->settings);
     ipvs_reading_unref(survey->reading);
@@ -342,6 +386,7 @@ static struct survey *new_survey(const struct ipvs_directors *directors)
     survey->engine = ipvs_engine_ref(directors->engines[0]);
     survey->has_ipvs = survey->engine->sock;
     survey->found = json_object();
+    survey->down = json_object();
     survey->own_addresses = group_fixed_addresses(survey->running);
     const char *followed =
         connection_sync_setup(agent->schema, survey->running, IPVS_MAIN).followed;
@@ -358,14 +403,25 @@ static struct survey *new_survey(const struct ipvs_directors *directors)
     return survey;
 }
 
+static void begin_survey(struct ipvs_losses *losses)
+{
+    losses->began = uv_hrtime();
+    losses->survey = new_survey(losses->directors);
+    uv_queue_work(losses->directors->backend->loop, &losses->work, run_survey, end_survey);
+}
+
+static void on_standing(void *arg, const char *kind, const char *name)
+{
+    struct ipvs_losses *losses = arg;
+    if (!losses->survey && !strcmp(kind, STANDING_CONTESTED))
+        begin_survey(losses);
+}
+
 static bool refresh(void *arg, const struct readiness_question *question)
 {
     struct ipvs_losses *losses = arg;
-    if (!losses->survey && losses->began < question->since) {
-        losses->began = uv_hrtime();
-        losses->survey = new_survey(losses->directors);
-        uv_queue_work(losses->directors->backend->loop, &losses->work, run_survey, end_survey);
-    }
+    if (!losses->survey && losses->began < question->since)
+        begin_survey(losses);
     return !losses->survey;
 }
 
@@ -374,7 +430,9 @@ struct ipvs_losses *ipvs_losses_begin(struct ipvs_directors *directors)
     struct ipvs_losses *losses = xmalloc(sizeof *losses);
     *losses = (struct ipvs_losses){.directors = directors,
                                    .follower = {.refresh = refresh, .arg = losses},
+                                   .standing = {.changed = on_standing, .arg = losses},
                                    .work.data = losses};
+    standing_follow(directors->backend->agent, &losses->standing);
     readiness_follow(directors->backend->agent, &losses->follower);
     return losses;
 }
@@ -382,6 +440,7 @@ struct ipvs_losses *ipvs_losses_begin(struct ipvs_directors *directors)
 void ipvs_losses_end(struct ipvs_losses *losses)
 {
     readiness_unfollow(losses->directors->backend->agent, &losses->follower);
+    standing_unfollow(losses->directors->backend->agent, &losses->standing);
     while (losses->survey)
         uv_run(losses->directors->backend->loop, UV_RUN_ONCE);
     free(losses);

@@ -1,7 +1,8 @@
 /*
  * Finds the connections that a move of this node's virtual addresses would not keep. It looks
  * whenever readiness asks for fresh observations, as before each planned move, and gives its
- * warnings to move_set_losses(). Only the director "main" is concerned.
+ * warnings to move_set_losses(). It also answers STANDING_CONTESTED. Only the director "main" is
+ * concerned.
  *
  * A helper thread reads the kernel. Everything else runs on the core thread.
  */

@@ -39,6 +39,9 @@
  */
 #define FAILED_SOCKET (-2)
 
+/* keepalived leaves out the addresses that do not fit. 255 of IPv4 are the smallest full list. */
+#define FULL_LIST_SIZE 1020
+
 /* A virtual address of an instance, to be looked for in advertisements. */
 struct watched {
     struct vrrp_item *item;
@@ -127,6 +130,18 @@ static bool is_own_advertisement(struct watch_list *list, const struct vrrp_adve
     return false;
 }
 
+/* Whether an advertisement has all addresses of the instance whose entries begin at `first`. */
+static bool has_all_addresses(const struct watch_list *list, size_t first,
+                              const struct vrrp_advertisement *heard)
+{
+    if (list->all[first].empty || heard->count * heard->width >= FULL_LIST_SIZE)
+        return true;
+    for (size_t i = first; i < list->count && list->all[i].item == list->all[first].item; i++)
+        if (!vrrp_advertisement_has(heard, list->all[i].address.octets))
+            return false;
+    return true;
+}
+
 /* @param is_near The packet is from the local link. Any other only proves that a master exists. */
 static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
                                const struct vrrp_advertisement *heard, const char *sender,
@@ -149,8 +164,11 @@ static void note_advertisement(struct vrrp *vrrp, struct watch_list *list,
         const bool master = item->state == VRRP_MASTER && !item->deposed;
         if (master && is_own_advertisement(list, heard, sender))
             return;
-        if (heard->priority && (is_near || watched->unicast))
+        if (heard->priority && (is_near || watched->unicast)) {
             item->proven_at = milliseconds_now();
+            if ((!i || list->all[i - 1].item != item) && has_all_addresses(list, i, heard))
+                item->whole_at = item->proven_at;
+        }
         if (!is_near)
             continue;
         if (heard->priority)
@@ -282,6 +300,7 @@ static void on_read(uv_timer_t *timer)
     struct vrrp *vrrp = timer->data;
     vrrp_listener_read(vrrp);
     vrrp_observe_hearing(vrrp);
+    vrrp_probes_run(vrrp);
     if (vrrp_leftovers_release(vrrp))
         uv_timer_start(timer, on_read, MOVE_READ_MS, READ_MS);
     else if (!vrrp->states.count)
@@ -291,6 +310,7 @@ static void on_read(uv_timer_t *timer)
 void vrrp_listener_open(struct vrrp *vrrp)
 {
     vrrp->advertisements[0] = vrrp->advertisements[1] = -1;
+    vrrp->probes = (struct neighbours){.fds = {-1, -1}};
     uv_timer_init(vrrp->backend->loop, &vrrp->listener);
     vrrp->listener.data = vrrp;
 }
@@ -309,5 +329,7 @@ void vrrp_listener_close(struct vrrp *vrrp, void (*closed)(uv_handle_t *handle))
 {
     close_socket(&vrrp->advertisements[0]);
     close_socket(&vrrp->advertisements[1]);
+    close_socket(&vrrp->probes.fds[0]);
+    close_socket(&vrrp->probes.fds[1]);
     uv_close((uv_handle_t *)&vrrp->listener, closed);
 }

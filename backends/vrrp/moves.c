@@ -75,7 +75,10 @@ bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
            count_masters(vrrp, item);
 }
 
-/* Silence counts only while this node is awake, and its link works. */
+/*
+ * Silence counts only while this node is awake, and has a carrier. The answer is ANSWER_FAILED once
+ * the neighbours show that this node is not the deaf one.
+ */
 static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
                                      const struct lyd_node *node, int64_t awake_since,
                                      struct text *what)
@@ -86,20 +89,22 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
     if (is_unplugged)
         item->link_lost_at = now;
     if (!can_hear(vrrp, node) && count_masters(vrrp, item))
-        item->proven_at = now;
-    if (item->link_lost_at > MAX(item->proven_at, now - SLOW_PORT_MS)) {
+        item->proven_at = item->whole_at = now;
+    if (item->link_lost_at > MAX(item->whole_at, now - SLOW_PORT_MS)) {
         text_printf(what, "%s has lost its link, so no master of %s can be heard",
                     leaf_value(node, "interface"), item->name);
-        const int64_t since = MAX(MAX(item->proven_at, item->changed_at), awake_since);
+        const int64_t since = MAX(MAX(item->whole_at, item->changed_at), awake_since);
         if (is_unplugged && now - since >= SLOW_PORT_MS)
             return (struct answer){ANSWER_UNKNOWN, VACANT_SERVICE, now, NULL};
         return (struct answer){ANSWER_STARTING, VACANT_SERVICE, item->link_lost_at + SLOW_PORT_MS,
                                NULL};
     }
     /* Only a state dump shows whether a script has failed here, too (vrrp_would_fail()). */
-    if (now - MAX(item->proven_at, item->changed_at) > down_ms - SLACK_MS / 2)
+    if (now - MAX(item->whole_at, item->changed_at) > down_ms - SLACK_MS / 2) {
         vrrp_account_since(vrrp, uv_hrtime() - DUMP_AGE_NS);
-    if (item->proven_at > item->changed_at && now - item->proven_at < down_ms)
+        item->doubts_link = true;
+    }
+    if (item->whole_at > item->changed_at && now - item->whole_at < down_ms)
         return (struct answer){.state = ANSWER_WORKS};
     /* keepalived begins a backup's timer anew if its priority changes, as when a volume leaves. */
     const bool may_restart =
@@ -107,8 +112,15 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
         readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).ready;
     const int64_t first =
         item->changed_at + (may_restart ? 2 * (int64_t)vrrp_interval_ms(node) : 0);
-    return (struct answer){ANSWER_STARTING, VACANT_SERVICE, MAX(first, awake_since) + down_ms,
-                           NULL};
+    const int64_t deadline = MAX(first, awake_since) + down_ms;
+    if (item->proven_at > MAX(item->whole_at, item->changed_at))
+        text_printf(what, "the new master of %s lacks some of its addresses", item->name);
+    /* A link that has just begun to work again needs an interval to bring an advertisement. */
+    const bool has_link =
+        item->link_works_since &&
+        now - item->link_works_since > (int64_t)vrrp_interval_ms(node) + SLACK_MS / 2;
+    return (struct answer){has_link && now >= deadline ? ANSWER_FAILED : ANSWER_STARTING,
+                           VACANT_SERVICE, deadline, NULL};
 }
 
 static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item,

@@ -368,12 +368,28 @@ static enum outcome check_volumes(struct backend *backend, struct backend_call *
     return DONE;
 }
 
+/* A second master that does not give way has other settings, so it may lack addresses. */
+static enum outcome check_rivals(struct backend_call *call, const struct vrrp_item *instance)
+{
+    const uint64_t now = uv_now(call->backend->loop);
+    EACH_IN_SYNC_GROUP(instance, item)
+        if (item->state == VRRP_MASTER && *item->rival && now <= item->rival_expires &&
+            item->rival_since && item->rival_heard >= item->rival_since + VRRP_SETTLED_MS)
+            return refuse(&call->error, TAG_OPERATION_FAILED, NULL,
+                          "The instance %s has a second master: %s Nothing was moved; --force "
+                          "overrides this.",
+                          item->name, item->rival);
+    return DONE;
+}
+
 /* keepalived takes an address without its agent, but only the agent promotes a volume. */
 static enum outcome check_successor(struct backend_call *call, const char *name)
 {
     struct agent *agent = call->backend->agent;
     struct vrrp *vrrp = call->backend->data;
     const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
+    if (replica_in_group(agent) && check_rivals(call, instance) != DONE)
+        return REFUSED;
     EACH_IN_SYNC_GROUP(instance, item)
         if (!item->group && vrrp_has_volume(agent->schema, agent->running, item->name))
             return move_check_service(agent, SERVICE_INSTANCE, name, &call->error);

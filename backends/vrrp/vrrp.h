@@ -10,6 +10,7 @@
 #ifndef NORIA_VRRP_VRRP_H
 #define NORIA_VRRP_VRRP_H
 
+#include "agent/node/neighbours.h"
 #include "agent/program/notify_fifo.h"
 #include "agent/readiness/guard.h"
 #include "agent/readiness/readiness.h"
@@ -107,7 +108,9 @@ struct vrrp {
     struct transactions_follower commits;
     struct vrrp_heartbeat heartbeat;
     struct vrrp_kept kept;
-    uv_timer_t patience; /**< Runs while a commit waits for keepalived (plan.c). */
+    struct neighbours probes; /**< The sockets of probes.c. They are open only while it asks. */
+    int64_t probed_at;        /**< When its last round began, by milliseconds_now(). */
+    uv_timer_t patience;      /**< Runs while a commit waits for keepalived (plan.c). */
 };
 
 /** The VRRP backend's state for one transaction, from prepare to release. */
@@ -259,6 +262,14 @@ bool vrrp_leftovers_release(struct vrrp *vrrp);
 
 /** Remove all copies of addresses, as the agent stops. */
 void vrrp_leftovers_close(struct vrrp *vrrp);
+
+/* probes.c */
+
+/**
+ * Find out whether the links of the instances in doubt work, and take addresses on other links back
+ * from a second master. Call it twice a second. A probe that cannot be sent has no answer.
+ */
+void vrrp_probes_run(struct vrrp *vrrp);
 
 /* reclaim.c */
 

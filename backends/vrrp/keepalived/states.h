@@ -122,9 +122,16 @@ struct vrrp_item {
     uint64_t overheard_at; /**< Like `heard_at`, but also set in the fault state. Core thread. */
     /* For moves.c, on the core thread. The times are those of milliseconds_now(), or 0. */
     int64_t proven_at;    /**< When another master was last heard, also from behind a router. */
+    int64_t whole_at;     /**< The same, for a master that has all addresses of the instance. */
     int64_t changed_at;   /**< When the state or the order last changed. */
     int64_t link_lost_at; /**< When a move last saw the interface without a carrier. */
     bool cut_off;         /**< The last result of vrrp_is_cut_off(). */
+    /* For probes.c, on the core thread. */
+    bool doubts_link;         /**< A move asks the next round whether the link works. */
+    int64_t link_works_since; /**< Since when a neighbour has answered each round, or 0. */
+    int contests;             /**< The value of STANDING_CONTESTED. */
+    int client_packets;       /**< STANDING_CLIENT_PACKETS at the last round. */
+    bool has_reclaimed;       /**< The log has told of the present contest. */
     /** A tracked object had failed at the last evaluation; such an object has no weight. */
     bool has_tracked_failure, has_tracked_fault;
     unsigned sight;    /**< The last mask of enum sight. Core thread. */
