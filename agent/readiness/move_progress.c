@@ -270,9 +270,10 @@ static struct answer judge_leaving(struct look *look)
         way.reason = describe(look, "is not heard from ", taker->name, way.reason);
         /*
          * The operator may know that it is this node which clients cannot reach. This node may also
-         * be the deaf one after a boot, or after it has heard the taker.
+         * be the deaf one after a boot, or after it has heard the taker, unless the engine rules
+         * that out.
          */
-        if (facts->forced || facts->rebooted || facts->arrived)
+        if (facts->forced || facts->rebooted || (facts->arrived && way.state != ANSWER_FAILED))
             way.state = ANSWER_UNKNOWN;
         return way;
     }

@@ -4,8 +4,8 @@ import pytest
 
 from move_clients import MAINTENANCE, by_netconf
 from netconf import stays, wait_for
-from test_group_planned_moves import leaf
-from test_proxies import commit_example, start_proxy, wait_for_master
+from test_group_planned_moves import leaf, wait_for_leaf
+from test_proxies import clients, commit_example, start_proxy, wait_for_master
 from test_readiness import fixture_pair  # noqa: F401 (a fixture)
 from test_readiness import ADDRESS, SECOND, directors, instance, refusal
 from test_readiness_directors import fixture_gateways  # noqa: F401 (a fixture)
@@ -91,3 +91,20 @@ def test_the_gateway_stays_with_the_master_that_has_the_clients(gateways, fault)
     wait_for(lambda: alpha.answerer() == "real", "the service", seconds=20, pause=0.2)
     stays(lambda: alpha.answerer() == "real", "the service", 10, 0.2)
     assert ("this node has the clients" in alpha.log()) == (fault is cut_the_standby_off)
+
+
+@pytest.mark.kernel
+@pytest.mark.release
+def test_the_old_member_serves_again_if_the_new_master_is_cut_off_in_a_drain(proxies):
+    alpha, bravo = proxies
+    with clients(alpha.switch, ADDRESS) as ask:
+        assert "alpha" in ask("open")
+        ask("close bravo")
+        assert "not done yet" in by_netconf(alpha, MAINTENANCE, seconds=1)
+        wait_for_leaf(alpha, "move/draining", "true")
+        # knet is slow to leave a link that has just come up.
+        stays(lambda: leaf(alpha, "duty") == "maintenance", "the maintenance", 10, 0.5)
+        bravo.cut(0)
+        wait_for(lambda: leaf(alpha, "move/state") == "undone", "the undo", seconds=25, pause=0.3)
+        assert "not heard from bravo" in leaf(alpha, "move/reason")
+        assert set(ask("open")) == {"alpha"}
