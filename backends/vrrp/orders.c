@@ -405,7 +405,10 @@ static void fail_over(void *arg)
     if (check_volumes(backend, call) != DONE ||
         (!move_is_forced(call) && check_successor(call, name) != DONE) ||
         order_of_call(call, VRRP_ORDER_FAIL_OVER, &order) != DONE) {
-        call_done(call, REFUSED);
+        if (is_watched(call))
+            move_refuse(call, "fail-over", name);
+        else
+            call_done(call, REFUSED);
         return;
     }
     if (leaf_flag(call->request, "dry-run") && !is_watched(call)) {

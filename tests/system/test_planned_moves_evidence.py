@@ -63,6 +63,8 @@ def test_a_rolling_patch_stops_at_a_port_that_does_not_forward(apart):
         wait_for(alpha.holds, "a second master", pause=0.2)
     wait_for_leaf(bravo, "service/member[name='alpha']/serves", "true")
     assert "second master" in refusal(bravo, "call", "begin-maintenance")
+    assert "second master" in refusal(bravo, "fail-over")
+    assert "fail-over of web by root was refused" in bravo.do("log", COLUMNS="400")
     assert "second master" in by_netconf(alpha, TAKE_BACK, seconds=2)
     assert alpha.answerer() == "bravo"
     alpha.mend()
