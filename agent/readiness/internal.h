@@ -9,6 +9,7 @@
 #include "agent/group/group.h"
 #include "agent/orders/orders.h"
 #include "agent/readiness/move_record.h"
+#include "agent/readiness/outage.h"
 #include "agent/readiness/report_format.h"
 #include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
@@ -105,6 +106,7 @@ struct services {
     struct services_waiter *waiters; /**< The pending calls of readiness_refresh(), oldest first. */
     struct hash_table gates[SERVICE_KINDS];
     struct hash_table clocks[SERVICE_KINDS]; /**< The outage clocks (outage.c). */
+    struct outage_spell spell;               /**< See outage.h. */
 
     uv_timer_t tick;     /**< Fires every second while the node is in a group (beacon.c). */
     int64_t ticked;      /**< The time of the last tick, by milliseconds_now(). */

@@ -16,6 +16,7 @@
 #define DOUBT_MS 30000   /* replaces CRITICAL_MS with SIGHT_DOUBT, and at the agent's start */
 #define PLANNED_MS 60000 /* replaces CRITICAL_MS in a planned move */
 #define ELECTION_MS 4000 /* the part of these times that is meant for an election of VRRP */
+#define GAP_MS 3000      /* the longest pause within a spell; it covers the delay of a report */
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 #define GOOD (SIGHT_SERVED | SIGHT_IDLE)
@@ -33,7 +34,22 @@ struct review {
     struct outage_facts facts;
     struct judgement judgement;
     size_t named[SERVICE_KINDS];
+    bool is_unserved; /* See outage_spell_advance(). */
 };
+
+int64_t outage_spell_find_start(const struct outage_spell *spell, int64_t now)
+{
+    return spell->ended && now - spell->ended > GAP_MS ? 0 : spell->began;
+}
+
+void outage_spell_advance(struct outage_spell *spell, bool is_unserved, int64_t now)
+{
+    const int64_t began = outage_spell_find_start(spell, now);
+    if (is_unserved)
+        *spell = (struct outage_spell){.began = began ? began : now};
+    else if (!spell->ended)
+        spell->ended = now;
+}
 
 int64_t outage_advance(struct outage_clock *clock, const struct outage_facts *facts)
 {
@@ -51,7 +67,8 @@ int64_t outage_advance(struct outage_clock *clock, const struct outage_facts *fa
     const int64_t limit = clock->planned        ? PLANNED_MS
                           : sight & SIGHT_DOUBT ? DOUBT_MS
                                                 : CRITICAL_MS;
-    const int64_t warning = clock->doubted_since + facts->election_ms + WARNING_MS;
+    const int64_t began = facts->spell_began ? facts->spell_began : clock->doubted_since;
+    const int64_t warning = began + facts->election_ms + WARNING_MS;
     const int64_t critical = MAX(clock->down_since + facts->election_ms + limit,
                                  clock->last_good ? 0 : facts->started + DOUBT_MS);
     if (sight & SIGHT_UNABLE || (sight & SIGHT_DOWN && facts->now >= critical))
@@ -201,6 +218,21 @@ static struct outage_clock *find_clock(struct services *services, enum service_k
     return &named->clock;
 }
 
+/* A service that has started does not serve until its check passes. It may be slow, or deaf. */
+static void await_checks(struct review *review, struct outage_clock *clock, const char *volume)
+{
+    const struct reports *reports = &review->services->reports;
+    for (size_t i = 0; review->facts.sight & GOOD && i < reports->count; i++) {
+        const struct reported_service *there =
+            report_service(reports->members[i].report, SERVICE_VOLUME, volume);
+        review->is_unserved |= there->state.serves && there->outage;
+        if (there->state.serves && there->start && !there->outage) {
+            outage_advance(clock, &review->facts); /* Only the check's alarm is critical now. */
+            review->facts.sight = SIGHT_DOUBT;
+        }
+    }
+}
+
 static void review_service(void *arg, enum service_kind kind, const char *name)
 {
     struct review *review = arg;
@@ -217,7 +249,13 @@ static void review_service(void *arg, enum service_kind kind, const char *name)
     if (kind == SERVICE_RESOURCE && clock->last_good == SIGHT_IDLE &&
         !(read_sights(reports, kind, name).some & (SIGHT_SERVED | SIGHT_DOWN)))
         return;
+    if (kind == SERVICE_VOLUME)
+        await_checks(review, clock, name);
+    review->facts.spell_began = service_is_stateful(kind)
+                                    ? outage_spell_find_start(&services->spell, review->facts.now)
+                                    : 0;
     const int64_t due = outage_advance(clock, &review->facts);
+    review->is_unserved |= service_is_stateful(kind) && clock->doubted_since;
     if (due)
         services_wake_at(services, due);
     if (clock->stage != OUTAGE_NONE &&
@@ -256,6 +294,7 @@ void outages_review(struct services *services)
             (!services->reports.away && is_enabled(services, shared, name)))
             review_service(&review, SERVICE_INSTANCE, name);
     }
+    outage_spell_advance(&services->spell, review.is_unserved, review.facts.now);
     outages_drop(services, false);
     conditions_publish(agent, "", &review.judgement);
 }

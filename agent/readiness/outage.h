@@ -40,7 +40,22 @@ struct outage_facts {
     int64_t election_ms; /**< How much longer than usual the service's election takes. */
     int64_t started;     /**< When the agent started. */
     int64_t now;
+    int64_t spell_began; /**< See outage_spell_find_start(). A warning counts from then. */
 };
+
+/**
+ * The outages of volumes and cluster resources that follow each other, such as a promotion, a start
+ * and a check that has not passed yet. Clients see them as one outage. Begin with {0}.
+ */
+struct outage_spell {
+    int64_t began, ended;
+};
+
+/** Return when the spell began that an outage at this time belongs to, or 0 if there is none. */
+int64_t outage_spell_find_start(const struct outage_spell *spell, int64_t now);
+
+/** Note whether some volume or cluster resource is unserved now. */
+void outage_spell_advance(struct outage_spell *spell, bool is_unserved, int64_t now);
 
 /** Advance a clock. Return when its stage rises if the facts stay as they are, or 0 for never. */
 int64_t outage_advance(struct outage_clock *clock, const struct outage_facts *facts);

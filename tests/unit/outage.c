@@ -76,6 +76,22 @@ static void an_outage_lasts_until_somebody_serves(void **state)
     }
 }
 
+static void outages_that_follow_each_other_are_one(void **state)
+{
+    static const struct {
+        int64_t next, warning; /* The first outage lasts from 1000 to 6000. */
+    } cases[] = {{6000, 8000}, {7500, 8000}, {10000, 17000}};
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct outage_spell spell = {0};
+        outage_spell_advance(&spell, true, 1000);
+        outage_spell_advance(&spell, false, 6000);
+        const struct outage_facts facts = {SIGHT_DOUBT, .now = cases[i].next,
+                                           .spell_began =
+                                               outage_spell_find_start(&spell, cases[i].next)};
+        assert_int_equal(outage_advance(&(struct outage_clock){0}, &facts), cases[i].warning);
+    }
+}
+
 static struct report *report_with(int sight)
 {
     return report_new(
@@ -107,6 +123,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_outage_is_a_warning_and_then_critical),
         cmocka_unit_test(an_outage_lasts_until_somebody_serves),
+        cmocka_unit_test(outages_that_follow_each_other_are_one),
         cmocka_unit_test(a_member_without_its_cluster_asks_the_others),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
