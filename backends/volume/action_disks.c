@@ -31,6 +31,9 @@
  */
 #define EXT_MOST (UINT64_C(1) << 44)
 
+/* How long an attach may compare its data with the peers'. It covers two cures by negotiation.c. */
+#define ATTACH_SECONDS 15
+
 enum word { NO_WORD, OVERWRITE_DISK, KEEP_DATA };
 
 /* The state of a running action create-metadata or convert-metadata. */
@@ -283,6 +286,16 @@ static void convert(struct volume_job *job)
 
 /* The code that runs on the core thread. */
 
+/* With a connected peer, DRBD answers an attach before the disk can be used. */
+static bool is_attached(struct action *action)
+{
+    const char *state = action->device ? action->device->disk : "Diskless";
+    if (strcmp(state, "Attaching") != 0 && strcmp(state, "Negotiating") != 0 &&
+        strcmp(state, "Diskless") != 0)
+        return true;
+    return volume_fail(action->fault, "The disk is still %s. 'dmesg' says why.", state);
+}
+
 static void on_reconciled(void *arg, const char *name, const char *fault)
 {
     struct action *action = arg;
@@ -294,7 +307,10 @@ static void on_reconciled(void *arg, const char *name, const char *fault)
         fault = disk->state == VOLUME_DISK_FINE || disk->state == VOLUME_DISK_LOST
                     ? "DRBD has not taken the disk. 'dmesg' says why."
                     : disk->why;
-    action_answer(action, name, fault);
+    if (fault || !action->device || is_attached(action))
+        action_answer(action, name, fault);
+    else
+        action_await(action, ATTACH_SECONDS, is_attached);
 }
 
 static void reconcile(struct action *action)
