@@ -126,6 +126,10 @@ static void note_result(struct volume *volume, struct volume_runtime *runtime,
     const uint64_t rest = (uint64_t)runtime->attempts * AGAIN_MS;
     runtime->moved_at = uv_now(volume->backend->loop);
     runtime->move_again = runtime->moved_at + (rest < AGAIN_MOST_MS ? rest : AGAIN_MOST_MS);
+    /* The cluster has promoted this node despite its low score, and the services work again. */
+    if (runtime->settled && move->kind != VOLUME_ADAPT &&
+        volume_is_clustered(volume_node_of(volume, runtime->name)))
+        runtime->yields_until = 0;
     if (move->done && !has_checks(runtime->ledger))
         volume_set_on_trial(volume, runtime, false);
     if (!move->done && ledger_find_failed(runtime->ledger))

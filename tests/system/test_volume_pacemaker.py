@@ -206,9 +206,12 @@ def test_pacemaker_hears_of_each_failure_of_a_service(host, tmp_path):
     wait_for(lambda: agent("monitor") == FAILED_PROMOTED, "the monitor to fail", pause=2)
     assert "db" in agent.reason and host.calls() == [], "only pacemaker starts it again"
     (BASE / "db.start.fails").touch()
-    assert agent("demote") == 0 and agent("promote") == NOT_HERE
+    for _ in range(2):
+        assert agent("demote") == 0 and agent("promote") == NOT_HERE
+    host.until("cluster-score", "5")
     (BASE / "db.start.fails").unlink()
     assert agent("demote") == 0 and agent("promote") == 0 and agent("monitor") == PROMOTED
+    assert agent.scores() == ["10000"], "a repaired node keeps the role"
     host.no_alarm("volume-service-down")
 
 
