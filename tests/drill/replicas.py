@@ -210,7 +210,8 @@ class Replicas(Engine):
         peer = node.peer
         return bool(self.replicas[node, resource].order) or self.world.grouped and (
             bool(self.replicas[peer, resource].order) and self.world.in_touch
-            or peer.off_duty == "maintenance" and not self.state(node, resource).connected)
+            or (peer.off_duty == "maintenance" or peer.returned_unheard)
+            and not self.state(node, resource).connected)
 
     def if_calm(self, node: Node, resource: str) -> Optional[bool]:
         """True if nothing is there that could make a valid commit or order fail."""

@@ -107,6 +107,7 @@ class Node:
         self.name, self.number = machine.name, machine.number
         self.managed = False  # its agent runs
         self.off_duty = ""  # as a member of the device group: 'handed-over' or 'maintenance'
+        self.returned_unheard = False  # no other member has heard of the end of its maintenance
         self.configuration: Configuration = {}
         self.texts: dict[str, str] = {}  # of the engines' patterns, by path
         self.mounts: list[Mount] = []

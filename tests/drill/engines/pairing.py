@@ -130,6 +130,7 @@ class Pairing(Engine):
         for text in self.unsettled():
             yield Complaint(STUCK, "group", text, CATCH_UP)
         for node, view in self.views.items():
+            node.returned_unheard &= not self.world.in_touch
             if node.managed and view.off_duty != node.off_duty:
                 yield Complaint(HELD, "duty", f"{node.name} is {view.off_duty or 'in-service'}, "
                                 f"not {node.off_duty or 'in-service'}", SLACK)
@@ -202,6 +203,7 @@ class Pairing(Engine):
         answer = self.order(node, True, "take-back", "--force") if force == "yes" else \
             self.order(node, self.may_move(node.peer), "take-back")
         if answer.ok:
+            node.returned_unheard = node.off_duty == "maintenance" and not self.world.in_touch
             node.off_duty = ""
             for engine in self.world.engines:
                 engine.end_own_orders(node)

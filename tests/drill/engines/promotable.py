@@ -215,7 +215,8 @@ class Promotable(Engine):
             yield Complaint(TOLD, "false alarm", "all is well, and noria does not say so", 60)
 
     def outages(self, node: Node) -> Iterator[Outage]:
-        if (self.cut or not node.peer.on) and node.peer.off_duty != "maintenance":
+        if (self.cut or not node.peer.on) and not (
+                node.peer.off_duty == "maintenance" or node.peer.returned_unheard):
             yield Outage("web", "is not replicated", ("volume-not-connected",), 40)
 
     def is_fit(self, node: Node) -> Optional[bool]:
