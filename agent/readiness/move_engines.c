@@ -48,6 +48,10 @@ static void ask_engine(const struct services *services, struct moved_service *se
         .gives_way = engine->gives_way && engine->gives_way(engine->arg, name),
         .fails_alone = engine->would_fail && engine->would_fail(engine->arg, name, false),
         .fails_beside_master = engine->would_fail && engine->would_fail(engine->arg, name, true)};
+    if (service->kind == SERVICE_VOLUME)
+        facts->service_count = lookup_count(
+            lookup_node(services->agent->schema, services->agent->running, RESOURCES, name),
+            "service");
     if (moved_is_ordered_away(services->own, service) != returns)
         facts->way = move_ask_way(services, service, returns, pool);
     if (!returns && engine->drains && engine->drains(engine->arg, name, &traffic))

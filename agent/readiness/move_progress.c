@@ -448,12 +448,16 @@ enum clients {
     CLIENTS_SERVED,
     CLIENTS_PARTLY_SERVED, /* A new fault has ended a part of the service. */
     CLIENTS_UNSERVED,
+    CLIENTS_UNANSWERED, /* No service of a volume passes its check. */
 };
 
 static enum clients judge_server(const struct look *look, const struct reported_service *there)
 {
     if (service_is_stateful(look->service->kind) && there->state.readiness == READINESS_NOT_YET)
         return CLIENTS_UNSERVED;
+    const size_t mute = faults_join(&look->progress->pool, there->faults, there->starting).count;
+    if (mute && mute == look->service->engine.service_count)
+        return CLIENTS_UNANSWERED;
     const struct faults excused = look->service->excused;
     const bool is_whole = there->faults.extent != FAULTS_SOME ||
                           (there->state.readiness == READINESS_NOT && there->down.others);
@@ -516,7 +520,8 @@ struct totals {
     bool starts;   /* Some service starts or stops. */
     bool may_come; /* Some service is within its time. */
     bool has_lost; /* The move awaits a service that fails its clients. */
-    bool any_served, any_unserved;
+    bool any_served, any_unserved, any_unanswered;
+    bool any_answers; /* Some service serves that cannot be the mere carrier of a volume. */
 };
 
 static void add_to_totals(const struct look *look, const struct service_evidence *evidence,
@@ -529,8 +534,12 @@ static void add_to_totals(const struct look *look, const struct service_evidence
     totals->may_come |= is_open ? is_in_time : look->is_awaited;
     totals->has_lost |= clients >= CLIENTS_PARTLY_SERVED && (is_open || look->is_awaited) &&
                         look->service->excused.extent == FAULTS_SOME;
-    totals->any_served |= clients == CLIENTS_SERVED || clients == CLIENTS_PARTLY_SERVED;
+    const bool is_served = clients == CLIENTS_SERVED || clients == CLIENTS_PARTLY_SERVED;
+    totals->any_served |= is_served;
+    totals->any_answers |=
+        is_served && look->service->kind != SERVICE_RESOURCE && !leads_volume(look);
     totals->any_unserved |= clients == CLIENTS_UNSERVED;
+    totals->any_unanswered |= clients == CLIENTS_UNANSWERED;
 }
 
 struct move_progress move_progress_step(const struct move_facts *facts)
@@ -552,7 +561,8 @@ struct move_progress move_progress_step(const struct move_facts *facts)
             facts->services[i].clock.since = facts->now;
     decide(&look, evidence);
     /* A service that was down before counts only if nothing else serves. */
-    if (!facts->forced && (totals.has_lost || (totals.any_unserved && !totals.any_served)))
+    if (!facts->forced && (totals.has_lost || (totals.any_unserved && !totals.any_served) ||
+                           (totals.any_unanswered && !totals.any_answers)))
         progress.outage =
             progress.step == DECISION_GO_BACK || (progress.step == DECISION_WAIT && totals.may_come)
                 ? MOVE_UNSERVED_FOR_NOW
