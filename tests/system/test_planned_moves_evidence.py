@@ -10,7 +10,7 @@ import time
 import pytest
 
 from daemon import SOURCE
-from move_clients import HAND_OVER, MAINTENANCE, TAKE_BACK, by_command, by_netconf
+from move_clients import HAND_OVER, MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import stays, wait_for
 from test_group_planned_moves import is_back, leaf, share_proxies, wait_for_leaf
 from test_readiness import fixture_pair  # noqa: F401 (a fixture)
@@ -192,6 +192,8 @@ def test_the_next_maintenance_waits_while_a_take_back_leaves_clients_unserved(pa
     wait_for(lambda: "quorum-lost" in alpha.alarms(), "the outage", pause=0.2)
     assert by_netconf(bravo, MAINTENANCE, force=True) is None
     assert "clients are unserved" in refusal(bravo, "group", "take-back")
+    assert by_netconf(bravo, MAINTENANCE, force=True) is None
+    assert "clients are unserved" in (by_collection(bravo, TAKE_BACK) or "a success")
 
 
 def test_the_only_ready_member_stays_while_the_script_of_the_master_fails(pair):

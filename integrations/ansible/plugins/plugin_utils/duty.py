@@ -31,6 +31,9 @@ def wait_for_move(session: Session, name: str, options: dict[str, Any]) -> list[
                       remaining=remaining)
     if (status.findtext("duty") == "in-service") != back:
         raise Failure(f"Somebody has put {name} {'out of' if back else 'back into'} service.")
+    if back and watched and status.findtext("move/unserved"):
+        raise Failure(f"{name} is in service again, but clients are unserved: 'noria group' says "
+                      "why.", remaining=remaining)
     if state != "moving" and (watched or not remaining):
         return remaining
     if (options["force"] or options.get("cut")) and status.findtext("move/draining") == "true":
