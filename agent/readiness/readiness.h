@@ -47,6 +47,7 @@ struct service_peers {
     unsigned ready_serving; /**< Members that are ready and serve. */
     unsigned unready;       /**< Members that are not ready, or not ready yet. */
     unsigned not_ready;     /**< The unready members that will not become ready by themselves. */
+    unsigned outdone;       /**< Members that serve with a binding fault that this node lacks. */
     unsigned settling;      /**< Members that serve but are not ready yet, as after a commit. */
     /**
      * Members that are VRRP master of the real servers' gateway address, and are ready or becoming

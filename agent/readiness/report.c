@@ -110,6 +110,13 @@ bool report_has_gateway(const struct report *report, const char *server)
     return false;
 }
 
+/* A virtual server that this node has not checked yet may be down here, too. */
+static bool is_outdone(const struct reported_service *other, const struct reported_service *own)
+{
+    return other->state.binding == READINESS_NOT && own->state.readiness != READINESS_UNKNOWN &&
+           faults_exceed(other->faults, own->unready.servers);
+}
+
 struct service_peers reports_count_peers(const struct reports *reports, enum service_kind kind,
                                          const char *name)
 {
@@ -121,6 +128,9 @@ struct service_peers reports_count_peers(const struct reports *reports, enum ser
         peers.serving += state.serves;
         peers.ready += state.readiness == READINESS_READY;
         peers.ready_serving += state.readiness == READINESS_READY && state.serves;
+        peers.outdone +=
+            state.serves && is_outdone(report_service(member->report, kind, name),
+                                       report_service(reports->members->report, kind, name));
         peers.settling += state.readiness == READINESS_NOT_YET && state.serves;
         peers.gateways += (kind == SERVICE_ADDRESS || kind == SERVICE_ROUTE) &&
                           state.readiness < READINESS_NOT &&

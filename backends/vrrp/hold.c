@@ -78,16 +78,22 @@ void vrrp_hold_begin_learning(struct vrrp_item *item)
     item->hold.master_priority = 0;
 }
 
-/* Such a master gives its addresses only to a ready member. That helps more than a whole table. */
-static bool has_failed_master(const struct service_peers *peers)
+/*
+ * Such a master gives its addresses only to a ready member. That helps more than a whole table. But
+ * a table that still comes is awaited unless this node would serve better.
+ */
+static bool has_failed_master(const struct vrrp_hold_facts *facts)
 {
+    const struct service_peers *peers = &facts->peers;
+    if (facts->table != CONNECTION_TABLE_BEHIND && facts->table != CONNECTION_TABLE_SILENT)
+        return peers->outdone;
     return peers->not_ready && peers->serving > peers->ready_serving + peers->settling;
 }
 
 /* The table cannot be kept up. Silence proves that only if the master's agent is known to run. */
 static bool is_behind(const struct vrrp_hold_facts *facts)
 {
-    return !has_failed_master(&facts->peers) &&
+    return !has_failed_master(facts) &&
            (facts->table == CONNECTION_TABLE_BEHIND ||
             (facts->table == CONNECTION_TABLE_SILENT && facts->peers.serving &&
              facts->peers.present && !facts->peers.unknown));
@@ -111,7 +117,7 @@ static bool has_learnt(const struct vrrp_item *item, const struct vrrp_hold_fact
 {
     const struct vrrp_hold *hold = &item->hold;
     const uint64_t passed = facts->now - hold->learning_since;
-    if (facts->table == CONNECTION_TABLE_RECEIVED || has_failed_master(&facts->peers))
+    if (facts->table == CONNECTION_TABLE_RECEIVED || has_failed_master(facts))
         return true;
     if (!hold->master_priority)
         return passed >= LISTENING_INTERVALS * facts->interval_ms;

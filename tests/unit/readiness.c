@@ -11,6 +11,7 @@
 #include "agent/readiness/report_format.h"
 #include "backends/vrrp/hold.h"
 #include "tests/unit/given_judgement.h"
+#include "tests/unit/given_report.h"
 
 #include <cmocka.h>
 
@@ -421,6 +422,33 @@ static int pass_seconds(struct vrrp_item *item, struct vrrp_hold_facts *facts,
     return !item->hold.held ? 150 : item->hold.outranks ? 2 : 1;
 }
 
+#define FAILED .serves = true, .readiness = READINESS_NOT
+#define LACKS_MINOR .readiness = READINESS_NOT, .down = {"minor"}
+
+static void only_a_fault_that_this_node_lacks_makes_it_the_better_master(void **state)
+{
+    static const struct {
+        struct member alpha, bravo;
+        unsigned outdone;
+    } cases[] = {
+        {.bravo = {{.serves = true}}},
+        {.bravo = {{FAILED}}, .outdone = 1},
+        {.bravo = {{FAILED, .advisory = true}}},
+        {{{LACKS_MINOR}}, {{FAILED, .down = {"minor"}}}},
+        {{{LACKS_MINOR}}, {{FAILED, .down = {"minor"}}, .version = V06}},
+        {{{LACKS_MINOR}}, {{FAILED, .down = {"minor", "web"}}}, 1},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct report *own = write_report(SERVICE_INSTANCE, false, &cases[i].alpha),
+                      *peer = write_report(SERVICE_INSTANCE, false, &cases[i].bravo);
+        const struct reports reports = {{{"alpha", own}, {"bravo", peer}}, 2};
+        assert_int_equal(reports_count_peers(&reports, SERVICE_INSTANCE, "s0").outdone,
+                         cases[i].outdone);
+        report_free(own);
+        report_free(peer);
+    }
+}
+
 static void a_failed_master_ends_each_wait_for_the_table(void **state)
 {
     const enum connection_table_progress tables[] = {CONNECTION_TABLE_COMING,
@@ -436,7 +464,11 @@ static void a_failed_master_ends_each_wait_for_the_table(void **state)
         vrrp_hold_begin_learning(&item);
         pass_seconds(&item, &facts, VRRP_BACKUP, 100);
         assert_true(item.hold.learning);
+        /* A virtual server is down on both members. */
         facts.peers = (struct service_peers){.present = 1, .serving = 1, .not_ready = 1};
+        pass_seconds(&item, &facts, VRRP_BACKUP, 1);
+        assert_true(item.hold.learning);
+        facts.peers.outdone = 1;
         pass_seconds(&item, &facts, VRRP_BACKUP, 1);
         assert_false(item.hold.learning);
     }
@@ -543,6 +575,7 @@ int main(void)
         cmocka_unit_test(a_service_that_fails_its_clients_is_critical_on_each_member),
         cmocka_unit_test(a_fault_is_lowered_only_while_another_member_serves_well),
         cmocka_unit_test(a_backup_is_held_no_longer_than_needed),
+        cmocka_unit_test(only_a_fault_that_this_node_lacks_makes_it_the_better_master),
         cmocka_unit_test(a_failed_master_ends_each_wait_for_the_table),
         cmocka_unit_test(a_ready_standby_learns_again_while_its_table_is_behind),
         cmocka_unit_test(a_node_that_has_met_nobody_displaces_no_working_master),
