@@ -146,13 +146,28 @@ static const char *explain(const struct look *look, const struct report *report,
     return reason;
 }
 
+static bool is_led_volume(const struct look *look, const struct moved_service *other)
+{
+    return look->service->kind == SERVICE_INSTANCE && other->kind == SERVICE_VOLUME &&
+           same_string(other->engine.leader, look->service->name);
+}
+
 static bool leads_volume(const struct look *look)
 {
-    for (size_t i = 0; look->service->kind == SERVICE_INSTANCE && i < look->facts->count; i++)
-        if (look->facts->services[i].kind == SERVICE_VOLUME &&
-            same_string(look->facts->services[i].engine.leader, look->service->name))
+    for (size_t i = 0; i < look->facts->count; i++)
+        if (is_led_volume(look, &look->facts->services[i]))
             return true;
     return false;
+}
+
+/* A unit's start may end long before it listens, and only the instance's check may tell that. */
+static int64_t find_volumes_start_ms(const struct look *look)
+{
+    int64_t longest = SERVICE_IDLE_MS;
+    for (size_t i = 0; i < look->facts->count; i++)
+        if (is_led_volume(look, &look->facts->services[i]))
+            longest = MAX(longest, look->facts->services[i].engine.start_ms);
+    return longest;
 }
 
 /* Return the answer of a member that serves. Only a first start gets the time of a start. */
@@ -168,7 +183,8 @@ static struct answer ask_server(struct look *look, const struct reporter *member
                     : answer.state == ANSWER_FAILED &&
                           find_on(look, member->report)->state.readiness != READINESS_NOT)) {
         answer.state = ANSWER_STOPPED;
-        answer.deadline = find_deadline(look, PHASE_STOPPED, SERVICE_IDLE_MS);
+        answer.deadline = find_deadline(look, PHASE_STOPPED,
+                                        is_checked ? find_volumes_start_ms(look) : SERVICE_IDLE_MS);
     } else if (is_checked) {
         answer.deadline =
             find_deadline(look, PHASE_CHECKED, is_first ? service->engine.start_ms : 0);
@@ -223,11 +239,10 @@ static struct answer judge_vacancy(struct look *look)
         way.reason = *way.reason ? way.reason : vacant;
         return way;
     }
-    /* The cluster manager also sees the nodes that do not report. */
-    if (!move_sees_takers(look->reports, kind, service->name))
-        return find_on(look, look->own)->sight & SIGHT_SERVED
-                   ? (struct answer){0}
-                   : await_idle(look, ANSWER_STOPPED, vacant);
+    /* The cluster manager also sees the nodes that do not report, and may prefer one of them. */
+    const bool runs = kind == SERVICE_RESOURCE && find_on(look, look->own)->sight & SIGHT_SERVED;
+    if (!move_sees_takers(look->reports, kind, service->name) || (runs && !peers.serving))
+        return runs ? (struct answer){0} : await_idle(look, ANSWER_STOPPED, vacant);
     /* A node that sends no report serves, or no member has the service. */
     if (peers.unknown ? peers.serving : !(peers.ready + peers.unready + peers.away))
         return (struct answer){0};

@@ -9,6 +9,7 @@
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
+#include "agent/readiness/outage.h"
 #include "base/clock.h"
 
 /*
@@ -112,6 +113,10 @@ static const char *find_state(const struct reports *reports, enum service_kind k
         return "failing";
     if (serving && (standbys || ready > 1))
         return "redundant";
+    /* The cluster may run a resource on a node outside the group. */
+    if (kind == SERVICE_RESOURCE && !serving &&
+        report_service(reports->members->report, kind, name)->sight & SIGHT_SERVED)
+        return "unknown";
     return unknown ? "unknown" : serving ? "no-standby" : "unserved";
 }
 

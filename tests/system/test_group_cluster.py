@@ -377,3 +377,19 @@ def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
     assert 'id="stays"' in cib(first)
     stop_cluster(third)
     in_sync(*members)
+
+
+@pytest.mark.release
+def test_a_resource_may_go_to_a_node_outside_the_group(tmp_path):
+    """The other member is ready for it, but pacemaker prefers the third node."""
+    web = '<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>'
+    with (Cluster(tmp_path, 3, web) as made,
+          group_on(tmp_path, made.nodes[:2], ADDRESSES) as (first, _)):
+        for node, score in (("node-1", 500), ("node-3", 100)):
+            first.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text",
+                           f'<rsc_location id="{node}" rsc="web" node="{node}" score="{score}"/>')
+        wait_for(lambda: re.search(r"redundant +node-1 ", first.noria("group").out),
+                 "the resource", 60, pause=0.5)
+        first.do("group", "maintenance")
+        assert first.node.run("crm_resource", "--locate", "--quiet", "-r", "web") == "node-3\n"
+        assert "unserved" not in first.noria("group").out

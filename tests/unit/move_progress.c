@@ -57,6 +57,7 @@ struct play {
 #define WRONG_ROLE {.serves = true, .failing = "role"}
 #define UNCHECKED {.serves = true, .starting = "check"}
 #define RESTS {.duty = DUTY_MAINTENANCE}
+#define SEES_IT_RUN {{.sight = SIGHT_SERVED}, .duty = DUTY_MAINTENANCE}
 
 #define UNHEARD(SECONDS) .way = {ANSWER_STARTING, {FAULTS_VACANT}, SECONDS}
 #define RELEASING .way = {ANSWER_STARTING, {FAULTS_VACANT}, ENGINE_DECIDES, "still releases"}
@@ -356,6 +357,15 @@ static const struct play leaving[] = {
      100,
      {RESTS, {SERVES, SERVES}},
      .has_volume = true},
+    {"a volume's service that listens long after its start",
+     DONE_AT,
+     50,
+     NULL,
+     INSTANCE,
+     {RESTS, {DOWN("+db"), SERVES}, .second_engine = {.start_ms = 90000}},
+     50,
+     {RESTS, {SERVES, SERVES}, .second_engine = {.start_ms = 90000}},
+     .has_volume = true},
     {"a failed volume ends that wait",
      BACK_AT,
      0,
@@ -379,12 +389,13 @@ static const struct play leaving[] = {
      {{{.sight = SIGHT_DOWN}, .duty = DUTY_MAINTENANCE},
       {{.readiness = READINESS_UNKNOWN, .sight = SIGHT_DOWN}}},
      SOON},
+    {"a resource on a node outside the group", DONE_AT, 0, NULL, SERVICE_RESOURCE, {SEES_IT_RUN}},
     {"a resource that runs on a node without an agent",
      DONE_AT,
      0,
      NULL,
      SERVICE_RESOURCE,
-     {{{.sight = SIGHT_SERVED}, .duty = DUTY_MAINTENANCE}, {.version = AWAY}}},
+     {SEES_IT_RUN, {.version = AWAY}}},
 };
 
 static const struct play returning[] = {
