@@ -452,7 +452,7 @@ static struct service_evidence gather(struct look *look)
         evidence.now.faults = evidence.fallback.faults =
             (struct faults){.names = &service->name, .count = 1};
     await_recovery(look, &evidence);
-    if (look->progress->remaining_count < REMAINING_MAX)
+    if (evidence.now.reason && look->progress->remaining_count < REMAINING_MAX)
         add_remaining(look->progress, evidence.now.reason);
     return evidence;
 }

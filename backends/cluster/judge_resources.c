@@ -302,13 +302,12 @@ static struct hosts count_hosts(const struct look *look, const struct cluster_re
             continue;
         if ((ban && ban->ordered) || (resting && !node->unfit && !node->fenced)) {
             hosts.ordered_out++;
-        } else if (ban) {
-            hosts.lost++;
-        } else if (node->state == CLUSTER_NODE_ONLINE && !node->unfit) {
+        } else if (!ban && node->state == CLUSTER_NODE_ONLINE && !node->unfit) {
             hosts.usable++;
             if (!place || place->state == CLUSTER_RESOURCE_STOPPED)
                 hosts.idle = node->name;
-        } else if (node->state == CLUSTER_NODE_PENDING || node->state == CLUSTER_NODE_UNKNOWN) {
+        } else if (!ban &&
+                   (node->state == CLUSTER_NODE_PENDING || node->state == CLUSTER_NODE_UNKNOWN)) {
             hosts.joining++;
         } else {
             hosts.lost++;

@@ -425,8 +425,8 @@ static void each_resource_but_a_fencing_device_is_a_service(void **state)
 {
     static const struct {
         char expected;
-        const char *reason;
         bool resting, outsiders;
+        const char *reason;
         struct scene scene;
     } cases[] = {
         {'r'},
@@ -437,10 +437,10 @@ static void each_resource_but_a_fencing_device_is_a_service(void **state)
         {'o', .scene = {.bans = BAN("never", "db", "b", "")}},
         {'r',
          .scene = {.configuration = PREFERS("b"), .bans = BAN("less", "db", "b", "weight='-50'")}},
-        {'n', "rule", .scene = {.bans = BAN("rule", "db", "b", "")}},
+        {'n', .reason = "rule", .scene = {.bans = BAN("rule", "db", "b", "")}},
         {'r', .scene = {.bans = BAN("rule", "db", "b", ""), .b = "online='true' standby='true'"},
          .resting = true},
-        {'n', "agent", .scene = {.history = PROBED_ON("b", "")}},
+        {'n', .reason = "agent", .scene = {.history = PROBED_ON("b", "")}},
         {'r', .scene = {.history = PROBED_ON("b", "<operation_history task='stop' rc='0'/>")}},
         {'o', .scene = {.history = PROBED_ON("b", ""), .bans = BAN("never", "db", "b", "")}},
         {'r', .scene = {OPT_IN, .configuration = PREFERS("b")}},

@@ -26,6 +26,7 @@ struct world {
     const char *obstacle;
 };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): the rows read best in this order */
 struct play {
     const char *name;
     enum decision_step step;
@@ -36,9 +37,9 @@ struct play {
     int turn_s; /* If not 0, `later` holds from this second. */
     struct world later;
     bool forced, arrived, rebooted, unguarded, was_dead, drains;
-    bool has_volume; /* The second service is a volume that follows the first. */
-    const char *excused[3], *spare;
+    bool has_volume;         /* The second service is a volume that follows the first. */
     enum move_outage outage; /* at the last second */
+    const char *excused[3], *spare;
 };
 
 #define SERVES {.serves = true}

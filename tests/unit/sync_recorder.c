@@ -3,7 +3,8 @@
  * other agent, or lets the recorder confirm a transfer. Each datagram passes the tap, and then
  * arrives at the channel.
  */
-#include "backends/ipvs/sync/transfer.c" /* for send_records(), which needs no IPVS */
+/* NOLINTNEXTLINE(bugprone-suspicious-include): send_records() is static, and needs no IPVS */
+#include "backends/ipvs/sync/transfer.c"
 
 #include <arpa/inet.h>
 #include <sched.h>
