@@ -43,9 +43,12 @@ noria_install_setting(needrestart.conf needrestart/conf.d noria.conf
 install(FILES dist/modprobe.conf DESTINATION lib/modprobe.d RENAME 0-0-noria.conf)
 
 # Each Munin plugin is one file, so it gets a copy of the code that several of them share.
-file(READ integrations/munin/limit.pl NORIA_MUNIN_LIMIT)
-string(STRIP "${NORIA_MUNIN_LIMIT}" NORIA_MUNIN_LIMIT)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS integrations/munin/limit.pl)
+foreach(part limit read)
+  file(READ integrations/munin/${part}.pl code)
+  string(TOUPPER ${part} name)
+  string(STRIP "${code}" NORIA_MUNIN_${name})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS integrations/munin/${part}.pl)
+endforeach()
 
 # Where Debian's munin-node looks for plugins.
 file(GLOB plugins CONFIGURE_DEPENDS integrations/munin/*.in)

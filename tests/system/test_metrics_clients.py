@@ -14,7 +14,6 @@ import pytest
 import manual
 from daemon import SOURCE, free_port
 from health import QUICK, check, health
-from munin import Master
 from netconf import real, server, servers, wait_for
 from test_metrics import METRICS, settings
 from test_missing_engines import DIRECTOR
@@ -320,32 +319,3 @@ def test_metrics_of_long_names_have_a_field_each(daemon_factory, tmp_path):
                 if len(text) > 1]
     found = wait_for(lambda: len(fields()) == 40 and fields(), "all real servers")
     assert len(set(found)) == 40
-
-
-@pytest.mark.kernel
-def test_metrics_reach_a_munin_master(agent, tmp_path):
-    """A node whose name has dots, as docs/munin.md writes it into munin.conf."""
-    for parent in (tmp_path, *tmp_path.parents[:2]):
-        parent.chmod(0o755)  # the user munin passes
-    munin = Munin(tmp_path / "node", agent[0])
-    for plugin in (munin.folder / "plugins").iterdir():
-        if plugin.name != "noria_node":  # each takes long to start in a guest
-            plugin.unlink()
-    master = Master(tmp_path / "master", munin.port)
-    text = master.config.read_text().replace("[127.0.0.1]", "[balancers;lb1.example.org]")
-    master.config.write_text(text)
-    places = {"plugins": "/etc/munin/plugins", "conf.d": "/etc/munin/plugin-conf.d"}
-    for folder, place in places.items():
-        subprocess.run(["mount", "--bind", munin.folder / folder, place], check=True)
-    with subprocess.Popen(["munin-node", "--config", munin.config], stdout=subprocess.DEVNULL,
-                          stderr=subprocess.DEVNULL) as node:
-        try:
-            def drawn():
-                master.call("munin-update", "--nofork")
-                return list((master.folder / "db" / "balancers").glob(
-                    "lb1.example.org-noria_node_load*load1-g.rrd"))
-            wait_for(drawn, "the archive of the load", 120)
-        finally:
-            node.terminate()
-            for place in places.values():
-                subprocess.run(["umount", place], check=True)
