@@ -183,6 +183,9 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
 {
     struct command tool = {.outside = true};
     char device[STORAGE_PATH_SIZE];
+    /* The superblock may say lock_nolock, with which two nodes destroy each other's files. */
+    const bool needs_locks = !again && part->wide.shared && volume->type == STORAGE_GFS2 &&
+                             volume->activation == STORAGE_SHARED;
     storage_device_path(&part->wide, volume, device);
     if (is_taken(device, volume->mount_point, text))
         return false;
@@ -200,10 +203,10 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
      * A remount keeps the flags that it does not name, so list the default flags first to reset
      * them.
      */
-    command_format(&tool, "%s%s%s",
-                   again ? "remount,rw,suid,dev,exec,async,diratime,nolazytime," : "",
-                   again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
-                   *volume->options ? volume->options : "defaults");
+    command_format(
+        &tool, "%s%s%s%s", again ? "remount,rw,suid,dev,exec,async,diratime,nolazytime," : "",
+        again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
+        *volume->options ? volume->options : "defaults", needs_locks ? ",lockproto=lock_dlm" : "");
     command_add(&tool, device, volume->mount_point);
     mount_note_write(storage, part->wide.name, volume, false);
     if (write_it(storage, &tool, text)) {
@@ -214,6 +217,11 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
         snprintf(text, 512,
                  "%s/%s has no journal left for this node. Raise journals on a node that has it "
                  "mounted first.",
+                 part->wide.name, volume->name);
+    else if (needs_locks && strstr(text, "wrong fs type"))
+        snprintf(text, 512,
+                 "%s/%s cannot be mounted with locks; dmesg says why. If its GFS2 was made for one "
+                 "node, run 'tunegfs2 -o lockproto=lock_dlm -o locktable=CLUSTER:NAME' on it.",
                  part->wide.name, volume->name);
     return false;
 }

@@ -183,6 +183,18 @@ def test_journals_are_added_in_use(node):
     assert run(*journals).count("journal") == 2
 
 
+def test_a_shared_gfs2_is_never_mounted_without_locks(node):
+    disk = node.disk("alone", SIZE)
+    content = storage(NONE + group([disk], gfs2("alone", 1), "alone", DLM + DESTROY))
+    assert node.set(content, 120) == ""
+    run("umount", "/srv/alone")
+    run("tunegfs2", "-o", "lockproto=lock_nolock", "-o", "locktable=", "/dev/alone/alone")
+    assert "tunegfs2" in node.order("<start/>", "alone") and not node.mounted("/srv/alone")
+    run("tunegfs2", "-o", "locktable=lab:alone", "/dev/alone/alone")
+    assert node.order("<start/>", "alone") == "" and "alone" in run("dlm_tool", "ls").split()
+    assert node.set(storage(group([], name="alone", operation="remove")), 120) == ""
+
+
 def test_a_trial_of_a_shared_group_is_taken_back_and_made_again(node):
     content = storage(group([node.disk("tried", SIZE)], gfs2("tried", 1), "tried", DLM + DESTROY))
     node.try_out(content)
