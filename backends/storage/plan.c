@@ -14,6 +14,11 @@ uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, u
     return (volume->size + extent - 1) / extent;
 }
 
+bool storage_is_resized(const struct storage_volume *before, const struct storage_volume *after)
+{
+    return !before || before->size != after->size || before->share != after->share;
+}
+
 /* Plans. */
 
 static struct storage_step *add(struct storage_plan *plan, enum storage_verb verb,
@@ -176,7 +181,7 @@ static bool plan_size(struct way *way)
         return true;
     }
     if (way->of->change && !way->of->terms.ends_unconfirmed &&
-        extents * extent > way->there->size) {
+        storage_is_resized(way->before, way->after) && extents * extent > way->there->size) {
         struct storage_step *step = add(way->plan, STORAGE_EXTEND_VOLUME, way->after);
         step->extents = extents;
         way->is_extended = true;
@@ -258,8 +263,7 @@ static void plan_file_system(struct way *way, char fault[512])
      * enough. An earlier commit may have enlarged the volume and then failed before it grew the
      * file system.
      */
-    const bool resized = before && !way->of->terms.rollback &&
-                         (before->size != after->size || before->share != after->share);
+    const bool resized = before && !way->of->terms.rollback && storage_is_resized(before, after);
     if (way->is_extended || resized || (mounts && !way->is_new))
         add(way->plan, STORAGE_GROW, after)->optional =
             way->of->terms.rollback && !way->is_extended;

@@ -118,6 +118,9 @@ const struct lvm_disk *storage_disk_leaving(const struct storage_case *of,
 bool storage_wants_file_system(const struct storage_volume *before,
                                const struct storage_volume *after);
 
+/** Return whether the setting 'size' or 'share' has changed. `before` may be NULL. */
+bool storage_is_resized(const struct storage_volume *before, const struct storage_volume *after);
+
 /** Return whether the change destroys a volume group that LVM has. */
 bool storage_destroys_group(const struct storage_case *of);
 

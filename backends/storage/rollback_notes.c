@@ -37,7 +37,7 @@ static void note_sizes(const struct storage_case *of, struct text *notes)
         const struct storage_volume *before = storage_volume_find(of->before, volume->name);
         const struct lvm_volume *there = lvm_volume_find(of->there, volume->name);
         const uint64_t extent = of->there->extent;
-        if (there && before && (before->size != volume->size || before->share != volume->share) &&
+        if (there && before && storage_is_resized(before, volume) &&
             there->size > storage_extents(volume, extent, of->there->size) * extent)
             text_printf(notes, "The logical volume %s/%s keeps its size of %" PRIu64 " MiB.\n",
                         of->after->name, volume->name, there->size / MEBIBYTE);

@@ -106,13 +106,41 @@ static enum outcome check_removed_group(const struct storage_case *of, struct er
                      of->before->name, of->there->volume_count, of->there->volumes[0].name);
 }
 
+static bool is_destroyed(const struct storage_case *of, const char *name)
+{
+    const struct storage_volume *volume = storage_volume_find(of->before, name);
+    return volume && volume->removal == STORAGE_DESTROY && !of->terms.keeps_data &&
+           !storage_volume_find(of->after, name);
+}
+
+/* lvremove also removes a pool's volumes, and the snapshots that need their origin. */
+static enum outcome check_destroyed_volume(const struct storage_case *of,
+                                           const struct storage_volume *volume, struct error *err)
+{
+    const struct lvm_volume *there = lvm_volume_find(of->there, volume->name);
+    for (size_t i = 0; i < of->there->volume_count; i++) {
+        const struct lvm_volume *other = &of->there->volumes[i];
+        if (lvm_volume_needs(other, there) && !is_destroyed(of, other->name))
+            return refuse_at(err, of, volume,
+                             "destroy-data of %s/%s would also destroy %s (%" PRIu64
+                             " MiB). Delete that volume with destroy-data, too, or remove it by "
+                             "lvremove.",
+                             of->before->name, volume->name, other->name, other->size / MEBIBYTE);
+    }
+    return DONE;
+}
+
 static enum outcome check_removed_volumes(const struct storage_case *of, struct error *err)
 {
     char text[400];
     for (size_t i = 0; of->before && i < of->before->volume_count; i++) {
         const struct storage_volume *volume = &of->before->volumes[i];
-        if (volume->removal != STORAGE_REFUSE || storage_volume_find(of->after, volume->name) ||
+        if (storage_volume_find(of->after, volume->name) ||
             !lvm_volume_find(of->there, volume->name))
+            continue;
+        if (is_destroyed(of, volume->name) && check_destroyed_volume(of, volume, err) != DONE)
+            return REFUSED;
+        if (volume->removal != STORAGE_REFUSE)
             continue;
         describe(of, volume, text);
         return refuse_at(err, of, volume, "The logical volume %s/%s holds data (%s). " WORD,
@@ -198,8 +226,8 @@ static enum outcome check_size(const struct storage_case *of, const struct stora
                          "A logical volume %s/%s of %" PRIu64 " MiB exists already. Configure that "
                          "size to take it over, or choose another name.",
                          of->after->name, volume->name, present);
-    if (!before || (before->size == volume->size && before->share == volume->share))
-        return DONE; /* The size is accepted: it matches an adopted volume, or was not changed. */
+    if (!before)
+        return DONE; /* The size matches an adopted volume. */
     return refuse_at(err, of, volume,
                      "%s/%s has %" PRIu64 " MiB and cannot shrink to %" PRIu64 ": %s%s",
                      of->after->name, volume->name, present, wanted / MEBIBYTE,
@@ -229,6 +257,8 @@ static enum outcome check_sizes(const struct storage_case *of, struct error *err
         const struct lvm_volume *there = lvm_volume_find(of->there, volume->name);
         const uint64_t wanted = storage_extents(volume, extent, size) * extent;
         const uint64_t present = there ? there->size : 0;
+        if (there && !storage_is_resized(storage_volume_find(of->before, volume->name), volume))
+            continue;
         if (!wanted)
             return refuse_at(err, of, volume,
                              "%u percent of %s (%" PRIu64

@@ -286,6 +286,18 @@ def test_the_word_of_a_group_destroys_only_what_is_configured_for_it(node, disk)
     assert names() == []
 
 
+def test_the_word_of_a_volume_destroys_no_snapshot(node, disk):
+    commit(node, logical("data", 8, more=DESTROY), disks=[disk])
+    run("lvcreate", "--snapshot", "-L", "4M", "-n", "monday", "vg/data")
+    removal = storage(group([], '<logical-volume nc:operation="remove"><name>data</name>'
+                                "</logical-volume>"))
+    assert "would also destroy monday (" in node.refusal(removal)
+    assert names() == ["data", "monday"]
+    run("lvremove", "--yes", "vg/monday")
+    assert node.set(removal) == ""
+    wait_for(lambda: not names(), "the volume to go")
+
+
 def test_the_disk_of_a_replicated_volume_is_not_destroyed(node, disk):
     commit(node, logical("below", 8, more=DESTROY), disks=[disk])
     hosts = ((platform.node(), "127.0.0.1"), ("away", "127.0.0.2"))

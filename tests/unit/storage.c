@@ -144,6 +144,39 @@ static void refusals_name_numbers(void **state)
     lvm_report_unref(report);
 }
 
+static void only_a_changed_setting_grows_a_volume(void **state)
+{
+    struct lvm_report *report = report_of("", "");
+    struct storage_volume old = data(0, STORAGE_BARE, ""), new = old;
+    struct storage_group before = group_of(&old), after = group_of(&new);
+    struct kernel_view view = {.devices = &device, .device_count = 1};
+    const struct storage_case of = {.before = &before,
+                                    .after = &after,
+                                    .there = lvm_group_find(report, "vg"),
+                                    .view = &view,
+                                    .change = true};
+    report->groups->free = 0;
+    old.share = new.share = 75; /* The group has got another disk since. */
+    assert_int_equal(storage_check(&of, NULL), DONE);
+    assert_string_equal(steps_of(&of), "");
+    new.share = 76;
+    expect_refusal(&of, "needs 104 MiB more");
+    assert_string_equal(steps_of(&of), "extend");
+    lvm_report_unref(report);
+}
+
+static void a_volume_needs_its_pool_and_its_origin(void **state)
+{
+    const struct lvm_volume pool = {"pool"}, plain = {"plain"}, thin = {"thin", .pool = "pool"},
+                            thin_snapshot = {"a", .pool = "pool", .origin = "thin"},
+                            old_snapshot = {"b", .origin = "thin"},
+                            overlay = {"c", .pool = "pool", .origin = "plain"};
+    assert_true(lvm_volume_needs(&thin, &pool) && lvm_volume_needs(&old_snapshot, &thin) &&
+                lvm_volume_needs(&overlay, &plain));
+    assert_false(lvm_volume_needs(&thin_snapshot, &thin) || lvm_volume_needs(&pool, &thin) ||
+                 lvm_volume_needs(&plain, &pool));
+}
+
 static void a_report_names_the_holder_and_can_grow(void **state)
 {
     struct lvm_report *report = report_of("dlm", "mine,noria.holder=node-1:7"), *other;
@@ -204,6 +237,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(steps_are_the_smallest_difference),
         cmocka_unit_test(refusals_name_numbers),
+        cmocka_unit_test(only_a_changed_setting_grows_a_volume),
+        cmocka_unit_test(a_volume_needs_its_pool_and_its_origin),
         cmocka_unit_test(a_report_names_the_holder_and_can_grow),
         cmocka_unit_test(a_silent_node_is_lost),
         cmocka_unit_test(a_volume_has_two_paths),

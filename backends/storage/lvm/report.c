@@ -30,7 +30,7 @@ const char *const lvm_report_options[] = {
     "--configreport",
     "lv",
     "-o",
-    "lv_name,lv_uuid,lv_size,lv_tags",
+    "lv_name,lv_uuid,lv_size,lv_tags,pool_lv,origin",
     "--configreport",
     "pvseg",
     "-o",
@@ -83,6 +83,8 @@ static void read_volume(struct lvm_volume *volume, const json_t *row)
     read_text(row, "lv_name", volume->name, sizeof(volume->name));
     read_text(row, "lv_uuid", volume->uuid, sizeof(volume->uuid));
     volume->size = read_number(row, "lv_size");
+    read_text(row, "pool_lv", volume->pool, sizeof(volume->pool));
+    read_text(row, "origin", volume->origin, sizeof(volume->origin));
     read_tags(volume, row);
 }
 
@@ -202,6 +204,13 @@ const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const ch
         if (!strcmp(group->volumes[i].name, name))
             return &group->volumes[i];
     return NULL;
+}
+
+bool lvm_volume_needs(const struct lvm_volume *volume, const struct lvm_volume *other)
+{
+    const bool is_thin_snapshot = *volume->pool && !strcmp(volume->pool, other->pool);
+    return !strcmp(volume->pool, other->name) ||
+           (!strcmp(volume->origin, other->name) && !is_thin_snapshot);
 }
 
 bool lvm_volume_is_internal(const struct lvm_volume *volume)

@@ -21,7 +21,9 @@
 struct lvm_volume {
     char name[LVM_NAME_SIZE];
     char uuid[LVM_UUID_SIZE];
-    uint64_t size;   /**< In bytes. */
+    char pool[LVM_NAME_SIZE];   /**< The pool that holds the volume's data, or "". */
+    char origin[LVM_NAME_SIZE]; /**< The volume of which this one is a snapshot, or "". */
+    uint64_t size;              /**< In bytes. */
     char holder[65]; /**< The node that uses the volume exclusively, from LVM_HOLDER_TAG, or "". */
     uint32_t holder_node; /**< The cluster node id of the node in `holder`. */
     bool formatted;       /**< A tag says that an agent has made a file system on the volume. */
@@ -104,6 +106,9 @@ const struct lvm_group *lvm_group_find(const struct lvm_report *report, const ch
 
 /** Find a logical volume by name, or return NULL. `group` may be NULL. */
 const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const char *name);
+
+/** Return whether LVM would remove `volume` together with `other`. */
+bool lvm_volume_needs(const struct lvm_volume *volume, const struct lvm_volume *other);
 
 /** Return whether a volume is internal to LVM, like the one that holds sanlock's locks. */
 bool lvm_volume_is_internal(const struct lvm_volume *volume);
