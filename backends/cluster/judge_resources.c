@@ -535,6 +535,10 @@ static unsigned find_sight(const struct look *look, const struct subject *subjec
     const struct cluster_resource *resource = subject->resource;
     if (!look->facts->elects && resource->state == CLUSTER_RESOURCE_CHANGING)
         return SIGHT_DOWN | SIGHT_DOUBT;
+    /* A resource whose start has failed has the role Started until its stop. */
+    if (resource->failed && resource->instances == 1 &&
+        count_places(resource, CLUSTER_RESOURCE_STARTED))
+        return 0;
     if (!condition || count_places(resource, CLUSTER_RESOURCE_STARTED) ||
         count_places(resource, CLUSTER_RESOURCE_PROMOTED) ||
         (!subject->clone && count_places(resource, CLUSTER_RESOURCE_CHANGING)))

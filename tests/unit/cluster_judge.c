@@ -332,6 +332,16 @@ static void what_should_run_and_runs_nowhere_is_an_outage(void **unused)
     }
 }
 
+static void a_failed_start_ends_no_outage(void **unused)
+{
+    judge(state_of((struct scene){.resources = DB("Started", "b")}), NULL);
+    assert_int_equal(sight, SIGHT_SERVED);
+    judge(
+        state_of((struct scene){.resources = RESOURCE("db", "Started", "failed='true'", ON("b"))}),
+        NULL);
+    assert_int_equal(sight, 0);
+}
+
 static void each_step_of_a_move_is_an_interruption(void **unused)
 {
     static const struct {
@@ -514,6 +524,7 @@ int main(void)
         cmocka_unit_test(a_service_is_checked_only_where_the_cluster_wants_it_to_run),
         cmocka_unit_test(only_a_node_that_pacemaker_would_promote_can_take_over),
         cmocka_unit_test(what_should_run_and_runs_nowhere_is_an_outage),
+        cmocka_unit_test(a_failed_start_ends_no_outage),
         cmocka_unit_test(each_step_of_a_move_is_an_interruption),
         cmocka_unit_test(each_resource_but_a_fencing_device_is_a_service),
         cmocka_unit_test(a_running_resource_can_move_or_has_a_loss),
