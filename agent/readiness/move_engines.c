@@ -4,6 +4,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/readiness/internal.h"
 
+#define INSTANCES "/noria-vrrp:vrrp/instance"
 #define RESOURCES "/noria-volume:volumes/resource"
 
 /* The value of engine_facts.election_ms for an engine without elections. It covers a check. */
@@ -36,6 +37,7 @@ static void ask_engine(const struct services *services, struct moved_service *se
                        struct pool *pool)
 {
     const struct move_engine *engine = &services->moves.engines[service->kind];
+    const struct agent *agent = services->agent;
     const char *name = service->name;
     struct engine_facts *facts = &service->engine;
     struct text traffic = {0};
@@ -49,9 +51,13 @@ static void ask_engine(const struct services *services, struct moved_service *se
         .fails_alone = engine->would_fail && engine->would_fail(engine->arg, name, false),
         .fails_beside_master = engine->would_fail && engine->would_fail(engine->arg, name, true)};
     if (service->kind == SERVICE_VOLUME)
-        facts->service_count = lookup_count(
-            lookup_node(services->agent->schema, services->agent->running, RESOURCES, name),
-            "service");
+        facts->service_count =
+            lookup_count(lookup_node(agent->schema, agent->running, RESOURCES, name), "service");
+    if (service->kind == SERVICE_INSTANCE) {
+        const struct lyd_node *node = lookup_node(agent->schema, agent->running, INSTANCES, name);
+        facts->tracks_program =
+            child_node(node, "track-script") || child_node(node, "track-process");
+    }
     if (moved_is_ordered_away(services->own, service) != returns)
         facts->way = move_ask_way(services, service, returns, pool);
     if (!returns && engine->drains && engine->drains(engine->arg, name, &traffic))

@@ -474,8 +474,10 @@ static enum clients judge_server(const struct look *look, const struct reported_
     if (mute && mute == look->service->engine.service_count)
         return CLIENTS_UNANSWERED;
     const struct faults excused = look->service->excused;
+    /* A tracked program may serve on the address, although all virtual servers are down. */
     const bool is_whole = there->faults.extent != FAULTS_SOME ||
-                          (there->state.readiness == READINESS_NOT && there->down.others);
+                          (there->state.readiness == READINESS_NOT && there->down.others &&
+                           !look->service->engine.tracks_program);
     /* An earlier fault that is not critical, such as a script with a weight, proves no outage. */
     if (is_whole && (there->outage || faults_exceed(there->faults, excused)))
         return CLIENTS_UNSERVED;

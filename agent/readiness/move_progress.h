@@ -20,6 +20,7 @@ struct engine_facts {
     int64_t election_ms;     /**< How long a member that has recovered needs to take the service. */
     unsigned silent_servers; /**< The members that serve, and send no report. */
     size_t service_count;    /**< How many services a volume has. */
+    bool tracks_program;     /**< An instance tracks a script or a process. */
     bool gives_way;
     bool fails_alone, fails_beside_master; /**< What move_engine.would_fail says. */
 };
