@@ -16,9 +16,9 @@ struct undo {
     const char *name;
     enum service_kind kind;
     bool recalls, waits;
+    bool was_dead, was_standby;
     struct says alpha, bravo;
     const char *excused; /* a fault from before the move */
-    bool was_dead, was_standby;
 };
 
 #define INSTANCE SERVICE_INSTANCE
