@@ -269,6 +269,11 @@ def test_a_standby_without_the_resource_agent_is_not_ready(members):
     first.do("call", "cluster", "resource", "lone", "cleanup")
     wait_for(lambda: "lacks" not in first.noria("group").out, "the repair")
     first.commit("delete cluster location lone-1", "delete cluster resource lone")
+    # Another resource on that node may have missed its agent, too.
+    first.node.run("crm_resource", "--cleanup")
+    first.node.run("crm_resource", "--wait")
+    wait_for(lambda: not re.search("unmanaged|failure", first.noria("group").out), "the cleanup",
+             pause=0.2)
 
 
 def test_a_take_back_ends_only_when_a_returning_resource_runs(members):
