@@ -35,7 +35,7 @@ SchedulerParameters=batch_sched_delay=0,sched_interval=2
 KillWait=1
 """
 
-NAMES = itertools.cycle("abcdefgh")
+NUMBERS = itertools.count()
 
 
 class PoolMachine(Machine):
@@ -65,7 +65,7 @@ class Pool:
     def __init__(self, folder, nodes=3, heads=1, settings=SETTINGS):
         self.folder = pathlib.Path(folder)
         # Its ports go a while after its namespaces, so the next one has another name.
-        self.bridge = f"s{os.getpid() % 100000}{next(NAMES)}"
+        self.bridge = f"s{os.getpid() % 100000}x{next(NUMBERS)}"
         for part in ("munge", "etc", "state"):
             (self.folder / part).mkdir(mode=0o755, parents=True)
         subprocess.run(["ip", "link", "add", self.bridge, "type", "bridge"], check=True)

@@ -165,8 +165,11 @@ def test_what_was_gathered_is_written_back(members, tmp_path, monkeypatch, seed)
         warning, = weigh("10.0.0.1", 0, check=check)["warnings"]
         assert "10.0.0.1 80 weight" in warning and "member: bravo" in warning
     assert "warnings" not in weigh("10.0.0.3", 3)
+    # The checks of web fail, so its end would be no loss.
+    alpha.apply('virtual-server: [{name: shop, address: "192.0.2.81:81", '
+                'real-server: ["10.0.0.1:81"]}]')
     with alpha.session() as session:
-        result = configuration.apply(session, {"virtual-server": {"web": {"enabled": False}}},
+        result = configuration.apply(session, {"virtual-server": {"shop": {"enabled": False}}},
                                      "merged", None, Terms(check=True))
     effect = result["preview"]["effects"][0]
     assert effect["loss"] and effect["text"] in result["warnings"]
