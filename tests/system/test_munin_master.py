@@ -5,6 +5,7 @@ import os
 import re
 import socket
 import subprocess
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -39,11 +40,16 @@ def serving(folder, port):
             node.terminate()
 
 
-def update(tmp_path, folder, port, host):
+@pytest.fixture(name="home")
+def fixture_home():
+    """A folder for the user munin. Each start of pytest closes its own folders to other users."""
+    with tempfile.TemporaryDirectory() as folder:
+        yield folder
+
+
+def update(home, folder, port, host):
     """Return the last value in each RRD file, by GRAPH-FIELD."""
-    for parent in (tmp_path, *tmp_path.parents[:2]):
-        parent.chmod(0o755)  # the user munin passes
-    master = Master(tmp_path / "master", port)
+    master = Master(home, port)
     master.config.write_text(master.config.read_text().replace("[127.0.0.1]", f"[{host}]"))
     with serving(folder, port):
         master.call("munin-update", "--nofork")
@@ -73,10 +79,10 @@ def fixture_director(daemon_factory):
     listener.close()
 
 
-def test_munin_stores_each_suggested_kind(director, tmp_path):
+def test_munin_stores_each_suggested_kind(director, home, tmp_path):
     """The host's name has dots, as docs/munin.md writes it."""
     munin = Munin(tmp_path / "node", director[1])
-    stored = update(tmp_path, munin.folder, munin.port, "balancers;lb1.example.org")
+    stored = update(home, munin.folder, munin.port, "balancers;lb1.example.org")
     for plugin in ("noria_virtual_server", "noria_real_server", "noria_agent", "noria_node"):
         for graph in munin.run(plugin).split("multigraph "):
             fields = re.findall(r"(\w+)\.value", graph)
@@ -92,10 +98,10 @@ def test_munin_stores_each_suggested_kind(director, tmp_path):
     assert (processors["user.cdef"], processors["user.warning"]) == ("user,1000,/", "500:2000")
 
 
-def test_munin_stores_each_snmp_plugin(director, tmp_path):
+def test_munin_stores_each_snmp_plugin(director, home, tmp_path):
     port = free_port()
     node = Node(tmp_path / "node", director[0].snmp_port).configure(port)
-    stored = update(tmp_path, node.folder, port, "127.0.0.1")
+    stored = update(home, node.folder, port, "127.0.0.1")
     for graph in ("health_down", "health_quorum"):
         values = [value for name, value in stored.items() if name.startswith(f"noria_{graph}-")]
         assert len(values) == 7 and "U" not in values, graph
