@@ -109,7 +109,9 @@ def test_watched_slips_of_a_cluster(members):
                  f"{place} parameter op_sleep value 0 parameter state value /absent/state"):
         done = first.configure(slip, "commit --watch --accept-loss")
         assert "was rolled back" in done.err, (slip, done, first.node.run("crm_mon", "-1rf"))
-    wait_for(lambda: look(first, "resource", "slow", "state") == "started", "the way back", 90, 1)
+        # The watch guards only a resource that ran before the commit.
+        wait_for(lambda: all(look(first, "resource", name, "state") == "started"
+                             for name in ("power", "slow")), "the way back", 90, 1)
     first.commit("delete commit-policy")
     first.commit("delete cluster resource slow", "delete cluster resource power")
 
