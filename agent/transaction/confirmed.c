@@ -573,7 +573,10 @@ void confirmed_cancel(struct confirmed_cancel *cancel)
     CLEANUP(error_clear) struct error error = {0};
     /* While somebody waits, others are refused. */
     bool again = confirmed->rolling_back && !confirmed->in_flight && !confirmed->cancel;
-    const bool force = cancel->force || confirmed_is_watched(confirmed);
+    /* A commit just after a watch counts as watched for a moment. A wrong token stays wrong. */
+    const bool has_wrong_token = cancel->persist_id && confirmed->persist &&
+                                 !token_fits(confirmed, cancel->user, cancel->persist_id);
+    const bool force = cancel->force || (confirmed_is_watched(confirmed) && !has_wrong_token);
     enum outcome outcome =
         again || (force && !confirmed->rolling_back)
             ? DONE
