@@ -82,6 +82,7 @@ def fixture_director(daemon_factory):
 def test_munin_stores_each_suggested_kind(director, home, tmp_path):
     """The host's name has dots, as docs/munin.md writes it."""
     munin = Munin(tmp_path / "node", director[1])
+    wait_for(lambda: "check_seconds_count" in munin.run("noria_virtual_server"), "a histogram")
     stored = update(home, munin.folder, munin.port, "balancers;lb1.example.org")
     for plugin in ("noria_virtual_server", "noria_real_server", "noria_agent", "noria_node"):
         for graph in munin.run(plugin).split("multigraph "):
