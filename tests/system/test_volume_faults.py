@@ -15,7 +15,8 @@ from cli import noria
 from daemon import BUILD
 from netconf import wait_for
 from test_shared_storage_faults import storing
-from volume import REMOVAL, VOLUME, VolumeNode, WeakDisk, confirmed, resource, run, volumes
+from volume import (MEGABYTE, REMOVAL, VOLUME, VolumeNode, WeakDisk, confirmed, resource, run,
+                    volumes)
 from vrrp import instance, vrrp
 from vrrp import action as vrrp_action
 
@@ -37,6 +38,8 @@ def fixture_running(tmp_path_factory):
 
 
 def remove_all(node):
+    if not node.daemon.process:  # A test has failed while the agent was stopped.
+        node.start()
     for name in re.findall(r"^(\S+) role:Primary", run("drbdsetup", "status"), re.M):
         wait_for(lambda name=name: node.call("<secondary/>", name) == "", "a secondary")
     assert node.set(REMOVAL, 300) == ""
@@ -185,9 +188,13 @@ def test_another_disk_under_the_same_name_is_an_alarm(node, disk):
     assert node.call("<secondary/>") == ""
     node.stop()
     run("drbdsetup", "down", "r0")
+    other = node.disks / "other"
+    other.write_bytes(bytes(SIZE * MEGABYTE))
     run("losetup", "--detach", disk)
-    assert node.disk("other", SIZE) == disk
-    node.loops.pop()
+    # The kernel detaches a loop device only when its last user has closed it.
+    wait_for(lambda: disk not in run("losetup", "--noheadings", "--output", "NAME").split(),
+             "the disk to go")
+    run("losetup", disk, str(other))
     node.start()
     wait_for(lambda: "diskless" in node.alarms(), "the alarm")
     assert "may have given its name to another disk" in node.log()
