@@ -202,6 +202,8 @@ bool move_sees_takers(const struct reports *reports, enum service_kind kind, con
 {
     if (kind != SERVICE_RESOURCE)
         return true;
+    if (report_service(reports->members->report, kind, name)->sight & SIGHT_OUTSIDE)
+        return false;
     for (size_t i = 1; i < reports->count; i++)
         if (!report_tells(reports->members[i].report, kind, name))
             return false;

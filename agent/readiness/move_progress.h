@@ -86,7 +86,7 @@ void move_progress_clear(struct move_progress *progress);
 
 /**
  * Whether the reports would show who takes a service over. A cluster resource may go to a node
- * that does not report it, such as a member of 0.4.0.
+ * that does not report it, such as a member of 0.4.0, or a node outside the group.
  */
 bool move_sees_takers(const struct reports *reports, enum service_kind kind, const char *name);
 

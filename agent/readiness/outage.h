@@ -22,7 +22,8 @@ enum sight {
     SIGHT_DOWN = 4,
     /** A node out of sight may serve. This is a warning. With SIGHT_DOWN, it is critical late. */
     SIGHT_DOUBT = 8,
-    SIGHT_UNABLE = 16, /**< A fault, and no order, keeps this node from serving. */
+    SIGHT_UNABLE = 16,  /**< A fault, and no order, keeps this node from serving. */
+    SIGHT_OUTSIDE = 32, /**< A cluster node outside the group may take the service over. */
 };
 
 /** One service's clock. Begin with {0}. The times are those of milliseconds_now(), or 0. */

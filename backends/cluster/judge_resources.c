@@ -552,6 +552,15 @@ static unsigned find_sight(const struct look *look, const struct subject *subjec
     return look->state->quorate == CLUSTER_NO ? SIGHT_DOUBT : SIGHT_DOWN;
 }
 
+/* Return SIGHT_OUTSIDE if a node that is online may be outside the group, or else 0. */
+static unsigned find_outside_sight(const struct look *look)
+{
+    for (size_t i = 0; look->facts->outsiders && i < look->state->node_count; i++)
+        if (!look->state->nodes[i].local && look->state->nodes[i].state == CLUSTER_NODE_ONLINE)
+            return SIGHT_OUTSIDE;
+    return 0;
+}
+
 static void judge_resource(struct look *look, const struct subject *subject)
 {
     const struct cluster_resource *resource = subject->resource;
@@ -564,8 +573,9 @@ static void judge_resource(struct look *look, const struct subject *subject)
     const struct condition *first =
         look->judgement->count > next ? &look->judgement->conditions[next] : NULL;
     if (!resource->agent || !starts_with(resource->agent, "stonith:"))
-        json_object_set_new(look->facts->sights, name,
-                            json_integer(find_sight(look, subject, first)));
+        json_object_set_new(
+            look->facts->sights, name,
+            json_integer(find_sight(look, subject, first) | find_outside_sight(look)));
     if (resource->managed || look->state->maintenance == CLUSTER_YES)
         return;
     if (!resource->blocked)

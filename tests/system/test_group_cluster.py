@@ -240,7 +240,9 @@ def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
                 f"{away} score -INFINITY", f"{away} expression {name}-test {expression}")
     reach("node-1")
     first.commit(*rule("ruled", "attribute reach operation not_defined"),
-                 *rule("pinned", "attribute '#uname' operation ne value node-1"))
+                 *rule("pinned", "attribute '#uname' operation ne value node-1"),
+                 "set cluster node-attribute node-1 disk value fast",
+                 *rule("fast", "attribute disk operation not_defined"))
     wait_for(lambda: "rule keeps ruled" in second.noria("group").out
              and look(first, "resource", "ruled", "state") == "started", "the reason")
     refused = first.noria("group", "maintenance")
@@ -248,10 +250,12 @@ def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
     reach("node-2")
     wait_for(lambda: "rule keeps" not in first.noria("group").out, "the standby")
     done = first.noria("group", "maintenance")
-    assert done.status == 0 and "pinned will stop" in " ".join((done.out + done.err).split())
+    said = " ".join((done.out + done.err).split())
+    assert done.status == 0 and "pinned will stop" in said and "fast will stop" in said
     assert look(second, "resource", "ruled", "state") == "started"
     first.do("group", "take-back")
-    first.commit(*(f"delete cluster {part}" for name in ("ruled", "pinned")
+    first.commit("delete cluster node-attribute node-1 disk",
+                 *(f"delete cluster {part}" for name in ("ruled", "pinned", "fast")
                    for part in (f"location {name}-place", f"resource {name}")))
 
 
@@ -388,10 +392,10 @@ def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
 
 @pytest.mark.release
 def test_a_resource_may_go_to_a_node_outside_the_group(tmp_path):
-    """The other member is ready for it, but pacemaker prefers the third node."""
+    """pacemaker prefers the third node. The other member is ready, or later in maintenance."""
     web = '<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>'
     with (Cluster(tmp_path, 3, web) as made,
-          group_on(tmp_path, made.nodes[:2], ADDRESSES) as (first, _)):
+          group_on(tmp_path, made.nodes[:2], ADDRESSES) as (first, second)):
         for node, score in (("node-1", 500), ("node-3", 100)):
             first.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text",
                            f'<rsc_location id="{node}" rsc="web" node="{node}" score="{score}"/>')
@@ -400,3 +404,9 @@ def test_a_resource_may_go_to_a_node_outside_the_group(tmp_path):
         first.do("group", "maintenance")
         assert first.node.run("crm_resource", "--locate", "--quiet", "-r", "web") == "node-3\n"
         assert "unserved" not in first.noria("group").out
+        first.do("call", "end-maintenance", "wait", "100")
+        wait_for(lambda: re.search(r"redundant +node-1 ", first.noria("group").out),
+                 "the resource to return", 60, pause=0.5)
+        second.do("group", "maintenance")
+        first.do("group", "maintenance")
+        assert first.node.run("crm_resource", "--locate", "--quiet", "-r", "web") == "node-3\n"

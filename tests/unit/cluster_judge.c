@@ -466,6 +466,7 @@ static void each_resource_but_a_fencing_device_is_a_service(void **state)
         assert_int_equal(readiness_of_b(cases[i].scene, CLUSTER_SERVICE_RUNNING),
                          cases[i].expected);
         assert_string_equal(reason_of_db, OR(cases[i].reason, ""));
+        assert_int_equal(sight & SIGHT_OUTSIDE, outsiders ? SIGHT_OUTSIDE : 0);
         /* A cluster manager that is stopped reports nothing. */
         assert_int_equal(readiness_of_b((struct scene){0}, CLUSTER_SERVICE_STOPPED), 'n');
         assert_int_equal(sight, outsiders ? SIGHT_DOUBT : SIGHT_DOUBT | SIGHT_UNABLE);

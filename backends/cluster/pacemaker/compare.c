@@ -72,13 +72,25 @@ static void note_entry(void *arg, const struct entry *entry, const char *setting
         snprintf(comparison->text + length, sizeof(comparison->text) - length, " (%s)", setting);
 }
 
-/* Whether a rule's result can change. Attributes such as #uname only name nodes. */
-static bool can_change(const xmlNode *rule)
+/* Whether a node attribute only describes nodes. It is built in, as #uname, or it is permanent. */
+static bool is_lasting(const struct cib *cib, const char *attribute)
+{
+    CIB_EACH(node, xml_find(cib->configuration, "nodes"))
+        CIB_EACH(set, node)
+            CIB_EACH(pair, xml_is(set, "instance_attributes") ? cib_resolve(set) : NULL)
+                if (same_string(xml_value(cib_resolve(pair), "name"), attribute))
+                    return true;
+    return *attribute == '#';
+}
+
+/* Whether a rule's result can change without an operator. */
+static bool can_change(const struct cib *cib, const xmlNode *rule)
 {
     CIB_EACH(part, cib_resolve(rule))
-        if (xml_is(part, "rule") ? can_change(part) : *xml_value_or(part, "attribute", "") != '#')
+        if (xml_is(part, "rule") ? can_change(cib, part)
+                                 : !is_lasting(cib, xml_value_or(part, "attribute", "")))
             return true;
-    return xml_value(cib_resolve(rule), "score-attribute");
+    return !is_lasting(cib, xml_value_or(cib_resolve(rule), "score-attribute", "#"));
 }
 
 static json_t *list_changing_rules(const struct cib *cib)
@@ -86,7 +98,7 @@ static json_t *list_changing_rules(const struct cib *cib)
     json_t *rules = json_object();
     CIB_EACH(constraint, xml_find(cib->configuration, "constraints"))
         CIB_EACH(rule, constraint)
-            if (xml_is(rule, "rule") && can_change(rule))
+            if (xml_is(rule, "rule") && can_change(cib, rule))
                 json_object_set_new(rules, cib_id(cib_resolve(rule)), json_true());
     return rules;
 }
