@@ -15,7 +15,7 @@ struct announcement {
     TAILQ_ENTRY(announcement) link;       /* of all, in their order */
     struct announcement *next_of_service; /* of service->untold, in theirs */
     struct health_service *service;
-    const struct health_server *server;
+    struct health_server *server;
     struct health_occasion occasion;
     struct probe_result result; /* of the occasion; its error is owned */
     struct health_quorum quorum;
@@ -104,7 +104,7 @@ static void announce(const struct announcement *what)
     it->service->last_untold = it;
 }
 
-void queue_server_report(const struct health_server *server, const struct health_occasion *occasion)
+void queue_server_report(struct health_server *server, const struct health_occasion *occasion)
 {
     announce(&(struct announcement){
         .service = server->service, .server = server, .occasion = *occasion});

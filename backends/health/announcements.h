@@ -22,8 +22,7 @@ struct announcements *announcements_new(uv_loop_t *loop);
 void announcements_free(struct announcements *announcements);
 
 /** Queue a report of a real server's current check result. */
-void queue_server_report(const struct health_server *server,
-                         const struct health_occasion *occasion);
+void queue_server_report(struct health_server *server, const struct health_occasion *occasion);
 
 /** Queue a report of a service's current quorum. */
 void queue_quorum_report(struct health_service *service);

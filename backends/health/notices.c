@@ -45,7 +45,20 @@ static bool is_covered(const struct health_service *service)
     return conditions_find_cover(service->engine->backend->agent, &down) == COVER_NOTE;
 }
 
-void emit_server_event(const struct health_server *server, const struct health_occasion *occasion)
+/*
+ * Whether a change causes no trap and no e-mail. Whoever was told of a fault is also told its end.
+ * @param[in,out] is_fault_told A fault was told, and its end was not.
+ */
+static bool is_quiet(const struct health_service *service, bool is_end, bool is_planned,
+                     bool *is_fault_told)
+{
+    const bool quiet = !(is_end && *is_fault_told) && (is_planned || is_covered(service));
+    if (!quiet)
+        *is_fault_told = !is_end;
+    return quiet;
+}
+
+void emit_server_event(struct health_server *server, const struct health_occasion *occasion)
 {
     const struct health_service *service = server->service;
     const struct health_check *check = occasion->check;
@@ -77,7 +90,8 @@ void emit_server_event(const struct health_server *server, const struct health_o
     if (is_muted(server))
         notice_add_flag(notice, "mail", false);
     event_emit_planned(service->engine->backend->agent, notice,
-                       occasion->planned || is_covered(service));
+                       is_quiet(service, occasion->health == STEERING_UP, occasion->planned,
+                                &server->is_down_told));
 }
 
 void emit_quorum_event(struct health_service *service, const struct health_quorum *quorum)
@@ -95,7 +109,8 @@ void emit_quorum_event(struct health_service *service, const struct health_quoru
     notice_add(notice, "state", quorum->lost ? "lost" : "met");
     notice_add_number(notice, "weight-up", quorum->weight_up);
     notice_add_number(notice, "quorum", service->quorum);
-    event_emit_planned(service->engine->backend->agent, notice, is_covered(service));
+    event_emit_planned(service->engine->backend->agent, notice,
+                       is_quiet(service, !quorum->lost, false, &service->is_loss_told));
 }
 
 void notice_flapping(const struct health_server *server, bool flapping)

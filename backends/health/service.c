@@ -77,6 +77,7 @@ static void carry_server(struct health_server *from, struct health_server *to)
     to->order_weight = from->order_weight;
     to->raw = from->raw;
     to->health = from->health;
+    to->is_down_told = from->is_down_told;
     to->since = from->since;
     to->up_at = from->up_at;
     to->told = from->told;
@@ -92,6 +93,7 @@ static void carry(struct health_service *from, struct health_service *to)
 {
     if (from) {
         to->lost = from->lost;
+        to->is_loss_told = from->is_loss_told;
         to->lost_since = from->lost_since;
         to->latencies = from->latencies;
         to->availability = from->availability;

@@ -96,7 +96,8 @@ struct health_server {
     bool was_out;                   /**< server_is_out() before the orders were last read. */
     bool resumed;   /**< The server was down when its order ended, and no check has failed since. */
     bool told_once; /**< `told` is valid. */
-    int64_t since;  /**< When `health` last changed, in nanoseconds since 1970 UTC. */
+    bool is_down_told; /**< A trap has told that the server is down, and none that it is up. */
+    int64_t since;     /**< When `health` last changed, in nanoseconds since 1970 UTC. */
     /** When the server came up, in uv_hrtime() time, for the slow start. 0 means long ago. */
     uint64_t up_at;
     struct verdict_flap *flap; /**< Owned. NULL if flap damping is off. */
@@ -146,7 +147,8 @@ struct health_service {
     uint64_t weight_up;            /**< The total weight of the real servers that serve. */
     unsigned down;                 /**< The number of real servers that are down. */
     bool lost;                     /**< The quorum is lost. */
-    bool tried;                    /**< No real server awaits its first check. Set by watch.c. */
+    bool is_loss_told; /**< A trap has told that the quorum is lost, and none that it is met. */
+    bool tried;        /**< No real server awaits its first check. Set by watch.c. */
     /** When `lost` last changed, in nanoseconds since 1970 UTC, or 0 if it was never lost. */
     int64_t lost_since;
     uint64_t watched_since; /**< When the checks began, in health_time() time. */
@@ -313,7 +315,7 @@ const char *health_cause_name(enum health_cause cause);
 void notice_failure(const struct health_check *check, const struct probe_result *result);
 
 /** Report a changed check result: send real-server-state-change, log it, and update the alarm. */
-void emit_server_event(const struct health_server *server, const struct health_occasion *occasion);
+void emit_server_event(struct health_server *server, const struct health_occasion *occasion);
 
 /** Report a changed quorum: send quorum-change, log it, and update the alarm. */
 void emit_quorum_event(struct health_service *service, const struct health_quorum *quorum);

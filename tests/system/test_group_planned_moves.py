@@ -263,6 +263,7 @@ def test_the_end_of_a_maintenance_leaves_a_separate_fail_over(pair):
 
 
 def test_each_step_of_a_move_is_a_trap(pair):
+    """So is the end of a fault that a trap has told before the maintenance."""
     alpha, _ = pair
     with subprocess.Popen([*alpha.node.prefix, "snmptrapd", "-f", "-Lf", alpha.folder / "traps",
                            "-On", "-C", "-m", "", "--disableAuthorization=yes",
@@ -273,7 +274,12 @@ def test_each_step_of_a_move_is_a_trap(pair):
         try:
             wait_for((alpha.folder / "traps").exists, "snmptrapd")
             assert "<ok/>" in edit(alpha, agent(target(162)))
-            assert by_netconf(alpha, MAINTENANCE) is None and by_netconf(alpha, TAKE_BACK) is None
+            alpha.stop_service()
+            wait_for(lambda: read(6), "noriaRealServerDown")
+            assert by_netconf(alpha, MAINTENANCE) is None
+            alpha.start_service()
+            wait_for(lambda: read(5), "noriaRealServerUp")
+            assert by_netconf(alpha, TAKE_BACK) is None
             wait_for(lambda: len(read(15)) == 4, "the traps")
         finally:
             receiver.terminate()
