@@ -1,5 +1,6 @@
 /*
- * The metrics of VRRP instances, as keepalived last reported them.
+ * The metrics of VRRP instances, as keepalived last reported them. A disabled instance has none,
+ * so that no alert misses its master.
  */
 #include "backends/vrrp/metrics.h"
 
@@ -35,7 +36,7 @@ static enum outcome read_instances(struct backend *backend, const struct snapsho
     uv_mutex_lock(&vrrp->states.lock);
     for (size_t i = 0; i < vrrp->states.count; i++) {
         const struct vrrp_item *item = &vrrp->states.items[i];
-        double *row = item->group || !item->configured
+        double *row = item->group || !item->configured || item->disabled
                           ? NULL
                           : metric_table_add(table, (const char *[]){item->name});
         if (row)

@@ -363,6 +363,9 @@ def test_the_alarm_of_an_instance_goes_with_it(nodes, end):
     with node.daemon.session() as session:
         session.set(vrrp(end))
     wait_for(lambda: not active(), "its end")
+    with node.daemon.session() as session:
+        masters = "metrics/metric[name='vrrp-instance-master']/sample/resource"
+        wait_for(lambda: session.get(masters) == ["web"], "no metric of a missing master")
 
 
 def test_a_tracked_file_counts(nodes, tmp_path):
