@@ -281,6 +281,18 @@ def test_metrics_history_has_a_limit_of_size(program):
     assert sum(file.stat().st_size for file in it.folder.rglob("*.rrd")) <= 100000
 
 
+def test_metrics_history_names_a_disk_without_room_for_a_folder(program, tmp_path):
+    files = tmp_path / "files"
+    files.mkdir()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "nr_inodes=2", "none", files], check=True)
+    try:
+        it = program("--gather=1")
+        it.put(NOW, 0, 1000)
+        assert it.told() == "trouble No space left on device"
+    finally:
+        subprocess.run(["umount", "-l", files], check=True)
+
+
 def test_metrics_history_outlives_a_crash_on_a_full_disk(program, tmp_path):
     files = tmp_path / "files"
     files.mkdir()

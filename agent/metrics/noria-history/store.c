@@ -113,6 +113,14 @@ static uint64_t size_of(const char *path)
     return stat(path, &status) ? 0 : (uint64_t)status.st_size;
 }
 
+/* Create the folder of a file. Return false, with errno set, if it is still missing. */
+static bool make_folder(const char *file)
+{
+    char folder[PATH_SIZE];
+    snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(file, '/') - file), file);
+    return !mkdir(folder, 0700) || errno == EEXIST;
+}
+
 /*
  * Create or rebuild a resource's file if it does not have the right layout. Return NULL on success,
  * "" if there is no room, or else an error message.
@@ -131,6 +139,8 @@ static const char *prepare_file(struct store *store, struct series *series)
         return NULL;
     if (state == FILE_MISSING && !space_has_room(&store->space, steady()))
         return "";
+    if (state == FILE_MISSING && !make_folder(series->path))
+        return strerror(errno);
     /*
      * If the file has values that are newer than the current time, wait before giving the file up.
      * The clock might merely be wrong after a boot, and would then soon be corrected.
@@ -319,9 +329,6 @@ static struct series *find_series(struct store *store, struct kind *kind, const 
     struct series *series = hash_table_find_text(&store->series, path);
     if (series || !make)
         return series;
-    *strrchr(path, '/') = '\0';
-    mkdir(path, 0700);
-    path[strlen(path)] = '/';
     series = xcalloc(1, sizeof(*series));
     series->kind = kind;
     series->path = xstrdup(path);
