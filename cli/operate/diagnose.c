@@ -436,13 +436,14 @@ static bool enter_director(struct diagnosis *diagnosis)
  * If exactly one virtual server is configured, return its name, which the caller frees. Otherwise
  * return NULL.
  */
-static char *find_only_server(struct session *session)
+static char *find_only_server(struct session *session, bool *has_none)
 {
     AUTO_TREE struct lyd_node *data = NULL;
-    session_get_config(session, NC_DATASTORE_RUNNING,
-                       FILTER_SERVERS_BEGIN
-                       "<virtual-server><name/></virtual-server>" FILTER_SERVERS_END,
-                       &data, NULL);
+    *has_none = session_get_config(session, NC_DATASTORE_RUNNING,
+                                   FILTER_SERVERS_BEGIN
+                                   "<virtual-server><name/></virtual-server>" FILTER_SERVERS_END,
+                                   &data, NULL) == DONE &&
+                !data_count(data, "virtual-server");
     return data_count(data, "virtual-server") == 1 ? xstrdup(data_text(data, "virtual-server/name"))
                                                    : NULL;
 }
@@ -467,10 +468,13 @@ static void show_system_notes(struct session *session)
 enum status operate_diagnose(struct session *session, int argc, char **argv)
 {
     struct operate_server found;
-    AUTO_FREE char *only = argc > 1 ? NULL : find_only_server(session);
+    bool has_none = false;
+    AUTO_FREE char *only = argc > 1 ? NULL : find_only_server(session, &has_none);
     if (argc < 2 && !only) {
         show_system_notes(session);
-        return command_usage(argv[0], "SERVER is missing");
+        return command_usage(
+            argv[0], has_none ? "this node has no virtual server; for VRRP, see 'noria vrrp'"
+                              : "SERVER is missing");
     }
     struct format room;
     const char *name = only ? only : look_server_name(session, argv[0], argv[1], &room);

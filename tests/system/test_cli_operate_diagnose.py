@@ -104,7 +104,7 @@ def test_cli_diagnoses_what_it_cannot_look_at(daemon, session):
 
 
 def test_cli_diagnoses_nothing_that_is_not_there(daemon):
-    for words, said in ((["wab"], "no virtual server 'wab'"), ([], "SERVER is missing")):
+    for words, said in ((["wab"], "no virtual server 'wab'"), ([], "noria vrrp")):
         done = noria(daemon, "diagnose", *words)
         assert (done.status, done.out) == (3, "") and said in done.err
 
