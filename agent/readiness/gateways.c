@@ -1,10 +1,14 @@
 #include "agent/readiness/gateways.h"
 
 #include <ifaddrs.h>
+#include <linux/ethtool.h>
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/node/vrrp_addresses.h"
@@ -17,6 +21,7 @@
 struct gateway_subnet {
     char interface[IF_NAMESIZE];
     struct ip_address own; /* with the subnet's prefix length */
+    enum { LINK_NOT_ASKED, LINK_BRIDGE, LINK_OTHER } link;
 };
 
 static const struct gateway_subnet *find_subnet(const struct gateway_links *links,
@@ -114,6 +119,34 @@ bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
     return false;
 }
 
+static bool is_bridge(const char *interface)
+{
+    struct ethtool_drvinfo info = {.cmd = ETHTOOL_GDRVINFO};
+    struct ifreq request = {.ifr_data = (void *)&info};
+    snprintf(request.ifr_name, sizeof(request.ifr_name), "%s", interface);
+    const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (fd < 0)
+        return false;
+    const bool is_known = !ioctl(fd, SIOCETHTOOL, &request);
+    close(fd);
+    return is_known && !strcmp(info.driver, "bridge");
+}
+
+/* Containers and virtual machines of this node have their addresses on one of its bridges. */
+static bool is_behind_bridge(struct gateway_links *links, struct ip_address address)
+{
+    for (size_t i = 0; i < links->count; i++) {
+        struct gateway_subnet *at = &links->subnets[i];
+        if (!ip_covers(at->own, address))
+            continue;
+        if (at->link == LINK_NOT_ASKED)
+            at->link = is_bridge(at->interface) ? LINK_BRIDGE : LINK_OTHER;
+        if (at->link == LINK_BRIDGE)
+            return true;
+    }
+    return false;
+}
+
 bool gateway_has_own_server(struct gateway_links *links, const struct lyd_node *server)
 {
     struct ip_address address;
@@ -122,8 +155,9 @@ bool gateway_has_own_server(struct gateway_links *links, const struct lyd_node *
     CHILDREN(server, "real-server", real)
         if (ip_parse(leaf_value(real, "address"), &address) &&
             ((address.family == AF_INET && address.octets[0] == IN_LOOPBACKNET) ||
-             (links->own_count &&
-              bsearch(&address, links->own, links->own_count, sizeof(address), compare_addresses))))
+             (links->own_count && bsearch(&address, links->own, links->own_count, sizeof(address),
+                                          compare_addresses)) ||
+             is_behind_bridge(links, address)))
             return true;
     return false;
 }

@@ -33,7 +33,10 @@ struct gateway_links {
 bool gateway_is_of(struct gateway_links *links, const struct lyd_node *instance,
                    const struct lyd_node *server);
 
-/** Whether a virtual server has a real server on this node, at any of its addresses. */
+/**
+ * Whether a virtual server may have a real server on this node: at one of the node's addresses, or
+ * behind one of its bridges.
+ */
 bool gateway_has_own_server(struct gateway_links *links, const struct lyd_node *server);
 
 /** Free the cached subnets. */

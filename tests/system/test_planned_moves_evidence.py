@@ -117,6 +117,22 @@ def test_a_service_that_the_master_starts_gets_its_time(pair):
     stays(lambda: "gives its addresses away" not in alpha.log(), "the master stays", 7, 0.5)
 
 
+def test_a_container_that_the_master_starts_gets_its_time(pair):
+    alpha, bravo = pair
+    for member in pair:
+        member.node.ip("link add docker0 up type bridge")
+        member.node.ip("address add 172.17.0.1/16 dev docker0")
+    alpha.node.ip("address add 172.17.0.2/32 dev lo")
+    alpha.commit("set virtual-server web health ha-suspend true timeout 200ms",
+                 "delete virtual-server web real-server 127.0.0.1:80",
+                 "set virtual-server web real-server 172.17.0.2:80",
+                 "set vrrp instance web notify-master /usr/bin/true")
+    bravo.wait_until("ready", alpha)
+    assert "is not ready yet on bravo" in by_netconf(alpha, HAND_OVER, seconds=6)
+    bravo.node.ip("address add 172.17.0.2/32 dev lo")
+    wait_for_leaf(alpha, "move/state", "done")
+
+
 def test_a_fault_that_both_members_share_undoes_nothing(pair):
     alpha, bravo = pair
     alpha.switch.ip("address add 192.0.2.201/24 dev switch0")
