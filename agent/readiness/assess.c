@@ -16,11 +16,9 @@
 #include "base/ip_address.h"
 #include "base/string_match.h"
 
-#define INSTANCES "/noria-vrrp:vrrp/instance"
 #define SYNC_GROUPS "/noria-vrrp:vrrp/sync-group"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define DIRECTORS "/noria-director:directors/director"
-#define RESOURCES "/noria-volume:volumes/resource"
 
 #define PATH_SIZE 256
 

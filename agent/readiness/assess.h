@@ -10,6 +10,10 @@
 
 #include "agent/event/findings.h"
 
+/** The schema paths of the configured VRRP instances and replicated volumes. */
+#define INSTANCES "/noria-vrrp:vrrp/instance"
+#define RESOURCES "/noria-volume:volumes/resource"
+
 /**
  * Whether a configuration has any service whose readiness is assessed: a VRRP instance, a volume,
  * or a virtual server that binds an address or announces a route.

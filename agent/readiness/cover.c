@@ -7,7 +7,6 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/readiness/assess.h"
 
-#define INSTANCES "/noria-vrrp:vrrp/instance"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define DIRECTORS "/noria-director:directors/director"
 

@@ -2,10 +2,8 @@
  * Asks this node's engines for their facts on the services of a planned move.
  */
 #include "agent/datastore/lookup.h"
+#include "agent/readiness/assess.h"
 #include "agent/readiness/internal.h"
-
-#define INSTANCES "/noria-vrrp:vrrp/instance"
-#define RESOURCES "/noria-volume:volumes/resource"
 
 /* The value of engine_facts.election_ms for an engine without elections. It covers a check. */
 #define RECOVERY_MS 5000

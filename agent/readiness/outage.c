@@ -6,6 +6,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
+#include "agent/readiness/assess.h"
 #include "agent/readiness/internal.h"
 #include "agent/readiness/judge.h"
 #include "base/clock.h"
@@ -18,7 +19,6 @@
 #define ELECTION_MS 4000 /* the part of these times that is meant for an election of VRRP */
 #define GAP_MS 3000      /* the longest pause within a spell; it covers the delay of a report */
 
-#define INSTANCES "/noria-vrrp:vrrp/instance"
 #define GOOD (SIGHT_SERVED | SIGHT_IDLE)
 
 struct named_clock {

@@ -20,7 +20,7 @@
     "<instance><name>" NAME "</name><interface>eth0</interface><virtual-router-id>" N              \
     "</virtual-router-id><virtual-address><address>10.0.0." N                                      \
     "</address></virtual-address></instance>"
-#define INSTANCES INSTANCE("a", "1") INSTANCE("b", "2") INSTANCE("c", "3")
+#define THREE_INSTANCES INSTANCE("a", "1") INSTANCE("b", "2") INSTANCE("c", "3")
 
 static const char configuration[] = SERVERS
     "<virtual-server><name>web</name><address>10.0.0.1</address><port>80</port>"
@@ -29,7 +29,7 @@ static const char configuration[] = SERVERS
     "<virtual-server><name>mark</name><firewall-mark>1</firewall-mark></virtual-server>"
     "<virtual-server><name>range</name><member><name>m</name><address>10.0.0.3</address>"
     "<last-address>10.0.0.5</last-address><port>80</port></member></virtual-server>" END
-    "<vrrp xmlns='urn:noria:yang:noria-vrrp'>" INSTANCES
+    "<vrrp xmlns='urn:noria:yang:noria-vrrp'>" THREE_INSTANCES
     "<sync-group><name>g</name><member>a</member><member>b</member></sync-group></vrrp>";
 
 enum { HARMLESS, WAITS, BROKEN, UNROUTED, ORDERED };
