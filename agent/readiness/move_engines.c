@@ -75,6 +75,14 @@ static const char *find_return_obstacle(const struct services *services)
                : NULL;
 }
 
+static bool serves_in_place(const struct services *services)
+{
+    for (const struct readiness_follower *at = services->followers; at; at = at->next)
+        if (at->serves_in_place && at->serves_in_place(at->arg))
+            return true;
+    return false;
+}
+
 struct move_facts move_gather_facts(struct services *services, int64_t now, struct pool *pool)
 {
     struct services_moves *moves = &services->moves;
@@ -89,6 +97,7 @@ struct move_facts move_gather_facts(struct services *services, int64_t now, stru
                                .forced = move_has(moves->record, "forced"),
                                .arrived = move_has(moves->record, "arrived"),
                                .rebooted = moves->clocks.rebooted,
+                               .serves_in_place = serves_in_place(services),
                                .spare = services_find_spare_servers(services, pool),
                                .obstacle = returns ? find_return_obstacle(services) : NULL,
                                .waited = moves->clocks.waited};

@@ -566,7 +566,7 @@ struct move_progress move_progress_step(const struct move_facts *facts)
     struct move_progress progress = {0};
     struct look look = {facts, facts->reports, facts->reports->members->report,
                         .progress = &progress};
-    struct totals totals = {0};
+    struct totals totals = {.any_served = facts->serves_in_place};
     AUTO_FREE struct service_evidence *evidence = xcalloc(facts->count, sizeof(*evidence));
     for (size_t i = 0; i < facts->count; i++) {
         look.service = &facts->services[i];

@@ -58,6 +58,7 @@ struct move_facts {
     bool forced;
     bool arrived;         /**< All services were seen to work, and only drains have remained. */
     bool rebooted;        /**< This node has booted during the move. */
+    bool serves_in_place; /**< See readiness_follower.serves_in_place. */
     struct faults spare;  /**< See readiness_follower.list_spare_servers. */
     const char *obstacle; /**< A clause that keeps a take-back from being done, or NULL. */
     int64_t waited;       /**< The last result's field of this name, or 0. */

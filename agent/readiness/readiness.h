@@ -245,6 +245,8 @@ struct readiness_follower {
     void (*list_spare_servers)(void *arg, json_t *names);
     /** Whether this member has real servers of its own, and all of them are down. May be NULL. */
     bool (*are_own_servers_down)(void *arg);
+    /** Whether this member serves clients by something that no move hands over. May be NULL. */
+    bool (*serves_in_place)(void *arg);
     /** Called often while a commit is watched, to add findings by evidence_add(). May be NULL. */
     void (*add_evidence)(void *arg, json_t *findings);
     void *arg;

@@ -20,6 +20,13 @@ static void on_members(void *compute)
     compute_follow_checks(compute);
 }
 
+/* A pool serves while its controller answers. */
+static bool serves_in_place(void *arg)
+{
+    const struct compute *compute = arg;
+    return compute->view.state;
+}
+
 static enum outcome compute_start(struct backend *backend, const struct snapshot *running,
                                   struct error *err)
 {
@@ -34,7 +41,8 @@ static enum outcome compute_start(struct backend *backend, const struct snapshot
     backend->data = compute;
     backend_report_up(backend);
     compute_workplace_open(compute);
-    compute->follower = (struct readiness_follower){.changed = on_members, .arg = compute};
+    compute->follower = (struct readiness_follower){
+        .changed = on_members, .serves_in_place = serves_in_place, .arg = compute};
     readiness_follow(backend->agent, &compute->follower);
     compute_report_jobs(compute);
     compute_reconcile(compute, running);

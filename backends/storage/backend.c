@@ -58,6 +58,12 @@ static enum outcome check_maintenance(void *arg, json_t *stranded, struct error 
     return DONE;
 }
 
+static bool serves_in_place(void *arg)
+{
+    struct storage *storage = arg;
+    return atomic_load(&storage->serves);
+}
+
 /*
  * Start the backend. The volume groups are reconciled later: the watcher thread notices that they
  * need it, and queues the job for the worker thread.
@@ -85,8 +91,8 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     storage->follower =
         (struct transactions_follower){.ended = storage_transaction_ended, .arg = storage};
     transactions_follow(backend->agent->transactions, &storage->follower);
-    storage->readiness =
-        (struct readiness_follower){.check_maintenance = check_maintenance, .arg = storage};
+    storage->readiness = (struct readiness_follower){
+        .check_maintenance = check_maintenance, .serves_in_place = serves_in_place, .arg = storage};
     readiness_follow(backend->agent, &storage->readiness);
     backend_report_up(backend);
     return DONE;

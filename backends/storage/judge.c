@@ -280,6 +280,18 @@ void storage_judge_group(const struct storage_group_seen *seen, struct judgement
         judge_volume(seen, &seen->group->volumes[i], &seen->volumes[i], judgement);
 }
 
+bool storage_group_serves(const struct storage_group_seen *seen)
+{
+    for (size_t i = 0; seen->group->shared && i < seen->group->volume_count; i++) {
+        const struct storage_volume *volume = &seen->group->volumes[i];
+        const struct storage_volume_seen *here = &seen->volumes[i];
+        if (volume->activation == STORAGE_SHARED && here->in_place && !here->gfs2.withdrawn &&
+            !find_wrong_use(volume, here))
+            return true;
+    }
+    return false;
+}
+
 /* The lock manager. */
 
 static const char *advise_on_daemons(const struct storage_locks_seen *seen)

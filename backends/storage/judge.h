@@ -76,6 +76,9 @@ extern const struct condition_table storage_conditions;
  */
 void storage_judge_group(const struct storage_group_seen *seen, struct judgement *judgement);
 
+/** Return whether this node has a working mount of a file system that the nodes use at once. */
+bool storage_group_serves(const struct storage_group_seen *seen);
+
 /** Check the lock manager, and add any faults or other conditions to `judgement`. */
 void storage_judge_locks(const struct storage_locks_seen *seen, struct judgement *judgement);
 

@@ -57,8 +57,9 @@ static void observe_volume(const struct sources *from, const struct lvm_group *g
  * Read the state of one volume group, and add its faults and other conditions to `judgement`.
  * @param seen The caller has filled in the group's configuration node, and the fields that are the
  *     same for all groups.
+ * @return The result of storage_group_serves().
  */
-static void observe_group(const struct sources *from, struct storage_group_seen seen,
+static bool observe_group(const struct sources *from, struct storage_group_seen seen,
                           struct storage_locks_seen *locks, struct judgement *judgement)
 {
     struct storage *storage = from->storage;
@@ -84,6 +85,7 @@ static void observe_group(const struct sources *from, struct storage_group_seen 
         locks->needed = true;
         locks->starting = locks->starting || !seen.runtime.known || seen.changing;
     }
+    return storage_group_serves(&seen);
 }
 
 static void observe_locks(const struct sources *from, struct storage_locks_seen *seen)
@@ -132,10 +134,12 @@ void storage_observe(struct storage *storage)
         seen.nodes = kernel_count_nodes();
         judgement.fresh_until = seen.now + FRESH_MS;
     }
+    bool serves = false;
     for (size_t i = 0; i < list.count; i++) {
         seen.node = list.entries[i]->node;
-        observe_group(&from, seen, &locks, &judgement);
+        serves |= observe_group(&from, seen, &locks, &judgement);
     }
+    atomic_store(&storage->serves, serves);
     observe_locks(&from, &locks);
     storage_judge_locks(&locks, &judgement);
     if (atomic_load(&storage->ending)) /* The agent is stopping, which has cut the queries short. */

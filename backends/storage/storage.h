@@ -90,6 +90,7 @@ struct storage {
     uv_thread_t worker, watcher;
     atomic_bool ending;
     atomic_bool wanted; /**< A client has read the state or the metrics. */
+    atomic_bool serves; /**< The watcher has last seen a shared file system that works. */
     /** Incremented whenever a commit, or the start or stop of a group, ends. */
     atomic_uint changes;
     /**

@@ -36,7 +36,7 @@ struct play {
     struct world now;
     int turn_s; /* If not 0, `later` holds from this second. */
     struct world later;
-    bool forced, arrived, rebooted, unguarded, was_dead, drains;
+    bool forced, arrived, rebooted, unguarded, was_dead, drains, serves_in_place;
     bool has_volume;         /* The second service is a volume that follows the first. */
     enum move_outage outage; /* at the last second */
     const char *excused[3], *spare;
@@ -419,6 +419,22 @@ static const struct play returning[] = {
      {{BROKEN}, {UNFIT}},
      .was_dead = true,
      UNSERVED},
+    {"it was dead, beside a shared file system",
+     DONE_AT,
+     0,
+     NULL,
+     INSTANCE,
+     {{BROKEN}, {UNFIT}},
+     .was_dead = true,
+     .serves_in_place = true},
+    {"it fails here, beside a shared file system",
+     BACK_AT,
+     0,
+     "fails on alpha",
+     INSTANCE,
+     {{BROKEN}},
+     .serves_in_place = true,
+     SOON},
     {"a volume's only service failed before",
      DONE_AT,
      0,
@@ -581,6 +597,7 @@ static void play_all(const struct play *plays, size_t count, bool returns)
                                    .forced = play->forced,
                                    .arrived = play->arrived,
                                    .rebooted = play->rebooted,
+                                   .serves_in_place = play->serves_in_place,
                                    .spare = {.names = &play->spare, .count = play->spare != NULL}};
         for (int second = 0; !look(play, &facts, second);)
             second++;

@@ -161,6 +161,19 @@ static void the_configuration_says_what_is_well(void **unused)
     assert_string_equal(judged(), DIFFERS);
 }
 
+static void only_a_shared_mount_that_works_serves(void **unused)
+{
+    node.group->shared = true;
+    assert_false(storage_group_serves(&node.seen));
+    node.group->volumes->activation = STORAGE_SHARED;
+    for (unsigned bits = 0; bits < 8; bits++) {
+        node.volume.in_place = !(bits & 1);
+        node.volume.gfs2.withdrawn = bits & 2;
+        node.mount.read_only = bits & 4;
+        assert_int_equal(storage_group_serves(&node.seen), !bits);
+    }
+}
+
 static void starts_orders_and_commits_are_no_fault(void **unused)
 {
     node.volume = (struct storage_volume_seen){0};
@@ -258,6 +271,7 @@ int main(void)
         ON_A_NODE(only_the_configured_lock_type_with_all_disks_is_well),
         ON_A_NODE(a_volume_is_well_only_without_any_flaw),
         ON_A_NODE(the_configuration_says_what_is_well),
+        ON_A_NODE(only_a_shared_mount_that_works_serves),
         ON_A_NODE(starts_orders_and_commits_are_no_fault),
         ON_A_NODE(a_silent_lvm_is_unknown_and_clears_nothing),
         ON_A_NODE(only_a_renewed_lease_is_well),
