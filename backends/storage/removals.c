@@ -240,12 +240,14 @@ static struct storage_group *make_group(const struct storage_pending_removal *re
     group->sanlock = removal->sanlock;
     group->host_id = host_id;
     group->removal = STORAGE_DESTROY;
+    group->uuid = removal->group.uuid;
     group->disk_count = removal->disk_count;
     for (size_t i = 0; volumes && i < removal->volume_count; i++) {
         struct storage_volume *volume = &group->volumes[group->volume_count++];
         snprintf(volume->name, sizeof(volume->name), "%.100s", removal->volumes[i].name);
         volume->activation = STORAGE_EXCLUSIVE;
         volume->removal = STORAGE_DESTROY;
+        volume->uuid = removal->volumes[i].uuid;
     }
     return group;
 }

@@ -159,6 +159,8 @@ static bool destroy_group(struct storage *storage, const struct storage_part *pa
     if (!storage_can_destroy_group(storage, &part->wide, text))
         return false;
     tool_add_lvm(&tool, "vgremove", &part->wide);
+    if (part->wide.uuid)
+        command_format(&tool, "--select=vg_uuid=%s", part->wide.uuid);
     command_add(&tool, "--yes", "--force", part->wide.name);
     if (!do_it(storage, &tool, text)) {
         char other[512];
@@ -280,7 +282,9 @@ static bool change_volume(struct storage *storage, const struct storage_part *pa
 bool storage_volume_remove(struct storage *storage, const struct storage_part *part,
                            const struct storage_volume *volume, char text[512])
 {
-    return change_volume(storage, part, volume, "lvremove", NULL, text);
+    /* Another volume may get the name at any time. LVM compares the UUID under its lock. */
+    AUTO_FREE char *selection = volume->uuid ? xformat("--select=lv_uuid=%s", volume->uuid) : NULL;
+    return change_volume(storage, part, volume, "lvremove", selection, text);
 }
 
 void storage_volume_mark_formatted(struct storage *storage, const struct storage_part *part,

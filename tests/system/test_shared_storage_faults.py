@@ -141,7 +141,8 @@ def test_a_removal_is_finished_by_the_next_agent(node, tmp_path, monkeypatch, to
 
 
 def test_what_lvm_does_not_remove_is_an_alarm(node, tmp_path, monkeypatch):
-    """Until it does. What has got the name of a removed volume by then is another one."""
+    """Until it does. What has got the name of a removed volume by then is another one, even if it
+    comes after the agent's last look."""
     tools = weaken("lvremove", tmp_path, monkeypatch)
     node.start()
     assert node.set(storage(group([node.disk("disk", SIZE)], logical("gone", 8, more=DESTROY)
@@ -152,9 +153,11 @@ def test_what_lvm_does_not_remove_is_an_alarm(node, tmp_path, monkeypatch):
     node.stop()
     node.start()
     assert "not-removed" in node.storage_alarms()
-    (tools / "fail").unlink()
-    run("lvremove", "--yes", "vg/gone")
-    run("lvcreate", "--yes", "-L", "8M", "-n", "gone", "vg")
+    (tools / "late").write_text("#!/bin/sh\n/sbin/lvremove --yes vg/gone\n"
+                                'lvcreate --yes -L 8M -n gone vg\nexec /sbin/lvremove "$@"\n',
+                                encoding="ascii")
+    (tools / "late").chmod(0o755)
+    (tools / "late").rename(tools / "lvremove")
     wait_for(lambda: "not-removed" not in node.storage_alarms(), "the alarm to clear")
     assert run("lvs", "--noheadings", "-o", "lv_name", "vg").split() == ["gone", "other"]
 

@@ -77,6 +77,7 @@ struct storage_volume {
     bool formatted;              /**< The volume has had a file system. */
     /** The volume was already active, or mounted, when a commit adopted it. */
     bool found_active, found_mounted;
+    const char *uuid; /**< Only a volume with this UUID is removed. Borrowed; NULL means any. */
 };
 
 /** A disk of a group. */
@@ -98,6 +99,7 @@ struct storage_group {
     unsigned host_id; /**< This node's sanlock host id, or 0 if it has none. */
     bool lent; /**< The cluster manager, not the agent, activates and mounts the group's volumes. */
     enum storage_removal removal;
+    const char *uuid; /**< Only a group with this UUID is removed. Borrowed; NULL means any. */
     struct storage_disk *disks;
     size_t disk_count;
     struct storage_volume *volumes;
