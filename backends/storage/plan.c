@@ -329,7 +329,7 @@ static bool plan_removals(const struct storage_case *of, struct storage_plan *pl
             active = plan_release(&way, volume) || active;
         else
             plan_activation(&way, volume, STORAGE_INACTIVE);
-        if (of->after && volume->removal == STORAGE_DESTROY && !of->terms.keeps_data)
+        if (storage_destroys_volume(of, volume->name))
             add(plan, STORAGE_DESTROY_VOLUME, volume);
     }
     return active;

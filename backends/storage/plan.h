@@ -121,6 +121,9 @@ bool storage_wants_file_system(const struct storage_volume *before,
 /** Return whether the setting 'size' or 'share' has changed. `before` may be NULL. */
 bool storage_is_resized(const struct storage_volume *before, const struct storage_volume *after);
 
+/** Return whether the change destroys the named volume of a group that stays. */
+bool storage_destroys_volume(const struct storage_case *of, const char *name);
+
 /** Return whether the change destroys a volume group that LVM has. */
 bool storage_destroys_group(const struct storage_case *of);
 

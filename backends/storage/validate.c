@@ -106,10 +106,10 @@ static enum outcome check_removed_group(const struct storage_case *of, struct er
                      of->before->name, of->there->volume_count, of->there->volumes[0].name);
 }
 
-static bool is_destroyed(const struct storage_case *of, const char *name)
+bool storage_destroys_volume(const struct storage_case *of, const char *name)
 {
     const struct storage_volume *volume = storage_volume_find(of->before, name);
-    return volume && volume->removal == STORAGE_DESTROY && !of->terms.keeps_data &&
+    return of->after && volume && volume->removal == STORAGE_DESTROY && !of->terms.keeps_data &&
            !storage_volume_find(of->after, name);
 }
 
@@ -120,7 +120,7 @@ static enum outcome check_destroyed_volume(const struct storage_case *of,
     const struct lvm_volume *there = lvm_volume_find(of->there, volume->name);
     for (size_t i = 0; i < of->there->volume_count; i++) {
         const struct lvm_volume *other = &of->there->volumes[i];
-        if (lvm_volume_needs(other, there) && !is_destroyed(of, other->name))
+        if (lvm_volume_needs(other, there) && !storage_destroys_volume(of, other->name))
             return refuse_at(err, of, volume,
                              "destroy-data of %s/%s would also destroy %s (%" PRIu64
                              " MiB). Delete that volume with destroy-data, too, or remove it by "
@@ -138,7 +138,8 @@ static enum outcome check_removed_volumes(const struct storage_case *of, struct 
         if (storage_volume_find(of->after, volume->name) ||
             !lvm_volume_find(of->there, volume->name))
             continue;
-        if (is_destroyed(of, volume->name) && check_destroyed_volume(of, volume, err) != DONE)
+        if (storage_destroys_volume(of, volume->name) &&
+            check_destroyed_volume(of, volume, err) != DONE)
             return REFUSED;
         if (volume->removal != STORAGE_REFUSE)
             continue;
