@@ -152,6 +152,16 @@ static enum outcome check_removed_volumes(const struct storage_case *of, struct 
 
 /* Disks. */
 
+/* LVM adds a disk to a group that lacks one, but refuses all else, including the undo of that. */
+static enum outcome refuse_partial(const struct storage_case *of, struct error *err)
+{
+    return refuse_at(err, of, NULL,
+                     "%s lacks a disk, so LVM does not change it. Bring the disk back. If it is "
+                     "lost, unmount the volumes that lay on it, even in part, and delete them by "
+                     "'vgreduce --removemissing --force %s'. Then call the action create.",
+                     of->after->name, of->after->name);
+}
+
 static enum outcome check_new_disk(const struct storage_case *of, const struct storage_disk *disk,
                                    struct error *err)
 {
@@ -268,6 +278,10 @@ static enum outcome check_sizes(const struct storage_case *of, struct error *err
         if (check_size(of, volume, wanted, err) != DONE)
             return REFUSED;
         if (wanted <= present)
+            continue;
+        if (of->there && of->there->missing)
+            return refuse_partial(of, err);
+        if (there && lvm_volume_is_thin(there))
             continue;
         if (wanted - present > space)
             return refuse_at(err, of, volume,
@@ -407,6 +421,8 @@ enum outcome storage_check(const struct storage_case *of, struct error *err)
                          of->after->name);
     if (of->terms.rollback)
         return of->before || of->terms.ends_unconfirmed ? DONE : check_disks(of, err);
+    if (of->terms.creates && of->there && of->there->missing)
+        return refuse_partial(of, err);
     enum outcome outcome = check_removed_volumes(of, err);
     if (outcome == DONE)
         outcome = check_disks(of, err);

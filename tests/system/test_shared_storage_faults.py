@@ -443,6 +443,20 @@ def test_create_makes_a_lost_volume_anew_and_keeps_the_others(node):
     assert "Call start first" in node.order("<create/>")
 
 
+def test_one_of_two_disks_is_replaced_as_the_refusal_advises(node):
+    node.start()
+    first, second = node.disk("first", SIZE), node.disk("second", SIZE)
+    assert node.set(storage(group([first, second], DATA + logical("raw", 20)))) == ""
+    pathlib.Path("/mnt/data/file").write_text("kept", encoding="ascii")
+    run("blkdiscard", "--zeroout", "--force", second)
+    advice = advice_of(node.order("<create/>"), "vgreduce")
+    assert not run("blkid", "--probe", second, check=False)
+    follow_advice(advice)
+    assert node.order("<create/>") == ""
+    assert pathlib.Path("/dev/vg/raw").exists()
+    assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
+
+
 def test_a_replicated_volume_lies_on_a_logical_one(node):
     """Also after a boot, when the disk below is there later than the agent."""
     node.start()

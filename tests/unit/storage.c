@@ -165,6 +165,28 @@ static void only_a_changed_setting_grows_a_volume(void **state)
     lvm_report_unref(report);
 }
 
+static void growth_needs_all_disks_and_space_unless_it_is_thin(void **state)
+{
+    struct lvm_report *report = report_of("", "");
+    struct storage_volume old = data(200, STORAGE_BARE, ""), new = data(800, STORAGE_BARE, "");
+    struct storage_group before = group_of(&old), after = group_of(&new);
+    struct kernel_view view = {0};
+    const struct storage_case of = {
+        .before = &before, .after = &after, .there = report->groups, .view = &view, .change = true};
+    strcpy(report->groups->volumes->pool, "[cache_cpool]");
+    expect_refusal(&of, "needs 600 MiB more");
+    strcpy(report->groups->volumes->pool, "pool");
+    assert_int_equal(storage_check(&of, NULL), DONE);
+    struct lvm_report *grown = lvm_report_resized(report, "vg", "data", new.size);
+    assert_int_equal(grown->groups->free, report->groups->free);
+    report->groups->missing = 1;
+    expect_refusal(&of, "vgreduce --removemissing");
+    new.size = old.size;
+    assert_int_equal(storage_check(&of, NULL), DONE);
+    lvm_report_unref(grown);
+    lvm_report_unref(report);
+}
+
 static void a_volume_needs_its_pool_and_its_origin(void **state)
 {
     const struct lvm_volume pool = {"pool"}, plain = {"plain"}, thin = {"thin", .pool = "pool"},
@@ -238,6 +260,7 @@ int main(void)
         cmocka_unit_test(steps_are_the_smallest_difference),
         cmocka_unit_test(refusals_name_numbers),
         cmocka_unit_test(only_a_changed_setting_grows_a_volume),
+        cmocka_unit_test(growth_needs_all_disks_and_space_unless_it_is_thin),
         cmocka_unit_test(a_volume_needs_its_pool_and_its_origin),
         cmocka_unit_test(a_report_names_the_holder_and_can_grow),
         cmocka_unit_test(a_silent_node_is_lost),

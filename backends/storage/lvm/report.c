@@ -162,8 +162,9 @@ struct lvm_report *lvm_report_resized(const struct lvm_report *report, const cha
     struct lvm_report *other = report ? copy_report(report) : NULL;
     struct lvm_group *in = (struct lvm_group *)lvm_group_find(other, group);
     struct lvm_volume *of = (struct lvm_volume *)lvm_volume_find(in, volume);
-    if (of && size >= of->size && size - of->size <= in->free) {
-        in->free -= size - of->size;
+    const uint64_t taken = !of || lvm_volume_is_thin(of) ? 0 : size - of->size;
+    if (of && size >= of->size && taken <= in->free) {
+        in->free -= taken;
         of->size = size;
         return other;
     }
@@ -211,6 +212,11 @@ bool lvm_volume_needs(const struct lvm_volume *volume, const struct lvm_volume *
     const bool is_thin_snapshot = *volume->pool && !strcmp(volume->pool, other->pool);
     return !strcmp(volume->pool, other->name) ||
            (!strcmp(volume->origin, other->name) && !is_thin_snapshot);
+}
+
+bool lvm_volume_is_thin(const struct lvm_volume *volume)
+{
+    return *volume->pool && *volume->pool != '['; /* The pool of a cache is internal. */
 }
 
 bool lvm_volume_is_internal(const struct lvm_volume *volume)

@@ -110,6 +110,9 @@ const struct lvm_volume *lvm_volume_find(const struct lvm_group *group, const ch
 /** Return whether LVM would remove `volume` together with `other`. */
 bool lvm_volume_needs(const struct lvm_volume *volume, const struct lvm_volume *other);
 
+/** Return whether a volume takes its space from a pool as it is written, and not from its group. */
+bool lvm_volume_is_thin(const struct lvm_volume *volume);
+
 /** Return whether a volume is internal to LVM, like the one that holds sanlock's locks. */
 bool lvm_volume_is_internal(const struct lvm_volume *volume);
 
