@@ -9,6 +9,7 @@
 
 #define LOCK_MANAGER STORAGE_TOP "/lock-manager"
 #define PATH_SIZE 400
+#define FULL_ADVICE "Raise the size of the logical volume, or delete files."
 
 /* How long a healthy group may take to start or to stop. sanlock alone waits for 20 seconds. */
 #define START_SECONDS 20
@@ -54,8 +55,7 @@ static const struct condition_kind kinds[] = {
     [WAITS] = {"storage-waits", "blocked", .severity = ALARM_WARNING, .delay = PAUSE_SECONDS,
                .wait = WAIT_PENDING},
     [NEARLY_FULL] = {"noria-storage:storage-nearly-full", "nearly full", .severity = ALARM_MAJOR,
-                     .alarm = true,
-                     .advice = "Raise the size of the logical volume, or delete files."},
+                     .alarm = true},
     [FEW_JOURNALS] = {"noria-storage:storage-few-journals", "few journals", .severity = ALARM_MAJOR,
                       .alarm = true},
     [DAEMON_GONE] = {"noria-storage:storage-lock-manager-gone", "not running",
@@ -77,8 +77,7 @@ const struct condition_table storage_conditions = CONDITION_TABLE(kinds);
  * Report that a volume group differs from its configuration. The group has only one such condition,
  * so if there are several differences, the text of the first is shown.
  */
-
-__attribute__((format(printf, 3, 4))) static void
+__attribute__((format(printf, 3, 4))) static struct condition *
 differs(const struct storage_group_seen *seen, struct judgement *judgement, const char *format, ...)
 {
     char text[1024];
@@ -86,9 +85,11 @@ differs(const struct storage_group_seen *seen, struct judgement *judgement, cons
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    judgement_add_for(judgement, DIFFERS, seen->node,
-                      "The volume group %s is not as it is configured: %s", seen->group->name, text)
-        ->delay = seen->maintenance ? SHUTDOWN_SECONDS : 0;
+    struct condition *condition = judgement_add_for(
+        judgement, DIFFERS, seen->node, "The volume group %s is not as it is configured: %s",
+        seen->group->name, text);
+    condition->delay = seen->maintenance ? SHUTDOWN_SECONDS : 0;
+    return condition;
 }
 
 static bool wants_read_only(const struct storage_volume *volume)
@@ -118,6 +119,18 @@ static const char *find_wrong_use(const struct storage_volume *volume,
         return "is mounted elsewhere, or below another mount. Call the action start of the group";
     if (strcmp(seen->mount->type, storage_type_name(volume->type)) != 0)
         return "has another type of file system. Configure the type that it has";
+    return NULL;
+}
+
+/*
+ * Return a text that says how a volume's mount harms its users, or NULL. The cluster manager's
+ * monitor notices none of these faults.
+ */
+static const char *find_harm(const struct storage_volume *volume,
+                             const struct storage_volume_seen *seen)
+{
+    if (!seen->in_place || !seen->mount || !seen->device)
+        return NULL;
     if ((seen->mount->read_only || seen->device->read_only) && !wants_read_only(volume))
         return "is read-only. Make it writable, or add ro to its options";
     return NULL;
@@ -154,6 +167,12 @@ static void compare_group(const struct storage_group_seen *seen, struct judgemen
                 "LVM finds no volume group %s on its disks. " STORAGE_CREATE_ADVICE, group->name,
                 group->name);
         return;
+    }
+    for (size_t i = 0; i < group->volume_count; i++) {
+        const char *harm = find_harm(&group->volumes[i], &seen->volumes[i]);
+        if (harm)
+            differs(seen, judgement, "%s %s.", group->volumes[i].name, harm)->severity =
+                ALARM_CRITICAL;
     }
     if (there->missing)
         differs(seen, judgement,
@@ -199,13 +218,36 @@ static void judge_file_system(const char *path, const char *group,
     else if (seen->gfs2.recovering || seen->gfs2.frozen)
         judgement_add(judgement, WAITS, path, "The file system is %s.",
                       seen->gfs2.recovering ? "recovering" : "frozen");
-    if (percent && percent >= volume->threshold)
-        judgement_add(judgement, NEARLY_FULL, path, "%s (%s/%s) is filled to %" PRIu64 " percent.",
+    if (percent && (percent >= volume->threshold || usage->is_full))
+        judgement_add(judgement, NEARLY_FULL, path,
+                      "%s (%s/%s) is filled to %" PRIu64 " percent. " FULL_ADVICE,
                       seen->mount->point, group, volume->name, percent);
+    else if (usage && usage->inodes && usage->inodes >= volume->threshold)
+        judgement_add(judgement, NEARLY_FULL, path,
+                      "%s (%s/%s) has used %u percent of its inodes. " FULL_ADVICE,
+                      seen->mount->point, group, volume->name, usage->inodes);
     if (!usage && *volume->mount_point) {
         judgement_hold(judgement, NEARLY_FULL, path);
         judgement_hold(judgement, WITHDRAWN, path);
     }
+}
+
+static void judge_pool(const char *path, const char *group, const struct storage_volume *volume,
+                       const struct storage_volume_seen *seen, struct judgement *judgement)
+{
+    if (seen->pool_unknown)
+        judgement_hold(judgement, NEARLY_FULL, path);
+    if (seen->pool_percent >= 100)
+        judgement_add(judgement, NEARLY_FULL, path,
+                      "The thin pool of %s/%s is full or has failed, so writes hang or fail. See "
+                      "'lvs', and enlarge the pool.",
+                      group, volume->name)
+            ->severity = ALARM_CRITICAL;
+    else if (volume->threshold && seen->pool_percent >= volume->threshold)
+        judgement_add(
+            judgement, NEARLY_FULL, path,
+            "The thin pool of %s/%s is filled to %u percent. See 'lvs', and enlarge the pool.",
+            group, volume->name, seen->pool_percent);
 }
 
 static void judge_volume(const struct storage_group_seen *of, const struct storage_volume *volume,
@@ -218,6 +260,10 @@ static void judge_volume(const struct storage_group_seen *of, const struct stora
     if (seen->device && seen->device->suspended)
         judgement_add(judgement, WAITS, path,
                       "The volume is suspended, so its I/O waits: see 'dmsetup info'.");
+    if (seen->pool_unknown && of->pools_silent)
+        judgement_add(judgement, SILENT, path,
+                      "The state of the thin pool is unknown: see 'dmsetup status'.");
+    judge_pool(path, of->group->name, volume, seen, judgement);
     if (seen->mount)
         judge_file_system(path, of->group->name, volume, seen, judgement);
     if (seen->mount && of->usage_silent)
@@ -286,7 +332,7 @@ bool storage_group_serves(const struct storage_group_seen *seen)
         const struct storage_volume *volume = &seen->group->volumes[i];
         const struct storage_volume_seen *here = &seen->volumes[i];
         if (volume->activation == STORAGE_SHARED && here->in_place && !here->gfs2.withdrawn &&
-            !find_wrong_use(volume, here))
+            !find_harm(volume, here))
             return true;
     }
     return false;

@@ -28,7 +28,9 @@ struct storage_volume_seen {
     bool in_place; /**< The volume is the topmost mount at the configured mount point. */
     const struct storage_usage *usage;
     struct kernel_gfs2 gfs2;
-    unsigned mounters; /**< The number of nodes that have mounted the GFS2 file system. */
+    unsigned pool_percent; /**< How full the volume's thin pool is, or 0. */
+    bool pool_unknown;     /**< The volume may be thin, and no state of its pool is known. */
+    unsigned mounters;     /**< The number of nodes that have mounted the GFS2 file system. */
 };
 
 /** The observed state of a volume group. */
@@ -46,6 +48,7 @@ struct storage_group_seen {
     bool changing;
     bool maintenance;  /**< This member of a device group is in maintenance. */
     bool usage_silent; /**< statfs(2) of some file system has not returned. */
+    bool pools_silent; /**< The query of the thin pools has failed. */
     bool locking;      /**< The kernel shows that this node has joined the group's lockspace. */
     /** The state of the sanlock lease. It is SANLOCK_RENEWED unless sanlock reports otherwise. */
     enum sanlock_lease lease;

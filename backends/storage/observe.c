@@ -9,6 +9,7 @@
 #include "agent/event/conditions.h"
 #include "agent/readiness/readiness.h"
 #include "backends/storage/judge.h"
+#include "backends/storage/thin_pool.h"
 #include "base/milliseconds.h"
 #include "base/mount_line.h"
 
@@ -49,6 +50,11 @@ static void observe_volume(const struct sources *from, const struct lvm_group *g
         seen->mount = top;
     if (seen->mount && !strcmp(seen->mount->type, "gfs2"))
         kernel_gfs2_read(seen->mount, &seen->gfs2);
+    const bool is_thin = seen->there && lvm_volume_is_thin(seen->there);
+    if (seen->there)
+        seen->pool_percent = thin_pool_percent(storage->answers.pools, group->name,
+                                               is_thin ? seen->there->pool : volume->name);
+    seen->pool_unknown = !from->report || (is_thin && !storage->answers.pools);
     if (*volume->lock_table && kernel_members_read(volume->lock_table, &mounters))
         seen->mounters = (unsigned)mounters.count;
 }
@@ -115,8 +121,10 @@ void storage_observe(struct storage *storage)
     char silence[sizeof(storage->silence)];
     struct judgement judgement = {.table = &storage_conditions};
     struct sources from = {.storage = storage, .changes = atomic_load(&storage->changes)};
-    struct storage_group_seen seen = {
-        .silence = silence, .usage_silent = answers->usage_silent, .now = milliseconds_now()};
+    struct storage_group_seen seen = {.silence = silence,
+                                      .usage_silent = answers->usage_silent,
+                                      .pools_silent = answers->pools_silent,
+                                      .now = milliseconds_now()};
     uv_mutex_lock(&storage->lock);
     from.running = snapshot_ref(storage->applied);
     from.report = lvm_report_ref(storage->report);

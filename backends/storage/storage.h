@@ -44,6 +44,8 @@ struct storage_runtime {
 struct storage_usage {
     char point[STORAGE_PATH_SIZE];
     uint64_t capacity, used; /**< In bytes. */
+    unsigned inodes;         /**< The used inodes, in percent. */
+    bool is_full;            /**< Only root has space left, if anybody. */
     bool stopped;            /**< XFS has shut down after an error: all calls fail. */
 };
 
@@ -72,6 +74,8 @@ struct storage_answers {
     unsigned changes;  /**< The value of storage->changes before the query of the lock manager. */
     char silence[512]; /**< Why the query of the lock manager has failed, or "". */
     char *sanlock;     /**< The output of 'sanlock client status -D', or NULL. Owned. */
+    char *pools;       /**< The status of the thin pools (thin_pool.h), or NULL. Owned. */
+    bool pools_silent; /**< The query of the thin pools has failed. */
 };
 
 /** A job for the worker thread. */

@@ -87,8 +87,8 @@ static bool is_xfs(const struct mounts *mounts, const char *point)
 
 /*
  * Store the usage of the file systems.
- * @param output Lines such as "4096 94996 92582 /srv": block size, total blocks, free blocks, mount
- *     point.
+ * @param output Lines such as "4096 94996 92582 87000 2400 2389 /srv": block size, total blocks,
+ * free blocks, those of them for any user, total inodes, free inodes, mount point.
  * @param answered The mount points of the XFS file systems that work, one per line, or NULL.
  */
 static void note_usage(struct storage *storage, const struct mounts *mounts, char *output,
@@ -100,9 +100,12 @@ static void note_usage(struct storage *storage, const struct mounts *mounts, cha
     for (char *line = output ? strtok_r(output, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest)) {
         struct storage_usage usage = {.capacity = 0};
-        unsigned long long block, blocks, unused;
-        if (sscanf(line, "%llu %llu %llu %255[^\n]", &block, &blocks, &unused, usage.point) != 4)
+        unsigned long long block, blocks, unused, available, inodes, unused_inodes;
+        if (sscanf(line, "%llu %llu %llu %llu %llu %llu %255[^\n]", &block, &blocks, &unused,
+                   &available, &inodes, &unused_inodes, usage.point) != 7)
             continue;
+        usage.inodes = inodes ? (unsigned)((inodes - unused_inodes) * 100 / inodes) : 0;
+        usage.is_full = !available;
         usage.capacity = block * blocks;
         usage.used = block * (blocks - unused);
         usage.stopped = is_xfs(mounts, usage.point) && !is_listed(answered, usage.point);
@@ -139,7 +142,7 @@ static void look_at_usage(struct storage *storage, const struct mounts *mounts)
     storage->answers.usage_silent = false;
     if (!mounts->count)
         return;
-    command_add(&tool, "stat", "--file-system", "--format=%S %b %f %n");
+    command_add(&tool, "stat", "--file-system", "--format=%S %b %f %a %c %d %n");
     for (size_t i = 0; i < mounts->count; i++)
         command_add(&tool, mounts->list[i]->point);
     tool_run(&tool, TOOL_READS_MS, &storage->ending);
@@ -152,10 +155,34 @@ static void look_at_usage(struct storage *storage, const struct mounts *mounts)
     free(xfs.output);
 }
 
+static bool has_thin_volume(const struct lvm_report *report)
+{
+    for (size_t i = 0; i < report->group_count; i++)
+        for (size_t j = 0; j < report->groups[i].volume_count; j++)
+            if (lvm_volume_is_thin(&report->groups[i].volumes[j]))
+                return true;
+    return false;
+}
+
+/* Ask the kernel, since LVM's report has only the metadata. A flush could hang on a full pool. */
+static void look_at_pools(struct storage *storage)
+{
+    struct storage_answers *answers = &storage->answers;
+    AUTO_REPORT struct lvm_report *report = storage_report_take(storage);
+    const bool asks = report && has_thin_volume(report);
+    free(answers->pools);
+    answers->pools =
+        asks ? tool_read(ARGUMENTS("dmsetup", "status", "--noflush", "--target", "thin-pool"),
+                         &storage->ending)
+             : NULL;
+    answers->pools_silent = asks && !answers->pools;
+}
+
 static void look_at_file_systems(struct storage *storage, const struct snapshot *running)
 {
     struct mounts mounts;
     find_mounts(storage, running, &mounts);
+    look_at_pools(storage);
     look_at_usage(storage, &mounts);
     kernel_view_free(mounts.view);
     free(mounts.list);
@@ -414,4 +441,5 @@ bool storage_watch_begin(struct storage *storage)
 void storage_watch_end(struct storage *storage)
 {
     uv_thread_join(&storage->watcher);
+    free(storage->answers.pools);
 }

@@ -344,6 +344,27 @@ def test_a_file_system_that_stops_after_an_error_is_an_alarm(node, kind, size):
     pathlib.Path("/mnt/data/new").write_text("", encoding="ascii")
 
 
+def test_a_full_thin_pool_and_a_lack_of_inodes_are_alarms(node):
+    """The volume grows beyond its group. Without thin_check, LVM activates a pool unchecked."""
+    run("modprobe", "dm-thin-pool")
+    node.start()
+    assert node.set(storage(group([node.disk("disk", SIZE)]))) == ""
+    run("lvcreate", "--yes", "--type", "thin-pool", "-L", "8M", "--errorwhenfull", "y", "vg/pool")
+    run("lvcreate", "--yes", "--thin", "-V", "20M", "-n", "data", "vg/pool")
+    run("mkfs.ext4", "-q", "-N", "32", "/dev/vg/data")
+    assert node.set(storage(group([], DATA))) == ""
+    with pytest.raises(OSError):
+        for number in range(1000):
+            pathlib.Path(f"/mnt/data/{number}").touch()
+    wait_for(lambda: node.storage_alarms() == ["nearly-full"], "the alarm")
+    assert "100 percent of its inodes" in node.log()
+    assert node.set(storage(group([], logical("data", 64)))) == ""
+    wait_for(lambda: node.storage_alarms() == [], "the alarm to clear")
+    run("dd", "if=/dev/zero", "of=/mnt/data/0", "bs=1M", "count=12", "oflag=direct", check=False)
+    wait_for(lambda: "nearly-full" in node.storage_alarms(), "the pool's alarm")
+    assert "The thin pool of vg/data" in node.log()
+
+
 @pytest.mark.parametrize("others, missing, message", [
     (1, ["1"], "1 of its 2 disks is missing"),
     (0, [], "LVM finds no volume group vg on its disks")])

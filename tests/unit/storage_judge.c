@@ -7,6 +7,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "backends/storage/judge.h"
+#include "backends/storage/thin_pool.h"
 #include "tests/unit/given_judgement.h"
 
 #include <cmocka.h>
@@ -18,6 +19,7 @@
     "</logical-volume></volume-group></storage>"
 
 #define DIFFERS "storage-not-as-configured"
+#define FULL "storage-nearly-full"
 #define SILENT "storage-not-answering"
 
 /* A healthy node, which each test spoils. */
@@ -30,7 +32,8 @@ static struct {
     struct storage_usage usage;
     struct storage_volume_seen volume;
     struct storage_group_seen seen;
-    size_t holds; /* of the last judgement */
+    size_t holds;     /* of the last judgement */
+    bool is_critical; /* Its first condition is. */
 } node;
 
 static void given_report(const char *lock_type, unsigned missing)
@@ -85,6 +88,7 @@ static const char *judged(void)
     const char *kinds = judgement_kinds(&judgement);
     assert_int_equal(judgement.object_count, 3);
     node.holds = judgement.hold_count;
+    node.is_critical = judgement.count && judgement.conditions->severity == ALARM_CRITICAL;
     judgement_free(&judgement);
     return kinds;
 }
@@ -145,7 +149,7 @@ static void the_configuration_says_what_is_well(void **unused)
     snprintf(volume->options, sizeof(volume->options), "noatime,ro");
     assert_string_equal(judged(), "");
     volume->threshold--;
-    assert_string_equal(judged(), "storage-nearly-full");
+    assert_string_equal(judged(), FULL);
     volume->threshold++;
     volume->type = STORAGE_XFS;
     assert_string_equal(judged(), DIFFERS);
@@ -159,6 +163,48 @@ static void the_configuration_says_what_is_well(void **unused)
     assert_string_equal(judged(), "");
     node.group->disks->number++;
     assert_string_equal(judged(), DIFFERS);
+}
+
+static void what_cannot_be_written_is_not_well(void **unused)
+{
+    node.usage.inodes = 90;
+    assert_string_equal(judged(), FULL);
+    node.usage.inodes = 89;
+    node.usage.is_full = true;
+    assert_string_equal(judged(), FULL);
+    node.usage.is_full = false;
+    node.volume.pool_unknown = node.seen.pools_silent = true;
+    assert_string_equal(judged(), SILENT);
+    node.volume.pool_unknown = false;
+    node.mount.read_only = node.group->lent = true;
+    assert_string_equal(judged(), DIFFERS);
+    assert_true(node.is_critical);
+}
+
+/* pool_status() in Linux's dm-thin.c. */
+static void a_thin_pool_is_well_only_with_room(void **unused)
+{
+    static const struct {
+        const char *status, *kinds;
+        bool is_critical;
+    } rows[] = {{"1 89/100 89/100 - rw discard_passdown", ""},
+                {"1 90/100 1/100 - rw discard_passdown", FULL},
+                {"1 1/100 90/100 - rw discard_passdown", FULL},
+                {"1 1/100 100/100 - rw discard_passdown", FULL, true},
+                {"1 1/100 99/100 - out_of_data_space discard_passdown", FULL, true},
+                {"1 1/100 1/100 - ro discard_passdown", FULL, true},
+                {"Fail", FULL, true},
+                {"Error", FULL, true}};
+    char status[256];
+    for (size_t i = 0; i < 2 * COUNT(rows); i++) {
+        snprintf(status, sizeof(status),
+                 "vg-a-tpool: 0 8 thin-pool Fail\nvg-a--b%s: 0 8 thin-pool %s\n",
+                 i % 2 ? "-tpool" : "", rows[i / 2].status);
+        node.volume.pool_percent = thin_pool_percent(status, "vg", "a-b");
+        assert_string_equal(judged(), rows[i / 2].kinds);
+        assert_int_equal(node.is_critical, rows[i / 2].is_critical);
+    }
+    assert_int_equal(thin_pool_percent("No devices found\n", "vg", "a"), 0);
 }
 
 static void only_a_shared_mount_that_works_serves(void **unused)
@@ -271,6 +317,8 @@ int main(void)
         ON_A_NODE(only_the_configured_lock_type_with_all_disks_is_well),
         ON_A_NODE(a_volume_is_well_only_without_any_flaw),
         ON_A_NODE(the_configuration_says_what_is_well),
+        ON_A_NODE(what_cannot_be_written_is_not_well),
+        ON_A_NODE(a_thin_pool_is_well_only_with_room),
         ON_A_NODE(only_a_shared_mount_that_works_serves),
         ON_A_NODE(starts_orders_and_commits_are_no_fault),
         ON_A_NODE(a_silent_lvm_is_unknown_and_clears_nothing),
