@@ -15,6 +15,7 @@ struct storage_terms {
     bool rollback, ends_unconfirmed, keeps_data, unconfirmed;
     /** This node is catching up with a commit that the device group made without it. */
     bool catches_up;
+    bool follows; /**< Another member has applied the change, and has made what is shared. */
     bool creates; /**< The change comes from the action "create", not from a transaction. */
 };
 

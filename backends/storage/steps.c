@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/replica/peers.h"
+#include "backends/storage/lock_space.h"
 #include "backends/storage/storage.h"
 
 void storage_device_path(const struct storage_group *group, const struct storage_volume *volume,
@@ -68,6 +69,9 @@ static bool create_group(struct storage *storage, const struct storage_part *par
 {
     struct command tool = {0};
     if (part->wide.shared && !storage_daemons_start(storage, part->wide.sanlock, text))
+        return false;
+    if (part->wide.shared && !part->wide.sanlock &&
+        !storage_lockspace_is_free(storage, part->wide.name, text))
         return false;
     for (size_t i = 0; i < part->after->disk_count; i++)
         if (!prepare_disk(storage, part, step, &part->after->disks[i], text))

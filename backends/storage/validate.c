@@ -403,6 +403,22 @@ static enum outcome check_missing(const struct storage_case *of, struct error *e
     return DONE;
 }
 
+/* A path may name another disk on each member. Only LVM's metadata show that a disk is shared. */
+static enum outcome check_follower(const struct storage_case *of, struct error *err)
+{
+    for (size_t i = 0; i < of->after->disk_count; i++) {
+        const struct storage_disk *disk = &of->after->disks[i];
+        if (disk->number && !storage_disk_find(of->before, disk->device) &&
+            !lvm_disk_find(of->there, disk->number))
+            return refuse_at(err, of, NULL,
+                             "Another member has put its %s into the shared volume group %s, but "
+                             "that is another disk here. Use a name from /dev/disk/by-id that all "
+                             "members have.",
+                             disk->device, of->after->name);
+    }
+    return DONE;
+}
+
 enum outcome storage_check(const struct storage_case *of, struct error *err)
 {
     if (!of->after)
@@ -419,6 +435,9 @@ enum outcome storage_check(const struct storage_case *of, struct error *err)
                          "The volume group %s has another lock type, which cannot be changed here. "
                          "See 'vgchange --lock-type' in lvmlockd(8).",
                          of->after->name);
+    if (of->terms.follows && of->after->shared && !of->terms.rollback &&
+        check_follower(of, err) != DONE)
+        return REFUSED;
     if (of->terms.rollback)
         return of->before || of->terms.ends_unconfirmed ? DONE : check_disks(of, err);
     if (of->terms.creates && of->there && of->there->missing)

@@ -187,6 +187,30 @@ static void growth_needs_all_disks_and_space_unless_it_is_thin(void **state)
     lvm_report_unref(report);
 }
 
+static void a_follower_takes_no_disk_into_a_shared_group(void **state)
+{
+    struct lvm_report *report = report_of("dlm", "");
+    struct storage_disk both[] = {{.device = "/dev/a", .number = makedev(7, 0)},
+                                  {.device = "/dev/c", .number = makedev(7, 1)}};
+    struct storage_group one = {.name = "vg", .shared = true, .disks = both, .disk_count = 1},
+                         two = one;
+    struct storage_case of = {.after = &one, .change = true};
+    both[0].content.state = both[1].content.state = DISK_EMPTY;
+    two.disk_count = 2;
+    assert_int_equal(storage_check(&of, NULL), DONE);
+    of.terms.follows = true;
+    expect_refusal(&of, "its /dev/a into the shared volume group vg, but that is another disk");
+    one.shared = false;
+    assert_int_equal(storage_check(&of, NULL), DONE);
+    one.shared = true;
+    of.there = report->groups;
+    assert_int_equal(storage_check(&of, NULL), DONE);
+    of.before = &one;
+    of.after = &two;
+    expect_refusal(&of, "its /dev/c into");
+    lvm_report_unref(report);
+}
+
 static void a_volume_needs_its_pool_and_its_origin(void **state)
 {
     const struct lvm_volume pool = {"pool"}, plain = {"plain"}, thin = {"thin", .pool = "pool"},
@@ -261,6 +285,7 @@ int main(void)
         cmocka_unit_test(refusals_name_numbers),
         cmocka_unit_test(only_a_changed_setting_grows_a_volume),
         cmocka_unit_test(growth_needs_all_disks_and_space_unless_it_is_thin),
+        cmocka_unit_test(a_follower_takes_no_disk_into_a_shared_group),
         cmocka_unit_test(a_volume_needs_its_pool_and_its_origin),
         cmocka_unit_test(a_report_names_the_holder_and_can_grow),
         cmocka_unit_test(a_silent_node_is_lost),

@@ -22,7 +22,7 @@ const char *const lvm_report_options[] = {
     "--configreport",
     "vg",
     "-o",
-    "vg_name,vg_uuid,vg_size,vg_free,vg_extent_size,vg_lock_type,vg_missing_pv_count",
+    "vg_name,vg_uuid,vg_size,vg_free,vg_extent_size,vg_lock_type,vg_lock_args,vg_missing_pv_count",
     "--configreport",
     "pv",
     "-o",
@@ -108,6 +108,9 @@ static bool read_group(struct lvm_group *group, const json_t *report)
     group->sanlock = same_string(lock, "sanlock");
     group->shared = group->sanlock || same_string(lock, "dlm");
     group->other_locks = !group->shared && lock && *lock && strcmp(lock, "none") != 0;
+    const char *arguments = json_string_value(json_object_get(row, "vg_lock_args"));
+    if (arguments && same_string(lock, "dlm"))
+        sscanf(arguments, "%*[^:]:%64s", group->cluster); /* like "1.0.0:shop" */
     group->disks = calloc(json_array_size(disks) + 1, sizeof(*group->disks));
     group->volumes = calloc(json_array_size(volumes) + 1, sizeof(*group->volumes));
     if (!group->disks || !group->volumes)

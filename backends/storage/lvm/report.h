@@ -47,6 +47,7 @@ struct lvm_group {
      */
     bool shared, sanlock;
     bool other_locks; /**< The group has a lock type other than dlm, sanlock or none. */
+    char cluster[65]; /**< With the lock type dlm, the only cluster in which the group starts. */
     unsigned missing; /**< The number of disks that LVM cannot find. */
     struct lvm_disk *disks;
     size_t disk_count;
