@@ -10,10 +10,13 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/member_rows.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/confirmed.h"
+#include "backends/storage/lock_space.h"
 #include "backends/storage/storage.h"
+#include "base/string_match.h"
 
 /* The plan of a transaction. */
 struct plan {
@@ -36,6 +39,7 @@ struct plan {
      */
     bool mounts_noted;
     bool applied;
+    bool renames_cluster;
 };
 
 /*
@@ -117,12 +121,21 @@ static bool lends_groups(const struct backend_step *step)
            storage_is_lent(schema, step->changes->after);
 }
 
+static bool renames_cluster(const struct backend_step *step)
+{
+    return !step->rollback && !replica_catches_up(step->backend->agent) &&
+           storage_renames_cluster(step->changes, step->backend->schema);
+}
+
 static void plan_parts(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     plan->turn = job->storage->turn;
     if (plan->outcome == DONE && lends_groups(plan->step))
         plan->outcome = storage_check_lvm_conf(job->storage, &plan->step->error);
+    if (plan->outcome == DONE && plan->renames_cluster)
+        plan->outcome = storage_check_cluster_name(job->storage, plan->step->changes->after,
+                                                   &plan->step->error);
     for (size_t i = 0; i < plan->count && plan->outcome == DONE; i++)
         plan->outcome = plan_part(job->storage, &plan->parts[i], plan->step);
 }
@@ -168,6 +181,16 @@ static bool awaits_cluster(const struct backend_step *step, const struct change 
            leaf_is(change->after->node, "lock-type", "dlm");
 }
 
+/* With a placement, the members that have applied a change may lack its volume groups. */
+static bool follows(const struct backend_step *step)
+{
+    const struct agent *agent = step->backend->agent;
+    EACH_ENTRY(agent->schema, step->changes->after, PLACEMENTS, placement)
+        if (starts_with(leaf_value(placement->node, "path"), STORAGE_TOP))
+            return false;
+    return step->peer_before || replica_catches_up(agent) || replica_joins(agent);
+}
+
 static void add_parts(struct plan *plan, struct storage *storage)
 {
     const struct backend_step *step = plan->step;
@@ -185,6 +208,7 @@ static void add_parts(struct plan *plan, struct storage *storage)
                                    .ends_unconfirmed = step->ends_unconfirmed,
                                    .keeps_data = step->keeps_data,
                                    .unconfirmed = step->unconfirmed,
+                                   .follows = follows(step),
                                    .catches_up = replica_catches_up(step->backend->agent)};
         part->keeps = step->rollback;
         /*
@@ -222,6 +246,7 @@ void storage_prepare(struct backend *backend, struct backend_step *step)
 
     step->plan = plan;
     plan->step = step;
+    plan->renames_cluster = renames_cluster(step);
     plan->outcome = storage_check_fencing(backend->schema, step->changes->after, &step->error);
     if (plan->outcome == DONE)
         plan->outcome = storage_check_owners(backend->schema, step->changes->after, &step->error);
@@ -229,7 +254,7 @@ void storage_prepare(struct backend *backend, struct backend_step *step)
         plan->outcome = check_cluster(step);
     if (plan->outcome == DONE)
         add_parts(plan, backend->data);
-    if (plan->outcome == DONE && (plan->count || lends_groups(step)))
+    if (plan->outcome == DONE && (plan->count || lends_groups(step) || plan->renames_cluster))
         begin_job(plan, plan_parts, end_job);
     else
         step_done(step, plan->outcome);
@@ -418,6 +443,8 @@ void storage_apply(struct backend *backend, struct backend_step *step)
     struct plan *plan = step->plan;
     plan->step = step;
     plan->outdated = step->peer_before;
+    for (size_t i = 0; i < plan->count; i++)
+        plan->parts[i].terms.follows |= follows(step);
     const enum outcome outcome = note_removals(backend->data, plan);
     if (outcome != DONE) {
         step_done(step, outcome);
