@@ -121,6 +121,10 @@ static char *make_mount(const char *name, const char *group, const struct lyd_no
     const char *options = leaf_value(volume, "file-system/options");
     if (!point)
         return xstrdup("");
+    AUTO_FREE char *with_locks =
+        xformat("%s%s" CLUSTER_STORAGE_LOCKS, options ? options : "", options ? "," : "");
+    if (leaf_is(volume, "activation", "shared") && leaf_is(volume, "file-system/type", "gfs2"))
+        options = with_locks;
     return xformat("<member><name>%s-mounted</name><provider>heartbeat</provider><type>Filesystem"
                    "</type>" PARAMETER("device", "/dev/%s/%s") PARAMETER("directory", "%s")
                        PARAMETER("fstype", "%s") "%s%s%s" OPERATIONS("") "</member>",

@@ -126,11 +126,15 @@ static const char *find_wrong_use(const struct storage_volume *volume,
  * Return a text that says how a volume's mount harms its users, or NULL. The cluster manager's
  * monitor notices none of these faults.
  */
-static const char *find_harm(const struct storage_volume *volume,
+static const char *find_harm(const struct storage_group *group, const struct storage_volume *volume,
                              const struct storage_volume_seen *seen)
 {
     if (!seen->in_place || !seen->mount || !seen->device)
         return NULL;
+    if (group->shared && volume->activation == STORAGE_SHARED && seen->gfs2.lacks_locks)
+        return "is mounted without locks, so the nodes destroy each other's files. Unmount it on "
+               "all nodes, run fsck.gfs2, and then 'tunegfs2 -o lockproto=lock_dlm -o "
+               "locktable=CLUSTER:NAME' on it";
     if ((seen->mount->read_only || seen->device->read_only) && !wants_read_only(volume))
         return "is read-only. Make it writable, or add ro to its options";
     return NULL;
@@ -169,7 +173,7 @@ static void compare_group(const struct storage_group_seen *seen, struct judgemen
         return;
     }
     for (size_t i = 0; i < group->volume_count; i++) {
-        const char *harm = find_harm(&group->volumes[i], &seen->volumes[i]);
+        const char *harm = find_harm(group, &group->volumes[i], &seen->volumes[i]);
         if (harm)
             differs(seen, judgement, "%s %s.", group->volumes[i].name, harm)->severity =
                 ALARM_CRITICAL;
@@ -332,7 +336,7 @@ bool storage_group_serves(const struct storage_group_seen *seen)
         const struct storage_volume *volume = &seen->group->volumes[i];
         const struct storage_volume_seen *here = &seen->volumes[i];
         if (volume->activation == STORAGE_SHARED && here->in_place && !here->gfs2.withdrawn &&
-            !find_harm(volume, here))
+            !find_harm(seen->group, volume, here))
             return true;
     }
     return false;

@@ -265,6 +265,8 @@ bool kernel_gfs2_read(const struct kernel_mount *mount, struct kernel_gfs2 *stat
     state->frozen = read_number(path);
     snprintf(path, sizeof(path), "%s/lock_module/block", folder);
     state->recovering = read_number(path);
+    snprintf(path, sizeof(path), "%s/lock_module/proto_name", folder);
+    state->lacks_locks = read_line(path, line, sizeof(line)) && !strcmp(line, "lock_nolock");
     snprintf(path, sizeof(path), "%s/lock_module/jid", folder);
     if (read_line(path, line, sizeof(line)))
         state->journal = (int)strtol(line, NULL, 10);

@@ -87,7 +87,8 @@ const struct kernel_mount *kernel_mount_of(const struct kernel_view *view,
 /** State of a mounted GFS2 file system. */
 struct kernel_gfs2 {
     bool withdrawn, frozen, recovering;
-    int journal; /**< The number of this node's journal, or -1 if unknown. */
+    bool lacks_locks; /**< It is mounted with lock_nolock. */
+    int journal;      /**< The number of this node's journal, or -1 if unknown. */
 };
 
 /**

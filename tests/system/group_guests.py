@@ -91,6 +91,10 @@ def share(first, second):
     commit(first, two_nodes())
     for node in ("node-1", "node-2"):
         until(lambda one=node: look(first.daemon, "node", one, "member") == "true", node)
+    for guest in (first, second):
+        guest.execute("ln", "-s", guest.disk("apart", 16), "/dev/apart")
+    assert "that is another disk here" in first.refusal(SHARED.replace(COMMON, "").replace(
+        DISK, "/dev/apart"))
     commit(second, SHARED)
     second.store(f"{FOLDER}/file", "written by node-2")
     assert first.text(f"{FOLDER}/file") == "written by node-2"

@@ -148,6 +148,7 @@ def test_the_cluster_manager_mounts_what_the_agent_has_made(node):
     wait_for(lambda: node.mounted("/srv/common") == "gfs2", "pacemaker to mount it", 300)
     wait_for(lambda: node.mounted("/srv/own") == "ext4", "pacemaker to mount the other one", 120)
     wait_for(lambda: state(node, "storage-shop-own-mounted") == "started", "its resource")
+    assert "lockproto=lock_dlm" in run("cibadmin", "--query", "--scope", "resources")
     assert "cluster manager activates" in node.order("<stop/>", "shop")
     before = os.statvfs("/srv/own").f_blocks
     assert node.set(storage(group([], logical("own", 16), "shop")), 120) == ""
@@ -190,9 +191,22 @@ def test_a_shared_gfs2_is_never_mounted_without_locks(node):
     run("umount", "/srv/alone")
     run("tunegfs2", "-o", "lockproto=lock_nolock", "-o", "locktable=", "/dev/alone/alone")
     assert "tunegfs2" in node.order("<start/>", "alone") and not node.mounted("/srv/alone")
+    run("mount", "/dev/alone/alone", "/srv/alone")
+    assert node.order("<start/>", "alone") == ""
+    wait_for(lambda: "alone is mounted without locks" in node.log(), "the alarm")
+    run("umount", "/srv/alone")
     run("tunegfs2", "-o", "locktable=lab:alone", "/dev/alone/alone")
     assert node.order("<start/>", "alone") == "" and "alone" in run("dlm_tool", "ls").split()
     assert node.set(storage(group([], name="alone", operation="remove")), 120) == ""
+
+
+def test_a_group_whose_locks_a_node_has_is_not_made_again(node):
+    disk = node.disk("twin", 40)
+    run("dlm_tool", "join", "lvm_twin")
+    refusal = node.refusal(storage(group([disk], name="twin", more=DLM)))
+    run("dlm_tool", "leave", "lvm_twin")
+    assert "uses a shared volume group twin already" in refusal
+    assert not run("blkid", "--probe", disk, check=False)
 
 
 def test_a_trial_of_a_shared_group_is_taken_back_and_made_again(node):

@@ -212,7 +212,8 @@ static void only_a_shared_mount_that_works_serves(void **unused)
     node.group->shared = true;
     assert_false(storage_group_serves(&node.seen));
     node.group->volumes->activation = STORAGE_SHARED;
-    for (unsigned bits = 0; bits < 8; bits++) {
+    for (unsigned bits = 0; bits < 16; bits++) {
+        node.volume.gfs2.lacks_locks = bits & 8;
         node.volume.in_place = !(bits & 1);
         node.volume.gfs2.withdrawn = bits & 2;
         node.mount.read_only = bits & 4;

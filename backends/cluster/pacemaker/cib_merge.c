@@ -12,6 +12,7 @@
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "backends/cluster/shared_storage.h"
 #include "base/string_match.h"
 
 static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
@@ -221,9 +222,25 @@ static const char *former_value(const struct cib_merge *merge, const xmlNode *ow
     return cib_stop_is_order(pair) ? cib_stop_hidden(pair) : cib_pair_value(pair);
 }
 
+/*
+ * Return whether a parameter of a generated mount lacks only the option for locks, as 0.6.0 wrote
+ * it. Pacemaker would stop the mount and its services to add that option.
+ */
+static bool lacks_only_locks(xmlNode *owner, const char *name, const char *value)
+{
+    if (!starts_with(xml_value_or(owner, "id", ""), "storage-") || strcmp(name, "options") != 0)
+        return false;
+    const char *present =
+        cib_pair_value(cib_pairs_find((struct cib_sets){owner, "instance_attributes", NULL}, name));
+    AUTO_FREE char *with_locks =
+        xformat("%s%s" CLUSTER_STORAGE_LOCKS, present ? present : "", present ? "," : "");
+    return same_string(value, with_locks);
+}
+
 static void merge_pairs(struct cib_merge *merge, xmlNode *owner, const xmlNode *before,
                         const xmlNode *after)
 {
+    const bool is_found = !before && xml_find(owner, "instance_attributes");
     CIB_EACH(pair, before) {
         const char *name = xml_value(pair, "name");
         if (!cib_counterpart(after, pair))
@@ -232,6 +249,8 @@ static void merge_pairs(struct cib_merge *merge, xmlNode *owner, const xmlNode *
     CIB_EACH(pair, after) {
         const char *name = xml_value(pair, "name"), *value = xml_value(pair, "value");
         const char *old = value_of(cib_counterpart(before, pair), "value");
+        if (is_found && lacks_only_locks(owner, name, value))
+            continue;
         if (!old || strcmp(old, value) != 0)
             merge_pair(merge, owner, after, name,
                        original_of(merge, owner) ? former_value(merge, owner, after, name) : value,
