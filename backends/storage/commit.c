@@ -16,7 +16,6 @@
 #include "agent/transaction/confirmed.h"
 #include "backends/storage/lock_space.h"
 #include "backends/storage/storage.h"
-#include "base/string_match.h"
 
 /* The plan of a transaction. */
 struct plan {
@@ -181,14 +180,14 @@ static bool awaits_cluster(const struct backend_step *step, const struct change 
            leaf_is(change->after->node, "lock-type", "dlm");
 }
 
-/* With a placement, the members that have applied a change may lack its volume groups. */
-static bool follows(const struct backend_step *step)
+/* With a placement, the members that have applied a change may lack the volume group. */
+static bool follows(const struct backend_step *step, const struct storage_part *part)
 {
     const struct agent *agent = step->backend->agent;
-    EACH_ENTRY(agent->schema, step->changes->after, PLACEMENTS, placement)
-        if (starts_with(leaf_value(placement->node, "path"), STORAGE_TOP))
-            return false;
-    return step->peer_before || replica_catches_up(agent) || replica_joins(agent);
+    const struct snapshot *whole = replica_target(agent);
+    AUTO_FREE char *path = xformat(STORAGE_GROUP "[name='%s']", part->wide.name);
+    return (step->peer_before || replica_catches_up(agent) || replica_joins(agent)) &&
+           !lookup_node(agent->schema, whole ? whole : step->changes->after, PLACEMENTS, path);
 }
 
 static void add_parts(struct plan *plan, struct storage *storage)
@@ -208,8 +207,8 @@ static void add_parts(struct plan *plan, struct storage *storage)
                                    .ends_unconfirmed = step->ends_unconfirmed,
                                    .keeps_data = step->keeps_data,
                                    .unconfirmed = step->unconfirmed,
-                                   .follows = follows(step),
                                    .catches_up = replica_catches_up(step->backend->agent)};
+        part->terms.follows = follows(step, part);
         part->keeps = step->rollback;
         /*
          * A member that catches up with the device group skips commits, and may have missed the one
@@ -444,7 +443,7 @@ void storage_apply(struct backend *backend, struct backend_step *step)
     plan->step = step;
     plan->outdated = step->peer_before;
     for (size_t i = 0; i < plan->count; i++)
-        plan->parts[i].terms.follows |= follows(step);
+        plan->parts[i].terms.follows |= follows(step, &plan->parts[i]);
     const enum outcome outcome = note_removals(backend->data, plan);
     if (outcome != DONE) {
         step_done(step, outcome);

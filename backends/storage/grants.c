@@ -5,6 +5,7 @@
 
 static const struct granted_program programs[] = {
     /* LVM */
+    {.name = "dmsetup"},
     {.name = "lvchange"},
     {.name = "lvcreate"},
     {.name = "lvextend"},
@@ -19,6 +20,7 @@ static const struct granted_program programs[] = {
     {.name = "vgremove"},
     /* The lock managers, and the cluster software that they depend on */
     {.name = "cibadmin"},
+    {.name = "corosync-cpgtool"},
     {.name = "corosync-quorumtool"},
     {.name = "dlm_controld", .blocks_sigpipe = true},
     {.name = "dlm_tool"},
