@@ -41,6 +41,20 @@ bool storage_renames_cluster(const struct change_set *changes, const struct sche
            !same_string(name, find_cluster_name(schema, changes->before));
 }
 
+/* The steps are those of lvmlockd(8), "changing dlm cluster name", and of tunegfs2(8). */
+static enum outcome refuse_name(const struct lvm_group *group, const char *name, struct error *err)
+{
+    return refuse(
+        err, TAG_INVALID_VALUE, STORAGE_CLUSTER "/name",
+        "The shared volume group %s starts only in a cluster with the name %s. To change "
+        "that, stop the group on all nodes. On one node, set use_lvmlockd = 1 in "
+        "lvm.conf, and run 'vgchange --yes --lock-type none --lockopt force %s'. Activate "
+        "each GFS2 there, run 'tunegfs2 -o locktable=%s:LOCK-TABLE' on it, and deactivate "
+        "it. Rename the cluster. On that node, run 'systemctl start dlm lvmlockd' and "
+        "'vgchange --yes --lock-type dlm %s'. Then start the group on all nodes.",
+        group->name, group->cluster, group->name, name, group->name);
+}
+
 enum outcome storage_check_cluster_name(struct storage *storage, const struct snapshot *after,
                                         struct error *err)
 {
@@ -51,12 +65,7 @@ enum outcome storage_check_cluster_name(struct storage *storage, const struct sn
     EACH_ENTRY(storage->backend->schema, after, STORAGE_GROUP, entry) {
         const struct lvm_group *there = lvm_group_find(report, leaf_value(entry->node, "name"));
         if (there && *there->cluster && strcmp(there->cluster, name) != 0)
-            return refuse(err, TAG_INVALID_VALUE, STORAGE_CLUSTER "/name",
-                          "The shared volume group %s starts only in a cluster with the name %s. "
-                          "Stop the group on all nodes, and run 'vgchange --yes --lock-type none "
-                          "--lockopt force %s' on one. \"Rename the cluster\" in storage.md has "
-                          "all steps.",
-                          there->name, there->cluster, there->name);
+            return refuse_name(there, name, err);
     }
     return DONE;
 }

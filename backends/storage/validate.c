@@ -406,6 +406,8 @@ static enum outcome check_missing(const struct storage_case *of, struct error *e
 /* A path may name another disk on each member. Only LVM's metadata show that a disk is shared. */
 static enum outcome check_follower(const struct storage_case *of, struct error *err)
 {
+    if (of->before && !of->there)
+        return DONE; /* No commit makes a lost group. */
     for (size_t i = 0; i < of->after->disk_count; i++) {
         const struct storage_disk *disk = &of->after->disks[i];
         if (disk->number && !storage_disk_find(of->before, disk->device) &&

@@ -98,6 +98,8 @@ def share(first, second):
     commit(second, SHARED)
     second.store(f"{FOLDER}/file", "written by node-2")
     assert first.text(f"{FOLDER}/file") == "written by node-2"
+    renamed = two_nodes().replace("<name>shop<", "<name>other<")
+    assert "starts only in a cluster with the name shop" in first.refusal(renamed)
     commit(first, storage(group([], logical("common", 200))))
     assert second.look("logical-volume/size") == ["200"]
     commit(first, storage(group([first.disk("disk2", 16)], name="own")))

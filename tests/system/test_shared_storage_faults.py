@@ -349,8 +349,9 @@ def test_a_full_thin_pool_and_a_lack_of_inodes_are_alarms(node):
     run("modprobe", "dm-thin-pool")
     node.start()
     assert node.set(storage(group([node.disk("disk", SIZE)]))) == ""
-    run("lvcreate", "--yes", "--type", "thin-pool", "-L", "8M", "--errorwhenfull", "y", "vg/pool")
-    run("lvcreate", "--yes", "--thin", "-V", "20M", "-n", "data", "vg/pool")
+    run("lvcreate", "--yes", "--type", "thin-pool", "-L8M", "-n", "pool", "vg")
+    run("lvchange", "--errorwhenfull=y", "vg/pool")
+    run("lvcreate", "--yes", "-V20M", "-n", "data", "--thinpool", "pool", "vg")
     run("mkfs.ext4", "-q", "-N", "32", "/dev/vg/data")
     assert node.set(storage(group([], DATA))) == ""
     with pytest.raises(OSError):

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "backends/cluster/pacemaker/cib_value.h"
+#include "backends/cluster/shared_storage.h"
 #include "base/file.h"
 #include "distribution.h"
 
@@ -357,6 +358,55 @@ static void drift_names_the_setting_and_no_order(void **unused)
     assert_int_equal(drift(), 0);
 }
 
+/* Return what the cluster is to have for a GFS2 that it mounts. */
+static struct snapshot *want_gfs2(const char *options)
+{
+    struct snapshot *wanted = NULL;
+    AUTO_FREE char *text = xformat(
+        "<storage xmlns='urn:noria:yang:noria-storage'><cluster-resources/><lock-manager><fencing>"
+        "none</fencing></lock-manager><volume-group><name>vg</name><lock-type>dlm</lock-type>"
+        "<physical-volume><device>/dev/sdc</device></physical-volume><logical-volume><name>lv</"
+        "name>"
+        "<size>8</size><activation>shared</activation><file-system><type>gfs2</type><mount-point>/"
+        "srv"
+        "</mount-point>%s</file-system></logical-volume></volume-group></storage>",
+        options);
+    AUTO_SNAPSHOT struct snapshot *configured = given_snapshot(running, text);
+    assert_int_equal(cluster_wanted(schema, configured, &wanted, NULL), DONE);
+    return wanted;
+}
+
+static void cut_from_cib(const char *part)
+{
+    AUTO_FREE char *text = cib_print(xmlDocGetRootElement(live));
+    char *at = strstr(text, part);
+    assert_non_null(at);
+    memmove(at, at + strlen(part), strlen(at + strlen(part)) + 1);
+    xmlFreeDoc(live);
+    live = cib_parse(text, strlen(text), false);
+}
+
+static void only_a_new_shared_gfs2_gets_the_option_for_locks(void **unused)
+{
+    static const struct {
+        const char *options, *written, *new_part;
+    } rows[] = {{"", "name='options' value='lockproto=lock_dlm'", " name=\"options\""},
+                {"<options>ro</options>", "value='ro,lockproto=lock_dlm'", ",lockproto=lock_dlm"}};
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        begin((struct given){0}, "");
+        AUTO_SNAPSHOT struct snapshot *shared = want_gfs2(rows[i].options);
+        assert_true(plan(shared, NULL));
+        assert_int_equal(count(rows[i].written), 1);
+        /* 0.6.0 has made the resource, and a member that joins plans it anew. */
+        cut_from_cib(rows[i].new_part);
+        assert_true(plan(shared, NULL));
+        assert_int_equal(count(rows[i].written), 0);
+        snapshot_unref(running);
+        running = snapshot_ref(shared);
+        assert_int_equal(drift(), 0);
+    }
+}
+
 static void times_are_read_as_pacemaker_reads_them(void **unused)
 {
     static const struct {
@@ -418,6 +468,7 @@ int main(int argument_count, char **arguments)
         TEST(what_pacemaker_3_no_longer_obeys_is_refused_there),
         TEST(typos_that_pacemaker_would_ignore_are_refused),
         TEST(drift_names_the_setting_and_no_order),
+        TEST(only_a_new_shared_gfs2_gets_the_option_for_locks),
         TEST(times_are_read_as_pacemaker_reads_them),
     };
     const struct CMUnitTest with_schema_4[] = {TEST(what_the_schema_4_has_dropped_is_explained)};

@@ -208,6 +208,8 @@ static void a_follower_takes_no_disk_into_a_shared_group(void **state)
     of.before = &one;
     of.after = &two;
     expect_refusal(&of, "its /dev/c into");
+    of.there = NULL;
+    assert_int_equal(storage_check(&of, NULL), DONE);
     lvm_report_unref(report);
 }
 
