@@ -22,9 +22,10 @@ configure_file(dist/noriad.service.in ${CMAKE_BINARY_DIR}/noriad.service @ONLY)
 configure_file(dist/noria-commands.service.in ${CMAKE_BINARY_DIR}/noria-commands.service @ONLY)
 configure_file(dist/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-commands.socket COPYONLY)
 configure_file(dist/noria-shutdown.service ${CMAKE_BINARY_DIR}/noria-shutdown.service COPYONLY)
+configure_file(dist/noria-notice.service ${CMAKE_BINARY_DIR}/noria-notice.service COPYONLY)
 install(FILES ${CMAKE_BINARY_DIR}/noriad.service ${CMAKE_BINARY_DIR}/noria-commands.service
   ${CMAKE_BINARY_DIR}/noria-commands.socket ${CMAKE_BINARY_DIR}/noria-shutdown.service
-  DESTINATION lib/systemd/system)
+  ${CMAKE_BINARY_DIR}/noria-notice.service DESTINATION lib/systemd/system)
 
 # Install a file of dist/ in a folder below /etc, unless the operator already has that file.
 function(noria_install_setting source folder name permissions)

@@ -7,10 +7,10 @@
 #include <stdbool.h>
 
 /**
- * Ask systemd whether the node is shutting down. Without an answer, the result is false. The call
- * blocks for up to five seconds, so use it only while the agent stops. The caller's engine must
- * grant systemctl.
+ * Return whether the node is shutting down. noria-notice.service says so by a file in the agent's
+ * run folder, before systemd stops the agent. The call asks no program, so the answer does not
+ * depend on the node's load. Any thread.
  */
-bool shutdown_is_under_way(void);
+bool shutdown_is_under_way(const char *run_dir);
 
 #endif

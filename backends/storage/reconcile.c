@@ -133,14 +133,12 @@ static void leave(struct storage *storage, const struct snapshot *running,
 void storage_leave(struct storage *storage)
 {
     AUTO_SNAPSHOT struct snapshot *running = agent_running(storage->backend->agent);
-    bool ending = false;
+    if (!shutdown_is_under_way(storage->backend->agent->options.run_dir))
+        return;
     EACH_ENTRY(storage->backend->schema, running, STORAGE_GROUP, entry) {
         AUTO_GROUP struct storage_group *group = storage_group_read(storage, running, entry->node);
-        if (!group->shared || group->lent)
-            continue;
-        if (!ending && !(ending = shutdown_is_under_way()))
-            break;
-        leave(storage, running, entry->node);
+        if (group->shared && !group->lent)
+            leave(storage, running, entry->node);
     }
 }
 

@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "agent/core/agent.h"
 #include "agent/program/shutdown.h"
 #include "backends/volume/volume.h"
 
@@ -52,7 +53,7 @@ static struct leaving *plan(const struct volume *volume, const struct volume_run
 struct volume_job *volume_leave_plan(const struct volume *volume)
 {
     struct volume_job *jobs = NULL;
-    if (!volume->runtime_count || !shutdown_is_under_way())
+    if (!shutdown_is_under_way(volume->backend->agent->options.run_dir))
         return NULL;
     for (size_t i = 0; i < volume->runtime_count; i++) {
         const struct volume_runtime *runtime = &volume->runtimes[i];

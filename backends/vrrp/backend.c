@@ -12,10 +12,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/core/agent.h"
 #include "agent/core/sharing.h"
+#include "agent/program/shutdown.h"
 #include "agent/readiness/move.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/connection_table.h"
@@ -59,9 +59,8 @@ static void on_changed(struct vrrp_process *process, const char *reason)
 static const char *waits_with_start(void *arg)
 {
     struct vrrp *vrrp = arg;
-    AUTO_FREE char *shutdown = xformat("%s/" VRRP_SHUTDOWN, vrrp->folder);
     vrrp_holds_begin(vrrp);
-    if (!access(shutdown, F_OK))
+    if (shutdown_is_under_way(vrrp->backend->agent->options.run_dir))
         return "the node has booted again";
     if (vrrp_leftovers_serve(vrrp))
         return "a backup has had the time to take over";

@@ -223,17 +223,16 @@ def test_a_trial_of_a_shared_group_is_taken_back_and_made_again(node):
 
 
 def test_groups_are_given_up_when_the_node_is_shut_down(node):
-    """Before the locks go. systemctl is the only thing that says so."""
-    systemctl = node.folder / "tools" / "systemctl"
+    """Before the locks go. noria-notice.service makes the file."""
+    sign = node.daemon.run / "shutdown"
     node.stop()
     assert node.mounted("/srv/common") == "gfs2"
     node.start()
-    systemctl.write_text("#!/bin/sh\necho stopping\nexit 1\n", encoding="ascii")
-    systemctl.chmod(0o755)
+    sign.touch()
     node.stop()
     assert not node.mounted("/srv/common")
     wait_for(lambda: "shop" not in run("lvmlockctl", "-i"), "lvmlockd to forget its locks")
-    systemctl.unlink()
+    sign.unlink()
     node.start()
     wait_for(lambda: node.mounted("/srv/common") == "gfs2", "the file system", 120)
 

@@ -8,6 +8,7 @@ import subprocess
 
 import pytest
 
+from daemon import SOURCE
 from service_manager import IN_A_GUEST, SOCKET, booted
 from volume_host import BASE, FORCE, SIZE, WEB, alone, change, eventually, file_system, new_host
 from volume_host import service as by_commands
@@ -19,6 +20,11 @@ Type=forking
 ExecStart={BASE}/service %N start
 ExecStop={BASE}/service %N stop
 """
+# A shutdown stops both units at once. The notice is slow, as on a starved node.
+SHUTDOWN = {
+    "end.target": "Conflicts=noriad.service noria-notice.service\nAfter=noriad.service\n",
+    "noria-notice.service": (SOURCE / "dist/noria-notice.service").read_text().replace(
+        "ExecStop=", "ExecStop=sleep 1\nExecStop=")}
 
 
 @pytest.fixture(name="host")
@@ -30,7 +36,7 @@ def fixture_host(tmp_path):
     host.daemon.log_file.touch()
     try:
         with booted(host.daemon.default_configuration(), host.daemon.log_file,
-                    {"db.service": SERVICE, "app.service": SERVICE}) as host.run:
+                    {"db.service": SERVICE, "app.service": SERVICE, **SHUTDOWN}) as host.run:
             yield host
     finally:
         host.print_log()
@@ -89,3 +95,7 @@ def test_units_follow_a_volume(host):
     host.run("systemctl", "daemon-reload")
     eventually(lambda: "app.service is missing" in host.condition("volume-service-missing"),
                "the secondary to miss its unit")
+
+    assert "taken down" not in host.log()
+    host.run("systemctl", "start", "end.target")
+    assert "r0: taken down, as the node shuts down" in host.log()

@@ -32,9 +32,6 @@
 /** A file that the agent keeps locked to show that it is alive. */
 #define VRRP_ALIVE "alive"
 
-/** A file that noria-shutdown.service makes before it stops keepalived. */
-#define VRRP_SHUTDOWN "shutdown"
-
 /**
  * The name prefix of the tracked files and scripts that the agent itself adds to keepalived.conf.
  * Configured names must not use it.
