@@ -11,6 +11,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "backends/storage/fstab.h"
 #include "backends/storage/judge.h"
 #include "backends/storage/metrics.h"
 #include "backends/storage/mib/tables.h"
@@ -88,6 +89,7 @@ static enum outcome start(struct backend *backend, const struct snapshot *runnin
     if (!storage_worker_begin(storage) || !storage_watch_begin(storage))
         return fail(err, TAG_OPERATION_FAILED, NULL, "Cannot start a thread for storage: %s.",
                     strerror(errno));
+    fstab_queue_update(storage); /* Also without groups: a restore may have removed them. */
     storage->follower =
         (struct transactions_follower){.ended = storage_transaction_ended, .arg = storage};
     transactions_follow(backend->agent->transactions, &storage->follower);

@@ -14,7 +14,9 @@
 #include "agent/replica/peers.h"
 #include "agent/steering/standing.h"
 #include "agent/transaction/confirmed.h"
+#include "backends/storage/fstab.h"
 #include "backends/storage/lock_space.h"
+#include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
 /* The plan of a transaction. */
@@ -39,6 +41,7 @@ struct plan {
     bool mounts_noted;
     bool applied;
     bool renames_cluster;
+    char units_fault[512]; /* Why systemd's mount units could not be updated, or "". */
 };
 
 /*
@@ -319,12 +322,11 @@ static bool renew(struct storage_job *job)
     return plan->outcome == DONE;
 }
 
-static void run_parts(struct storage_job *job)
+/* Run the steps of all volume groups. After a failure, undo them and return false. */
+static bool run_steps(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
     char text[512];
-    if (!renew(job))
-        return;
     for (size_t i = 0; i < plan->count; i++) {
         struct storage_part *part = &plan->parts[i];
         if (storage_part_run(job->storage, part, text))
@@ -335,9 +337,35 @@ static void run_parts(struct storage_job *job)
         }
         undo_parts(job->storage, plan, i);
         fail_part(plan, part, text);
-        return;
+        return false;
     }
-    storage_applied_set(job->storage, plan->step->changes->after);
+    return true;
+}
+
+static void run_parts(struct storage_job *job)
+{
+    struct plan *plan = (struct plan *)job;
+    job->storage->coming = plan->step->changes->after;
+    if (renew(job) && run_steps(job)) {
+        storage_applied_set(job->storage, plan->step->changes->after);
+        fstab_update(job->storage, plan->units_fault);
+    }
+    job->storage->coming = NULL;
+}
+
+/* Tell the user of the files that the commit's mounts hide. */
+static void report_hidden(const struct storage *storage, const struct storage_part *part,
+                          char **notes)
+{
+    for (size_t i = 0; i < part->plan.count; i++) {
+        const struct storage_step *step = &part->plan.steps[i];
+        if (step->verb != STORAGE_MOUNT || !step->done)
+            continue;
+        AUTO_FREE char *warning = mount_warning_read(storage, part->wide.name, step->volume);
+        AUTO_FREE char *line = warning ? xformat("Warning: %s\n", warning) : NULL;
+        if (line)
+            storage_text_append(notes, "", line);
+    }
 }
 
 /* Report the data that a rollback has kept, and the groups that it could not restore. */
@@ -365,8 +393,12 @@ static void on_applied(struct storage_job *job)
     plan->applied = plan->outcome == DONE;
     if (plan->applied) {
         storage_runtimes_set(job->storage, plan->step->changes->after);
-        for (size_t i = 0; i < plan->count; i++)
-            storage_runtime_set_fault(job->storage, plan->parts[i].wide.name, plan->parts[i].fault);
+        for (size_t i = 0; i < plan->count; i++) {
+            const struct storage_part *part = &plan->parts[i];
+            storage_runtime_set_fault(job->storage, part->wide.name,
+                                      *part->fault ? part->fault : plan->units_fault);
+            report_hidden(job->storage, part, &plan->step->notes);
+        }
         report_rollback(job->storage, plan);
     } else {
         storage_fencing_set(job->storage, plan->step->changes->before);
@@ -463,8 +495,11 @@ void storage_apply(struct backend *backend, struct backend_step *step)
 static void revert_parts(struct storage_job *job)
 {
     struct plan *plan = (struct plan *)job;
+    job->storage->coming = plan->step->changes->before;
     undo_parts(job->storage, plan, plan->count);
+    job->storage->coming = NULL;
     storage_applied_set(job->storage, plan->step->changes->before);
+    fstab_update(job->storage, plan->units_fault);
     AUTO_FREE char *left = describe_left(plan);
     plan->outcome =
         left ? fail(&plan->step->error, TAG_ROLLBACK_FAILED, STORAGE_TOP, "%s", left) : DONE;
@@ -472,7 +507,10 @@ static void revert_parts(struct storage_job *job)
 
 static void on_reverted(struct storage_job *job)
 {
-    keep_cleanups(job->storage, (struct plan *)job);
+    const struct plan *plan = (struct plan *)job;
+    for (size_t i = 0; *plan->units_fault && i < plan->count; i++)
+        storage_runtime_set_fault(job->storage, plan->parts[i].wide.name, plan->units_fault);
+    keep_cleanups(job->storage, plan);
     end_job(job);
 }
 

@@ -13,3 +13,4 @@ set_source_files_properties(backends/storage/lock_adoption.c PROPERTIES COMPILE_
   "LVMLOCKD_WAITS_FROM=\"${LVMLOCKD_WAITS_FROM}\";LVMLOCKD_WAITS_TO=\"${LVMLOCKD_WAITS_TO}\"")
 install(FILES ${CMAKE_BINARY_DIR}/lvmlockd.conf DESTINATION lib/systemd/system/lvmlockd.service.d
   RENAME noria.conf)
+install(PROGRAMS backends/storage/noria-mount-generator DESTINATION lib/systemd/system-generators)

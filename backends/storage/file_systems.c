@@ -7,8 +7,12 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "backends/storage/fstab.h"
 #include "backends/storage/mount_notes.h"
+#include "backends/storage/nesting.h"
+#include "backends/storage/places.h"
 #include "backends/storage/storage.h"
+#include "base/array.h"
 #include "base/string_match.h"
 
 /* The smallest journal that gfs2_jadd makes, in MiB. */
@@ -178,21 +182,41 @@ bool storage_bind(struct storage *storage, const char *folder, const char *point
     return write_it(storage, &tool, text);
 }
 
-bool storage_mount(struct storage *storage, const struct storage_part *part,
-                   const struct storage_volume *volume, bool again, char text[512])
+/* Write a warning if a mount of the volume would hide files, or else "". Empty folders are none. */
+static void find_hidden(struct storage *storage, const struct storage_group *group,
+                        const struct storage_volume *volume, char warning[1024])
 {
     struct command tool = {.outside = true};
-    char device[STORAGE_PATH_SIZE];
+    command_add(&tool, "find", "-H", volume->mount_point, "!", "-type", "d", "-print", "-quit");
+    const bool known = tool_run(&tool, TOOL_READS_MS, &storage->ending);
+    AUTO_FREE char *file = tool.output;
+    *warning = 0;
+    if (!known)
+        snprintf(warning, 1024, "The mount of %s/%s may hide files in %s: %.400s", group->name,
+                 volume->name, volume->mount_point, tool.text);
+    else if (*file)
+        snprintf(warning, 1024,
+                 "The mount of %s/%s hides files in %s. To reach them, call the action stop of "
+                 "the group.",
+                 group->name, volume->name, volume->mount_point);
+}
+
+static bool mount_alone(struct storage *storage, const struct storage_group *group,
+                        const struct storage_volume *volume, bool again, char text[512])
+{
+    struct command tool = {.outside = true};
+    char device[STORAGE_PATH_SIZE], warning[1024];
     /* The superblock may say lock_nolock, with which two nodes destroy each other's files. */
-    const bool needs_locks = !again && part->wide.shared && volume->type == STORAGE_GFS2 &&
+    const bool needs_locks = !again && group->shared && volume->type == STORAGE_GFS2 &&
                              volume->activation == STORAGE_SHARED;
-    storage_device_path(&part->wide, volume, device);
+    storage_device_path(group, volume, device);
     if (is_taken(device, volume->mount_point, text))
         return false;
     if (!again) {
         command_add(&tool, "mkdir", "-p", volume->mount_point);
         if (!write_it(storage, &tool, text))
             return false;
+        find_hidden(storage, group, volume, warning);
     }
     command_add(&tool, "mount");
     if (volume->type) {
@@ -208,21 +232,25 @@ bool storage_mount(struct storage *storage, const struct storage_part *part,
         again && !strstr(volume->options, "noatime") ? "atime,relatime," : "",
         *volume->options ? volume->options : "defaults", needs_locks ? ",lockproto=lock_dlm" : "");
     command_add(&tool, device, volume->mount_point);
-    mount_note_write(storage, part->wide.name, volume, false);
-    if (write_it(storage, &tool, text)) {
-        mount_note_write(storage, part->wide.name, volume, true);
+    mount_note_write(storage, group->name, volume, false);
+    const bool mounted = write_it(storage, &tool, text);
+    if (mounted && !again)
+        mount_warning_write(storage, group->name, volume, warning);
+    /* systemd may have been waiting for the device, and may have mounted it first. */
+    if (mounted || (!again && storage_is_mounted_at(device, volume->mount_point))) {
+        mount_note_write(storage, group->name, volume, true);
         return true;
     }
     if (strstr(text, strerror(EUSERS))) /* GFS2 returns EUSERS if no journal is free. */
         snprintf(text, 512,
                  "%s/%s has no journal left for this node. Raise journals on a node that has it "
                  "mounted first.",
-                 part->wide.name, volume->name);
+                 group->name, volume->name);
     else if (needs_locks && strstr(text, "wrong fs type"))
         snprintf(text, 512,
                  "%s/%s cannot be mounted with locks; dmesg says why. If its GFS2 was made for one "
                  "node, run 'tunegfs2 -o lockproto=lock_dlm -o locktable=CLUSTER:NAME' on it.",
-                 part->wide.name, volume->name);
+                 group->name, volume->name);
     return false;
 }
 
@@ -232,16 +260,10 @@ bool storage_is_system(const char *point)
     return string_index(point, own, COUNT(own)) >= 0;
 }
 
-bool storage_unmount(struct storage *storage, const char *device, const char *point, char text[512])
+static bool unmount_alone(struct storage *storage, const char *point, char text[512])
 {
     struct command tool = {.outside = true};
     char said[512];
-    if (storage_is_system(point)) { /* umount(2) of / may remount it read-only instead. */
-        snprintf(text, 512, "%s is not unmounted: the system runs from it.", point);
-        return false;
-    }
-    if (is_taken(device, point, text))
-        return false;
     command_add(&tool, "umount", point);
     if (tool_do(&tool, TOOL_CHANGES_MS, &storage->ending, said) || strstr(said, "not mounted"))
         return true;
@@ -249,6 +271,86 @@ bool storage_unmount(struct storage *storage, const char *device, const char *po
              strstr(said, "busy") ? point : "",
              strstr(said, "busy") ? "' shows the programs that use it." : "");
     return false;
+}
+
+/*
+ * Nested volumes. A mount would hide the volumes below its mount point, and an unmount would fail
+ * as busy. So those volumes are lifted off first, and are put back afterwards.
+ */
+
+static bool is_reachable(const struct place *place)
+{
+    char device[STORAGE_PATH_SIZE];
+    struct kernel_view *view = kernel_view_read();
+    const bool hidden = nesting_find_cover(view, kernel_mount_at(view, place->volume.mount_point));
+    kernel_view_free(view);
+    storage_device_path(&place->group, &place->volume, device);
+    return !hidden && storage_is_mounted_at(device, place->volume.mount_point);
+}
+
+/*
+ * Unmount the configured volumes below `point`, the innermost first, and add them to `lifted`. Each
+ * counts as a commit until put_back(), so that the watcher raises no alarm for it.
+ */
+static bool lift(struct storage *storage, const char *point, struct places *lifted, char text[512])
+{
+    AUTO_SNAPSHOT struct snapshot *applied = storage_applied(storage);
+    CLEANUP(places_free) struct places all = {0};
+    places_add(&all, storage, applied);
+    if (storage->coming) /* Of two equal places, the later one is met first. */
+        places_add(&all, storage, storage->coming);
+    for (size_t i = all.count; i-- > 0;) {
+        const struct place *place = &all.list[i];
+        if (!nesting_is_below(place->volume.mount_point, point) || !is_reachable(place))
+            continue;
+        atomic_fetch_add(&storage->commits, 1);
+        if (!unmount_alone(storage, place->volume.mount_point, text)) {
+            atomic_fetch_sub(&storage->commits, 1);
+            return false;
+        }
+        ARRAY_APPEND(lifted->list, lifted->count, lifted->room, *place);
+    }
+    return true;
+}
+
+/* Mount the lifted volumes again. A failure is a fault of the inner group, which is retried. */
+static void put_back(struct storage *storage, const struct places *lifted)
+{
+    char text[512];
+    for (size_t i = lifted->count; i-- > 0;) {
+        if (!mount_alone(storage, &lifted->list[i].group, &lifted->list[i].volume, false, text))
+            storage_runtime_set_fault(storage, lifted->list[i].group.name, text);
+        atomic_fetch_add(&storage->changes, 1);
+        atomic_fetch_sub(&storage->commits, 1);
+    }
+}
+
+bool storage_mount(struct storage *storage, const struct storage_part *part,
+                   const struct storage_volume *volume, bool again, char text[512])
+{
+    CLEANUP(places_free) struct places lifted = {0};
+    if (again)
+        return mount_alone(storage, &part->wide, volume, true, text);
+    const bool fine = lift(storage, volume->mount_point, &lifted, text) &&
+                      mount_alone(storage, &part->wide, volume, false, text);
+    put_back(storage, &lifted);
+    return fine;
+}
+
+bool storage_unmount(struct storage *storage, const char *device, const char *point, char text[512])
+{
+    CLEANUP(places_free) struct places lifted = {0};
+    if (storage_is_system(point)) { /* umount(2) of / may remount it read-only instead. */
+        snprintf(text, 512, "%s is not unmounted: the system runs from it.", point);
+        return false;
+    }
+    if (is_taken(device, point, text))
+        return false;
+    const bool fine = lift(storage, point, &lifted, text) && unmount_alone(storage, point, text);
+    if (fine && lifted.count)
+        fstab_await_unmount(storage, point);
+    put_back(storage, &lifted);
+    return fine;
 }
 
 bool storage_grow(struct storage *storage, const struct storage_part *part,

@@ -31,6 +31,7 @@ static const struct granted_program programs[] = {
     {.name = "systemctl"},
     {.name = "wdmd"},
     /* File systems */
+    {.name = "find"},
     {.name = "gfs2_edit"},
     {.name = "gfs2_grow"},
     {.name = "gfs2_jadd"},
@@ -57,6 +58,7 @@ static const struct granted_program programs[] = {
 static const struct granted_file files[] = {
     /* dlm.conf contains the fence agent's password. The dlm package does not create /etc/dlm. */
     {.pattern = "/etc/dlm/dlm.conf", .mode = 0600, .folder = "/etc/dlm"},
+    {.pattern = "/etc/noria/mounts/fstab", .mode = 0644},
     {.mode = 0},
 };
 

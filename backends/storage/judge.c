@@ -34,6 +34,7 @@ enum {
     DIFFERS,
     WITHDRAWN,
     WAITS,
+    HIDES,
     NEARLY_FULL,
     FEW_JOURNALS,
     DAEMON_GONE,
@@ -54,6 +55,7 @@ static const struct condition_kind kinds[] = {
                    .alarm = true},
     [WAITS] = {"storage-waits", "blocked", .severity = ALARM_WARNING, .delay = PAUSE_SECONDS,
                .wait = WAIT_PENDING},
+    [HIDES] = {"storage-hides-files", "hides files", CONDITION_HINT},
     [NEARLY_FULL] = {"noria-storage:storage-nearly-full", "nearly full", .severity = ALARM_MAJOR,
                      .alarm = true},
     [FEW_JOURNALS] = {"noria-storage:storage-few-journals", "few journals", .severity = ALARM_MAJOR,
@@ -270,6 +272,8 @@ static void judge_volume(const struct storage_group_seen *of, const struct stora
     judge_pool(path, of->group->name, volume, seen, judgement);
     if (seen->mount)
         judge_file_system(path, of->group->name, volume, seen, judgement);
+    if (seen->mount && seen->warning)
+        judgement_add(judgement, HIDES, path, "%s", seen->warning);
     if (seen->mount && of->usage_silent)
         judgement_add(judgement, SILENT, path,
                       "The usage of %s is unknown: this file system or another one hangs.",

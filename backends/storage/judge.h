@@ -27,6 +27,7 @@ struct storage_volume_seen {
     const struct kernel_mount *mount;
     bool in_place; /**< The volume is the topmost mount at the configured mount point. */
     const struct storage_usage *usage;
+    char *warning; /**< Says that the volume's last mount has hidden files, or is NULL. */
     struct kernel_gfs2 gfs2;
     unsigned pool_percent; /**< How full the volume's thin pool is, or 0. */
     bool pool_unknown;     /**< The volume may be thin, and no state of its pool is known. */

@@ -3,12 +3,15 @@
  * such as faults from it, and publishes these. Runs on the watcher thread. Only that thread changes
  * storage->usages and storage->waits, so it reads them without the lock.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
 #include "agent/readiness/readiness.h"
 #include "backends/storage/judge.h"
+#include "backends/storage/mount_notes.h"
+#include "backends/storage/nesting.h"
 #include "backends/storage/thin_pool.h"
 #include "base/milliseconds.h"
 #include "base/mount_line.h"
@@ -45,7 +48,7 @@ static void observe_volume(const struct sources *from, const struct lvm_group *g
         mount_point_resolve(volume->mount_point, resolved);
         top = kernel_mount_at(from->view, resolved);
     }
-    seen->in_place = kernel_mount_is_of(top, seen->device);
+    seen->in_place = kernel_mount_is_of(top, seen->device) && !nesting_find_cover(from->view, top);
     if (seen->in_place)
         seen->mount = top;
     if (seen->mount && !strcmp(seen->mount->type, "gfs2"))
@@ -81,12 +84,16 @@ static bool observe_group(const struct sources *from, struct storage_group_seen 
         seen.lease = sanlock_lease_read(answers->sanlock, group->name);
     for (size_t i = 0; i < group->disk_count; i++)
         group->disks[i].number = kernel_device_number(group->disks[i].device);
-    for (size_t i = 0; i < group->volume_count; i++)
+    for (size_t i = 0; i < group->volume_count; i++) {
         observe_volume(from, seen.there, &group->volumes[i], &volumes[i]);
+        volumes[i].warning = mount_warning_read(storage, group->name, &group->volumes[i]);
+    }
     storage_runtime_read(storage, group->name, &seen.runtime);
     seen.changing = atomic_load(&storage->commits) || !*seen.runtime.name ||
                     atomic_load(&storage->changes) != from->changes;
     storage_judge_group(&seen, judgement);
+    for (size_t i = 0; i < group->volume_count; i++)
+        free(volumes[i].warning);
     if (group->shared && (!seen.runtime.order.kind || seen.locking)) {
         locks->needed = true;
         locks->starting = locks->starting || !seen.runtime.known || seen.changing;

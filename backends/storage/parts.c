@@ -207,8 +207,7 @@ static bool is_confirmed(const struct lvm_group *group, const struct kernel_view
         return false;
     if (device)
         return device->size == there->size;
-    return after->activation == STORAGE_INACTIVE && before->size == after->size &&
-           before->share == after->share;
+    return after->activation == STORAGE_INACTIVE && !storage_is_resized(before, after);
 }
 
 /*

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backends/storage/nesting.h"
 #include "base/array.h"
 
 uint64_t storage_extents(const struct storage_volume *volume, uint64_t extent, uint64_t size)
@@ -253,6 +254,14 @@ static void plan_file_system(struct way *way, char fault[512])
         plan_activation(way, after, after->activation);
     if (way->mode == STORAGE_INACTIVE || !*after->mount_point)
         return;
+    const struct kernel_mount *cover = nesting_find_cover(way->of->view, way->mount);
+    if (cover) {
+        snprintf(fault, 512,
+                 "The mount at %.150s hides %.100s/%.100s. Unmount it, and call the action start "
+                 "of its group.",
+                 cover->point, way->of->after->name, after->name);
+        return;
+    }
     bool mounts = !way->mount;
     if (mounts)
         add(way->plan, STORAGE_MOUNT, after);
@@ -312,7 +321,7 @@ static bool plan_release(struct way *way, const struct storage_volume *volume)
 
 /*
  * Plan the steps for the volumes that were removed from the configuration. They are handled in
- * reverse order, because a later volume may be mounted inside an earlier one.
+ * reverse order, because a later volume may be built on an earlier one.
  * @return Whether any of these volumes stays active.
  */
 static bool plan_removals(const struct storage_case *of, struct storage_plan *plan)
@@ -423,6 +432,7 @@ void storage_plan_make(const struct storage_case *of, struct storage_plan *plan,
         way.after = volume;
         plan_volume(&way, fault);
     }
+    nesting_order_steps(plan, of->view);
     /*
      * Do not postpone the growth if an existing volume is formatted, since mkfs may need the new
      * size.

@@ -10,6 +10,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/program/shutdown.h"
+#include "backends/storage/fstab.h"
 #include "backends/storage/mount_notes.h"
 #include "backends/storage/storage.h"
 
@@ -48,8 +49,10 @@ static void run(struct storage_job *job)
 {
     struct reconcile *reconcile = (struct reconcile *)job;
     CLEANUP(error_clear) struct error err = {0};
+    char units[512] = "";
     if (!begin(job->storage, reconcile))
         return;
+    fstab_update(job->storage, units);
     /*
      * Do not undo the completed steps after a failure, since that would stop the locking again.
      * sanlock must keep running for a while before it expires the locks of a lost node.
@@ -61,6 +64,8 @@ static void run(struct storage_job *job)
         snprintf(reconcile->fault, sizeof(reconcile->fault), "%s", error_message(&err));
     else if (storage_part_run(job->storage, &reconcile->part, reconcile->fault))
         memcpy(reconcile->fault, reconcile->part.fault, sizeof(reconcile->fault));
+    if (!*reconcile->fault)
+        memcpy(reconcile->fault, units, sizeof(units));
     const size_t length = strlen(reconcile->fault);
     if (reconcile->creates && reconcile->part.left)
         snprintf(reconcile->fault + length, sizeof(reconcile->fault) - length,

@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "backends/storage/nesting.h"
+#include "backends/storage/places.h"
 #include "backends/storage/storage.h"
 #include "base/milliseconds.h"
 
@@ -35,11 +37,32 @@ struct snapshot *storage_applied(struct storage *storage)
     return applied;
 }
 
+/* The groups are started in the order of their runtimes, so put each before its inner groups. */
+static void put_outer_first(struct storage *storage, const struct places *places)
+{
+    for (size_t i = places->count; i-- > 0;) {
+        for (size_t j = i + 1; j < places->count; j++) {
+            const struct place *outer = &places->list[i], *inner = &places->list[j];
+            if (!nesting_is_below(inner->volume.mount_point, outer->volume.mount_point))
+                continue;
+            struct storage_runtime *from = find(storage, outer->group.name),
+                                   *to = find(storage, inner->group.name);
+            if (from <= to)
+                continue;
+            const struct storage_runtime moved = *from;
+            memmove(to + 1, to, (size_t)(from - to) * sizeof(moved));
+            *to = moved;
+        }
+    }
+}
+
 void storage_runtimes_set(struct storage *storage, const struct snapshot *running)
 {
     const struct entry_list list = lookup_list(storage->backend->schema, running, STORAGE_GROUP);
     struct storage_runtime *runtimes = xcalloc(list.count, sizeof(*runtimes));
+    CLEANUP(places_free) struct places places = {0};
 
+    places_add(&places, storage, running);
     uv_mutex_lock(&storage->lock);
     for (size_t i = 0; i < list.count; i++) {
         const char *name = leaf_value(list.entries[i]->node, "name");
@@ -53,6 +76,7 @@ void storage_runtimes_set(struct storage *storage, const struct snapshot *runnin
     free(storage->runtimes);
     storage->runtimes = runtimes;
     storage->runtime_count = list.count;
+    put_outer_first(storage, &places);
     uv_mutex_unlock(&storage->lock);
 }
 

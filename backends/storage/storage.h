@@ -122,6 +122,12 @@ struct storage {
      */
     struct storage_job *left;
     unsigned turn; /**< The number of jobs that the worker has started. Only the worker uses it. */
+    /**
+     * The configuration that the running job applies or restores, or NULL. Borrowed. Only the
+     * worker uses it.
+     */
+    const struct snapshot *coming;
+    bool reload_due; /**< systemd has not read the last list of mounts. Only the worker uses it. */
     struct storage_answers answers; /**< Only the watcher thread uses it. */
 
     uv_mutex_t lock; /**< Guards all following fields. */
@@ -302,7 +308,8 @@ bool storage_make(struct storage *storage, const struct storage_part *part,
 
 /**
  * Create a volume's mount point and mount the volume. If `again` is set, remount the volume
- * instead.
+ * instead. Configured volumes below the mount point are unmounted for that moment, here and in
+ * storage_unmount().
  */
 bool storage_mount(struct storage *storage, const struct storage_part *part,
                    const struct storage_volume *volume, bool again, char text[512]);
@@ -609,7 +616,10 @@ void storage_applied_set(struct storage *storage, const struct snapshot *applied
 /** Return the applied configuration. The caller must unref it. */
 struct snapshot *storage_applied(struct storage *storage);
 
-/** Keep runtime state for the configured groups, and drop that of other groups. */
+/**
+ * Keep runtime state for the configured groups, and drop that of other groups. A group with an
+ * outer mount point comes before the groups that are mounted inside it.
+ */
 void storage_runtimes_set(struct storage *storage, const struct snapshot *running);
 
 /** Copy a group's runtime state. The copy is all zero if the group is not configured. */

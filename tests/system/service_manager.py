@@ -28,15 +28,15 @@ umount /sys/fs/cgroup
 uname -n >/etc/hostname
 mount --rbind {BUILD} {PROGRAMS}
 mount --rbind {SOURCE} {MODULES}
+export container=test SYSTEMD_UNIT_PATH={UNITS} SYSTEMD_GENERATOR_PATH=/nonexistent
 eval "$1"
 mount --make-rshared /  # as systemd does outside a container
-export container=test SYSTEMD_UNIT_PATH={UNITS} SYSTEMD_GENERATOR_PATH=/nonexistent
 exec unshare --cgroup /lib/systemd/systemd --unit=tests.target --log-target=null --show-status=no
 """
 PLAIN = "[Unit]\nDefaultDependencies=no\n"
 
 
-def unit_files(configuration, log, others, options="-l info"):
+def unit_files(configuration, log, others, options="-l info", build=BUILD):
     """The texts of the files in UNITS, by their names."""
     yang = YANG_DIRS.replace(str(SOURCE), str(MODULES))
     output = f"StandardError=append:{log}\nStandardOutput=null\n"
@@ -48,7 +48,7 @@ def unit_files(configuration, log, others, options="-l info"):
         "noria-commands.socket": ""}
     others = {"tests.target": "Wants=noriad.service\n", **others}
     return {"noria.xml": configuration, **{name: PLAIN + text for name, text in others.items()},
-            **{name: (BUILD / name).read_text() + PLAIN + text for name, text in changes.items()
+            **{name: (build / name).read_text() + PLAIN + text for name, text in changes.items()
                if name not in others}}
 
 

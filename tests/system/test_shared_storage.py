@@ -75,6 +75,64 @@ def test_a_commit_makes_all_and_grows_it_in_use(node, disk):
     node.shows("free", str(free_of()))
 
 
+def reached(*points):
+    """The volumes that writes to some folders reach."""
+    return [name.removeprefix("/dev/mapper/")
+            for name in run("df", "--output=source", *points).split()[1:]]
+
+
+def test_nested_volumes_keep_the_order_of_their_paths(node, disk):
+    """The configuration lists them the other way round, and the middle one is of another group."""
+    points = ["/mnt/nest", "/mnt/nest/b", "/mnt/nest/b/c"]
+    a, b, c = (logical(name, 8, file_system("ext4", point)) for name, point in zip("abc", points))
+    in_order = ["vg-a", "other-b", "vg-c"]
+    assert node.set(storage(group([node.disk("other", 32)], b, "other") + group([disk], c + a)),
+                    300) == ""
+    assert reached(*points) == in_order
+    assert node.order("<stop/>") == ""
+    assert [node.mounted(point) for point in points] == ["", "ext4", ""]
+    with open("/mnt/nest/b/file", "w", encoding="ascii"):
+        assert "/mnt/nest/b: target is busy" in node.order("<start/>")
+    assert node.order("<start/>") == "" and reached(*points) == in_order
+
+    node.stop()
+    run("umount", *reversed(points))
+    pathlib.Path(points[1]).rmdir()
+    node.start()
+    wait_for(lambda: noria(node.daemon, "storage").status == 0 and all(map(node.mounted, points)),
+             "the mounts")
+    assert reached(*points) == in_order
+    below = run("unshare", "--mount", "sh", "-c", "umount -R /mnt/nest && ls /mnt/nest")
+    assert not below, "an inner volume was mounted first"
+
+    run("mount", "-t", "tmpfs", "cover", "/mnt")
+    try:
+        wait_for(lambda: "not-as-configured" in node.storage_alarms(), "the alarm")
+        assert "The mount at /mnt hides other/b" in node.order("<start/>", "other")
+    finally:
+        run("umount", "/mnt")
+    assert node.order("<start/>", "other") == ""
+
+
+def test_a_mount_that_hides_files_warns(node, disk, tmp_path):
+    point = tmp_path / "web"
+    warning = f"The mount of vg/web hides files in {point}."
+    (point / "empty").mkdir(parents=True)
+    (point / "file").touch()
+    for line in (f"physical-volume {disk}",
+                 f"logical-volume web size 8M file-system type ext4 mount-point {point}"):
+        assert noria(node.daemon, *f"set storage volume-group vg {line}".split()).status == 0
+    assert f"Warning: {warning}" in noria(node.daemon, "commit").out
+    for hides in (True, False):
+        assert node.order("<stop/>") == ""
+        if not hides:
+            (point / "file").unlink()
+        assert node.order("<start/>") == ""
+        node.shows("logical-volume/file-system/condition", "mounted")
+        wait_for(lambda hides=hides: hides == (
+            warning in " ".join(noria(node.daemon, "status").out.split())), "the status")
+
+
 def test_the_command_line_and_munin_show_it(node, disk, tmp_path):
     assert node.set(storage(group([disk], logical("data", 40, file_system(
         "ext4", "/mnt/data")) + logical("raw", 8)))) == ""

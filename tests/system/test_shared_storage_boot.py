@@ -1,0 +1,71 @@
+"""Local volumes at a boot, with a real systemd, udev and the agent in its packaged unit."""
+
+import pathlib
+
+import pytest
+
+from cli import noria
+from netconf import wait_for
+from service_manager import IN_A_GUEST, SOCKET
+from shared_storage import file_system, group, logical, storage
+from storage_boot_guest import EARLY_UNITS, PATIENT, PG, ROOT, WAL, boot, new_node, volume
+from volume import run
+
+pytestmark = [pytest.mark.kernel, IN_A_GUEST]
+
+LOST, STOPPED, TWICE = (f"{ROOT}/{name}" for name in ("lost", "stopped", "twice"))
+
+
+@pytest.fixture(name="node")
+def fixture_node(tmp_path):
+    with new_node(tmp_path) as node:
+        yield node
+
+
+def writer(point, waits):
+    """A service that writes a file at once."""
+    return (f"{waits}\n[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+            f"ExecStart=touch {point}/%N\n").replace("%n", "%%n")
+
+
+def source_of(shell, point):
+    """The device that a write to a folder reaches."""
+    return shell(f"df --output=source {point} | tail -n 1").removeprefix("/dev/mapper/")
+
+
+def test_a_boot_mounts_before_the_services_and_outlasts_a_missing_disk(node):
+    disks = {name: node.disk(name, 32) for name in ("inner", "outer", "lost", "stopped")}
+    with boot(node) as shell:
+        assert node.set(storage("".join(group([disks[name]], volumes, name) for name, volumes in (
+            ("inner", volume("wal", WAL) + volume("twice", TWICE)), ("outer", volume("pg", PG)),
+            ("lost", volume("data", LOST, "x-systemd.device-timeout=2")),
+            ("stopped", volume("data", STOPPED))))), 300) == ""
+        assert node.order("<stop/>", "stopped") == ""
+        assert shell(f"systemctl show -P SourcePath {WAL}") == "/etc/noria/mounts/fstab"
+    run("losetup", "--detach", disks["lost"])
+    node.loops.remove(disks["lost"])
+    pathlib.Path("/etc/fstab").write_text(f"/dev/inner/twice {TWICE} ext4 noexec,nofail,{PATIENT}")
+
+    writers = {"plain.service": writer(PG, "After=local-fs.target"),
+               **{f"{name}.service": writer(point, f"RequiresMountsFor={point}")
+                  for name, point in (("wal", WAL), ("lost", LOST), ("stopped", STOPPED))}}
+    target = f"{EARLY_UNITS['tests.target']}Wants={' '.join(writers)}\n"
+    with boot(node, {**writers, "tests.target": target}) as shell:
+        wait_for(lambda: not shell("systemctl list-jobs --no-legend"), "the end of the boot")
+        assert [source_of(shell, point) for point in (PG, WAL)] == ["outer-pg", "inner-wal"]
+        assert shell(f"find {ROOT} -type f | sort").split() == [f"{PG}/plain", f"{WAL}/wal"]
+        assert not list(ROOT.glob("**/plain")), "a service has written below a mount point"
+        assert "noexec" in shell(f"findmnt -no OPTIONS {TWICE}"), "/etc/fstab wins"
+        wait_for(lambda: "no volume group lost" in noria(SOCKET, "storage").out, "the fault")
+        assert not shell(f"findmnt {STOPPED}")
+
+        assert node.order("<start/>", "stopped") == ""
+        assert shell("systemctl start stopped; systemctl is-active stopped") == "active"
+        moved = logical("data", file_system=file_system("ext4", f"{ROOT}/moved"))
+        node.try_out(storage(group([], moved, "stopped")))
+        assert "moved" not in shell("ls /run/systemd/generator.late")
+        assert node.set(storage(group([], moved, "stopped")), 300) == ""
+        assert shell("ls /run/systemd/generator.late | grep -e moved -e stopped.mount") == \
+            "srv-boot-moved.mount"
+        assert node.order("<stop/>", "outer") == ""
+        assert not shell(f"findmnt {PG}") and source_of(shell, WAL) == "inner-wal"
