@@ -1,5 +1,6 @@
 """Schedulers that hash send no client to a real server that cannot take it."""
 
+import itertools
 import subprocess
 
 import pytest
@@ -47,6 +48,73 @@ def test_no_client_is_refused(network, ipvs, daemon, session, scheduler):
         configure(*limit)
         with connect() as new:
             assert new.stdout.readline() == "0\n", limit
+
+
+# Begins a connection to two addresses from each of some ports.
+BEGINNINGS = """
+import socket, sys
+for source in range(int(sys.argv[1]), int(sys.argv[2])):
+    for address in ("192.0.2.80", "192.0.2.1"):
+        with socket.socket() as client:
+            client.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            client.setblocking(False)
+            client.bind(("", source))
+            client.connect_ex((address, 80))
+"""
+HOSTS = [f"198.51.100.{number}" for number in (21, 22, 23, 24)]
+
+
+def hashed(weight):
+    """The first real server has the given weight, and the others have 3."""
+    return servers(server(
+        "web", "<scheduler>mh</scheduler><scheduler-flags>fallback port</scheduler-flags>"
+        "<forwarding-method>dr</forwarding-method>" + "".join(
+            real(host, 80, f"<weight>{weight if host == HOSTS[0] else 3}</weight>")
+            for host in HOSTS), "192.0.2.80", 80, operation="replace"))
+
+
+def add_by_hand(ipvs, service, weight):
+    """Like hashed(), but the first real server then gets the weight 0."""
+    ipvs("-A", "-t", service, "-s", "mh", "-b", "mh-fallback,mh-port")
+    for host in HOSTS:
+        ipvs("-a", "-t", service, "-r", host, "-g", "-w", str(weight if host == HOSTS[0] else 3))
+    ipvs("-e", "-t", service, "-r", HOSTS[0], "-g", "-w", "0")
+
+
+def test_mh_chooses_alike_after_each_history(network, ipvs, daemon):
+    """192.0.2.1 has the table of a director whose first real server went from 3 to 0."""
+    def expect_equal_choices(history):
+        first = next(firsts)
+        subprocess.run(["ip", "netns", "exec", "client", "/usr/bin/python3", "-Sc", BEGINNINGS,
+                        str(first), str(first + 200)], check=True)
+        choices = [{words[3]: words[5].removesuffix(":80")
+                    for words in map(str.split, ipvs("-Lnc").splitlines()[2:])
+                    if words[4] == service and int(words[3].partition(":")[2]) >= first}
+                   for service in ("192.0.2.80:80", "192.0.2.1:80")]
+        assert len(choices[0]) == 200 and choices[0] == choices[1], history
+        assert HOSTS[0] not in choices[0].values(), history
+
+    def commit(*weights):
+        with daemon.session() as session:
+            for weight in weights:
+                session.set(hashed(weight))
+
+    firsts = itertools.count(2000, 200)
+    add_by_hand(ipvs, "192.0.2.1:80", 3)
+    for weights in ([0], [3, 0], [7, 0]):
+        commit(*weights)
+        expect_equal_choices(weights)
+    daemon.stop()
+    ipvs("-D", "-t", "192.0.2.80:80")
+    daemon.start()
+    expect_equal_choices("a boot")
+    daemon.stop()
+    daemon.start()
+    expect_equal_choices("a restart")
+    commit(7)
+    assert noria(daemon, "drain", "web", HOSTS[0]).status == 0
+    commit(3)
+    expect_equal_choices("a new weight during a drain")
 
 
 @pytest.mark.release

@@ -12,6 +12,7 @@
 #include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/silence.h"
+#include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
@@ -290,6 +291,7 @@ static int look_again(struct ipvs_drift *drift)
     int error = plan_slice(drift, &slice);
     if (!error && slice.operations.count && policy_of(engine).repair) {
         ipvs_engine_run(engine, &slice.operations, true);
+        ipvs_slots_align(engine, &slice.desired);
         engine->generation++;
     }
     for (size_t i = 0; i < slice.operations.count && !error; i++)

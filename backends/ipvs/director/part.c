@@ -9,6 +9,7 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/report.h"
+#include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
@@ -312,6 +313,7 @@ enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
             ipvs_preset_resume(part->engine, &part->director_before, &part->director_after);
         if (part->held.count) /* else the operations have noted all of it */
             ipvs_ledger_know(part->engine->ledger, &part->desired);
+        ipvs_slots_align(part->engine, &part->desired);
         ipvs_report_undone(part->engine, &part->operations, false);
         note_taken(part);
         note_groups(part);

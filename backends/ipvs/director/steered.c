@@ -17,6 +17,7 @@
 #include "backends/ipvs/director/leaving.h"
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/report.h"
+#include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
@@ -338,6 +339,7 @@ static int pass(struct ipvs_engine *engine, const char *const *names, size_t cou
         ipvs_steer(engine, &desired, &held);
         ipvs_plan(&desired, &held, &operations);
         failed = run(engine, &operations);
+        ipvs_slots_align(engine, &desired);
     }
     if (error && engine->sock)
         ipvs_engine_lost(engine, error);

@@ -10,7 +10,11 @@
 /* The record of one service or destination. A key of 0 marks a free slot. */
 struct line {
     uint64_t key, settings;
+    uint32_t last_weight; /* Of a destination with weight 0: its weight before, or 0 if unknown. */
 };
+
+/* The last weight of a destination that was added with the weight 0. */
+#define NEVER_WEIGHTED UINT32_MAX
 
 /* A hash table with linear probing, at most two thirds full. */
 struct ipvs_ledger {
@@ -111,12 +115,14 @@ static void make_room(struct ipvs_ledger *ledger)
     *ledger = larger;
 }
 
-static void put(struct ipvs_ledger *ledger, uint64_t key, uint64_t settings)
+static struct line *put(struct ipvs_ledger *ledger, uint64_t key, uint64_t settings)
 {
     make_room(ledger);
     struct line *line = line_of(ledger, key);
     ledger->count += !line->key;
-    *line = (struct line){.key = key, .settings = settings};
+    line->key = key;
+    line->settings = settings;
+    return line;
 }
 
 /* Remove a key, and shift back the entries that linear probing would otherwise not find. */
@@ -198,12 +204,28 @@ void ipvs_ledger_note(struct ipvs_ledger *ledger, const struct ipvs_operation *o
         return;
     }
     if (operation->verb != IPVS_DELETE) {
-        put(ledger, key, settings_after(operation));
+        struct line *line = put(ledger, key, settings_after(operation));
+        const struct ipvs_destination *was = operation->old_destination;
+        if (!was || was->weight)
+            line->last_weight = was ? was->weight : NEVER_WEIGHTED;
         return;
     }
     drop(ledger, key);
     for (size_t i = 0; !ipvs_on_destination(operation) && i < old->count; i++)
         drop(ledger, key_of(operation->id, &old->destinations[i].id));
+}
+
+bool ipvs_ledger_lacks_last_weight(struct ipvs_ledger *ledger,
+                                   const struct ipvs_service_id *service,
+                                   const struct ipvs_destination *destination, uint32_t weight)
+{
+    const uint64_t key = key_of(service, &destination->id), *left = find(ledger, key);
+    if (!left || *left != destination_settings(destination))
+        return false;
+    struct line *line = line_of(ledger, key);
+    if (!line->last_weight)
+        line->last_weight = weight;
+    return line->last_weight != weight;
 }
 
 bool ipvs_ledger_undoes(const struct ipvs_ledger *ledger, const struct ipvs_operation *operation)

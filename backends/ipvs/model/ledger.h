@@ -3,7 +3,8 @@
  * Anything that differs in the kernel was changed by somebody else. Code that writes the table can
  * therefore tell whether a write is a new change, or repairs somebody else's change (drift).
  *
- * Each record takes 16 bytes: a hash of the identity and a hash of the settings. Core thread.
+ * Each record takes 24 bytes: a hash of the identity, a hash of the settings, and a destination's
+ * last weight. Core thread.
  */
 #ifndef NORIA_IPVS_LEDGER_H
 #define NORIA_IPVS_LEDGER_H
@@ -30,6 +31,15 @@ void ipvs_ledger_know(struct ipvs_ledger *ledger, const struct ipvs_table *table
 
 /** Update the records for an operation that was sent to the kernel, according to its result. */
 void ipvs_ledger_note(struct ipvs_ledger *ledger, const struct ipvs_operation *operation);
+
+/**
+ * Return whether the agent has left a destination with the given settings, and `weight` was not its
+ * last weight other than 0. If an earlier run of the agent has written the 0, the first call's
+ * `weight` is recorded as the last one. So a restart changes nothing in the kernel.
+ */
+bool ipvs_ledger_lacks_last_weight(struct ipvs_ledger *ledger,
+                                   const struct ipvs_service_id *service,
+                                   const struct ipvs_destination *destination, uint32_t weight);
 
 /**
  * Return whether an operation undoes or overwrites somebody else's change. Call it before
